@@ -17,9 +17,10 @@ export interface SupervisedCommand {
 
 /**
  * Builds bash functions (for bash 4.2 or later) that run and terminate one command on the host, even if the caller is
- * gone. `launch` starts the command as a process group leader, with its output on descriptor 8. `attend` waits and
- * reports the result in `code`, `why` and `leftover`. Set `home` to the working directory, and set `asked` to cancel
- * the command.
+ * gone. `launch` starts the command as a process group leader, with its output on descriptor 8. `attend` waits for it
+ * and sets three shell variables: `code` (the exit code), `why` (the reason that it ended) and `leftover` (1 if child
+ * processes outlived it). The calling script sets the variable `home` to the working directory, and sets `asked` to
+ * cancel the command.
  */
 export const buildSupervisorScript = ({ command, timeoutMs, killAfterMs, ceiling }: SupervisedCommand): string =>
   [

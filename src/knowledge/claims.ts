@@ -41,7 +41,7 @@ export function findUnsupportedClaims(markdown: string, known: ReadonlySet<strin
   });
 }
 
-/** Matches the placeholder text of an empty section. */
+/** Matches text such as "none" or "unknown", which people write in a section that has no content. */
 const EMPTY_PLACEHOLDER = /^(nothing|none|unknown|not known)\W*$/i;
 
 /** Splits a line into sentences. A full stop inside a name or a number does not end a sentence. */

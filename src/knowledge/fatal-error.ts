@@ -4,7 +4,10 @@ import { buildDiffCall, type Comparison } from '../domain/drift/comparison.js';
 import { describeFatalError } from '../domain/drift/recorded.js';
 import { getTicketTarget, type Ticket } from '../domain/ticket/ticket.js';
 
-/** Returns the error with which the ticket's node failed, from the first comparison that has one. */
+/**
+ * Returns the fatal error of the ticket's node. It is taken from the first `diff` query result in the ticket's evidence
+ * that contains one.
+ */
 export async function findFatalError(
   ticket: Ticket,
   readBody: (evidence: Evidence) => Promise<string>,

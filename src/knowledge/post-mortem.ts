@@ -112,7 +112,8 @@ function buildFrontMatter(
  * this ticket.
  */
 function listContradictedIncidents({ memory, proposals }: Ticket, cause: Hypothesis | null): string[] {
-  // A cause that only a probe could show is a different fault with the same symptom, and contradicts nothing.
+  // If the repair needed a probe (a query that the plan supplies to test for its cause), this ticket had a different
+  // fault with the same symptom. That does not contradict the past incident.
   if (proposals.findLast(({ end }) => end === 'ran')?.probe) return [];
   if (!memory?.likely || cause?.status !== 'confirmed' || cause.cause.class === memory.likely) return [];
   const misled = memory.hits.find((hit) => hit.cause.startsWith(`${memory.likely}/`) && !hit.contradicted);

@@ -60,7 +60,7 @@ export function recallKnowledge(
   const against = ({ document }: Match) =>
     getMetadataText(document, 'contradicted') || contradictions.get(document.name);
   const commonest = findLikelyCause(similarDocuments.filter((match) => !against(match)));
-  // Only a listed cause has queries of its own that can be run first.
+  // Ignore a cause that the subject does not define, because the subject has no queries to run first for it.
   const likely = question.causes.some((cause) => cause.class === commonest) ? commonest : null;
   const matches = [
     ...similarDocuments,
@@ -140,8 +140,8 @@ const scoreMatch = ({ isSameSymptom, isSameNode, likeness, cause }: Match): numb
 const byDate = (a: Match, b: Match): number => (a.document.at ?? '').localeCompare(b.document.at ?? '');
 
 /**
- * Returns the cause class of more than half of the confirmed incidents with this symptom. Uses only incidents on the
- * same node if there are any.
+ * Returns the cause class that accounts for more than half of the confirmed incidents with this symptom, or `null` if
+ * none does. If some of those incidents were on the same node, only they are counted.
  */
 function findLikelyCause(matches: readonly Match[]): string | null {
   const known = matches.filter(({ isSameSymptom, cause }) => isSameSymptom && cause?.isSure);
@@ -150,7 +150,10 @@ function findLikelyCause(matches: readonly Match[]): string | null {
   return classes.find((one) => classes.filter((other) => other === one).length > classes.length / 2) ?? null;
 }
 
-/** Finds causes that were confirmed on one target so often within a week that a different fix is needed. */
+/**
+ * Finds causes that were confirmed on the same target at least `RECURRENCE_THRESHOLD` times in the last week. Such a
+ * cause needs a different fix.
+ */
 function findRecurringCauses(matches: readonly Match[], now: Instant): Recurrence[] {
   const recentMatches = matches
     .filter(({ document, cause }) => cause?.isSure && isWithinWeek(document, now))
@@ -203,7 +206,10 @@ function toHit(
   };
 }
 
-/** Returns what tells this incident apart from others in which the same check failed. */
+/**
+ * Returns an incident's diagnosis, error and repair, which distinguish it from other incidents in which the same check
+ * failed.
+ */
 function getDetails(document: KnowledgeDocument): Pick<KnowledgeHit, 'claim' | 'error' | 'repair'> {
   const [claim, error, repair] = (['claim', 'error', 'cure'] as const).map((field) =>
     toOneLine(getMetadataText(document, field), MAX_DETAIL_LENGTH),

@@ -15,7 +15,7 @@ const CHECK_TIMEOUT_MS = 20_000;
 const RUN_TIMEOUT_MS = 60_000;
 const PLAY_TIMEOUT_MS = 300_000;
 
-/** A playbook and its prepared plays, keyed by each step's `play`. */
+/** A playbook and its prepared Ansible plays. The key in `plays` is the `play` field of the step that runs the play. */
 export interface PreparedPlaybook {
   readonly playbook: LoadedPlaybook;
   readonly plays: ReadonlyMap<string, PreparedPlay>;
@@ -79,8 +79,8 @@ function buildActions<P>(ready: PreparedPlaybook, subject: Subject<P>): readonly
 }
 
 /**
- * Builds the action for a step that runs a command on a host. Whether it may run depends on the preceding checks and on
- * who approved it.
+ * Builds the action for a playbook step that runs a command on a host. The action's precondition only requires that all
+ * parameters are known. Beyond that, the playbook's earlier check steps and its approval decide whether the step runs.
  */
 function buildCommandAction<P>(
   step: PlaybookStep,
@@ -121,7 +121,7 @@ const buildDryRunCall =
     return typed.kind === 'shell' ? { ...typed, command: toDryRunCommand(typed.command) } : typed;
   };
 
-/** Resolves a step's values for a target. An unknown value prevents the step from running. */
+/** Resolves the values of a step's placeholders for a target. If any value is unknown, the step cannot run. */
 function resolveStepValues(
   step: PlaybookStep,
   { playbook }: PreparedPlaybook,

@@ -29,7 +29,7 @@ export interface DraftDeps {
   readonly readBody: (evidence: Evidence) => Promise<string>;
 }
 
-/** Everything about a repair that a playbook repeats. */
+/** The parts of a ticket's repair that are copied into a playbook. */
 interface Repair {
   readonly probe: Probe;
   readonly difference: DifferenceValues | undefined;
@@ -37,8 +37,9 @@ interface Repair {
 }
 
 /**
- * Turns a ticket's verified repair into a playbook for any node of the same role. Returns `null` unless the repair had a
- * probe, consisted of typed changes and did not come from a playbook.
+ * Turns a ticket's verified repair into a playbook for any node of the same role. Returns `null` unless the repair had
+ * a probe (a query that shows whether the fault is present), consisted of typed changes and did not come from a
+ * playbook.
  */
 export async function draftPlaybook(ticket: Ticket, deps: DraftDeps): Promise<PlaybookDraft | null> {
   const past = ticket.proposals.findLast(({ end }) => end === 'ran');
@@ -63,7 +64,7 @@ export async function draftPlaybook(ticket: Ticket, deps: DraftDeps): Promise<Pl
 
 const unsuitable = (why: string): PlaybookDraft => ({ kind: 'unsuitable', why });
 
-/** Finds the probed fact in the newest comparison that has it. */
+/** Finds the difference that the probe tests for, in the newest `diff` query result for the node that contains it. */
 async function findDifference(
   { evidence }: Ticket,
   { probe, node }: { readonly probe: Probe; readonly node: string },
@@ -89,7 +90,9 @@ const PLACEHOLDERS = {
 };
 const DECLARED_FACTS = ['address', 'hostname', 'port'];
 const MAX_LINE_LENGTH = 300;
-/** Leaves room for the hash in a playbook's name. */
+/**
+ * Maximum length of the cause class in a playbook's name. It leaves room for the hash that is also part of the name.
+ */
 const MAX_CLASS_LENGTH_IN_NAME = 32;
 
 interface Origin {

@@ -9,10 +9,13 @@ import type { PlaybookDraft } from './draft.js';
 import { isPlaybookFile, type LoadedPlaybook, parseCheckedPlaybook } from './load.js';
 import { isProbed, type ProbedPlaybook } from './probed.js';
 
-/** Maximum number of drafts that wait for a decision in one folder. */
+/** Maximum number of draft playbooks that one folder may hold. */
 const MAX_DRAFTS = 100;
 
-/** Returns the folder that accepted playbooks go to: the subject's own playbook folder, or else one in the home. */
+/**
+ * Returns the folder for accepted playbooks. It is the subject's own playbook folder if there is one, and otherwise
+ * `playbooks` in Medic's home directory.
+ */
 export const getPlaybookFolder = (home: string, own?: string): string => own ?? join(home, 'playbooks');
 
 export const getDraftsFolder = (folder: string): string => join(folder, 'drafts');
@@ -21,8 +24,8 @@ const listFiles = async (folder: string): Promise<readonly string[]> =>
   (await readdir(folder).catch(() => [])).filter(isPlaybookFile).sort();
 
 /**
- * Reads the playbooks that have a probe, in the order of their names. The folder need not exist. A file that is not valid
- * is reported and skipped, so that a mistake in one does not stop a ticket.
+ * Reads the playbooks that have a probe (a query that shows whether their fault is present), sorted by name. The folder
+ * need not exist. An invalid file is reported and skipped, so that a mistake in one playbook does not stop a ticket.
  */
 export async function readProbedPlaybooks(
   folder: string,

@@ -15,7 +15,9 @@ export interface LoadedPlaybook extends PlaybookDefinition {
   /** Hash of the playbook file and everything that its plays could load. */
   readonly sha256: string;
   readonly isShipped: boolean;
-  /** The Ansible project of each of the playbook's plays, keyed by each step's `play`. */
+  /**
+   * The Ansible project of each of the playbook's plays. The key is the `play` field of the step that runs the play.
+   */
   readonly projects: ReadonlyMap<string, Project>;
 }
 
@@ -65,8 +67,8 @@ function hashPlaybook(own: string, projects: ReadonlyMap<string, Project>): stri
 }
 
 /**
- * Validates placeholders and returns the first problem. Each `{{name}}` must be a parameter or a fact, and free-text
- * parameters are not allowed in commands.
+ * Validates placeholders and returns the first problem. Each `{{name}}` must be a declared parameter or one of
+ * `TARGET_FACTS`. Free-text parameters are not allowed in commands.
  */
 function validatePlaceholders({ steps, parameters }: PlaybookDefinition): string | null {
   for (const [at, { check, run, on, describe, variables = {}, undo }] of steps.entries()) {

@@ -2,11 +2,14 @@ import type { Probe } from '../domain/diagnosis/probe.js';
 import type { Call } from '../domain/diagnosis/query.js';
 import { type Comparison, DIFF_API, type Difference, getDifferenceKey } from '../domain/drift/comparison.js';
 
-/** Returns the key of the fact that a call asks the `diff` API about, or `null` for any other call. */
+/**
+ * Returns the `fact` parameter of a call to the `diff` API, which names the one property of a node to compare. Returns
+ * `null` for any other call.
+ */
 export const getProbedFact = (call: Call): string | null =>
   call.kind === 'http' && call.api === DIFF_API ? new URLSearchParams(call.path.split('?')[1]).get('fact') : null;
 
-/** Finds the difference that a probe asks about in the JSON of a comparison. */
+/** Searches the JSON response of a `diff` query for the difference that a probe tests for. */
 export function findProbedDifference({ call }: Probe, comparisonJson: string): Difference | undefined {
   try {
     const { differences } = JSON.parse(comparisonJson) as Comparison;

@@ -7,18 +7,21 @@ import type { Difference } from '../domain/drift/comparison.js';
 import type { SubjectNode } from '../subject/capabilities/nodes.js';
 import { fillPlaceholders, isName, listPlaceholders, resolveParameters } from './fill.js';
 
-/** A playbook that recognises its own cause. All of its steps are typed changes. */
+/**
+ * A playbook with a probe, which is a query that shows whether the playbook's fault is present. All of its steps are
+ * typed changes (see docs/changes.md).
+ */
 export type ProbedPlaybook = PlaybookDefinition & { readonly probe: PlaybookProbe };
 
 export const isProbed = <T extends PlaybookDefinition>(playbook: T): playbook is T & ProbedPlaybook =>
   playbook.probe !== undefined;
 
-/** The healthy and the faulty value of a fact. */
+/** The two values of a node property that differs, such as a setting: the healthy value and the faulty one. */
 export type DifferenceValues = NonNullable<PlaybookProbe['difference']>;
 
 /**
- * Returns a difference's values. For a file, they are the changed lines. If the changes edit only some of those, the
- * others are unrelated and are left out.
+ * Returns the healthy and the current value of a difference. For a file, the values are the lines that differ. If the
+ * repair in `changes` edits only some of those lines, the rest are unrelated to the fault and are left out.
  */
 export function getDifferenceValues(difference: Difference, changes: readonly Change[]): DifferenceValues {
   const { name, healthy, current } = difference;

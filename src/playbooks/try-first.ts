@@ -14,13 +14,21 @@ import type { Subject } from '../subject/protocol.js';
 import { type FilledPlaybook, fillPlaybook, getDifferenceValues, type ProbedPlaybook } from './probed.js';
 import { findProbedDifference } from './probed-difference.js';
 
-/** Above every cause that the rules find by themselves, because a person has accepted the playbook. */
+/**
+ * Confidence in the cause of a playbook whose probe shows its fault. It is higher than for any cause that the rules
+ * find by themselves, because a person has accepted the playbook.
+ */
 const CONFIDENCE = 0.97;
-/** The confidence after the playbook was tried, which lets any other supported cause lead. */
+/**
+ * Confidence in the cause after its playbook was tried. It is low enough that any other supported cause ranks higher.
+ */
 const CONFIDENCE_AFTER_TRYING = 0.3;
-/** Maximum number of different queries that playbooks may spend in one ticket. Later playbooks are not tried. */
+/**
+ * Maximum number of distinct queries that playbook probes may run in one ticket. Playbooks whose queries exceed this
+ * limit are not tried.
+ */
 const MAX_QUERIES = 2 * MAX_CALLS_PER_QUERY;
-/** Number of times that a playbook is proposed if its proposal expires. */
+/** Maximum number of times that a playbook is proposed. It is proposed again only if its proposal expired. */
 const MAX_PROPOSALS = 3;
 
 export interface PlaybookDeps {
@@ -30,8 +38,9 @@ export interface PlaybookDeps {
 }
 
 /**
- * Wraps a reasoner so that playbooks with a probe are tried first. If a probe shows its fault on one of the ticket's
- * nodes, its playbook is proposed and the reasoner is not called. A playbook that does not match leaves no hypothesis.
+ * Wraps a reasoner so that playbooks with a probe are tried first. A probe is a query that shows whether the playbook's
+ * fault is present. If the fault is present on one of the ticket's nodes, the playbook is proposed and the reasoner is
+ * not called. No hypothesis is recorded for a playbook whose fault is absent.
  */
 export function tryPlaybooksFirst(reasoner: Reasoner, deps: PlaybookDeps): Reasoner {
   return {
@@ -84,13 +93,16 @@ async function decide(
   }
   const queries = new Map(candidates.map(getQuery).map((call) => [serializeCall(call), call]));
   const calls = [...queries.values()].slice(0, MAX_QUERIES).filter((call) => !findResult(call));
-  // A query that failed leaves an objection and no evidence, and is not asked for again.
+  // A query that could not run produces an entry in `refusals` instead of evidence. Do not request it again.
   if (calls.length === 0 || input.refusals.length > 0 || input.left.looks < 2 * MAX_QUERIES) return null;
   const nextStep: NextStep = { kind: 'look', why: "the playbooks' probes", calls: calls.slice(0, MAX_CALLS_PER_QUERY) };
   return { nextStep, hypotheses: [] };
 }
 
-/** A fact query only says that a fact differs. The whole comparison also says how. */
+/**
+ * Returns the query that tests for a playbook's fault. If the fault is a difference from the healthy state, this is the
+ * node's full `diff`, because the probe's own query shows only that a value differs and not what the value is.
+ */
 const getQuery = ({ difference, node, probe }: FilledPlaybook): Call => (difference ? buildDiffCall(node) : probe.call);
 
 const getCause = ({ playbook, node }: FilledPlaybook) => ({ class: playbook.cures[0] ?? playbook.name, target: node });
@@ -119,7 +131,11 @@ function propose(candidate: FilledPlaybook, id: EvidenceId): Pick<ReasonerResult
   };
 }
 
-/** Checks whether the playbook's cause already had a plan, or its draft was returned. Only expiry allows another try. */
+/**
+ * Checks whether a playbook was already tried. That is the case if a plan was proposed for its cause, or if its plan
+ * was sent back before it became a proposal. A playbook whose proposals all expired may be tried again, up to
+ * `MAX_PROPOSALS` times in total.
+ */
 function wasTried(candidate: FilledPlaybook, { proposals, board }: ReasonerInput): boolean {
   const past = proposals.filter(({ cause }) => formatCause(cause) === formatCause(getCause(candidate)));
   if (past.length === 0) return board.some(({ because }) => because === describeMatch(candidate));

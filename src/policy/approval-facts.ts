@@ -48,9 +48,9 @@ export function buildApprovalFacts({
 }
 
 /**
- * Returns the facts behind the decision on a typed change. Its long command is hashed, together with the prior state. A
- * change that takes nothing out of service does not depend on the state of any process, so its approval stays valid while
- * its target is in a crash loop.
+ * Returns the facts on which the policy decision for a typed change is based. The change's command is long, so the
+ * facts contain a hash of the command and of the state before the change. If the change takes no member out of service,
+ * the facts include no process status. Its approval then stays valid even while the target is in a crash loop.
  */
 export function buildChangeFacts(input: ApprovalFactsInput): ApprovalFacts {
   const { step, influence } = input;

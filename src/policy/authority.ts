@@ -103,6 +103,9 @@ function isCoveredByGrants(grants: readonly Grant[], { subject, steps, ruling }:
   return ruling !== 'unproven' || (approvableNames.has('unproven') && !steps.some(isIrreversible));
 }
 
-/** Restoring a file does not undo what its text did when it was executed. */
+/**
+ * Checks whether a step is irreversible. A change that adds executable text to a file counts as irreversible, because
+ * restoring the file does not undo the effects of running that text.
+ */
 const isIrreversible = ({ inverse, change }: Pick<Step, 'inverse' | 'change'>): boolean =>
   inverse.kind === 'irreversible' || change?.site?.addsCode === true;

@@ -183,8 +183,9 @@ const classifyWrapper = ({ host }: FlatArgv, inventory: Inventory): CommandClass
   host === undefined || isKnownHost(host, inventory) ? READ : restrictedQuery(`${host} is not in the host inventory`);
 
 /**
- * Folders whose programs are trusted to be what their names say. Container images keep some at the root. A `cat` from
- * any other folder could be anything, unless a classifier names its full path.
+ * Matches programs in the standard folders, where a program named `cat` is trusted to be the real `cat`. The root
+ * folder is included, because container images keep some programs there. A program in any other folder is treated as
+ * unknown, unless a classifier names its full path.
  */
 const PROGRAM_FOLDERS = /^((\/usr(\/local)?)?\/s?bin)?\/[^/]+$/;
 

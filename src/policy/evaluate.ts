@@ -239,7 +239,10 @@ function checkPrecondition(
   return createDecision('unproven', code, 'the host does not report the target as dead or frozen');
 }
 
-/** Checks whether a reversible command acts only on members that are already down, so that it takes nothing away. */
+/**
+ * Checks whether a reversible command acts only on members that are already down. Such a command takes no running
+ * member out of service.
+ */
 function affectsOnlyDownMembers(verdict: CommandClass, { members }: QuorumState): boolean {
   if (verdict.kind !== 'mutate' || !verdict.reversible || verdict.influence.unknown) return false;
   const affected = [...verdict.influence.touches, ...verdict.influence.takesAway];

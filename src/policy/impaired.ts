@@ -33,9 +33,9 @@ export function listOtherImpairedMembers({ members }: QuorumState, acted: readon
 const CLUSTER_TARGET = 'cluster';
 
 /**
- * Checks whether `target` is contained in `outer`. Everything is contained in itself and in the cluster. A member is
- * contained in a group if it votes in no other, so a PD member is in `pd`, but a store is not in any one of its
- * regions.
+ * Checks whether `target` is contained in `outer`. Every target is contained in itself and in the cluster. A member is
+ * contained in a group if that is the only group in which it votes. A PD member is therefore contained in `pd`, but a
+ * store is not contained in any region, because it votes in many.
  */
 export function isTargetWithin(target: Target, outer: Target, { groups }: QuorumState): boolean {
   if (target === outer || outer === CLUSTER_TARGET) return true;

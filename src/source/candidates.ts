@@ -47,7 +47,10 @@ function addDeployCandidates(
   ];
 }
 
-/** The highest confidence in a failing check as the cause, while a faulty deploy explains the failure. */
+/**
+ * Maximum confidence in a candidate cause that only restates a failing check. It applies while the evidence supports a
+ * faulty deploy, so that the deploy ranks higher.
+ */
 const MAX_SYMPTOM_CONFIDENCE = 0.5;
 
 const rankBelow = (

@@ -33,7 +33,10 @@ export interface RevisionChange {
   readonly now: Deploy;
 }
 
-/** Healthy running time after which the current revision itself becomes the last good one. */
+/**
+ * Once the current revision has run healthily for this long, it counts as the last good revision and its deploy is no
+ * longer a candidate cause.
+ */
 const KNOWN_GOOD_AFTER_MS = 60 * 60_000;
 
 /**
@@ -53,7 +56,8 @@ export function getRevisionChange({
 }
 
 /**
- * Returns the time at which the problem began if the good revision was still running then, or `null` if it began later.
+ * Returns the time at which the problem began, if that was before the deploy, while the last good revision was still
+ * running. Otherwise returns `null`.
  */
 export function getPreDeployFailureTime({ good }: RevisionChange, provenMs: number): Instant | null {
   // Allow a margin, because a new revision can cause harm between two polls, before it is seen running.

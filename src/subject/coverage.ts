@@ -2,7 +2,10 @@ import { NOT_AVAILABLE } from '../domain/diagnosis/evidence.js';
 import type { MissingSource } from './capabilities/status-reporting.js';
 import type { OpenSubject } from './type.js';
 
-/** Lists the sources that gave no data in this sample, including the hosts if Medic has access to none. */
+/**
+ * Lists the data sources that gave no data in this sample. If Medic cannot access any host, the list includes an entry
+ * for host access.
+ */
 export function listMissingSources<P>({ subject, hosts, noHostReason }: OpenSubject<P>, state: P): MissingSource[] {
   const noHosts = noHostReason !== undefined && hosts.size === 0;
   return [

@@ -36,11 +36,19 @@ export interface CandidateCause<P> {
   readonly repair?: RepairPlan;
   /** What a person can do about this cause. The default is the advice of the cause class. */
   readonly advice?: string;
-  /** True if the service needs to stay in this state for now, so that not even a playbook is proposed for the cause. */
+  /**
+   * True if the condition that this cause describes is needed for now, such as paused scheduling during a data import.
+   * No repair is then proposed, not even a playbook.
+   */
   readonly isNeeded?: boolean;
-  /** Set if the candidate only restates a failing check, so that it does not rule out a deploy as the cause. */
+  /**
+   * Set if the candidate only restates a failing check. Support for such a candidate does not rule out a deploy as the
+   * cause.
+   */
   readonly isSymptom?: true;
-  /** Set if this cause also explains the other supported ones, so that it does not compete with them. */
+  /**
+   * Set if this cause also explains the other supported causes. They are then not treated as competing explanations.
+   */
   readonly explainsOthers?: true;
   /** The way the ticket ends if this cause is confirmed and needs no repair. */
   readonly outcome?: CandidateOutcome;
@@ -48,7 +56,10 @@ export interface CandidateCause<P> {
 
 export interface CandidateOutcome {
   readonly conclusion: Conclusion;
-  /** For the conclusion `expected`, the expected condition that the cluster state must show. */
+  /**
+   * If `conclusion` is `expected`, the kind of expected condition that the cluster state must show, such as a planned
+   * stop.
+   */
   readonly expectation?: ExpectationKind;
   readonly why: string;
 }
@@ -59,7 +70,9 @@ export interface RepairPlan {
   readonly wouldHaveRefuted: string;
   readonly effect: string;
   readonly risk: string;
-  /** Shows whether the cause exists. It is required if the subject has no check of its own for the cause. */
+  /**
+   * A query that shows whether the cause is present. It is required if the subject has no recovery check for the cause.
+   */
   readonly probe?: Probe;
   readonly steps: readonly StepDraft[];
 }

@@ -26,8 +26,9 @@ export interface HealthCheck<P> {
    */
   readonly explainsUnknown?: true;
   /**
-   * The names of the checks that fail as a result of this one. While this check fails on a node, their violations on
-   * that node or on the whole cluster join its ticket. While it fails for the whole cluster, all their violations do.
+   * The names of other checks that fail as a result of this one. While this check fails on a node, violations of those
+   * checks on the same node or on the whole cluster join this check's ticket. While this check fails for the whole
+   * cluster, all violations of those checks join its ticket.
    */
   readonly explains?: readonly string[];
   check(state: P): CheckResult;

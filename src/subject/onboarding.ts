@@ -30,8 +30,8 @@ export interface Onboarding<Settings extends SubjectSettings> {
    */
   checkCredentials(settings: Settings, deps: DiscoveryDeps): Promise<void>;
   /**
-   * Returns the cluster spec that a lab needs to resemble this service. Throws the `unreadable` error if the service
-   * cannot be read. Omitted if there is no such lab.
+   * Reads the service's size and versions, so that a lab can be built to resemble it. Throws an error with the code in
+   * `unreadable` if the service cannot be read. Omitted if this type has no such lab.
    */
   readClusterSpec?(settings: Settings, deps: DiscoveryDeps): Promise<ClusterSpec>;
   /** Returns the hosts with the units or containers to check on each, if the type does not take them from `hosts[].services`. */

@@ -25,8 +25,8 @@ export interface KnownType {
   readonly title: string;
   readonly watch: Readonly<Record<ProfileName, WatchTimings>>;
   /**
-   * Returns the subject definition (checks, causes, actions and rules) that applies wherever the service runs, in the
-   * form used for a lab.
+   * Returns the type's checks, causes, actions and rules without connecting to a service. The result is the definition
+   * that a lab uses, and has nothing specific to one deployment.
    */
   describe(): Promise<Subject<unknown>>;
   /**
@@ -35,7 +35,10 @@ export interface KnownType {
    * @param settings - The subject's entry in medic.yaml. It is omitted for a lab.
    */
   checkSupport?(settings?: SubjectSettings): Promise<CheckSupport>;
-  /** A kind of source that uses this service's own protocol. */
+  /**
+   * A kind of data source for YAML health checks that is read through this service's own protocol, such as Redis
+   * `INFO`.
+   */
   readonly sourceProtocol?: SourceProtocol;
   /**
    * Opens a subject from one recorded cluster state, for a what-if run. `state` is the value that the subject's

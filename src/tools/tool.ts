@@ -9,7 +9,9 @@ import type { HttpResult } from '../subject/observer.js';
 export interface Tool {
   /** The name used in queries, such as `prometheus`. */
   readonly name: string;
-  /** The `host:port` that identifies shell commands that contact this tool. Omitted if no command can reach it. */
+  /**
+   * The tool's `host:port`, used to recognize shell commands that contact the tool. Omitted if no command can reach it.
+   */
   readonly endpoint?: string;
   /** The requests that are allowed. Anything else is forbidden, even with approval. */
   readonly reads: readonly HttpClassifier[];

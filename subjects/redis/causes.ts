@@ -17,7 +17,7 @@ import type { RedisState } from './state.js';
 
 type RedisCause = CauseClass<RedisState>;
 
-/** The names of the cause classes in {@link CAUSES}, other than those of failure modes. */
+/** The names of the cause classes in {@link CAUSES}, except those that are defined in `checks/failure-modes`. */
 export type CauseName = keyof typeof ADVICE;
 
 /** Checks that the server responds, and that its host shows the process running if Medic has access to that host. */

@@ -2,7 +2,10 @@ import type { ChangeSupport } from '../../src/subject/capabilities/changes.js';
 import { buildRedisCall, classifyRedisCommand } from './commands.js';
 import type { RedisState } from './state.js';
 
-/** Settings that decide which files the server overwrites, or whether Medic could still connect to roll back. */
+/**
+ * Settings that Medic must not change. They control which files the server overwrites, or could stop Medic from
+ * connecting to roll the change back.
+ */
 const UNSAFE_SETTING =
   /^(dir|dbfilename|append(file|dir)name|logfile|aclfile|port|bind.*|protected-mode|tls-.*|replicaof|slaveof)$/i;
 
@@ -12,7 +15,8 @@ const SERVER_ROLES = ['primary', 'replica', 'unknown'];
 export const REDIS_CHANGES: ChangeSupport<RedisState> = {
   getSettingAccess(_, node, name) {
     if (UNSAFE_SETTING.test(name)) return { refusal: `a change of ${name} could overwrite files or lock Medic out` };
-    // Setting names may contain digits, which a query for a pattern may not.
+    // Replace digits for this check only. Setting names may contain digits, but the classifier accepts only letters and
+    // hyphens in a read-only `CONFIG GET`.
     if (classifyRedisCommand(['CONFIG', 'GET', name.replaceAll(/\d/g, 'x')], node).kind !== 'read')
       return { refusal: `${name} may be a password` };
     return {

@@ -113,9 +113,9 @@ const KNOWN_MUTATIONS: readonly (readonly [RegExp, Partial<Mutation>])[] = [
 ];
 
 /**
- * Classifies the narrow forms of two commands that repairs use: disconnecting one client by its ID, and resetting one
- * named primary on a Sentinel. Both count as restoring service, so that they run only under their actions'
- * preconditions.
+ * Classifies two specific commands that repairs use: disconnecting one client by its ID, and resetting one named
+ * primary on a Sentinel. Both are marked `restorative`, because policy then requires the precondition of the
+ * corresponding action to hold.
  */
 function classifyTargetedRepair(commandArgs: readonly string[], node: Target | null): Mutation | null {
   if (node === null) return null;

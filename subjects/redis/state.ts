@@ -23,13 +23,16 @@ export interface RedisState {
   readonly history?: History;
 }
 
-/** Facts that come from comparing samples. They are kept in memory, so they start again when Medic restarts. */
+/** Facts that come from comparing samples. They are kept in memory, so they are lost when Medic restarts. */
 export interface History {
   /** Time of the first sample. */
   readonly startedAt: Instant;
   /** Set for a one-off command such as `medic review`, which reports a problem however briefly it was seen. */
   readonly isOnDemand?: true;
-  /** The time since which each current condition has been true, by a key from `state/durations.ts`. */
+  /**
+   * The start time of each condition that is currently true, such as a link being down. The keys are defined in
+   * `state/durations.ts`.
+   */
   readonly since: Readonly<Record<string, Instant>>;
   /** Recent events. Those of one kind are sorted oldest first. */
   readonly events: readonly HistoryEvent[];
@@ -184,7 +187,7 @@ export interface Counts {
   readonly refused: Readonly<Record<Refusal, number>>;
   /** Number of commands that were rejected with `NOAUTH` or `WRONGPASS`. */
   readonly authFailures?: number;
-  /** Number of changes since the last snapshot, which resets it. */
+  /** Number of changes to the data since the last snapshot. Each snapshot resets this count. */
   readonly writes?: number;
   /** Bytes written to the replication stream. */
   readonly streamBytes?: number;

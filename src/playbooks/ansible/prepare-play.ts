@@ -9,8 +9,9 @@ import type { Project } from './project.js';
 import { restrictAnsibleConfig } from './settings.js';
 
 /**
- * A callback plugin that makes `ansible-playbook` exit with 1 when no task reached a host. Ansible itself exits with 0 when the host of
- * `--limit` is in no group that a play names, and has no setting that changes this.
+ * A callback plugin that makes `ansible-playbook` exit with 1 if no task ran on any host. Without it, Ansible exits
+ * with 0 when the host passed to `--limit` is not in any group that a play targets. Ansible has no setting that changes
+ * this.
  */
 const REQUIRE_HOST_PLUGIN = {
   path: 'plugins/callback/medic_require_host.py',

@@ -65,7 +65,10 @@ export function classifyChange(
   };
 }
 
-/** Refuses a start that could lose data. If an earlier step may bring the data back, the check waits until it has run. */
+/**
+ * Refuses to start a member if that could lose data. If an earlier step of the plan moves or mounts something, it may
+ * restore the data, so the check is deferred until the plan runs.
+ */
 function checkStart(
   { change, site, isRollback }: PreparedChange,
   { quorum, phase }: Pick<ChangeContext, 'quorum' | 'phase'>,

@@ -7,8 +7,8 @@ type UnitChange = Extract<Change, { kind: 'control-unit' }>;
 type NetworkChange = Extract<Change, { kind: 'network' }>;
 
 /**
- * Returns what a step does to its unit. Restarting a unit that is down only starts it, so that the step takes nothing
- * out of service even if the unit has recovered by the time it runs.
+ * Returns the operation that a step actually performs on its unit. A restart of a unit that is down is replaced by a
+ * start. The step then takes nothing out of service, even if the unit has recovered by the time the step runs.
  */
 export const getEffectiveOperation = ({ operation }: UnitChange, { unit }: ChangeSite): UnitOperation =>
   operation === 'restart' && (unit?.status === 'failing' || unit?.status === 'stopped') ? 'start' : operation;
@@ -20,7 +20,7 @@ interface HostMembers {
   readonly target: Target;
   /** The members on the host that are not known to be down. */
   readonly neighbours: readonly Target[];
-  /** Those of them that are in service. */
+  /** The members in `neighbours` that are in service. */
   readonly unimpaired: readonly Target[];
 }
 
@@ -43,7 +43,7 @@ export function listDisruptedMembers(
   return isRollback ? neighbours.filter((member) => member === target) : neighbours;
 }
 
-/** Checks whether a change can cut off a working member as well as repair a broken one. */
+/** Checks whether a change that is meant to repair one member could also disrupt the traffic of a working member. */
 export function mayDisturbTraffic(change: Change, before: string | null): boolean {
   if (change.kind === 'set-sysctl') return change.name.startsWith('net.');
   if (change.kind === 'set-interface')
@@ -59,7 +59,10 @@ function blocksTraffic(change: Change, isRollback: boolean): boolean {
   return getEntryRole(change) === (isAdded ? 'blocks' : 'carries');
 }
 
-/** Returns whether an entry blocks traffic or carries it. A route to one network or a routing rule may do either. */
+/**
+ * Returns whether a network entry, such as a firewall rule or a route, blocks traffic or carries it. A route to one
+ * network or a routing rule may do either.
+ */
 function getEntryRole({ table, entry }: NetworkChange): 'blocks' | 'carries' | 'either' {
   switch (table) {
     case 'iptables':
@@ -87,7 +90,10 @@ const LOGIN_PATHS = [
 const NETWORK_UNIT =
   /^(sshd?|dropbear|network(ing)?|NetworkManager|systemd-(networkd|resolved)|firewalld|ufw|nftables|ip6?tables|netfilter-persistent|fail2ban|wg-quick|openvpn|tailscaled|dhcpcd|sssd|nscd)\b/;
 
-/** Checks whether a change could cut Medic off from the host, so that the host must be able to roll it back alone. */
+/**
+ * Checks whether a change could cut Medic off from the host. The host must be able to roll back such a change without
+ * Medic.
+ */
 export function canCutOffHost(change: Change, { realPath, realTo, unit, journal }: ChangeSite): boolean {
   if (change.kind === 'network' || change.kind === 'set-interface') return true;
   if (change.kind === 'set-sysctl') return change.name.startsWith('net.');

@@ -1,7 +1,7 @@
 import type { Change } from '../../domain/changes/change.js';
 import type { ChangeSite } from '../../domain/changes/prepared.js';
 
-/** Places whose files the system runs, sources or takes commands from. */
+/** Paths of files that the system executes, sources or reads commands from. */
 const EXECUTED_PATHS = [
   /^\/etc\/(ana)?cron|^\/var\/spool\/(cron|at)|^\/etc\/(rc[.\d]|init|profile|bash|zsh|csh|environment|ld\.so)/,
   /^\/etc\/(default|sysconfig|apt|dnf|yum|update-motd\.d|network\/if-[^/]+|NetworkManager\/dispatcher\.d)(\/|$)/,
@@ -10,14 +10,20 @@ const EXECUTED_PATHS = [
 ];
 const UNIT_PATH = /\/systemd\/(system|user|transient|generator)|\.(service|socket)(\.d\/[^/]+)?$/;
 
-/** A comment, a section or a one-word setting. Any other line of a unit may be part of a command. */
+/**
+ * Matches a harmless line of a systemd unit file: a comment, a section header or a setting with a one-word value. Any
+ * other line may be part of a command.
+ */
 const PLAIN_UNIT_LINE = /^\s*(?:[#;][^\\]*|\[\w+\]|(?!Exec|Environment|Standard)[A-Z]\w*\s*=\s*[\w.:%@/-]*)\s*$/;
 
-/** Configuration files are often deployed with an executable mode that has no meaning. */
+/** Matches configuration files. They are often deployed with execute permission, although they are never executed. */
 const CONFIGURATION_PATH = /\.(toml|ya?ml|json|conf|cnf|ini)$/;
 const EXECUTABLE = 0o111;
 
-/** What the host reports about an existing file: it starts with `#!`, or only has an executable mode. */
+/**
+ * The kind of an existing file, as its host reports it. A `script` starts with `#!`. An `executable` only has execute
+ * permission.
+ */
 export type ProgramKind = 'script' | 'executable';
 
 /** Lists the lines that a change adds to a file, without blank ones. */

@@ -34,7 +34,10 @@ export function checkHostChange(change: Change, site: ChangeSite, limits: PathLi
 const RESOURCES = ['as', 'core', 'cpu', 'data', 'fsize', 'locks', 'memlock', 'nofile', 'nproc', 'sigpending', 'stack'];
 
 const TUNABLE = /^((net|vm|fs)\.|kernel\.(pid_max|threads-max|numa_balancing|sched_|shm|sem$|msg))/;
-/** Parameters that trigger an action, run a program or protect the host. */
+/**
+ * Matches sysctl parameters that must not be changed, because they trigger an action, run a program or protect the
+ * host.
+ */
 const NOT_TUNABLE =
   /\.\.|drop_caches|compact_memory|stat_refresh|flush$|binfmt_misc|protected_|suid_dumpable|mmap_min_addr|_key$|secret/;
 
@@ -48,10 +51,16 @@ function checkMountOptions(change: Change): Refusal | null {
 
 const WORDS = String.raw`(?: +\w[\w./:%@-]*)`;
 const NAME = String.raw`\w[\w.-]*`;
-/** `--modprobe`, its abbreviations and `-M` are left out, because they would run a program. */
+/**
+ * Matches one allowed iptables argument. `--modprobe`, its abbreviations and `-M` are excluded, because they would run
+ * a program.
+ */
 const IPTABLES_WORD = String.raw`!|-[sdpiomjgf]|--(?!mod?\b|modp|ta)[a-z][\w-]*|\w[\w./:,+-]*|--(?:comment|log-prefix) "[^"\\]*"`;
 
-/** The accepted form of each table's entries. None can hold an option of the tool itself, or a second command. */
+/**
+ * The accepted format of an entry in each network table, such as a firewall rule or a route. No format allows a second
+ * command, or an option that controls the tool instead of describing the entry.
+ */
 const ENTRY_FORMATS: Readonly<Record<NetworkTable, { readonly pattern: RegExp; readonly example: string }>> = {
   route: { pattern: /^[\w:][\w./:]*(?: +[\w:][\w./:@-]*)*$/, example: '10.0.2.0/24 via 10.0.1.1 dev eth0' },
   'routing-rule': { pattern: /^\d+:(?: +[\w:][\w./:-]*)+$/, example: '100: from all to 10.0.2.4 lookup 7' },
@@ -77,7 +86,7 @@ const ENTRY_FORMATS: Readonly<Record<NetworkTable, { readonly pattern: RegExp; r
 /** Units without which the host, its logins or its containers do not work. */
 const ESSENTIAL_UNIT = /^(sshd?|dropbear|systemd|dbus|polkit|user|getty|init|rescue|emergency)([-@.]|$)/;
 const CONTAINER_ENGINE = /^(docker|containerd|podman|crio|kubelet)\./;
-/** Essential units that may be started, because they only provide a service. */
+/** Essential units that a plan may start, because starting them only makes a service available, such as SSH or DNS. */
 const STARTABLE_UNIT = /^(sshd?|systemd-(networkd|resolved|timesyncd|journald))\./;
 
 function checkUnit(

@@ -6,7 +6,7 @@ import type { SelfScope } from '../classifiers/self.js';
 import { literal } from '../shell/words.js';
 import { forbid, forbidSelf, isOwnUnit, type Refusal } from './refusal.js';
 
-/** What limits the changes on a host. */
+/** The restrictions on which paths may be changed on a host. */
 export interface PathLimits {
   readonly self: SelfScope;
   /** For a lab, the only directories that may be changed. They may be inside Medic's home. */
@@ -29,7 +29,7 @@ const distinct = (...paths: readonly (string | undefined)[]): readonly string[] 
   ...new Set(paths.flatMap((path) => (path === undefined ? [] : [normalisePath(path)]))),
 ];
 
-/** Kinds that affect everything below their path. */
+/** Kinds of change that affect everything under their path. */
 const REPLACING_KINDS: readonly PathChange['kind'][] = ['move', 'set-symlink', 'mount'];
 
 /** Kernel interfaces and the files that decide who may log in, in addition to the paths that no query may read. */
@@ -101,8 +101,9 @@ const NOT_DATA =
   /^\/(etc|usr|lib|run\/systemd|var\/log)\/|\/(conf|config|scripts|bin)\/[^/]+$|\.(toml|ya?ml|cnf|ini|service|sh)$/;
 
 /**
- * Applies the data guard. Two changes may fill the place of a data directory, because they cannot replace anything: a move
- * never overwrites, and the command for a mount refuses to hide a data directory that has content.
+ * Refuses a change that could alter a data directory. A move or a mount may have a data directory as its destination,
+ * because neither can replace existing data. A move never overwrites, and the mount command refuses to mount over a
+ * data directory that is not empty.
  */
 function checkData(
   change: PathChange,
@@ -117,7 +118,7 @@ function checkData(
     (change.kind === 'move' ? findContaining(destinations, site) : findOverlap(destinations, site));
   if (directory !== undefined)
     return forbid(`it would alter the data directory ${directory}, where only owners, modes and attributes may change`);
-  // Until the host has resolved the path, it is not known what the path is.
+  // Skip the remaining check until the host has resolved the path, because a symlink could point anywhere.
   if (!site.hasUnknownData || site.realPath === undefined || change.kind === 'create-directory') return null;
   const unknown = [site.realPath, change.kind === 'move' ? site.realTo : undefined].find(
     (path) => path !== undefined && !NOT_DATA.test(path),

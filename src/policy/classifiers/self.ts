@@ -7,7 +7,7 @@ import { getStaticPathPrefix, isWithin, normalisePath } from './paths.js';
 export interface SelfScope {
   /**
    * Absolute paths: the home directory (journal, evidence and credentials), policies/, agents/, playbooks/ and the
-   * chaos journal.
+   * journal of faults that `medic chaos` injected.
    */
   readonly paths: readonly string[];
   /** `host:port` of Temporal, its UI and Medic's own listeners. */

@@ -145,8 +145,8 @@ function toOptionSpec(reader: ReadOnlySpec): OptionSpec {
 }
 
 /**
- * Creates one classifier per subcommand for a program such as `kubectl`. Each key lists subcommands of the same kind,
- * separated by commas. Each word of a subcommand is a regular expression.
+ * Creates one classifier per subcommand for a program such as `kubectl`. Each key of `subcommands` is a comma-separated
+ * list of subcommands that share one specification. Each word of a subcommand is a regular expression.
  */
 export const buildSubcommandClassifiers = (
   program: string,

@@ -159,8 +159,8 @@ const isSubstitution = ({ type }: bash.SyntaxNode): boolean =>
   type === 'CommandExpansion' || type === 'ProcessSubstitution' || type === 'ArithmeticCommandExpansion';
 
 /**
- * Refuses a here-document inside a substitution. Bash 5.2 prints a substitution and parses it again, dropping a `;`
- * after a here-document, so `a; X=1 b` becomes `a X=1 b`.
+ * Refuses a here-document inside a substitution. Bash 5.2 converts a parsed substitution back to text and parses it
+ * again. In doing so it drops a `;` that follows a here-document, so `a; X=1 b` becomes `a X=1 b`.
  */
 function checkHereDocument(node: bash.SyntaxNode, { within }: WalkContext): Refusal | null {
   if (node.type !== 'HereDoc' || within === 'script') return null;

@@ -3,7 +3,10 @@
  * it.
  */
 export interface Catalogue {
-  /** The causes that the subject can verify. Any other needs a probe. */
+  /**
+   * The causes for which the subject has a recovery check. A plan for any other cause must include a probe, which is a
+   * query that shows whether the fault is present.
+   */
   readonly causes: readonly { readonly class: string; readonly title: string }[];
   /**
    * Cause classes whose symptoms resemble a resource shortage. They must be refuted before nodes are scaled, moved or

@@ -129,7 +129,10 @@ function formatProposal(past: PastProposal): string {
 /** Checks whether a proposal's note can contain the output of a step or of a health check. */
 const mayQuoteOutput = ({ end }: PastProposal): boolean => end === 'not-run' || end === 'undone';
 
-/** Marks the part of each refusal that repeats such a note or a verification result. */
+/**
+ * Formats the refusals for the model. Any part that quotes a past proposal's step output or verification result is
+ * marked as untrusted.
+ */
 function formatRefusals({ refusals, proposals }: ReasonerInput): string[] {
   const outputs = proposals.flatMap((past) => [mayQuoteOutput(past) ? past.note : '', past.verification ?? '']);
   return refusals.map((refusal) => {
@@ -167,8 +170,8 @@ function formatExcerpts(evidence: readonly Evidence[]): string {
 
 function formatExcerpt({ id, head, tail, bytes }: Evidence): string {
   const shown = tail === '' ? head.trimEnd() : `${head.trimEnd()}\n[...]\n${tail.trimEnd()}`;
-  // Control characters are escaped, so a complete response is never shorter than the original, apart from trailing
-  // newlines.
+  // `head` contains the whole response if it is at least as long as the original. Escaping control characters can only
+  // make it longer, and only trailing newlines are removed.
   const isWhole = tail === '' && Buffer.byteLength(head) >= bytes;
   return `${markUntrusted(shown, id)}${isWhole ? '' : `\n(truncated; read_evidence has all ${bytes} bytes of ${id})`}`;
 }

@@ -35,7 +35,10 @@ export function buildCauseSchema({ causes }: Catalogue) {
   });
 }
 
-/** Builds the schema of a read-only query. `node` is the schema of an HTTP query's member. */
+/**
+ * Builds the schema of a read-only query. `node` is the schema of the field that names the node to which an HTTP query
+ * is sent.
+ */
 export function buildQuerySchema({ hosts, apis }: Catalogue, node: z.ZodType<string | null | undefined>) {
   return z
     .discriminatedUnion('kind', [

@@ -3,10 +3,13 @@ import type { ReasonerInput } from '../../domain/diagnosis/reasoner-input.js';
 import type { ReasonerTools } from '../reasoner.js';
 import { getEvidenceNumber } from './input-text.js';
 
-/** A command's output of up to this size is shown whole, because that costs less than a call to read it. */
+/**
+ * Command output up to this size is shown to the model in full, because that costs less than an extra model call to
+ * read it.
+ */
 const MAX_WHOLE_BYTES = 4_096;
 
-/** Replaces the excerpt of each short command output that the model has not seen with the whole output. */
+/** Replaces excerpts with the full output, for each short command output that the model has not seen yet. */
 export async function widenExcerpts(
   input: ReasonerInput,
   { seenUpTo, body }: { readonly seenUpTo: number; readonly body: ReasonerTools['body'] },

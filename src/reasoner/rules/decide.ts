@@ -58,8 +58,8 @@ function decideWithoutCause<P>({ digest, board, target }: Omit<DecisionInput<P>,
 }
 
 /**
- * Reruns the queries of an undecided hypothesis if the last plan was sent back because of it. The results may have
- * changed, so this is done before proposing again.
+ * Reruns the queries of an undecided hypothesis if the last plan was sent back because that hypothesis was still open.
+ * The results may have changed since, so the queries run before the plan is proposed again.
  */
 function requeryOpenHypotheses<P>(reasonerInput: ReasonerInput, hypotheses: Hypotheses<P>): NextStep | null {
   const { end, note } = reasonerInput.proposals.at(-1) ?? {};
@@ -107,7 +107,8 @@ interface ProposeInput<P> extends Pick<DecisionInput<P>, 'digest' | 'board'> {
 function propose<P>({ digest, board, leading, cure }: ProposeInput<P>): NextStep {
   const { wouldHaveRefuted, ...plan } = cure;
   const { suspect, assessment } = leading;
-  // Medic runs a probe itself, so the probe is the test.
+  // A plan with a probe needs no separate query that could refute its cause, because Medic runs the probe to test for
+  // the cause.
   if (plan.probe) return { kind: 'propose', proposal: { ...plan, cause: suspect.cause, evidence: assessment.for } };
   const test = findRefutationTest(digest, leading);
   const alternative = findAlternative(board, leading);

@@ -14,9 +14,9 @@ export interface RecoveryInput<P> {
 }
 
 /**
- * Concludes that the problem was transient only if nothing is violated, every ticket-opening check passes on the fresh
- * cluster state, and no action ran. After an action, verification decides instead of the reasoner. It also does not
- * conclude while an intermittent cause may return.
+ * Concludes that the problem was transient. This requires that nothing is violated, that every check that can open a
+ * ticket passes on the fresh cluster state, and that no intermittent cause may return. It also requires that no action
+ * ran, because after an action it is verification that decides the outcome.
  */
 export function concludeIfHealthy<P>({ digest, checks, picture }: RecoveryInput<P>): NextStep | null {
   if (digest.violations.length > 0 || hasActed(digest) || hasIntermittentCause(digest.board)) return null;

@@ -3,7 +3,10 @@ import type { Target } from '../../domain/ids.js';
 
 /** Optional support for the typed changes that need knowledge of the service. See docs/changes.md. */
 export interface ChangeSupport<P> {
-  /** Returns the calls for one runtime setting of a node, or the reason why Medic may not change it. */
+  /**
+   * Returns the calls that read and write one runtime setting of a node, or the reason why Medic may not change the
+   * setting.
+   */
   getSettingAccess?(state: P, target: Target, name: string): SettingAccess | { readonly refusal: string };
   /** The routine administrative calls that a plan may make. */
   readonly adminCalls?: readonly AdminCall[];
@@ -13,7 +16,9 @@ export interface SettingAccess {
   readonly read: HttpCall;
   /** Extracts the value from the response to `read`. Returns `null` if the service has no such setting. */
   parse(body: string): string | null;
-  /** Builds the call that sets a value. `prior` shows the type of the setting. */
+  /**
+   * Builds the call that sets a value. `prior` is the previous value, from which the setting's data type is inferred.
+   */
   write(value: string, prior: string): HttpCall;
 }
 

@@ -19,9 +19,9 @@ export interface Investigation<P> {
   /** Lists conditions in the cluster state that look wrong but are expected. If omitted, there are none. */
   expectations?(state: P): readonly Expectation[];
   /**
-   * Lists the health checks that a user may have in mind when asking about a member that passes all checks. The rules
-   * investigate as if the check whose keywords match had failed, or the first check if none matches. If omitted, there
-   * are none.
+   * Lists the health checks that a user's question may be about, when the member in question passes all checks. The
+   * rules pick the check whose keywords appear in the question, or else the first one, and investigate as if it had
+   * failed. If omitted, there are none.
    */
   checkAliases?(state: P, target: Target): readonly CheckAlias[];
   /**

@@ -23,7 +23,8 @@ export interface Playbook extends Omit<RepairPlan, 'steps'> {
   readonly steps: number;
   readonly sha256: string;
   /**
-   * True for a built-in playbook, which is used if the catalogue has no repair. A user's own playbook takes precedence.
+   * True for a built-in playbook, which is used only if the subject's rules have no repair for the cause. A user's own
+   * playbook takes precedence over both.
    */
   readonly isShipped: boolean;
 }

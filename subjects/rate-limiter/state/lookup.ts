@@ -32,8 +32,8 @@ export const describeLimitChanges = (changes: readonly LimitChange[]): string =>
 const CACHE_FULL_RATIO = 0.95;
 
 /**
- * Checks whether a node's cache is full. A full cache cannot store short-lived refusals, so every repeated refusal
- * needs a Redis call.
+ * Checks whether a node's cache is full. A node caches its rejections of calls for a short time. If the cache is full,
+ * the node has to query Redis for every repeated rejection.
  */
 export const isCacheFull = ({ cache }: NodeStatus): boolean => cache.entries >= CACHE_FULL_RATIO * cache.capacity;
 

@@ -9,8 +9,8 @@ import { listAllSentinelViews, type SentinelView } from '../state/sentinel-votes
 import type { RedisState } from '../state.js';
 
 /**
- * Makes one Sentinel forget the dead Sentinels that it lists for a primary. The target is the Sentinel and its name for
- * that primary, such as `sentinel-1 mymaster`.
+ * Makes one Sentinel forget the dead Sentinels that it lists for a primary. The target consists of the Sentinel's name
+ * and the name under which it monitors the primary, such as `sentinel-1 mymaster`.
  */
 export const resetSentinel: Action<RedisState> = {
   name: 'reset-sentinel',
@@ -20,7 +20,8 @@ export const resetSentinel: Action<RedisState> = {
   call: (target) => buildRedisCall(getTargetServer(target), 'SENTINEL', 'RESET', getTargetSetting(target)),
   inverse: () => ({ kind: 'none', why: 'a Sentinel that comes back is listed again automatically' }),
   isDone: (state, target) => checkView(state, target, (view) => checkResetIsComplete(state, view)),
-  // A Sentinel asks the primary for its replicas every 10 s.
+  // After a reset, a Sentinel rediscovers the replicas by asking the primary, which it does every 10 s. Allow time for
+  // several attempts.
   timeoutMs: 40_000,
 };
 
@@ -41,13 +42,14 @@ function checkView(state: RedisState, target: Target, check: (view: SentinelView
     : unknown(`${getTargetServer(target)} does not report a primary named ${getTargetSetting(target)}`);
 }
 
-/** Lists the dead Sentinels in a Sentinel's list that Medic has never seen alive. */
+/** Lists the Sentinels that this Sentinel reports as down and that Medic has never seen alive. */
 export const listLeftoverSentinels = (state: RedisState, { downSentinels = [] }: SentinelView): readonly Target[] =>
   downSentinels.filter((name) => findNode(state, name) === null);
 
 /**
- * Checks that a reset loses nothing. A Sentinel learns the replicas from the primary, so it would not find them again
- * while the primary is down. It would also forget a dead old primary, which would then return as a second primary.
+ * Checks that a reset would not make the Sentinel forget a node that it still needs. A Sentinel discovers replicas
+ * through the primary, so it could not rediscover them while the primary is down. It would also forget a former primary
+ * that is down, and that server would later come back as a second primary.
  */
 export function checkResetIsSafe(state: RedisState, view: SentinelView): CheckVerdict {
   const { name, set, primary, flags, sentinel } = view;

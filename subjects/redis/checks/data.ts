@@ -33,8 +33,8 @@ export const acceptsWritesCheck: RedisHealthCheck = {
 };
 
 /**
- * Returns the replica whose loss makes a primary reject writes under `min-replicas-to-write`, so that both share that
- * replica's ticket.
+ * Returns the missing replica that makes a primary reject writes under `min-replicas-to-write`. The violation then
+ * targets that replica, so that the rejected writes and the missing replica share one ticket.
  */
 function findMissingReplica(state: RedisState, name: Target | null): Target | undefined {
   const primary = state.servers.find((server) => server.name === name);

@@ -33,7 +33,10 @@ export const respondsCheck: RedisHealthCheck = {
   },
 };
 
-/** Lists the nodes on the same host as the given node if none of them responds, because that is one event. Primaries come first. */
+/**
+ * Lists all nodes on the given node's host, primaries first, if none of them responds. Their failures then count as one
+ * incident. Returns an empty list otherwise.
+ */
 function listNodesOfLostHost(nodes: readonly (Server | Sentinel)[], name: Target | null): readonly Target[] {
   const { host } = parseAddress(nodes.find((node) => node.name === name)?.address ?? '');
   const here = nodes.filter(({ address }) => parseAddress(address).host === host);
@@ -48,7 +51,8 @@ function checkNodeResponds(node: Server | Sentinel): Finding {
   if (reach.value.kind === 'refuses' && !isAtClientLimit(node))
     return broken('high', `${name} cannot be queried: ${reach.value.why}`);
   const info = 'info' in node && node.info.known ? node.info.value : null;
-  // A replica loads data at the end of every full sync, which `replicates` limits in time.
+  // Only a primary fails this check while loading. A replica loads data at the end of every full sync, and the
+  // `replicates` check reports a sync that takes too long.
   return info?.isLoading && info.role === 'primary' ? broken('medium', `${name} is still loading its data`) : PASSED;
 }
 
@@ -89,7 +93,8 @@ function checkPrimary(state: RedisState, set: Target): Finding {
   if (failover.kind === 'none' || isSetWithoutSlots(state, set)) return PASSED;
   const [first, ...others] = listServersInSet(state, set);
   if (first && [first, ...others].every(({ reach }) => !reach.known)) return unknownWithout(first.reach);
-  // A server that has never responded could be a working primary, unless its replicas have lost it too.
+  // A server that has never responded to Medic could still be a working primary. It counts as lost only if no replica
+  // is connected to it.
   const isLost = (server: Server) =>
     isUnresponsive(server) && (getLastInfo(server) !== null || !listFollowers(state, server).some(isLinkUp));
   const isUnsure =

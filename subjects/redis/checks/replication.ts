@@ -33,8 +33,8 @@ export const replicationCheck: RedisHealthCheck = {
 };
 
 /**
- * Returns the server whose ticket a broken link belongs to. That is the upstream server if it is down or has lost all
- * of its several replicas, and otherwise the replica.
+ * Returns the server to use as the target for a broken replication link. That is the upstream server if it is down, or
+ * if it has several replicas and all their links are down. Otherwise it is the replica.
  */
 function findBlamedServer(state: RedisState, name: Target | null): Target | null {
   const replica = state.servers.find((server) => server.name === name);
@@ -63,7 +63,8 @@ function checkReplica(state: RedisState, server: Server): Finding {
     return broken('high', `${name} has received nothing from its primary ${link.address} ${silence}`);
   }
   if (listPrimaries(state, set).length === 0) return UNKNOWN;
-  // A replica does not serve its own replicas while its link is down, so the check reports only the top of a chain.
+  // A replica does not serve its own replicas while its link is down. In a replication chain, report only the broken
+  // link that is closest to the primary.
   if (upstream && isLinkDown(upstream) && upstream.upstream !== name && upstream !== server)
     return { kind: 'unknown', unavailable: true };
   if (!isInFullSync(state, server))

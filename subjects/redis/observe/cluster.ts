@@ -27,7 +27,10 @@ const MAX_OPEN_SLOTS = 10;
 /** Index of the first slot range among the words of a `CLUSTER NODES` line. */
 const FIRST_SLOT_WORD = 8;
 
-/** Extracts what is particular to one node's `CLUSTER NODES` reply: its slot map and its own open slots. */
+/**
+ * Extracts one node's own view from its `CLUSTER NODES` reply: its slot map, and the slots that it is migrating or
+ * importing.
+ */
 export function parseClusterView(nodes: string, cluster: ClusterState): ClusterView {
   const lines = listNodeLines(nodes).map((line) => line.split(' '));
   const owners = lines.flatMap((words) => {

@@ -69,8 +69,8 @@ export function mergeNodeObservations(
     ]),
   );
   const isHearsay = ({ kind, address }: NodeObservation) => kind === null && !given.includes(address);
-  // A Sentinel never forgets a node by itself. An old entry that Medic has never seen alive is not a member, although
-  // the `sentinel-quorum` check still counts a dead Sentinel's vote.
+  // A Sentinel keeps listing a dead node until it is reset. If Medic has never seen such a node alive, it does not
+  // treat the node as a member. The `sentinel-quorum` check still counts a dead Sentinel when it computes the majority.
   const isLeftover = (one: NodeObservation) =>
     isHearsay(one) && one.reach.kind === 'silent' && down.has(one.address) && stale.has(one.address);
   const nodes = [...first.values()]
@@ -88,7 +88,10 @@ export function mergeNodeObservations(
   };
 }
 
-/** Returns the address that a server replicates from. If the server is down, other nodes or its last `INFO` tell. */
+/**
+ * Returns the address that a server replicates from. If the server is down, the address comes from other nodes' reports
+ * or from its last `INFO`.
+ */
 const getUpstreamAddress = (
   { address, info, before }: DiscoveredNode,
   getReportedPrimary: DiscoveredNodes['getReportedPrimary'],
@@ -123,7 +126,10 @@ export function composeTopology(found: ComposeInput): Pick<RedisState, 'servers'
   };
 }
 
-/** Returns the view that most cluster nodes share, so that one isolated or reset node does not speak for the cluster. */
+/**
+ * Returns the view that most cluster nodes share, so that the view of one isolated or reset node is not taken as the
+ * state of the whole cluster.
+ */
 function chooseClusterState(nodes: readonly DiscoveredNode[]): RedisState['cluster'] {
   const common = findCommonView(nodes);
   const node =

@@ -16,12 +16,16 @@ interface LastPrimary {
   readonly at: Instant;
 }
 
-/** Creates a function that adds to each cluster state what the earlier ones showed. */
+/**
+ * Creates a function that adds `history` to each cluster state. The history has the events and durations found by
+ * comparing the state with earlier ones.
+ */
 export function createHistoryRecorder(isOnDemand?: true): (state: RedisState) => RedisState {
   const primaries = new Map<Target, LastPrimary>();
   let previous: RedisState | null = null;
   return (state) => {
-    // A ticket's sample can overlap a routine one. The older of the two must not look like a change back.
+    // A ticket's sample can run concurrently with a routine one, so samples can arrive out of order. Do not record the
+    // older one, because it would look as if a change had been reversed.
     if (previous && state.at < previous.at) return { ...state, history: previous.history };
     const { startedAt = state.at, since = {}, events = [] } = previous?.history ?? {};
     const before = new Map(previous?.servers.map((server) => [server.name, server]));
@@ -44,7 +48,10 @@ const listConditions = (state: RedisState): readonly string[] => [
   ...FAILURE_MODES.flatMap((mode) => mode.find(state).map((problem) => getProblemKey(mode, problem))),
 ];
 
-/** Drops old events. The limit applies to each kind, so that a flapping link cannot displace a loss of data. */
+/**
+ * Drops old events. Each kind of event has its own maximum count, so that many events from a flapping link cannot push
+ * out a data loss event.
+ */
 function pruneEvents(events: readonly HistoryEvent[], now: Instant): readonly HistoryEvent[] {
   const recent = events.filter(({ at }) => msBetween(at, now) < EVENT_RETENTION_MS);
   const kinds = new Set(recent.map(({ kind }) => kind));
@@ -78,7 +85,10 @@ function trackPrimary(state: RedisState, set: Target, primaries: Map<Target, Las
   ];
 }
 
-/** Returns a set's only primary. An old primary keeps its role for a while after a failover, so the Sentinels break a tie. */
+/**
+ * Returns a replica set's primary, or `undefined` if there is not exactly one. An old primary keeps its role for a
+ * while after a failover, so a server counts only if all Sentinels name it as the primary.
+ */
 function findActingPrimary(state: RedisState, set: Target): Server | undefined {
   const all = listPrimaries(state, set);
   const views = listSentinelViews(state, set);
@@ -86,9 +96,12 @@ function findActingPrimary(state: RedisState, set: Target): Server | undefined {
   return acting.length === 1 ? acting[0] : undefined;
 }
 
-/** Below this number of keys, ordinary deletions could look like a loss. */
+/** Minimum number of keys needed to detect data loss. With fewer, ordinary deletions could look like a loss. */
 const MIN_KEYS = 10;
-/** Keys with an expiry count only if they live this many times longer than the gap between the two samples. */
+/**
+ * Keys with an expiry are expected to survive between two samples only if their average TTL is at least this many times
+ * the interval between the samples.
+ */
 const MIN_TTL_PER_GAP = 10;
 
 /** Reports a loss if fewer than half of the keys that should have survived are left. */

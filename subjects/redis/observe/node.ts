@@ -149,7 +149,10 @@ export function createNodePoller({ kept, connection, times, clock }: NodePollerO
     return { isTilted, watched: known(watched, seen()), names };
   }
 
-  /** Adds a set's replicas and Sentinels. Returns `null` without a reply, because a partial list would look like a removal. */
+  /**
+   * Asks the Sentinel for a set's replicas and Sentinels, and adds them to the set. Returns `null` if either request
+   * gets no reply, because a partial list would look as if nodes had been removed.
+   */
   async function addMembers(set: MonitoredSetByAddress, signal?: AbortSignal): Promise<MonitoredSetByAddress | null> {
     const [replicas, sentinels] = await Promise.all([
       sendCommand(signal, 'SENTINEL', 'REPLICAS', set.name),

@@ -29,7 +29,8 @@ export function createRemovalTracker({ given, clock }: RemovalOptions) {
   ): boolean {
     const isUnlisted =
       listers.get(address)?.some((lister) => listing.has(lister)) ?? (kind === 'sentinel' && listing.size > 0);
-    // A Sentinel that was just reset lists no live node either, for a few seconds.
+    // A node that still responds counts as removed only in a Redis Cluster. A Sentinel that was just reset omits even
+    // live nodes from its list for a few seconds.
     if (reach.kind !== 'silent') return isUnlisted && cluster !== null;
     const isRetired = detached.has(address) && detached.get(address) === before?.counts.streamBytes;
     return isUnlisted || isRetired || clock() - Date.parse(reach.since) >= FORGOTTEN_AFTER_MS;
@@ -54,7 +55,10 @@ export function createRemovalTracker({ given, clock }: RemovalOptions) {
   };
 }
 
-/** Collects the addresses that other nodes report, and for each member of a list the nodes that list it. */
+/**
+ * Indexes what nodes report about each other. `named` has every address that another node reports. `listed` maps an
+ * address to the Sentinels or cluster nodes whose member lists contain it.
+ */
 function indexReports(observations: readonly NodeObservation[]) {
   const named = new Set<string>();
   const listed = new Map<string, string[]>();
@@ -71,8 +75,9 @@ function indexReports(observations: readonly NodeObservation[]) {
 }
 
 /**
- * Checks whether a node gave a complete list of members. A cluster node that was reset lists only itself. A member that
- * came back with a new ID is still listed, but without its address, so its absence from such a list means nothing.
+ * Checks whether a node reported a complete list of members. The list is incomplete if the node is a cluster node that
+ * was reset, because it then lists only itself. It is also incomplete if an entry has no address, which happens when a
+ * member comes back with a new ID.
  */
 function hasMemberList({ watched, cluster, clusterView }: NodeObservation): boolean {
   if (cluster?.known && cluster.value.nodes.some(({ address }) => address.endsWith(':0'))) return false;
@@ -81,7 +86,10 @@ function hasMemberList({ watched, cluster, clusterView }: NodeObservation): bool
 
 const isPrimary = ({ info }: NodeObservation): boolean => info.known && info.value.role === 'primary';
 
-/** Checks whether a server is a primary beside another primary whose data has the same origin. */
+/**
+ * Checks whether a server was detached from its replica set. That is the case if it is a primary and shares a
+ * replication ID with another primary.
+ */
 const isDetached = (node: NodeObservation, observations: readonly NodeObservation[]): boolean =>
   isPrimary(node) &&
   observations.some(

@@ -16,7 +16,8 @@ export function createReplicaSetGrouper(): (copies: readonly ReplicationMember[]
   const ofStream = new Map<string, Target>();
   const ofServer = new Map<Target, Target>();
   return (members) => {
-    // A server is handled after the one it follows, because a replica without data is assigned to that server's set.
+    // Process each replica after its upstream server, because a replica without data is assigned to the upstream
+    // server's set.
     const upstreams = new Map(members.map(({ name, primary }) => [name, primary]));
     const sorted = [...members].sort((a, b) => getDepth(a.name, upstreams) - getDepth(b.name, upstreams));
     for (const { name, streams, primary } of sorted) {
@@ -29,7 +30,10 @@ export function createReplicaSetGrouper(): (copies: readonly ReplicationMember[]
   };
 }
 
-/** Counts the servers above one in its replication chain. The limit ends the walk if the servers follow each other. */
+/**
+ * Counts the servers upstream of the named one in its replication chain. The count is capped at the number of servers,
+ * in case they replicate from each other in a cycle.
+ */
 function getDepth(name: Target, upstreams: ReadonlyMap<Target, Target | null>): number {
   let depth = 0;
   for (let above = upstreams.get(name); above && depth < upstreams.size; above = upstreams.get(above)) depth += 1;

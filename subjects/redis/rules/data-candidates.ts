@@ -24,7 +24,8 @@ export const listWriteCandidates = (name: Target, state: RedisState): readonly R
     'min-replicas-max-lag',
     'stop-writes-on-bgsave-error',
   ]),
-  // Client buffers can fill the memory before their own check has opened a ticket.
+  // Include client buffers as a candidate, because they can fill the memory before the health check for client buffers
+  // has opened a ticket.
   ...(hasClientBufferProblem(state, name) ? listModeCandidates(clientBuffers, name, state).slice(0, 1) : []),
   buildServerCandidate({ cause: 'memory-full', target: name, section: 'memory' }, assessMemory),
   buildServerCandidate({ cause: 'replicas-missing', target: name, section: 'replication' }, assessReplicaCount),

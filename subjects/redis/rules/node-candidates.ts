@@ -202,7 +202,10 @@ function assessWithoutHost(
   );
 }
 
-/** Says how a node that is gone for good is removed from the lists that Medic discovers nodes from. */
+/**
+ * Returns advice on how to make the cluster or the Sentinels forget a node that is permanently gone. Medic discovers
+ * nodes from their member lists.
+ */
 function describeRemoval({ cluster, sentinels }: RedisState): string {
   if (cluster !== null) return ' (if the node is gone for good, run CLUSTER FORGET on every other node)';
   return sentinels.length > 0 ? ' (if the node is gone for good, run SENTINEL RESET on each Sentinel)' : '';

@@ -79,7 +79,10 @@ const withLastError = (candidate: RedisCandidate, replica: Target, state: RedisS
 
 const isRepeatingSyncs = (source: Server | null): boolean => (source?.lately?.fullSyncs ?? 0) > 1;
 
-/** The window seldom holds a whole number of syncs, so the measured bytes per sync can be this much too low. */
+/**
+ * Share of the buffer limit that the measured bytes per sync must reach to count as an overflow. It is below 1 because
+ * the measurement window seldom contains a whole number of syncs, which can make the measured value too low.
+ */
 const MEASUREMENT_MARGIN = 0.6;
 
 /** Checks whether the writes during each full sync are enough to overflow the replica's output buffer. */

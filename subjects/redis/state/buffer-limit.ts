@@ -39,7 +39,7 @@ export const getBytesPerSync = ({ lately }: Server): number =>
 
 /** Redis's default hard limit. */
 const DEFAULT_HARD_BYTES = 256 * 1024 ** 2;
-/** The share of the host's memory that the server may use with a full buffer. */
+/** Maximum share of the host's memory that the server's current usage and a full replica buffer may take together. */
 const MAX_HOST_SHARE = 0.75;
 
 /**
@@ -51,7 +51,7 @@ export function getRaisedBufferLimit(server: Server): ReplicaBufferLimit | null 
   if (!limit || !info || getLowestLimitBytes(limit) === Infinity) return null;
   const hardBytes = Math.max(DEFAULT_HARD_BYTES, 4 * Math.max(limit.hardBytes, limit.softBytes));
   if (info.memory.usedBytes + hardBytes > MAX_HOST_SHARE * (info.details?.systemBytes ?? 0)) return null;
-  // A disabled limit stays disabled, because any value would be lower.
+  // A limit of 0 means unlimited. Keep it at 0, because any other value would tighten the limit.
   return {
     hardBytes: limit.hardBytes > 0 ? hardBytes : 0,
     softBytes: limit.softBytes > 0 ? hardBytes / 2 : 0,

@@ -11,10 +11,16 @@ import { countVotes } from './sentinel-votes.js';
 
 const RESTART_WINDOW_MS = 15 * 60_000;
 
-/** Settings that change how a server behaves for clients, so that a difference takes effect at the next failover. */
+/**
+ * Settings that should be equal on a primary and its replicas. If they differ, clients see different behaviour after
+ * the next failover.
+ */
 const SHARED_SETTINGS = ['maxmemory', 'maxmemory-policy', 'maxclients', 'min-replicas-to-write', 'appendonly'] as const;
 
-/** Returns the value of the `server` source of YAML checks. `docs/redis.md` lists its fields. */
+/**
+ * Returns the data of the `server` data source, which health checks defined in YAML can use. `docs/redis.md` lists its
+ * fields.
+ */
 export function readServerSource(state: RedisState, name: Target): Reading<unknown> {
   const server = state.servers.find((one) => one.name === name);
   if (!server) return gap(`${name} is not a server`, { at: state.at, source: name });
@@ -35,7 +41,10 @@ export function readServerSource(state: RedisState, name: Target): Reading<unkno
 const listPeers = (state: RedisState, { name, set }: Server): readonly Server[] =>
   listServersInSet(state, set).filter((peer) => peer.name !== name);
 
-/** Describes how the server's set fails over. Returns nothing while no Sentinel or cluster node can tell. */
+/**
+ * Describes how the server's replica set fails over. Returns no fields if the cluster state could not be read, or if
+ * there are Sentinels and none of them could be read.
+ */
 function describeFailover(state: RedisState, server: Server) {
   const { cluster, sentinels } = state;
   if (cluster?.known === false || (sentinels.length > 0 && !sentinels.some(({ watched }) => watched.known))) return {};
@@ -50,7 +59,10 @@ function describeFailover(state: RedisState, server: Server) {
   };
 }
 
-/** Returns the fields that need settings. A peer that is down is compared by its last known settings. */
+/**
+ * Returns the fields that are derived from the server's settings. For a peer that is down, the comparison uses its last
+ * known settings.
+ */
 function describeSettings(state: RedisState, server: Server, own: Settings) {
   const peers = listPeers(state, server).flatMap(({ name, settings }) =>
     settings.known ? [{ name, settings: settings.value }] : [],
@@ -70,7 +82,7 @@ function describeSettings(state: RedisState, server: Server, own: Settings) {
   };
 }
 
-/** Returns the value of the `sentinel` source of YAML checks. */
+/** Returns the data of the `sentinel` data source, which health checks defined in YAML can use. */
 export function readSentinelSource(state: RedisState, name: Target): Reading<unknown> {
   const node = findNode(state, name);
   if (!node || !('watched' in node)) return gap(`${name} is not a Sentinel`, { at: state.at, source: name });

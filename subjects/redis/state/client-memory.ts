@@ -1,6 +1,9 @@
 import type { ServerInfo } from '../state.js';
 
-/** Ordinary connections use up to this much, so they are not to blame if `maxmemory` is set very low. */
+/**
+ * Client buffers below this total size are never reported. Ordinary connections use this much, and should not be blamed
+ * when `maxmemory` is set very low.
+ */
 const MIN_BYTES = 4 * 1024 ** 2;
 /** Client buffers of this size matter even if the server is not near its memory limit. */
 const LARGE_BYTES = 64 * 1024 ** 2;
@@ -18,9 +21,12 @@ export function hasLargeClientBuffers({ memory: { usedBytes, maxBytes }, details
   return isDisplacing || (clientBytes >= LARGE_BYTES && clientBytes > usedBytes / 2);
 }
 
-/** A client is named if it has this share of all client memory. */
+/** A client is reported as a culprit if it uses at least this share of all client memory. */
 export const MIN_CLIENT_SHARE = 0.2;
-/** `CLIENT LIST` blocks the server while it builds its reply, which is about 400 bytes for each client. */
+/**
+ * With more clients than this, `CLIENT LIST` is run only if one client's buffer stands out. The command blocks the
+ * server while it builds its reply, which is about 400 bytes for each client.
+ */
 const MAX_CLIENTS_LISTED_ROUTINELY = 1_000;
 
 /** Checks whether `INFO` shows that one client's buffer is a large part of all client memory. */

@@ -27,7 +27,10 @@ function getSyncProgressKey(state: RedisState, replica: Server): string {
   return `sync ${replica.name} ${upstream && getLastInfo(upstream)?.details?.savedKeys} ${receivedBytes} ${loadedPercent}`;
 }
 
-/** Lists the keys of the conditions on replication links whose durations the health checks need. */
+/**
+ * Lists the keys of the replication conditions whose durations are tracked for the health checks. Each link that is
+ * down has two: one for the outage and one for the progress of its full sync.
+ */
 export const listLinkConditions = (state: RedisState): readonly string[] =>
   state.servers.flatMap((server) => {
     const link = server.info.known ? server.info.value.primary : null;

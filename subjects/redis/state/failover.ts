@@ -55,14 +55,18 @@ export function getFailoverStatus(state: RedisState, set: Target): FailoverStatu
   return { kind: 'by-hand', why: 'no known Sentinel monitors the primary' };
 }
 
-/** Returns for how long a set has had no primary. If every server responds as a replica, their links tell. */
+/**
+ * Returns how long a replica set has had no primary. If every server responds and is a replica, this is the longest
+ * time for which one of their replication links has been down.
+ */
 function getOutageMs(state: RedisState, servers: readonly Server[]): number {
   const silent = servers.filter(isUnresponsive);
   // A server that rejects Medic's commands may be a working primary.
   if (silent.length === 0 && servers.some(({ info }) => !info.known)) return 0;
   if (silent.length === 0) return Math.max(0, ...servers.map((server) => getLinkDownMs(state, server)));
   const primaries = silent.filter((server) => getLastInfo(server)?.role !== 'replica' && server.upstream === undefined);
-  // A node that died earlier says nothing about this outage, so the primary that died last counts.
+  // Measure from the primary that stopped responding most recently. A node that died earlier is unrelated to this
+  // outage.
   return Math.min(...(primaries.length > 0 ? primaries : silent).map((server) => getUnresponsiveMs(state, server)));
 }
 

@@ -48,12 +48,15 @@ export function explainStuckSync(state: RedisState, replica: Server): string | n
   return runningS > MAX_SYNC_TIMEOUTS * timeoutS ? `has not finished in ${Math.round(runningS / 60)} minutes` : null;
 }
 
-/** A loop is over once every replica is connected and no full sync has started for this many samples. */
+/** A resync loop has ended once every replica is connected and no full sync has started for this many samples. */
 const STABLE_SAMPLES = 12;
 /** The number of samples over which full syncs are counted. */
 export const SYNC_WINDOW_SAMPLES = 60;
 
-/** Checks whether a server keeps serving full syncs, more than its replicas would need to start once. */
+/**
+ * Checks whether a server is in a resync loop, which means that it keeps serving more full syncs than its replicas need
+ * for their initial sync.
+ */
 export function isInResyncLoop(state: RedisState, server: Server): boolean {
   const followers = listFollowers(state, server);
   const replicas = Math.max(1, followers.length, getLastInfo(server)?.replicas.length ?? 0);
@@ -63,7 +66,10 @@ export function isInResyncLoop(state: RedisState, server: Server): boolean {
   return hasNewSync || followers.some(isLinkDown);
 }
 
-/** Lists the replicas of a server whose links are down or were down while full syncs were counted. */
+/**
+ * Lists a server's replicas whose links are down, or went down within the last `SYNC_WINDOW_SAMPLES` samples. If the
+ * server has only one replica, that replica is always listed.
+ */
 export function listUnstableFollowers(state: RedisState, server: Server): readonly Server[] {
   const drops = listEvents(state, 'link-down', SYNC_WINDOW_SAMPLES * getSampleMs(state));
   const followers = listFollowers(state, server);

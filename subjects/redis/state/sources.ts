@@ -2,7 +2,7 @@ import type { MissingSource } from '../../../src/subject/capabilities/status-rep
 import { listIfMissing, listIfMissingOnNodes } from '../../shared/verdicts/missing-sources.js';
 import type { RedisState } from '../state.js';
 
-/** Lists the sources of a Redis that gave no data, the most important first. */
+/** Lists the data sources of a Redis deployment that gave no data, the most important first. */
 export function listMissingRedisSources({ servers, sentinels, cluster }: RedisState): readonly MissingSource[] {
   const responding = servers.filter(({ info }) => info.known);
   return [

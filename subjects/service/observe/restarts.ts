@@ -13,7 +13,7 @@ export interface RestartHistory {
 export const NO_RESTARTS: RestartHistory = { starts: null, recent: 0, lastRestartMs: 0 };
 
 /**
- * Counts the restarts that follow each other within `stableMs`. A manual start resets the service manager's count of
+ * Counts consecutive restarts that are at most `stableMs` apart. A manual start resets the service manager's count of
  * starts, which also resets this count.
  */
 export function countRestarts(

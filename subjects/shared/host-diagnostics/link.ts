@@ -25,8 +25,9 @@ const CARRIER_CHANGES_LINE = /^\/sys\/class\/net\/([\w.-]+)\/carrier_changes:(\d
 const SAME_EVENT_SECONDS = 2;
 
 /**
- * Parses the output of `LINK_STATUS_COMMAND`. Losses are capped by the kernel's count, because a restarting network service logs
- * a link-up message for every link.
+ * Parses the output of `LINK_STATUS_COMMAND`. Link losses are counted from link-up messages, but never exceed what the
+ * kernel's carrier change count allows. The cap is needed because a network service that restarts logs a link-up
+ * message for every link.
  */
 export function parseUnstableLinks(output: string): readonly UnstableLink[] {
   const now = Number(/^now=(\d+)$/m.exec(output)?.[1] ?? 0);
@@ -46,7 +47,9 @@ const parseLinkUpTimes = (output: string, device: string): readonly number[] =>
     .sort((a, b) => a - b)
     .filter((time, at, all) => at === 0 || time - (all[at - 1] ?? 0) > SAME_EVENT_SECONDS);
 
-/** Flapping has ended once the link stays up for this multiple of the longest recent gap. */
+/**
+ * Flapping has ended once the link has stayed up for this many times the longest recent interval between link losses.
+ */
 const STABLE_GAP_FACTOR = 1.5;
 
 export const getStableAfterSeconds = ({ everyS }: UnstableLink): number => STABLE_GAP_FACTOR * everyS;

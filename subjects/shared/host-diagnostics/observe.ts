@@ -28,8 +28,8 @@ export interface HostStateQuery {
   /** The connections that the cluster needs. */
   readonly connections: readonly Connection[];
   /**
-   * The hosts on which `sudo` has refused a command, with separate entries for `nft`. The caller keeps this set between
-   * calls, so that Medic does not try again. Each refusal is logged on the host.
+   * The hosts on which `sudo` has refused a command. A refusal of `nft` is recorded as a separate entry. The caller
+   * keeps this set between calls so that Medic does not try again, because the host logs every refusal.
    */
   readonly refused: Set<string>;
   /** Hosts, keyed by name. */

@@ -17,8 +17,9 @@ export interface RoundTrip {
   /** Lowest recent average RTT among the connections to this peer, or `null` if none is established. */
   readonly ms: number | null;
   /**
-   * The kind of handshake failure. `calls` means that the peer's connection attempts arrive but it does not receive the
-   * replies. `nothing` means that this host's attempts get no reply. Omitted if traffic flows both ways.
+   * The kind of handshake failure. `calls` means that the peer's connection attempts reach this host, but this host's
+   * replies do not reach the peer. `nothing` means that this host's attempts get no reply. Omitted if traffic flows
+   * both ways.
    */
   readonly hears?: 'calls' | 'nothing';
 }

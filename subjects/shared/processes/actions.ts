@@ -75,7 +75,10 @@ export const buildResumeAction = <P>({ getStatus, getCommands }: ProcessLookup<P
   timeoutMs: 15_000,
 });
 
-/** Returns one expectation if the host reports that the node was stopped on purpose, and none otherwise. */
+/**
+ * Returns a `planned-stop` expected condition if the host reports that the node was stopped on purpose, and otherwise
+ * an empty list.
+ */
 export const listPlannedStop = (node: Target, status: Reading<ProcessStatus>): readonly Expectation[] =>
   status.known && status.value.state === 'exited' && status.value.stoppedByRequest
     ? [{ kind: 'planned-stop', target: node, reason: `${node} ${describeProcessStatus(status.value)}` }]

@@ -1,7 +1,7 @@
 import type { NodeDescription } from '../../../src/subject/capabilities/node-descriptions.js';
 import type { Service } from './manager.js';
 
-/** Describes where and how a service runs, for the comparison of nodes. */
+/** Describes where and how a service runs, for use by `medic diff`. */
 export const describeRunner = ({
   host,
   sudo,

@@ -24,7 +24,8 @@ function findProblem(server: Server, info: ServerInfo): readonly Problem[] {
   const listed = largestClients?.known ? largestClients.value : [];
   const culprits = listed.filter(({ totalBytes }) => totalBytes >= MIN_CLIENT_SHARE * clientBytes);
   const isHarmful = (lately?.evictedKeys ?? 0) + (lately?.refused.OOM ?? 0) > 0;
-  // Thousands of ordinary connections also add up, which is a fault only once keys are evicted or writes fail.
+  // Thousands of ordinary connections can also use a lot of memory. If no single client stands out, report a problem
+  // only once keys are evicted or writes fail.
   const hasUnnamedCulprit = largestClients?.known === false && hasDominantClient(info);
   if (culprits.length === 0 && !isHarmful && !hasUnnamedCulprit) return [];
   const total =

@@ -2,10 +2,16 @@ import { buildRedisCall } from '../../commands.js';
 import { findCommonView, getViewSignature } from '../../state/cluster-views.js';
 import { CLUSTER, type FailureMode, formatList } from './failure-mode.js';
 
-/** Gossip spreads a change within `cluster-node-timeout`, which is 15 s by default. */
+/**
+ * Number of samples for which nodes may disagree, which is 45 s with the `real` timing profile. Gossip spreads a change
+ * within `cluster-node-timeout`, which is 15 s by default.
+ */
 const GOSSIP_SAMPLES = 9;
 
-/** Detects cluster nodes that keep a different slot map from the others, or that alone consider the cluster down. */
+/**
+ * Detects cluster nodes whose slot map differs from that of the others, or that consider the cluster down while the
+ * others do not.
+ */
 export const clusterSplit: FailureMode = {
   check: { name: 'cluster-agrees', title: 'the cluster nodes agree on the slot owners' },
   cause: { name: 'cluster-split', title: 'some cluster nodes have a different view of the cluster from the others' },

@@ -14,9 +14,9 @@ export const CLUSTER: Target = 'cluster';
 
 /** A failure whose detection also identifies its cause. Its health check and its diagnosis rule are built from `find`. */
 export interface FailureMode {
-  /** The name of the health check, and what is true while the check passes. */
+  /** The health check's name, and a title that states what is true while the check passes. */
   readonly check: Pick<HealthCheck<RedisState>, 'name' | 'title' | 'explains'>;
-  /** The name of the cause class, and what is true while the cause exists. */
+  /** The cause class's name, and a title that describes the fault. */
   readonly cause: { readonly name: string; readonly title: string };
   /** The nodes whose responses `find` needs. */
   readonly reads: 'servers' | 'sentinels';
@@ -27,13 +27,16 @@ export interface FailureMode {
 export interface Problem {
   readonly target: Target;
   readonly severity: Severity;
-  /** What is wrong, with the deciding values. */
+  /** Describes the problem, including the values that show it. */
   readonly message: string;
   /** What a person could do next. */
   readonly advice: string;
   /** A read-only command whose reply shows the problem. */
   readonly query: HttpCall;
-  /** Set if the state is normal while it is brief. It must then last this many samples under the same `id`. */
+  /**
+   * Set if the condition is normal for a short time. The problem is then reported only after it has been found with the
+   * same `id` for `samples` consecutive samples.
+   */
   readonly lasts?: { readonly samples: number; readonly id: string };
   readonly repair?: RepairPlan;
   /** Other nodes whose violations belong on the same ticket. */
@@ -46,7 +49,10 @@ const hasLasted = (mode: FailureMode, problem: Problem, state: RedisState): bool
   state.history?.isOnDemand === true ||
   getDurationMs(state, getProblemKey(mode, problem)) >= (problem.lasts?.samples ?? 0) * getSampleMs(state);
 
-/** Returns a target's first problem that has lasted long enough, or else its first problem. */
+/**
+ * Returns the target's first problem that has lasted long enough to be reported. If none has, returns the target's
+ * first problem.
+ */
 function findLeadingProblem(mode: FailureMode, state: RedisState, problems: readonly Problem[], target: Target | null) {
   const own = problems.filter((problem) => problem.target === target);
   return own.find((problem) => hasLasted(mode, problem, state)) ?? own[0];
@@ -70,7 +76,8 @@ export const buildModeCheck = (mode: FailureMode): HealthCheck<RedisState> => ({
         const own = problems.filter(({ target }) => target === name);
         const lasting = own.find((problem) => hasLasted(mode, problem, state));
         if (lasting) return broken(lasting.severity, lasting.message);
-        // A restart of Medic resets the timers, which must not clear the ticket of a problem that is still there.
+        // When Medic restarts, it forgets how long a problem has lasted. Report unknown instead of passing, so that the
+        // ticket of an ongoing problem is not cleared.
         if (own.some((problem) => predatesMedic(state, getProblemKey(mode, problem))))
           return { kind: 'unknown', unavailable: true };
         const reading = readings.get(name);

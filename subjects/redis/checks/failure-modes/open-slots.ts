@@ -3,9 +3,15 @@ import { getLastInfo } from '../../state/lookup.js';
 import type { OpenSlot, RedisState, Server } from '../../state.js';
 import { CLUSTER, type FailureMode, formatList, type Problem } from './failure-mode.js';
 
-/** A slot that stays open for 30 s while no keys move has been abandoned. */
+/**
+ * Number of samples after which a slot migration that moves no keys counts as abandoned. This is 30 s with the `real`
+ * timing profile.
+ */
 const IDLE_SAMPLES = 6;
-/** Even a very large slot moves within 30 minutes. */
+/**
+ * Number of samples allowed for a slot migration that is moving keys. This is 30 minutes with the `real` timing
+ * profile, which is enough even for a very large slot.
+ */
 const BUSY_SAMPLES = 360;
 
 /** Detects a slot migration that was started and never finished. */

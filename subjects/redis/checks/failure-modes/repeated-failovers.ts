@@ -4,7 +4,10 @@ import { findServer, listReplicaSets, listSentinelViews } from '../../state/look
 import { CLUSTER, type FailureMode, formatList, type Problem } from './failure-mode.js';
 
 const WINDOW_MINUTES = 15;
-/** Maintenance takes two failovers: one away from the primary and one back. */
+/**
+ * Maximum number of recent failovers that counts as normal. Planned maintenance takes two: one away from the primary
+ * and one back.
+ */
 const MAX_FAILOVERS = 2;
 
 /** Detects a primary role that keeps moving. Each failover drops connections and can lose writes. */

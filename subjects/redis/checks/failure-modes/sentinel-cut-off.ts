@@ -5,7 +5,10 @@ import { listAllSentinelViews, type SentinelView } from '../../state/sentinel-vo
 import type { RedisState } from '../../state.js';
 import { CLUSTER, type FailureMode, formatList, type Problem } from './failure-mode.js';
 
-/** A Sentinel notices within seconds that a server is back. */
+/**
+ * Number of samples for which a Sentinel may consider a working server down. A Sentinel normally notices within seconds
+ * that a server is back.
+ */
 const RECONNECT_SAMPLES = 6;
 
 /** Detects Sentinels that consider a working server down, because of a wrong password or address. */
@@ -33,7 +36,10 @@ const listDownServers = ({ flags, primary, downReplicas = [] }: SentinelView): r
   ...downReplicas,
 ];
 
-/** Checks whether a server responds to Medic, or else is a replica that its primary reports as online. */
+/**
+ * Checks whether a server responds to Medic. If that is unknown, checks whether its primary reports it as an online
+ * replica.
+ */
 function isWorking(state: RedisState, name: Target): boolean {
   const server = findServer(state, name);
   if (!server) return false;

@@ -13,17 +13,24 @@ import {
 import type { RedisState } from '../../state.js';
 import { CLUSTER, type FailureMode, formatList, type Problem } from './failure-mode.js';
 
-/** Sentinels that were just started or reset need a few seconds to find each other. */
+/**
+ * Number of samples to wait before reporting too few votes. Sentinels that were just started or reset need a few
+ * seconds to find each other.
+ */
 const DISCOVERY_SAMPLES = 2;
 
-/** Detects Sentinels that could not elect a leader for a failover, or that dead entries have brought close to that. */
+/**
+ * Detects Sentinels that have too few votes to elect a leader for a failover. Also detects Sentinels that have no vote
+ * to spare because they still list dead Sentinels.
+ */
 export const sentinelQuorum: FailureMode = {
   check: { name: 'sentinel-quorum', title: 'the Sentinels have enough votes for a failover' },
   cause: { name: 'quorum-lost', title: 'too few Sentinels can vote for a failover' },
   reads: 'sentinels',
   find(state) {
     const groups = groupViewsByName(state);
-    // Sentinels that name different primaries do not find each other, which `one-primary` reports.
+    // Sentinels that disagree about the primary do not find each other. Skip them, because the `one-primary` check
+    // reports that problem.
     const agreed = groups.filter((views) => views.every(({ primary }) => primary === views[0].primary));
     return agreed.flatMap((views) => findProblem(state, views));
   },
@@ -59,7 +66,10 @@ function findProblem(state: RedisState, views: readonly SentinelView[]): readonl
   ];
 }
 
-/** Lists the Sentinels that `answers` reports too. The lost quorum joins the ticket of the first. */
+/**
+ * Lists the named Sentinels that do not respond to Medic either. The `answers` health check already reports them, so
+ * the quorum violation joins the ticket of the first one.
+ */
 const listDeadSentinels = (state: RedisState, names: readonly Target[]): readonly Target[] =>
   [...names].sort().filter((name) => {
     const node = findNode(state, name);

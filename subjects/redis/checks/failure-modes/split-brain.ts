@@ -6,7 +6,10 @@ import { groupViewsByName } from '../../state/sentinel-votes.js';
 import type { RedisState } from '../../state.js';
 import { CLUSTER, type FailureMode, formatList, type Problem } from './failure-mode.js';
 
-/** After a failover, Sentinel takes up to 20 s to spread the news and to turn the old primary into a replica. */
+/**
+ * Number of samples to wait before reporting several primaries. After a failover, Sentinel takes up to 20 s to announce
+ * the new primary and to turn the old one into a replica.
+ */
 const SETTLE_SAMPLES = 6;
 
 const ADVICE =
@@ -50,8 +53,9 @@ const findDisagreeingSentinels = (state: RedisState): readonly Problem[] =>
   });
 
 /**
- * Finds sets with several primaries. Without Sentinel, a replica may have been detached on purpose, so only primaries
- * that take writes count. In a Redis Cluster, slots decide who is the primary.
+ * Finds replica sets with several primaries. Without Sentinel, a replica may have been detached on purpose, so only
+ * primaries that receive writes count. Redis Cluster nodes are skipped, because slot ownership determines their
+ * primary.
  */
 const findRivalPrimaries = (state: RedisState): readonly Problem[] =>
   listReplicaSets(state).flatMap((set): Problem[] => {

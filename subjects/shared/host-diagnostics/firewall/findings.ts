@@ -27,8 +27,8 @@ interface EvaluatedHit {
 }
 
 /**
- * Determines what the connection tests show about each firewall rule. A rule gets one finding for each status that it
- * has on some connection.
+ * Determines what the connection tests show about each firewall rule. A rule can have different statuses on different
+ * connections, such as `blocks` and `unverified`, and gets one finding for each status.
  */
 export function evaluateRules(input: FindingsInput): readonly (RuleFinding & { readonly host: string })[] {
   const byRule = new Map<string, EvaluatedHit[]>();
