@@ -88,7 +88,7 @@ export interface TicketNotice {
   readonly ticket: TicketId;
   readonly kind: NoticeKind;
   readonly text: string;
-  /** Number of the proposal that the step belongs to. Missing in histories from version 0.1. */
+  /** The ticket's severity. Missing in histories from version 0.1. */
   readonly severity?: Severity;
   /**
    * Names of the only targets to notify, regardless of their subscriptions. If omitted, every subscriber to this kind
@@ -128,9 +128,12 @@ export interface QueryActivities {
        * case every violation counts against the repair.
        */
       readonly concern?: TicketScope;
-      /** The repair's probe, and the evidence ID for its result. */
+      /**
+       * The repair's probe (a read-only query that shows whether the cause is still present), and the evidence ID for
+       * its result.
+       */
       readonly probe?: Probe & { readonly id: EvidenceId };
-      /** Fingerprints of the violations just before the repair that has the probe. */
+      /** Fingerprints of the violations that were present just before the repair that `probe` belongs to. */
       readonly failingBeforePlan?: readonly string[];
     },
   ): Promise<VerificationSample & { readonly probed?: Evidence }>;
@@ -141,7 +144,8 @@ export interface QueryActivities {
   targets(input: { readonly subject: string }): Promise<readonly string[]>;
   /**
    * Finds out what happened to an action whose outcome is unknown. `isGivenUp` means that the worker running the action
-   * was lost, so if the action has not started by now, it never will.
+   * was lost. In that case the action's journal entry is closed, so that the action cannot start later if it has not
+   * started yet.
    */
   settle(input: StepRef & { readonly plan: Step; readonly isGivenUp?: true }): Promise<StepReconciliation>;
 }
@@ -245,7 +249,7 @@ export interface PolicyEvaluationInput extends ActionScope {
    * Reason why an operator must approve this time, even if policy pre-approves the action. Omitted if there is none.
    */
   readonly askFirst?: string;
-  /** The plan's typed changes that have already run, if `drafts` is only the rest of it. */
+  /** The plan's typed changes that have already run. Set if `drafts` holds only the remaining steps of the plan. */
   readonly applied?: readonly PreparedChange[];
 }
 

@@ -75,7 +75,10 @@ const READ_ACTIVITY_OPTIONS = {
 /** Read-only queries. If all retries fail, the ticket treats the failure as the query's result. */
 export const queryActivities = proxyActivities<QueryActivities>(READ_ACTIVITY_OPTIONS);
 
-/** The check of a proposal's probe, which reads the cluster state and makes up to three queries in a row. */
+/**
+ * Runs a proposal's probe. The timeout is longer than for a query, because this reads the cluster state and then makes
+ * up to three queries in a row.
+ */
 export const probeActivities = proxyActivities<ProbeActivities>({
   ...READ_ACTIVITY_OPTIONS,
   startToCloseTimeout: '1m',

@@ -194,7 +194,7 @@ export interface ViolationUpdate {
   readonly cleared: readonly Violation[];
   /** Known violations whose measured values or cause have changed. */
   readonly refreshed?: readonly Violation[];
-  /** The ticket that has the cause of all this ticket's violations. */
+  /** The ticket to merge this one into. That ticket covers the root cause of all this ticket's violations. */
   readonly mergeInto?: TicketId;
 }
 
@@ -263,7 +263,7 @@ export interface TicketStatus {
     readonly need: ApprovalRequirement | null;
     /** Approvals accepted so far, if more than one is needed. */
     readonly approvals: readonly Approval[];
-    /** The commands that each step would run, flattened. */
+    /** The policy decision on each step, with the individual commands that the step would run. */
     readonly steps?: readonly StepPolicyDecision[];
     /** Description of the replica group that is closest to losing its quorum. */
     readonly margin?: string;
@@ -297,8 +297,8 @@ export interface TicketRow
 }
 
 /**
- * The dispatcher's `holds` memo. `back` is true if a freeze or maintenance window is active, so that ticket lists query
- * the dispatcher only in that case.
+ * The dispatcher's `holds` memo. `back` is true if a freeze or maintenance window is active. Ticket lists read this
+ * memo, and query the dispatcher only if `back` is true.
  */
 export interface DispatcherHolds {
   readonly back: boolean;

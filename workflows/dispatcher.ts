@@ -178,7 +178,8 @@ async function handleReport(handling: ReportContext, message: Report): Promise<v
   await refreshTickets(handling, report);
   const dispatch = correlate(books.get().tickets, report, getCorrelationRules());
   await applyDispatch(handling, { dispatch, at: message.at });
-  // A cause that this report added to a ticket may explain other tickets.
+  // This report may have added a violation to one ticket that is the root cause of other tickets. Merge those tickets
+  // into it.
   const merges = listMerges(books.get().tickets, report);
   for (const { ticket, into: mergeInto } of merges.length > 0 && patched('consequences-are-merged') ? merges : []) {
     books.update((dispatcher) => updateTicket(dispatcher, ticket, (open) => ({ ...open, mergeInto })));
@@ -201,8 +202,8 @@ async function refreshTickets(handling: ReportContext, report: Report): Promise<
 }
 
 /**
- * Records that a ticket has closed, and moves the violations of a duplicate to the other ticket. If that ticket has
- * closed too, the next report assigns the violations again.
+ * Records that a ticket has closed. If it closed as a duplicate, moves its violations to the ticket that it duplicates.
+ * If that ticket has closed too, the violations are assigned again with the next report.
  */
 async function handleClosure(handling: ReportContext, closure: TicketClosed): Promise<void> {
   const { get, update } = handling.books;

@@ -87,9 +87,9 @@ function requireOpenWindow({ get }: DispatcherContext, { id }: EndMaintenanceReq
 }
 
 /**
- * Returns the rules for grouping violations into tickets, which depend on the version that recorded this workflow
- * history. Older versions added further faults to the ticket for a storm of simultaneous violations, and ignored
- * symptoms that got worse.
+ * Returns the rules for grouping violations into tickets. The rules depend on the Medic version that recorded this
+ * workflow history. When many simultaneous violations had opened one shared ticket, older versions also added later
+ * faults to that ticket. They also ignored symptoms that got worse.
  */
 export const getCorrelationRules = (): CorrelationRules => ({
   storms: patched('storms-stay-apart') ? 'apart' : 'together',

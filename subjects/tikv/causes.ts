@@ -30,7 +30,7 @@ import type { TikvState } from './state.js';
 
 type ClusterState = TikvState;
 
-/** The closed set of names in {@link CAUSES}. */
+/** The name of one of the causes in {@link CAUSES}. */
 export type CauseName =
   | 'process-dead'
   | 'process-frozen'
@@ -205,7 +205,8 @@ const schedulingStopped: CauseClass<ClusterState> = {
 };
 
 /**
- * The closed list of causes. A cause is resolved only when PD and all the ports and hosts that Medic can access agree.
+ * The complete list of causes that Medic can diagnose on a TiKV cluster. A cause counts as resolved only when PD and
+ * every port and host that Medic can access all show that it is gone.
  */
 export const CAUSES: readonly CauseClass<ClusterState>[] = [
   processDead,
@@ -232,9 +233,9 @@ export const CAUSES: readonly CauseClass<ClusterState>[] = [
 ].map((cause) => ({ ...cause, advice: ADVICE[cause.class] }));
 
 /**
- * Causes that can be behind other symptoms, such as slowness, leader imbalance or missing replicas, because they make
- * the healthy stores seem too few or too busy. The queries for these causes also detect a store that was stopped on
- * request and a PD without quorum.
+ * Root causes that can produce other symptoms, such as slowness, leader imbalance or missing replicas. They make the
+ * cluster look as if its healthy stores were too few or too busy. The queries for these causes also detect a store that
+ * was stopped on request and a PD without quorum.
  */
 export const UPSTREAM_CAUSES: readonly CauseName[] = ['process-dead', 'process-frozen', 'link-loss', 'pd-stale'];
 

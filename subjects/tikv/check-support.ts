@@ -9,7 +9,10 @@ import { getStoreSources } from './store-sources.js';
 
 /** Number of samples between reads of a node's configuration. It rarely changes, so it is read once a minute. */
 const CONFIG_EVERY_SAMPLES = 12;
-/** Above 18 stores, their configurations are read less often than once a minute. */
+/**
+ * Maximum rate of reads of store configurations, which is 18 per minute. In a cluster with more than 18 stores, each
+ * store's configuration is therefore read less often than once a minute.
+ */
 const CONFIG_READS_PER_SECOND = 0.3;
 /** Number of samples between reads of a store's metrics, which gives Prometheus's usual interval of 15 s. */
 const STORE_METRICS_EVERY_SAMPLES = 3;
@@ -65,8 +68,9 @@ const TIKV_CHECK_SUPPORT: CheckSupport = {
 };
 
 /**
- * Returns the support for user-defined checks, along with the cluster's built-in health checks. `settings` is
- * `undefined` for a lab cluster, which is the only kind that Medic sends probes to.
+ * Returns the node roles, placeholders and data sources that user-defined checks can use, along with the cluster's
+ * built-in health checks. `settings` is `undefined` for a lab cluster. Medic sends test reads and writes (probes) only
+ * to a lab cluster.
  */
 export const getCheckSupport = (settings: TikvSettings | undefined): CheckSupport => ({
   ...TIKV_CHECK_SUPPORT,

@@ -26,7 +26,8 @@ function readPdGroup(state: TikvState): Reading<unknown> {
   const hasAnswer = pd.some(({ quorum }) => quorum.known);
   return known(
     {
-      // What is unknown is left out, because `changes()` would count an undefined value as a change.
+      // Omit unknown fields, because the `changes()` function in a YAML check would count an undefined value as a
+      // change.
       ...(led && { members: led.members }),
       ...(led?.leader && { leader: led.leader, leaderSince: led.seenSince }),
       startTimes: pd.flatMap(({ startedAt }) => getValueOrNull(startedAt) ?? []),

@@ -48,11 +48,14 @@ export interface WarningThresholds {
   /** Limit on the 99th percentile of the time that the probe takes to write and read one key. */
   readonly probeP99Ms: number;
   /**
-   * Maximum difference between the stores' leader counts. PD ignores differences up to about 10 (tolerance 5 x 2 when
-   * balancing by count).
+   * Maximum difference between the stores' leader counts. When PD balances by count, it ignores differences of up to
+   * about 10, which is twice its tolerance of 5 leaders.
    */
   readonly leaderSpread: number;
-  /** Minimum ratio of available space to capacity (PD: `low-space-ratio`, 0.8 used). */
+  /**
+   * Minimum ratio of available space to capacity. It corresponds to PD's `low-space-ratio`, which by default treats a
+   * disk as low on space when 80% of it is used.
+   */
   readonly freeRatio: number;
   /**
    * A `network_slow_score` that rises to this value is significant. TiKV reports 99 or 100 for a broken link, and PD

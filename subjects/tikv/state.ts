@@ -156,8 +156,8 @@ export interface Trends {
 }
 
 /**
- * Minimum response times over several polls. A busy machine delays only some responses, but a slow link delays all of
- * them.
+ * The fastest response times over several polls. The fastest is used because a busy machine delays only some responses,
+ * whereas a slow link delays all of them.
  */
 export interface ResponseTimes {
   /** Fastest response in the most recent polls. */
@@ -361,8 +361,8 @@ export interface RequestStats {
 export interface Placement {
   readonly regions: readonly PlacedRegion[];
   /**
-   * Explains why the remaining regions did not need to be listed, when there are too many. Omitted if all regions are
-   * listed.
+   * Set if the cluster has too many regions to list them all. It says why the unlisted regions were not needed. Omitted
+   * if all regions are listed.
    */
   readonly others?: OtherRegions;
 }

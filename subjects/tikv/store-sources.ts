@@ -8,7 +8,10 @@ import { listTikvNodes } from './state/nodes.js';
 import { isStoreLost } from './state/pd-store-view.js';
 import type { Store, TikvState } from './state.js';
 
-/** The time that a store needs after a start to catch up. A rolling restart starts the next store sooner. */
+/**
+ * Time that a store needs to catch up after it starts. A rolling restart moves on to the next store within this time,
+ * so the stores count as unstable for the whole restart.
+ */
 const SETTLING_MS = 300_000;
 /** A slow score, out of 100, that a healthy store does not reach. */
 const SLOW_SCORE = 50;
@@ -18,7 +21,10 @@ const HOST = 'instance=~"{{hostname}}:.*"';
 const percentUsed = (free: string, total: string, selector: string) =>
   `100 - 100 * node_${free}{${selector}} / node_${total}{${selector}}`;
 
-/** The values of `hostUsage`, by their label `kind`. A device that is also mounted writable is not read-only. */
+/**
+ * The PromQL queries behind the `hostUsage` source, keyed by the `kind` label that their results get. A device counts
+ * as read-only only if all of its mounts are read-only.
+ */
 const HOST_USAGE = {
   space: percentUsed('filesystem_avail_bytes', 'filesystem_size_bytes', FILE_SYSTEMS),
   size: `node_filesystem_size_bytes{${FILE_SYSTEMS}}`,
@@ -31,7 +37,7 @@ const HOST_USAGE_QUERY = Object.entries(HOST_USAGE)
   .map(([kind, query]) => `label_replace(max by (mountpoint) (${query}), "kind", "${kind}", "", "")`)
   .join(' or ');
 
-/** Returns the ready-made sources that the shipped checks of stores and hosts need. */
+/** Returns the predefined data sources that the built-in YAML checks for stores and hosts need. */
 export const getStoreSources = (settings: TikvSettings | undefined): NonNullable<CheckSupport['sources']> => ({
   storesStable: [{ kind: 'state', scope: 'cluster', read: checkStoresStable }],
   certificate: [buildCertificateSource(settings)],
@@ -52,7 +58,7 @@ function describeTrouble(state: TikvState, store: Store): string | null {
   if (!store.pd.known) return 'cannot be looked up in PD';
   const record = store.pd.value;
   if (record === null || record.state === 'Tombstone') return null;
-  // No region waits for a lost store once PD has moved its replicas away.
+  // A lost store no longer affects any region once PD has moved all its replicas to other stores.
   if (isStoreLost(state, store)) return record.regions > 0 ? 'is down' : null;
   if ((record.slowScore ?? 0) >= SLOW_SCORE) return 'is slow';
   if (Object.values(record.networkSlowScores).some((score) => score >= SLOW_SCORE)) return 'reports a slow network';
@@ -62,7 +68,7 @@ function describeTrouble(state: TikvState, store: Store): string | null {
 function buildCertificateSource(settings: TikvSettings | undefined): SourceVariant {
   const probe = { kind: 'tls', template: '{{statusAddress}}', readsPerSecond: 0.1 } as const;
   if (settings?.pd.tls) return { ...probe, tlsConfig: settings.pd.tls, roles: ['store', 'pd'] };
-  // Without `pd.tls`, Medic reaches the stores over plain HTTP.
+  // Without `pd.tls`, Medic reaches the stores over plain HTTP, so only PD has a certificate to check.
   if (settings?.pd.endpoints.some((endpoint) => endpoint.startsWith('https:'))) return { ...probe, roles: ['pd'] };
   // A cluster without TLS has no certificate that could expire.
   return { kind: 'state', read: (state: TikvState) => known({ daysLeft: Number.POSITIVE_INFINITY }, getOrigin(state)) };

@@ -65,7 +65,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
-/** The lamp's response to an HTTP call. `called` counts the calls. */
+/** Produces the lamp's response to an HTTP call. `httpCallCount` counts the calls. */
 let httpResponder: (call: HttpCall, signal?: AbortSignal) => Promise<HttpResult>;
 let httpCallCount = 0;
 

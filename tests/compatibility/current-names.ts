@@ -38,8 +38,9 @@ export const CURRENT_NAMES = {
 } satisfies Record<string, () => string[] | Promise<string[]>>;
 
 /**
- * Returns a placeholder for dependencies that a factory stores but does not use until its product runs. Every property
- * is another placeholder, except `home`, which factories join into paths.
+ * Returns a placeholder for dependencies that a factory function stores but does not use while it builds its result.
+ * Every property is another placeholder, except `home`, which is a string because factory functions build paths from
+ * it.
  */
 function unusedDependency(): never {
   const get = (_target: unknown, key: string | symbol): unknown => {

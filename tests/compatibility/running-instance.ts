@@ -10,7 +10,10 @@ export interface InstanceObservation {
   readonly outputs: Record<string, JsonOutput>;
   /** The handlers that running workflows have registered, such as `ticket update decide`. */
   readonly handlers: string[];
-  /** The facts that a pending approval rests on. Their names look like prose, but they are compared and signed. */
+  /**
+   * The names of the facts on which a pending approval is based. They look like prose, but they are compared and
+   * signed, so they must not change.
+   */
   readonly approvalFacts: string[];
 }
 

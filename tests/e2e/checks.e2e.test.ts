@@ -7,7 +7,7 @@ import { serveHttp, type TestServer } from '../support/http-server.js';
 import { type ServicesMedic, startServicesMedic } from '../support/services-medic.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'medic-checks-'));
-/** The service counts an error in every scrape until this file exists. */
+/** The service increments its error counter on every scrape until this file exists. */
 const repaired = join(folder, 'repaired');
 let server: TestServer;
 let medic: ServicesMedic;

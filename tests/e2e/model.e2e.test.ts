@@ -46,7 +46,8 @@ describe('a worker killed during a model call', () => {
     const ledger = await readLedger(medic.running.client);
     const run = ledger?.open[0]?.id.split('.')[0];
     expect(ledger?.open.map(({ id }) => id)).toEqual([`${run}.1.1.1`]);
-    // The initial queries ran before the lost call, so the next call decides.
+    // The initial queries ran before the model call that was lost, so the retry already has the evidence and only one
+    // completed call is needed.
     expect(ledger?.done).toEqual([`${run}.1.2.1`]);
     const [month] = Object.values(ledger?.books.months ?? {});
     expect(month).toMatchObject({ spent: CALL_MICROS, reserved: ledger?.open[0]?.micros, calls: 2 });

@@ -142,7 +142,7 @@ async function evaluateCommand(command: string, target: string, action: string |
     timeoutMs: 30_000,
   };
   const cause = { class: 'process-dead', target };
-  // Like a ticket, decide again if a late response left a fact unknown.
+  // As a ticket does, repeat the policy decision if a late response left a fact unknown.
   return until(
     `a policy decision on ${command}`,
     async () => {

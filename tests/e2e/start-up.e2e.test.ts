@@ -93,7 +93,8 @@ describe('starting with a broken cluster', () => {
     await first.stop();
 
     expect((await medic.start('up', '--profile', 'fast')).result).toBe('up');
-    // Medic asks again if a fact has changed since the card was made, as it may have just after a restart.
+    // Medic asks for approval again if a fact has changed since the decision card was built. That can happen just after
+    // a restart.
     const approve = () => medic.run('approve', ticket, '--reason', 'the store is dead');
     expect(await medic.waitForTicket('resolved', approve)).toBe(ticket);
   });

@@ -25,7 +25,7 @@ export function createFixtureRoot(files: Record<string, string> = {}): string {
   const root = mkdtempSync(join(tmpdir(), 'medic-root-'));
   createdFolders.push(root);
   for (const name of COPIED) cpSync(name, join(root, name), { recursive: true });
-  // Loading Node's types takes 75% of the compiler's time.
+  // Leave out Node's types, because loading them takes 75% of the compiler's time.
   const tsconfig = JSON.parse(readFileSync('tsconfig.json', 'utf8'));
   Object.assign(tsconfig.compilerOptions, { types: [], checkJs: false });
   writeFileSync(join(root, 'tsconfig.json'), JSON.stringify(tsconfig));

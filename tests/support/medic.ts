@@ -43,7 +43,7 @@ export interface TestMedic {
   result(ticket: TicketId): Promise<TicketResult>;
   /** Sends SIGKILL to the named child process and waits until its parent has noticed. */
   killChild(name: 'worker' | 'temporal'): Promise<void>;
-  /** Lists the host's journal entries, except those that a lost worker was prevented from starting. */
+  /** Lists the host's journal entries, except those for commands that never started because their worker was lost. */
   journal(): string[];
   /**
    * If `MEDIC_RECORD_HISTORIES=FOLDER` is set, writes the ticket's history there, scrubbed so that it can be committed.

@@ -47,8 +47,9 @@ const FAST_SERVER_CONFIG = {
 };
 
 /**
- * Gives the tests of one file a namespace of their own on the workflow lane's shared server. The file starts its own
- * server instead if it is in another lane, or if it passes `config`, which is dynamic configuration for a whole server.
+ * Gives the tests of one file their own namespace on the Temporal server that all `*.workflow.test.ts` files share. A
+ * test file of any other kind starts its own server instead. So does a file that passes `config`, because dynamic
+ * configuration applies to a whole server.
  */
 export function withTemporal({ config }: { config?: Readonly<Record<string, string>> } = {}): TestTemporal {
   let env: TestWorkflowEnvironment | undefined;
@@ -121,7 +122,8 @@ async function connectToNewNamespace(address: string): Promise<TestWorkflowEnvir
   await until('the search attributes to exist', () =>
     accepts(SEARCH_ATTRIBUTES.map((name) => `${name} = 'x'`).join(' AND ')),
   );
-  // Each service has its own cache, and no API shows the history service's. It is at most two refreshes behind.
+  // Each Temporal service has its own namespace cache, and no API shows the history service's cache. That cache is at
+  // most two refreshes behind, so wait for two.
   await setTimeout(2 * NAMESPACE_REFRESH_MS);
   return env;
 }

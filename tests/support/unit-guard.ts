@@ -23,8 +23,8 @@ const restorers = [
 ];
 
 afterAll(() => {
-  // Node's modules are shared with the next file that this worker runs, which may belong to another lane.
+  // Node's modules are shared with the next test file that this Jest worker runs, which may not be a unit test.
   for (const restore of restorers) restore();
-  // The code under test may have caught the error.
+  // Throw the error again here, because the code under test may have caught it.
   if (violations[0]) throw violations[0];
 });

@@ -19,7 +19,10 @@ export interface TestWorker {
   /** Signals the worker's processes and then their parent, so that none can shut down gracefully. */
   signal(signal: 'SIGKILL' | 'SIGSTOP' | 'SIGCONT'): void;
   isUp(): boolean;
-  /** Returns the prefix of its monitors' worker identity, before the host name, such as `4711@`. */
+  /**
+   * Returns the part of this worker's Temporal identity that precedes the host name, such as `4711@`. Its monitors run
+   * under that identity.
+   */
   identity(): string;
   stop(): Promise<void>;
 }

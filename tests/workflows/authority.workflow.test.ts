@@ -30,7 +30,7 @@ const BEN = createPersonWithKey('ben', 'lead');
 const ZOE = createPersonWithKey('zoe', 'lead');
 const TEAM = buildAuthority([ANA, EVA, BEN]);
 
-/** Waits with a longer timeout, for loaded machines. */
+/** Waits with the default timeout of `until`, which allows for loaded machines. */
 const eventually: typeof until = (what, poll) => until(what, poll);
 
 let lampHarness: LampHarness;
@@ -306,7 +306,10 @@ describe('an approval that is no longer valid when its step is due to run', () =
 });
 
 describe('a ticket that is reset by a Temporal client', () => {
-  /** Resets to the end of the workflow task that accepted the answer, or of the task that then called the gate. */
+  /**
+   * Resets the ticket's workflow to just before it accepted the approver's answer, or to the later workflow task that
+   * requested the lease through the `gate` activity.
+   */
   async function resetTo(ticket: TicketHandle, where: 'before the answer' | 'after it'): Promise<void> {
     const { events } = await ticket.fetchHistory();
     const taken = events?.findIndex((e) => e.workflowExecutionUpdateAcceptedEventAttributes) ?? -1;
@@ -335,7 +338,7 @@ describe('a ticket that is reset by a Temporal client', () => {
       await eventually('the closed gate', async () => (await queryTimeline(started)).find((e) => e.type === 'gate'));
       const ticket = temporal.client.workflow.getHandle(started.workflowId) as TicketHandle;
       await resetTo(ticket, where);
-      // Open the gate only after the reset, because the approved run could otherwise still act.
+      // Grant the lease only after the reset, because the run that was already approved could otherwise still act.
       lampHarness.gateIsOpen = true;
       const again = await eventually('another question', async () => {
         const now = await waitForApprovalRequest(ticket);

@@ -42,7 +42,10 @@ const ID = 'tikv/1';
 /** Cost of 100 input and 50 output tokens at the prices in agents/models.yaml. */
 const COST = { use: 0.0007, 'claude-opus-5': 0.00175 } as const;
 
-/** Queries once, then escalates. The other model, or one that is told to be brief, escalates immediately. */
+/**
+ * A scripted model that queries once and then escalates. It escalates immediately if the request is for `claude-opus-5`
+ * or the system prompt says to be brief.
+ */
 function script({ model, system, messages }: ReceivedModelRequest): ScriptedResponse {
   const isOther = model === 'claude-opus-5' || system.some(({ text }) => text.includes('Be brief.'));
   const call = { kind: 'http', api: 'pd', node: null, path: '/pd/api/v1/stores' };

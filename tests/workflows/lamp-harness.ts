@@ -19,21 +19,21 @@ import { EMPTY_SELF_SCOPE } from '../support/empty-self-scope.js';
 import { type AllActivities, createActivityCalls, createMockActivities } from './ticket-double.js';
 
 /**
- * A test subject with one lamp, under the names that the mock reasoner uses. Policy, authority, policy decisions,
- * approval validation and actions are real, and run on a real host with its journal. The ticket's other activities are
- * mocks.
+ * A test subject with one lamp. It uses the target and action names that the mock reasoner proposes. Policy, approver
+ * permissions, policy decisions, approval validation and actions are real, and run on a real host with its journal. The
+ * ticket's other activities are mocks.
  */
 export interface LampHarness {
   readonly lamp: Lamp;
-  /** Directory that holds its commands and any traces that they leave. */
+  /** Directory that holds the subject's test commands and any files that they write. */
   readonly folder: string;
   readonly room: SubjectContext;
   readonly activities: AllActivities;
   policy: PolicyFile;
   authority: Authority;
-  /** Rollback of its only action. */
+  /** Rollback of the subject's only action. */
   inverse: Inverse;
-  /** Playbooks for its cause, loaded from a directory. */
+  /** Playbooks for the subject's cause, loaded from a directory. */
   readonly playbooks: readonly PreparedPlaybook[];
   /** Whether the dispatcher allows any action. */
   gateIsOpen: boolean;

@@ -26,7 +26,7 @@ import {
 
 const temporal = withTemporal();
 
-/** Waits with a longer timeout, for loaded machines. */
+/** Waits with the default timeout of `until`, which allows for loaded machines. */
 const eventually: typeof until = (what, poll) => until(what, poll);
 const waitForEvent = (ticket: TicketHandle, type: TimelineEvent['type']) =>
   eventually(`an event ${type}`, async () => (await queryTimeline(ticket)).find((event) => event.type === type));
@@ -45,7 +45,8 @@ const waitUntilTime = (what: string, at: number) => eventually(what, () => Date.
 
 /**
  * Runs a ticket through `before`, stops its worker, waits for `down` with no worker, and continues with a new worker.
- * The worker must have stopped before the ticket's timers fire. That takes seconds on a busy machine, so they are long.
+ * The worker must have stopped before the ticket's timers fire. Stopping it takes seconds on a busy machine, so the
+ * tests use long timers.
  */
 async function runAcrossOutage(
   { activities, input }: { activities: AllActivities; input: TicketInput },

@@ -170,7 +170,8 @@ export const createActivityCalls = (): ActivityCalls => ({
 });
 
 /**
- * Builds typed mock activities that query once, propose, act and verify. Each test replaces the ones that it covers.
+ * Builds typed mock activities that query once, propose, act and verify. Each test overrides the activities that matter
+ * to it.
  */
 export function createMockActivities(
   counts: ActivityCalls,

@@ -63,8 +63,8 @@ export async function awaitApproval(run: TicketRun, inbox: Inbox): Promise<void>
   run.updateState({ waitedMs: run.ticket.waitedMs + msBetween(started, run.now()) });
   if (run.wish || hasLeft || (hasNewSymptoms(run.ticket) && !hasResponse(inbox))) return;
   const isOpen = !hasResponse(inbox) && !inbox.hinted && !canAutoClose(run) && msBetween(run.now(), expiresAt) > 0;
-  // The wait ended only because the workflow history is too long. Approvals are bound to the workflow run that
-  // requested them, so the next run must ask again.
+  // If the request is still open, the wait ended only because the workflow history is too long. An approval is valid
+  // only in the workflow run that requested it, so the next run must ask again.
   if (isOpen)
     return run.transition(
       'basisChanged',

@@ -13,7 +13,10 @@ export interface ProbeOutcome {
   readonly result?: string;
 }
 
-/** Runs a draft's probe on its target and on a healthy peer, and stores both results as evidence. */
+/**
+ * Runs a draft proposal's probe, which is a read-only query that shows whether the cause is present. The probe runs on
+ * the target and on a healthy peer, and both results are stored as evidence.
+ */
 export async function checkProbe(run: TicketRun, probe: Probe, { target }: Cause): Promise<ProbeOutcome> {
   const ids = [run.allocateEvidenceId(), run.allocateEvidenceId()] as const;
   const check = await catchActivityFailure(

@@ -43,11 +43,17 @@ export async function executeStepOnce(run: TicketRun, at: StepContext, lease: Le
     : result;
 }
 
-/** Checks whether a step is a typed change that a rollback has to cover if any of it is in effect. */
+/**
+ * Checks whether Medic must find out if a failed step took effect. That is the case for a typed change that can be
+ * rolled back, because a rollback must include it even if it was only partly applied.
+ */
 const mustKnowEffect = ({ step, undoes }: StepContext): boolean =>
   step.change !== undefined && !undoes && step.inverse.kind === 'restore' && patched('uncertain-change-is-escalated');
 
-/** Checks that a failed change left nothing behind. It may have timed out, or failed to restore the prior state. */
+/**
+ * Checks whether a failed change is still partly or wholly in effect. It may be if it timed out or could not restore
+ * the previous state.
+ */
 async function checkFailedChange(run: TicketRun, { ref, step }: StepContext, failure: string): Promise<StepResult> {
   const settled = await CancellationScope.nonCancellable(() =>
     catchActivityFailure(

@@ -6,13 +6,19 @@ import type { StopRequest, TicketRun } from './run.js';
 const canMerge = ({ phase, firstActAt, taken }: Ticket): boolean =>
   firstActAt === null && !taken && (phase === 'filed' || phase === 'investigating' || phase === 'escalated');
 
-/** Records the dispatcher's request to merge the ticket. A request from an operator replaces it. */
+/**
+ * Records the dispatcher's request to merge the ticket. An operator's request to abort, close or take over the ticket
+ * takes precedence.
+ */
 export function requestMerge(run: TicketRun, into: TicketId): void {
   if (canMerge(run.ticket))
     run.wish ??= { kind: 'merge', into, by: 'medic', reason: `merged into ${into}, which has the cause` };
 }
 
-/** Closes the ticket as a duplicate, unless it has found a repair since the request. */
+/**
+ * Closes the ticket as a duplicate. The merge is dropped if a repair was proposed or started, or an operator took over
+ * the ticket, since the merge was requested.
+ */
 export function merge(run: TicketRun, { into, reason }: StopRequest): void {
   if (canMerge(run.ticket)) {
     run.updateState({ duplicateOf: into });

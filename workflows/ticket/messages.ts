@@ -194,14 +194,15 @@ function handleHint(run: TicketRun, inbox: Inbox, hint: Hint): void {
     progress: resetIdleTurns(progress),
   });
   run.recordEvent({ type: 'hint', by: hint.by, text: hint.text });
-  // If a person has taken the ticket over, their `medic hint` returns control to Medic. Anyone else's is only recorded.
+  // If a person has taken over the ticket, their `medic hint` returns control to Medic. A hint from anyone else is only
+  // recorded.
   const owner = run.wish?.kind === 'take' ? run.wish : run.ticket.taken;
   if (!owner || owner.by === hint.by) inbox.hinted = true;
 }
 
 /**
- * Records an abort request. Older versions had no `kill` option and killed a running command on every abort, so their
- * histories still do.
+ * Records an abort request. Older versions had no `kill` option and killed a running command on every abort. Tickets
+ * with a history from those versions keep that behaviour.
  */
 function handleAbort(run: TicketRun, stopSignal: StopSignal): void {
   const kills = stopSignal.kill === true || !patched('abort-lets-a-step-end');

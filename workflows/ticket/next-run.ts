@@ -27,8 +27,8 @@ const hasUnhandledMessage = (run: TicketRun, inbox: Inbox): boolean =>
   run.wish !== null || inbox.decision !== null || inbox.amendment !== null || (inbox.hinted && isEscalated(run));
 
 /**
- * Checks whether the ticket is escalated. Only then must a hint be handled before continue-as-new, because an
- * investigation reads hints from the state that is carried over.
+ * Checks whether the ticket is escalated. An escalated ticket must handle a pending hint before continue-as-new. A
+ * ticket that is investigating need not, because it reads hints from the state that is carried over to the next run.
  */
 const isEscalated = ({ ticket }: TicketRun): boolean => ticket.phase === 'escalated';
 

@@ -27,7 +27,8 @@ export function dropProposal(run: TicketRun, part: Pick<PastProposal, 'end' | 'n
 
 /**
  * Records a failed proposal, so that Medic can detect when the reasoner repeats it. A proposal's note usually contains
- * ages and keys that vary, so this compares the outcome and the policy's refusal code instead.
+ * ages and keys that differ each time. Repeats are therefore detected by the outcome and the policy's refusal code
+ * rather than by the note.
  */
 function recordFailedProposal(
   run: TicketRun,

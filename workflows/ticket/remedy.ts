@@ -11,8 +11,9 @@ import type { TicketRun } from './run.js';
 import { verify } from './verify.js';
 
 /**
- * Proposes the service's playbook that carries out a step of the plan in the agent's report. The proposal is then
- * handled like any repair, except that anything policy does not pre-approve for this agent is only reported.
+ * Proposes one of the service's playbooks, if it carries out a step of the plan in the agent's report. The proposal is
+ * then handled like any repair, with one exception. If policy does not pre-approve it for this agent, it is only
+ * reported, and no approval is requested.
  *
  * @returns Whether there is such a playbook.
  */
@@ -104,7 +105,7 @@ export async function verifyRemedy(run: TicketRun): Promise<void> {
   if (run.ticket.phase === 'resolved') recordRemedyOutcome(run, 'the repair ran and was verified');
 }
 
-/** Appends the repair's outcome to the plan step in the agent's report that the repair carries out. */
+/** Records the repair's outcome in the agent's report, by appending it to the plan step that the repair carries out. */
 export function recordRemedyOutcome(run: TicketRun, message: string): void {
   const { report } = run.ticket;
   if (report?.remedy) run.updateState({ report: annotatePlanStep(report, report.remedy, message) });

@@ -29,7 +29,7 @@ const { story } = proxySinks<NarrativeSinks>();
 /** An operator's request to abort, close or take over the ticket, or the dispatcher's request to merge it. */
 export interface StopRequest extends StopSignal {
   readonly kind: 'abort' | 'close' | 'take' | 'merge';
-  /** For a merge, the ticket that has the cause. */
+  /** For a merge, the ticket to merge this one into, which covers the root cause. */
   readonly into?: TicketId;
   /** If set, the running step finishes and no further step starts. */
   readonly stopsPlan?: true;

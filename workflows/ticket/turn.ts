@@ -28,8 +28,8 @@ import { runWaitStep } from './wait.js';
 
 /**
  * Runs one turn: observe, reason, act. A turn starts with a cheap activity and then always collects a fresh cluster
- * state, so a Temporal reset or replay never acts on stale facts. The first activity provides a point to reset to that
- * keeps the previous turn's decision.
+ * state, so a Temporal reset or replay never acts on stale facts. The cheap activity exists to give Temporal a reset
+ * point. Resetting to it repeats this turn but keeps the previous turn's decision.
  */
 export async function runTurn(run: TicketRun, inbox: Inbox): Promise<void> {
   updateSpentWallTime(run);
@@ -46,7 +46,8 @@ export async function runTurn(run: TicketRun, inbox: Inbox): Promise<void> {
   if (typeof observation === 'string') return escalate(run, `the cluster state could not be read: ${observation}`);
   if (patched('first-looks')) await runInitialQueries(run, observation.firstLooks ?? []);
   const seen: TurnObservation = { picture: observation, others };
-  // A hint that the reasoner is about to read must not withdraw the proposal that it then makes.
+  // The reasoner is about to read any pending hint, so mark the hint as handled. Otherwise it would withdraw the
+  // proposal that the reasoner makes in response.
   if (patched('hint-read-by-the-turn')) inbox.hinted = false;
   if (run.ticket.board.length === 0)
     run.updateState({ symptomLog: markHandled(run.ticket, [...run.ticket.violations, ...observation.broken]) });
@@ -67,9 +68,9 @@ export function updateSpentWallTime(run: TicketRun): void {
 }
 
 /**
- * Collects the cluster state and detects a Temporal workflow reset. A reset keeps the start of the turn but repeats
- * this query in a new run, so the two report different run IDs. To keep replay deterministic, only run IDs from
- * recorded activity results may be compared.
+ * Collects the cluster state and detects a Temporal workflow reset. A reset keeps the recorded result of the `openTurn`
+ * activity but repeats this query in a new run, so the two activities report different run IDs. To keep replay
+ * deterministic, only run IDs from recorded activity results may be compared.
  */
 async function observeState(
   run: TicketRun,

@@ -6,8 +6,8 @@ import type { TicketRun } from './run.js';
 export interface VerificationClock {
   elapsedMs(): number;
   /**
-   * Runs `work` and counts its duration, up to `mostMs`. That is the longest the work can take without an outage of
-   * Medic itself.
+   * Runs `work` and adds its duration to the elapsed time, capped at `mostMs`. The work takes longer than `mostMs` only
+   * during an outage of Medic itself, and that time must not count.
    */
   measure<T>(mostMs: number, work: () => Promise<T>): Promise<T>;
 }

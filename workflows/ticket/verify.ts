@@ -20,8 +20,8 @@ import { createVerificationClock } from './verification-clock.js';
 
 /**
  * Verifies a repair from repeated samples, without the reasoner. The ticket resolves only after the required number of
- * consecutive healthy samples with the cause gone. New violations at the end trigger a rollback, and so do typed
- * changes with a probe that did not help. An unknown result is escalated.
+ * consecutive healthy samples with the cause gone. The repair is rolled back if there are new violations at the end.
+ * Typed changes are also rolled back if their probe shows that they did not help. An unknown result is escalated.
  */
 export async function verify(run: TicketRun): Promise<void> {
   const started = run.ticket.lastActAt ?? run.now();
@@ -78,7 +78,10 @@ function takeSample(run: TicketRun, number: number, probe: SampleInput['probe'])
 const getLastRepair = (run: TicketRun): PastProposal | undefined =>
   run.ticket.proposals.findLast(({ end }) => end === 'ran');
 
-/** Returns the last repair's probe. All samples share one evidence ID, because only the last result is kept. */
+/**
+ * Returns the last repair's probe, which is a read-only query that shows whether the cause is still present. All
+ * samples share one evidence ID, because only the last result is kept.
+ */
 function getProbeBeingVerified(run: TicketRun): SampleInput['probe'] {
   const probe = getLastRepair(run)?.probe;
   return probe && { ...probe, id: run.allocateEvidenceId() };

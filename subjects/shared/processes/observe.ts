@@ -61,7 +61,10 @@ async function queryHost(processQuery: ProcessQuery, question: ShellCall): Promi
   };
 }
 
-/** Extracts a node's status. On a host with one node, the all-nodes query may be identical to the single-node query. */
+/**
+ * Extracts a node's status from either kind of query result. On a host with one node, the query for all nodes may be
+ * the same command as the query for that node, so its result may be of either kind.
+ */
 function extractStatus(answer: ProcessQueryResult | null, node: Target): ProcessStatus | string | undefined {
   if (answer?.kind === 'statuses') return answer.statuses.get(node);
   return answer?.kind === 'status' && answer.node === node ? answer.status : undefined;

@@ -34,6 +34,9 @@ export function describeProcessStatus(status: ProcessStatus): string {
   return `exited with code ${exitCode ?? '-'}, ${stoppedByRequest ? 'stopped by request' : 'not on request'}`;
 }
 
-/** Returns the quorum member's `isDown` flag for a process status. */
+/**
+ * Returns `{ isDown: true }` if the process is known not to be running. The quorum check reads this flag on each
+ * member.
+ */
 export const getDownFlag = (status: Reading<ProcessStatus>): { readonly isDown?: true } =>
   status.known && status.value.state !== 'running' ? { isDown: true } : {};

@@ -16,8 +16,8 @@ export const UNKNOWN: Finding = { kind: 'unknown' };
  */
 export const LATE: Finding = { kind: 'unknown', late: true };
 /**
- * Returns the unknown finding for a check that lacks the given reading. The finding records whether the reading's
- * source is unavailable to Medic.
+ * Returns an `unknown` finding for a check that cannot be evaluated because the given reading is missing. The finding
+ * records whether Medic has no access to the reading's source.
  */
 export const unknownWithout = (fact: Reading<unknown>): Finding =>
   isUnavailable(fact) ? { kind: 'unknown', unavailable: true } : UNKNOWN;

@@ -5,7 +5,10 @@ import type { CheckVerdict } from '../../../src/subject/health-check.js';
 import { no, unknown, yes } from '../../shared/verdicts/verdict.js';
 import type { TikvState } from '../state.js';
 
-/** The YAML check that reads the setting. The cluster state does not include a store's configuration. */
+/**
+ * ID of the YAML check that reads a store's compaction setting. A YAML check is needed because the cluster state does
+ * not include a store's configuration.
+ */
 const CHECK = 'compaction-disabled';
 const SETTINGS = ['defaultcf', 'writecf', 'lockcf'].map((cf) => [`rocksdb.${cf}.disable-auto-compactions`, false]);
 

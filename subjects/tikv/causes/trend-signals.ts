@@ -23,7 +23,10 @@ export function checkNetworkHealthy(state: TikvState, store: Target): CheckVerdi
     : no(`network slow scores between ${store} and ${others} are elevated`);
 }
 
-/** Checks that no host fault of this kind on the node's host disrupts traffic to other nodes. */
+/**
+ * Checks that no firewall rule or traffic shaper (depending on `kind`) on the node's host disrupts traffic to other
+ * nodes.
+ */
 export function checkNoHostFault(state: TikvState, node: Target, kind: HostFaultKind): CheckVerdict {
   if (!state.units) return yes('this check does not apply, because lab nodes do not have their own hosts');
   const { obstacles, doubt } = checkHostFaults(state, node, kind);

@@ -7,8 +7,8 @@ import { matchesConstraints } from '../state/placement-rules.js';
 import type { PdStore, TikvState } from '../state.js';
 
 /**
- * A store that leads this fraction of its regions has taken nearly all the leaders it can. The usual fraction is a
- * third.
+ * A store that leads this fraction of the regions it holds can hardly gain more leaders. With three replicas, a store
+ * normally leads a third of the regions it holds.
  */
 const OWN_REGIONS_LED_RATIO = 0.9;
 /**
@@ -27,9 +27,10 @@ const MIN_LEADERS_PER_STORE = 2;
 const MIN_OTHER_STORES_UP = 2;
 
 /**
- * Fails if one store leads nearly every region it can while other stores are Up. Leaders can only move to stores that
- * hold a peer. The check compares leader scores, which is what PD balances, so different weights can give equal scores
- * for unequal counts. The target is the cluster, because the store itself is healthy.
+ * Fails if one store leads nearly every region that it holds a peer of, while other stores are Up. A store cannot lead
+ * any other region. The check also compares leader scores, because PD balances scores rather than counts. Stores with
+ * different weights can have equal scores but unequal leader counts. The violation's target is the cluster, because the
+ * store itself is healthy.
  */
 export const leadersSpreadCheck: HealthCheck<TikvState> = {
   name: 'leaders-spread',

@@ -15,7 +15,8 @@ export const regionsHaveMajorityCheck: HealthCheck<TikvState> = {
   optional: true,
   check(state) {
     const { majorityLoss: loss, vitals } = state;
-    // Other checks already report the unreadable PD or the down stores that leave this check without a result.
+    // This check has no result if PD cannot be read or the regions of the down stores cannot all be counted. Other
+    // checks already report the unreadable PD and the down stores.
     if (!vitals.leadership.known || loss?.known === false || (loss?.value.isPartial && loss.value.regions === 0))
       return { invariant: NAME, known: false, broken: [], explained: true, unavailable: true };
     const isLost = loss !== undefined && loss.value.regions > 0;
@@ -24,9 +25,9 @@ export const regionsHaveMajorityCheck: HealthCheck<TikvState> = {
 };
 
 /**
- * Reports the loss on the first of the down stores, so that it leads that store's ticket. The other stores join that
- * ticket, unless Medic can reach their hosts: each of those keeps its own ticket, so that the repairs do not wait for
- * each other.
+ * Builds the violation for regions that have lost their majority. Its target is the first down store, so it becomes the
+ * main symptom of that store's ticket. The other down stores join that ticket if Medic cannot access their hosts. A
+ * down store whose host Medic can access keeps its own ticket, so that the repairs do not wait for each other.
  */
 function describeLoss(state: TikvState, { regions, isPartial, stores }: MajorityLoss): CheckFailure {
   const [target = null, ...others] = stores;

@@ -19,8 +19,8 @@ export const pdMembersCheck: HealthCheck<TikvState> = {
 };
 
 /**
- * Checks that PD has a quorum and can be read. A PD that cannot be read is a violation in itself. Meanwhile, every
- * check that depends on PD's data is unknown, so no other violation is cleared.
+ * Checks that PD has a quorum and can be read. A PD that cannot be read is a violation in itself. While PD cannot be
+ * read, every check that depends on its data is unknown, so the existing violations of those checks stay open.
  */
 export const pdQuorumCheck: HealthCheck<TikvState> = {
   name: 'pd-quorum',

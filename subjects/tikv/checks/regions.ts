@@ -53,7 +53,10 @@ export const noPendingPeerCheck: HealthCheck<TikvState> = {
   },
 };
 
-/** Region heartbeats for which many peers must stay pending. PD's count can be a whole heartbeat out of date. */
+/**
+ * Number of region heartbeat intervals for which many peers must stay pending before that counts as a violation. One is
+ * not enough, because PD's count can be a whole interval out of date.
+ */
 const PENDING_HEARTBEATS = 2;
 
 /** Drops the violation for pending peers on stores that are not lost, unless there are many and they stay pending. */
@@ -113,7 +116,8 @@ function attributeToLostStores(state: TikvState, whole: CheckResult, kind: 'pend
   const lost = state.vitals.stores.flatMap((store) => {
     const onStore = on.value[getValueOrNull(store.pd)?.id ?? ''];
     if (onStore === undefined || !isStoreLost(state, store)) return [];
-    // In a large cluster `onStore` is the store's region count, and PD may not have noticed all of those peers yet.
+    // In a large cluster, `onStore` is an estimate: the number of regions on the store. PD may not have marked all of
+    // those peers as pending or down yet, so cap the estimate at PD's cluster-wide count.
     const count = Math.min(onStore, getValueOrNull(state.vitals.regions[kind]) ?? onStore);
     return [
       {

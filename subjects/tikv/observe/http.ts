@@ -79,7 +79,10 @@ export async function sendHttpRequest(httpRequest: HttpRequest): Promise<HttpOut
   }
 }
 
-/** A gzip stream ends with the size of its content. One chunk of that size saves dozens of trips to the thread pool. */
+/**
+ * Decompresses a gzip body. A gzip stream ends with the size of its uncompressed content. Using that size as the chunk
+ * size avoids dozens of round trips to Node's thread pool.
+ */
 function decompress(packed: Buffer): Promise<Buffer> {
   const size = packed.length >= 4 ? packed.readUInt32LE(packed.length - 4) : 0;
   const chunkSize = Math.min(size, MAX_CHUNK_BYTES) + 1024;
@@ -156,8 +159,8 @@ async function readAll(response: IncomingMessage): Promise<RawResponse> {
 const LOOPBACK = ['127.0.0.1', 'localhost', '[::1]'];
 
 /**
- * Checks whether the bearer token can be sent safely to this origin, which must use HTTPS or loopback. The origin may
- * not have come from the operator who supplied the token.
+ * Checks whether the bearer token can be sent safely to this origin, which must use HTTPS or loopback. The check is
+ * needed because the origin may be one that PD advertised, rather than one that the operator configured.
  */
 function isSecureOrigin(origin: string): boolean {
   const { protocol, hostname } = new URL(origin);

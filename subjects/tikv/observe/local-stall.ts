@@ -3,7 +3,10 @@ import type { ProcessStatus } from '../../shared/processes/status.js';
 import { describeClientProblem, isFailing } from '../state/clients.js';
 import type { ClientStatsByStore, Vitals } from '../state.js';
 
-/** If Medic stalls for at least this fraction of the request timeout, a timeout is no longer a reliable signal. */
+/**
+ * If Medic's own event loop stalls for at least this fraction of the request timeout, a timeout no longer shows that
+ * the other side is unresponsive.
+ */
 const STALL_DEADLINE_RATIO = 0.25;
 
 export interface LocalStall {

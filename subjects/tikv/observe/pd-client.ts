@@ -21,8 +21,9 @@ export interface PdClientOptions {
 }
 
 /**
- * Default timeout for a request that changes something. Such a request is never sent twice, so it gets longer than a
- * query. PD waits up to 3 s for a leader before it responds, and a late response is better than an unknown outcome.
+ * Default timeout for a request that changes something. It is longer than the query timeout, because such a request is
+ * never sent twice. PD waits up to 3 s for a leader before it responds, and a late response is better than an unknown
+ * outcome.
  */
 const MUTATION_TIMEOUT_MS = 10_000;
 

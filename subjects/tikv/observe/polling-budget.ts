@@ -17,8 +17,8 @@ export interface PollingBudget {
 export const PD_REQUESTS_PER_SECOND = 2;
 
 /**
- * Maximum requests per second across all clusters that one Medic monitors. Each cluster still gets the requests that
- * every sample needs.
+ * Maximum requests per second to PD across all clusters that one Medic instance monitors. The requests that every
+ * sample needs are always sent, even if they exceed this limit.
  */
 const TOTAL_REQUESTS_PER_SECOND = 200;
 
@@ -30,8 +30,8 @@ const SAMPLE_BUDGET_RATIO = 0.93;
 const MAX_INTERVAL_MS = 300_000;
 
 /**
- * Requests a minute that the shipped YAML checks send: each member's metrics, about twelve reads from the leader, and the
- * repeated reads for an open ticket.
+ * Estimates the requests per minute that the built-in YAML checks send to PD. There is one for each member's metrics,
+ * and 16 more: about twelve reads from the leader, plus the reads that are repeated for an open ticket.
  */
 const countCheckRequestsPerMinute = (members: number): number => members + 16;
 
@@ -44,11 +44,14 @@ const countPerSampleRequests = (members: number): number => members + 2;
 const countPeriodicRequests = (members: number): number => members + 4;
 
 /**
- * Number of stores whose ports are checked in one sample. In a larger cluster the stores are checked in rotation, and
- * PD reports a dead store as quickly as the rotation would find it.
+ * Number of stores whose ports are checked in one sample. In a larger cluster, the stores are checked in rotation. That
+ * does not delay detection much, because PD reports a dead store about as soon as the rotation would reach it.
  */
 const STORES_PER_SAMPLE = 60;
-/** A cluster of more than this many stores has half as many checked in a sample, which leaves time to read their metrics. */
+/**
+ * In a cluster with more stores than this, each sample checks only half of `STORES_PER_SAMPLE`. That leaves time to
+ * read the stores' metrics.
+ */
 const MANY_STORES = 120;
 /** Number of stores checked per sample across all clusters that one Medic monitors. */
 const TOTAL_STORES_PER_SAMPLE = 750;

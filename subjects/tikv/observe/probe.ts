@@ -57,8 +57,8 @@ interface ProbeAttempt {
 type Outcome = Pick<ProbeAttempt, 'failure' | 'store'>;
 
 /**
- * Number of batches per round. Keys in a batch share their stores' messages and disk syncs, which halves the load on a
- * lab compared with one key at a time.
+ * Number of batches per round. The keys in a batch are sent together, so the stores can combine their network messages
+ * and disk syncs. That halves the load on a lab compared with sending one key at a time.
  */
 const BATCH_COUNT = 4;
 /** Number of rounds after which a key's last attempt is stale. */

@@ -7,8 +7,8 @@ import { type PdRegions, type PdStoreEntry, type PdStores, regionsSchema } from 
 import { listRegions } from './region-pages.js';
 
 /**
- * The regions that were listed. `others` gives the reason why the remaining regions did not need to be listed, and is
- * omitted if all were.
+ * The regions that were fetched from PD. If only some were fetched, `others` says why the rest were not needed. It is
+ * omitted if all regions were fetched.
  */
 export interface RegionListing {
   readonly list: PdRegions;
@@ -72,8 +72,9 @@ const isVotingStore = ({ labels }: PdStoreEntry['store']): boolean =>
   !(labels ?? []).some(({ key, value }) => key === 'engine' && value.startsWith('tiflash'));
 
 /**
- * Checks whether all replicas are present and up to date, apart from those on the store that is not Up. PD counts that
- * store's replicas as unhealthy only after ten minutes, and until then no regions need to be listed.
+ * Checks whether all replicas are present and up to date, apart from those on the one store that is not Up. If so, no
+ * regions need to be listed. This holds for the first ten minutes at most, because PD then starts to count that store's
+ * replicas as down.
  */
 function explainsAllUnhealthyPeers(
   { store: lost }: PdStoreEntry,

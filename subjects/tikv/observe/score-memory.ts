@@ -2,8 +2,9 @@ import type { Instant } from '../../../src/domain/ids.js';
 import type { PdStore, ScoreRise } from '../state.js';
 
 /**
- * History of one TiKV slow score. Scores climb in steps: `slow_score` doubles every 10 s, and the network score jumps
- * to 99, or goes 4, 46, 99 on a lossy link. They decay over 5 to 10 minutes, long after the problem has ended.
+ * History of one TiKV slow score. Scores climb in steps: `slow_score` doubles every 10 s, and the network score either
+ * jumps to 99 or, on a lossy link, rises through 4, 46 and 99. Scores take 5 to 10 minutes to decay, so they stay high
+ * long after the problem has ended.
  */
 export interface ScoreMemory {
   /** Lowest score since the last rise began, or since the first observation. */

@@ -154,8 +154,8 @@ function getMaxCounts(samples: readonly Counts[]): Counts {
 }
 
 /**
- * Number of consecutive responses from which a store's fastest response time is taken. That many are unlikely to all be
- * slow by chance.
+ * Number of consecutive responses from which a store's fastest response time is taken. It is unlikely that so many
+ * responses in a row are all slow by chance.
  */
 const RESPONSE_WINDOW_SIZE = 6;
 

@@ -15,7 +15,10 @@ export interface ClusterDeps {
 
 const { requestMs } = PROFILES.real.watch;
 
-/** Maximum clock skew. Beyond it, log timestamps, heartbeat ages and Medic's own times no longer line up. */
+/**
+ * Maximum acceptable clock skew. With more skew, log timestamps and heartbeat ages can no longer be compared with
+ * Medic's own clock.
+ */
 const CLOCK_TOLERANCE_MS = 2_000;
 
 /** The PD and TiKV version that Medic was tested against. Others may work, but less is known about older ones. */

@@ -155,8 +155,9 @@ function buildHostFaultCandidate(kind: HostFaultKind, { store, node, picture, lo
 }
 
 /**
- * Lists the host faults for one repair plan: all on the host of `node`, and those on other hosts that affect `store`.
- * The list is empty unless a fault on the host of `node` affects `store`.
+ * Lists the firewall rules or traffic shapers that one repair plan removes. These are all the faults on the host of
+ * `node`, plus the faults on other hosts that affect `store`. The list is empty unless a fault on the host of `node`
+ * affects `store`.
  */
 function listForRepair(
   state: TikvState,

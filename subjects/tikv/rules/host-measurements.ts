@@ -80,8 +80,8 @@ function diagnoseFromHosts(state: TikvState, store: Target): HostDiagnosis | nul
 }
 
 /**
- * CPU wait percentage that counts as starvation if the network is healthy and no other node is waiting. It is twice the
- * level below which CPU wait is treated as normal and not reported.
+ * Percentage of time spent waiting for CPU at which a node counts as starved, provided that the network is healthy and
+ * no other node is waiting. CPU wait below half of this value is treated as normal and is not reported.
  */
 const SOLE_STARVED_PERCENT = 40;
 

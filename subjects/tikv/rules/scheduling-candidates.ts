@@ -60,7 +60,7 @@ function buildForeignSchedulerRepair(state: TikvState): RepairPlan | null {
 
 function buildUnblockRepair(state: TikvState): RepairPlan | null {
   const steps = buildUnblockSteps(state);
-  // Resuming the schedulers during a restore would break the restore.
+  // A BR restore or TiDB Lightning import pauses the schedulers on purpose, and resuming them would break it.
   if (steps === null || steps.length === 0 || isLikelyImporting(state)) return null;
   return {
     title: 're-enable PD scheduling',
@@ -105,8 +105,8 @@ function assessSchedulingStopped(facts: TikvFacts): Assessment {
 }
 
 /**
- * Confidence that scheduling is stopped when a non-default scheduler is also present. It is lower so that the two
- * causes do not compete.
+ * Confidence in the `scheduling-stopped` cause when a non-default scheduler is also present. It is lower than usual, so
+ * that the non-default scheduler clearly ranks first.
  */
 const SECONDARY_CONFIDENCE = 0.6;
 

@@ -5,8 +5,9 @@ import { listLeftoverSchedulers, listSchedulingBlockers, type SchedulingBlocker 
 import type { TikvState } from '../state.js';
 
 /**
- * Returns one removal step for each manually added scheduler, and for each store if it applies to stores, so that each
- * step can be rolled back separately. Returns `null` if a removal would be irreversible or the stores are unknown.
+ * Returns one removal step for each manually added scheduler. A scheduler that applies to specific stores gets one step
+ * per store, so that each step can be rolled back separately. Returns `null` if a removal would be irreversible or a
+ * scheduler's stores are unknown.
  */
 export function buildSchedulerRemovalSteps(state: TikvState): readonly StepDraft[] | null {
   const { scheduling } = state.vitals;

@@ -225,8 +225,8 @@ function assessLink(facts: TikvFacts, store: Target): Assessment {
 }
 
 /**
- * Assesses link loss for a store whose heartbeats reach PD. Peers that rate it as slow may indicate a cut that PD has
- * not noticed yet, or no cut at all.
+ * Assesses the `link-loss` cause for a store whose heartbeats still reach PD. If other stores rate this store as slow,
+ * it may have been cut off so recently that PD has not noticed, or it may not be cut off at all.
  */
 function assessWithHeartbeats(facts: TikvFacts, store: Target, port: ReportedFact<unknown>): Assessment {
   const { state } = facts;
@@ -253,9 +253,9 @@ function assessWithHeartbeats(facts: TikvFacts, store: Target, port: ReportedFac
 }
 
 /**
- * Keeps link loss open for a store that responds but whose client requests recently failed, because it may have just
- * recovered. Clients soon stop sending requests to a store that lost its leaders, so the failures drop out of the
- * client metrics whatever the cause.
+ * Keeps the `link-loss` cause open for a store that responds now but whose client requests recently failed, because the
+ * store may have just recovered. This state does not last long, whatever the cause: clients soon stop sending requests
+ * to a store that lost its leaders, so the failures disappear from the client metrics.
  */
 function assessRecentlyRecovered({ vitals: { clients } }: TikvState, store: Target): Assessment | null {
   const served = clients?.known ? clients.value[store] : undefined;

@@ -7,8 +7,9 @@ import type { TikvState } from '../state.js';
 import { getStatusPortReport } from './responses.js';
 
 /**
- * Wraps a diagnosis rule to handle hosts that Medic cannot access. If a host query would have been decisive, the
- * assessment uses the status port alone where it can, and otherwise says what an operator must check.
+ * Wraps a diagnosis rule to handle hosts that Medic cannot access. If a cause can normally be confirmed or refuted only
+ * by a host query, the assessment falls back to the node's status port. If the status port does not settle it either,
+ * the assessment says what an operator must check.
  */
 export const withNoHostFallback = (rule: DiagnosisRule<TikvState>): DiagnosisRule<TikvState> => ({
   ...rule,

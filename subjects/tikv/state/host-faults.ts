@@ -53,8 +53,9 @@ export function checkHostFaults(state: TikvState, node: Target, kind: HostFaultK
 }
 
 /**
- * Finds the firewall rules that block traffic between members. They are listed for deletion from last to first, so that
- * each recorded position is still valid during a rollback.
+ * Finds the firewall rules that block traffic between members. The rules are listed in the order in which to delete
+ * them, from the last position to the first. A rollback restores them in the opposite order, so each rule can be
+ * inserted at its recorded position.
  */
 function checkRules(state: TikvState, node: Target, { rules, rulesGap }: HostTraffic): HostFaultCheck {
   const blocking = rules.filter(({ status }) => status === 'blocks').sort((a, b) => b.position - a.position);

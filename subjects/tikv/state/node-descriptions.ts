@@ -45,7 +45,11 @@ function describeStore(store: Store): ClusterNode {
   };
 }
 
-/** A member forwards the request to the leader, so only the settings of the whole cluster describe this member. */
+/**
+ * Matches the settings to ignore when PD members are compared. A member forwards the config request to the PD leader,
+ * so any per-member settings in the response are the leader's. Only the cluster-wide settings also apply to the member
+ * that was asked.
+ */
 const LEADER_SETTINGS = /^(?!(schedule|replication|replication-mode|pd-server|label-property)\.)|\.schedulers-payload/;
 
 const describeMember = ({ name, clientUrl, reach, startedAt }: PdMember): ClusterNode => ({

@@ -12,9 +12,10 @@ export type PdStoreView =
   | { readonly kind: 'listed'; readonly store: PdStore; readonly silentMs: number | null };
 
 /**
- * Returns PD's view of a store. A PD leader keeps heartbeats in memory. A new leader shows every store as Disconnected,
- * with heartbeats minutes old, until it hears from each. Silence is therefore counted from the takeover, and the result
- * is unknown until a store could have become Disconnected under this leader.
+ * Returns PD's view of a store. A PD leader keeps heartbeats in memory. A new leader therefore shows every store as
+ * Disconnected, with a last heartbeat that is minutes old, until that store sends it a heartbeat. For such a store,
+ * Medic counts the time without heartbeats from the leader change. The result is unknown until that time reaches PD's
+ * Disconnected threshold.
  */
 export function getPdStoreView(state: TikvState, { pd }: Store): PdStoreView {
   if (!pd.known) return { kind: 'unknown', why: `PD cannot be read: ${pd.reason}` };

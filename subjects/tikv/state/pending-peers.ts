@@ -1,9 +1,12 @@
 import { getValueOrNull } from '../../../src/domain/monitor/reading.js';
 import type { Regions } from '../state.js';
 
-/** The threshold of PingCAP's alert `PD_pending_peer_region_count`. */
+/**
+ * More regions with a pending peer than this always count as many. It is the threshold of PingCAP's alert
+ * `PD_pending_peer_region_count`.
+ */
 const MANY_REGIONS = 100;
-/** In a cluster with fewer than 10,000 regions, this share of them counts as many. */
+/** In a cluster with fewer than 10,000 regions, the threshold is this fraction of all regions instead. */
 const MANY_RATIO = 0.01;
 
 /**

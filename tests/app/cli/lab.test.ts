@@ -7,7 +7,10 @@ import { readProcessStat } from '../../../src/util/process-identity.js';
 import { createTemporaryFolder } from '../instance/process/temporary.js';
 import { createMockScreen } from './mock-screen.js';
 
-/** Runs `lab down` in a home whose machines belong to this PID with the given start time. */
+/**
+ * Runs `lab down` in a home directory whose lab machines are recorded as owned by this process's PID, with `start` as
+ * the owner's start time.
+ */
 async function runLabDown(start: string | undefined): Promise<string[]> {
   const home = createTemporaryFolder();
   mkdirSync(machinesDir(home));

@@ -5,8 +5,8 @@ import { EXIT } from '../../../app/cli/exit-codes.js';
 import { createWorkDir, runJson } from '../../compatibility/cli.js';
 
 /**
- * Makes every new socket hang, like a connection whose closing `fetch` has missed. Neither the socket nor a timeout keeps
- * the process alive, and the garbage collector runs while the request waits.
+ * Script that makes every new socket hang, to simulate a connection that closed without `fetch` noticing. Neither the
+ * socket nor a timeout keeps the process alive, and the garbage collector runs while the request waits.
  */
 const LOSE_CONNECTIONS = `
   const setTimer = globalThis.setTimeout;

@@ -114,7 +114,10 @@ describe('medic whatif', () => {
 });
 
 describe('a ticket exported by an older version', () => {
-  /** Older versions recorded host queries under the exact bytes of the command. */
+  /**
+   * Older versions stored the response to a host query under the exact text of its command, so that text must not
+   * change.
+   */
   it.each([
     ['lab', 'lab$ labctl inspect tikv-0'],
     ['systemd', 'kv-1$ ps -o pid=,stat= -C tikv-server,pd-server; TZ=UTC systemctl show tikv-20160'],
@@ -122,7 +125,8 @@ describe('a ticket exported by an older version', () => {
     withHome(async (home) => {
       const file = join(packageRoot(), 'tests', 'fixtures', 'tickets', `${name}.medic.gz`);
       const { code, out } = await asked(home, file, { reasoner: { kind: 'rules' } });
-      // The recording uses older wording, so both timelines are printed. Each has the query once, with the same response.
+      // The recorded timeline uses older wording than the rerun, so both timelines are printed. Each contains the query
+      // once, with the same response.
       const [recorded = '', ...rerun] = out.filter((line) => line.includes(question));
       expect(recorded).toContain(' recorded: ');
       expect(rerun).toEqual([recorded.replace(' recorded: ', ' what if: ')]);

@@ -8,7 +8,10 @@ import { until } from '../../support/until.js';
 
 const temporal = withTemporal();
 
-/** Runs `use` with monitors for two subjects. A worker watches `east`, and no worker picks up the watch for `west`. */
+/**
+ * Runs `use` with monitors for two subjects. A worker runs the `watch` activity for `east`. The `watch` activity for
+ * `west` is on a task queue that no worker polls.
+ */
 const withMonitors = (use: (queue: string) => Promise<void>): Promise<void> =>
   temporal.withWorker({ watch: () => Context.current().cancelled }, async (queue) => {
     const { client } = temporal;

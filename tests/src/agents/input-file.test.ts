@@ -10,7 +10,9 @@ import { truncateReport } from '../../../src/domain/agents/agent-report.js';
 const folder = mkdtempSync(join(tmpdir(), 'medic-material-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-/** Ten builds of this many tests: ten times the tests of a large project. */
+/**
+ * Number of tests in each of the ten generated builds. The total is ten times the number of tests in a large project.
+ */
 const TESTS_PER_BUILD = 5_000;
 beforeAll(() => {
   for (let build = 0; build < 10; build += 1) {

@@ -11,7 +11,10 @@ const SOURCES = `sources:
 `;
 const GOOD = '  - { id: good, when: metrics.x > 1 }\n';
 
-/** Loads a file in which `§` marks the place of the one mistake, and checks that the good check survives. */
+/**
+ * Loads a file that contains one mistake, whose position is marked with `§`. Asserts that the mistake is reported there
+ * and that the valid check in the file is still loaded.
+ */
 async function expectMistake(marked: string, message: string): Promise<void> {
   const before = marked.slice(0, marked.indexOf('§')).split('\n');
   const set = await loadChecks(marked.replace('§', ''));

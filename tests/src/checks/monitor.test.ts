@@ -69,7 +69,10 @@ const APP: Subject<AppState> = {
   nodes: () => ['a', 'b'].map((name) => ({ name, role: 'primary', parameters: {} })),
 };
 
-/** A service of two nodes. The source `data` returns a node's entry in `values`, fails without one, and can hang. */
+/**
+ * Creates a mock service with two nodes. Its data source `data` returns a node's entry in `values`, and fails if the
+ * node has no entry. Setting `hangs` makes the source hang.
+ */
 function createWorld(values: Record<string, unknown>) {
   const world = { values, dead: [] as string[], hangs: false, reads: 0, nowMs: 1_000_000, stored: null as unknown };
   const inner: OpenSubject<AppState> = {

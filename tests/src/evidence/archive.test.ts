@@ -67,7 +67,8 @@ describe('the archive of closed tickets', () => {
       const before = await readFile(record);
       await archive.save({ ...buildTestArchive('tikv', 1), run: 'second', phase: 'escalated' });
       const after = await readFile(record);
-      // The link to the earlier record already exists, but the new record is not written yet.
+      // Simulate a save that is half done: the link to the earlier record exists, but the new record is not written
+      // yet.
       await writeFile(record, before);
       expect(await archive.listOpen()).toEqual([]);
       await writeFile(record, after);

@@ -89,7 +89,8 @@ describe('the host journal', () => {
 
   it('reports state none when the wrapper was killed before claiming the key, and leaves the key usable', async () => {
     const key = newKey();
-    // A wrapper that stops just before its claim leaves behind the directory and its own files.
+    // A wrapper script that stops just before it claims the journal key leaves behind the entry's directory and its own
+    // files.
     const script = buildWrapperScript({
       entry: entryFolder(key),
       command: 'true',

@@ -60,7 +60,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(home, { recursive: true, force: true }));
 
-/** Evidence whose body is its `head`. */
+/** Builds evidence whose whole body is stored in its `head` field. */
 const found = (n: number, call: Call | null, body: unknown): Evidence =>
   evidence(evidenceId(n), {
     call,
@@ -111,7 +111,9 @@ async function learnAndAccept(repair?: Repair): Promise<void> {
   await acceptPlaybook(draft.name, { home, config: join(home, 'medic.yaml') }, createMockScreen().screen);
 }
 
-/** Runs one turn of a ticket about `target`, with a model behind the playbooks. */
+/**
+ * Runs one turn of a ticket about `target`. The learned playbooks are tried first, and a mock model is the fallback.
+ */
 function runTurn(target: string, results: readonly Evidence[], part: Partial<ReasonerInput> = {}, nodes = NODES) {
   const model = {
     name: 'claude',

@@ -44,8 +44,9 @@ function isHarmful({ states, groups, touches, takesAway }: World): boolean {
 }
 
 /**
- * Returns `broken` if the action is harmful in every possible world, and `holds` if it is harmful in none. An extra
- * live member never makes things worse, so checking the two extremes is enough.
+ * Returns `broken` if the action is harmful whatever state the unknown members are in, and `holds` if it is never
+ * harmful. An extra live member never makes things worse, so it is enough to check two cases: all unknown members
+ * alive, and all of them dead.
  */
 function getModelVerdict(world: World): string {
   const whereUnknown = (state: State): World => ({

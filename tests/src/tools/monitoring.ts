@@ -81,8 +81,8 @@ async function backfillHistory(promtool: string, folder: string, history: string
 }
 
 /**
- * Debian's build reads its templates from a system directory. Creates a patched copy that reads them from its working
- * directory.
+ * Debian's build of Alertmanager reads its templates from a system directory. This creates a patched copy of the
+ * program that reads them from its working directory.
  */
 async function createRelocatableCopy(program: string, folder: string): Promise<string> {
   const installed = '/usr/share/prometheus/alertmanager';

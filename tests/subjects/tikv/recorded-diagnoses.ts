@@ -10,7 +10,10 @@ import {
   type OpenedTicket,
 } from './recorded-ticket.js';
 
-/** The true causes of each scenario, from the fixed list. If there are several, each is correct for its own ticket. */
+/**
+ * The true causes of each scenario, named as in Medic's list of TiKV causes. If a scenario has several, each is the
+ * correct diagnosis for a separate ticket.
+ */
 const TRUE_CAUSES: Readonly<Record<Scenario, readonly string[]>> = {
   baseline: [],
   node_kill: ['process-dead/tikv0'],
@@ -66,8 +69,8 @@ export async function diagnoseScenario(scenario: Scenario): Promise<readonly Dia
 }
 
 /**
- * Grades an outcome. `right` means that only the true cause was named. `honest` means that it is one of several that
- * could not be distinguished.
+ * Grades an outcome. `right` means that only the true cause was named. `honest` means that the true cause was named
+ * along with others that could not be told apart from it.
  */
 function gradeOutcome(step: NextStep, truth: readonly string[]): DiagnosisGrade {
   const named = listNamedCauses(step);

@@ -58,8 +58,8 @@ function monitorRecording(moments: readonly TimedState[], by: OpenedTicket['by']
 }
 
 /**
- * Selects the health checks to run. Evidence-only checks count only if they give a rule a target; the rest are
- * informational.
+ * Selects the health checks to run. An evidence-only check is included only if its violations name a target that a
+ * diagnosis rule can investigate. The other evidence-only checks are informational.
  */
 const selectHealthChecks = (by: OpenedTicket['by']) =>
   TIKV.checks.filter(({ name, use }) => use === 'files' || (by === 'shown' && DIAGNOSABLE_CHECKS.has(name)));

@@ -34,7 +34,7 @@ const LIMITS = { turns: 30, looks: 60, acts: 4, tokens: 400_000, usd: 2, wallMs:
 
 /**
  * Simulates one ticket with Claude as the reasoner, without Temporal or a lab. The prompt, reasoner input, tools and
- * proposal checks are real. The scene answers the queries.
+ * proposal checks are real. Queries are answered from the fault scenario.
  */
 export async function simulateTicket(faultScenario: FaultScenario, origin: string): Promise<SimulatedOutcome> {
   const store = createMemoryStore();

@@ -155,7 +155,7 @@ describe('a ticket whose facts or gate change', () => {
       events: await queryTimeline(ticket),
     }));
     expect(result.phase).toBe('resolved');
-    // The dispatcher does not need to count the refused step.
+    // Step 2 was refused, so its lease is released as unused and the dispatcher does not count it as an action.
     expect(unused[0]).toBe(2);
     expect(evaluatedTargets).toEqual([stores, ['tikv-2', 'tikv-3']]);
     expect(ran).toEqual(stores);

@@ -79,7 +79,7 @@ describe('a ticket that waits a very long time for an operator', () => {
       const shown = typedSearchAttributes.getAll().map(({ key, value }) => [key.name, value]);
       expect(Object.fromEntries(shown)).toMatchObject({ MedicPhase: 'escalated', MedicTarget: 'tikv-2' });
 
-      // Turn 1 was several runs ago.
+      // The ticket has continued as new several times since turn 1, so this resets to an earlier workflow run.
       const hint = { by: 'ana', text: 'look again' };
       await resetTicket({ client: temporal.client, status: waiting, turn: 1, hint });
       await until('the turn, done again', async () =>

@@ -85,7 +85,8 @@ describe('a ticket that makes no progress', () => {
     const activities = createMockActivities(createActivityCalls());
     repeatStepsForever(activities, [PROPOSE_STEP]);
     const { now } = await runUntilEscalated(activities);
-    // In the first turn, the cited evidence does not exist. After that, the ID refers to a cluster state.
+    // In the first turn, the proposal cites an evidence ID that does not exist yet. In later turns, that ID refers to a
+    // cluster state, so the proposal is still unsupported.
     expect(now.spent).toMatchObject({ turns: 8, acts: 0 });
     expect(now.brief).toContain('the same proposal, rejected for the same reason: start the store tikv-2');
   });

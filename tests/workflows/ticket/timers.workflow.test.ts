@@ -40,7 +40,7 @@ describe('a proposal that nobody answers', () => {
       await ticket.advance(MINUTE_MS);
       expect(await status()).toMatchObject({ phase: 'escalated', pending: null });
 
-      // The chain starts again for the escalated ticket.
+      // The escalation chain starts again from its first level once the ticket is escalated.
       expect((await noticesInNext(45)).filter(({ to }) => to)).toMatchObject([{ kind: 'escalated', to: ['pager'] }]);
       const timeline = await ticket.timeline();
       expect(timeline.filter(({ type }) => type === 'told')).toMatchObject([

@@ -111,7 +111,10 @@ describe('a multi-step plan that made things worse', () => {
   const restore = (n: number): Inverse => ({ kind: 'restore', describe: `put ${n} back`, call: command(`back ${n}`) });
   const command = (messageText: string) => ({ kind: 'shell', host: 'lab', command: messageText }) as const;
 
-  /** Builds a plan with one step per inverse. `ran` collects the commands in order. */
+  /**
+   * Builds activities for a plan that has one step for each rollback in `inverses`. `ran` collects the commands in
+   * order.
+   */
   function createPlanActivities(inverses: readonly Inverse[], ran: string[] = []): AllActivities {
     const activities = withHarmfulRepairs(createMockActivities(createActivityCalls()));
     const { judge, act } = activities;

@@ -64,7 +64,10 @@ const START_ATTEMPT_PROPERTY = 'InactiveExitTimestamp';
 const READY_PROPERTY = 'ActiveEnterTimestamp';
 export const FAILED_START_PROPERTIES = [START_ATTEMPT_PROPERTY, READY_PROPERTY];
 
-/** Checks whether the unit timed out before its process was ready. A stop that times out has the same `Result`. */
+/**
+ * Checks whether the unit's start timed out before its process was ready. `Result` alone does not show this, because it
+ * is also `timeout` after a stop that timed out.
+ */
 function hasStartTimedOut(properties: Properties, startedAt: Instant): boolean {
   if (properties.get('Result') !== 'timeout' || !properties.has(READY_PROPERTY)) return false;
   const readyAt = parseTimestamp(properties, READY_PROPERTY);

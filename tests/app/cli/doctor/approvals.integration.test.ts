@@ -15,7 +15,7 @@ const subject = (name: string, autonomy: string) =>
   `  - { name: ${name}, type: tikv, environment: production, autonomy: ${autonomy}, pd: { endpoints: ["http://127.0.0.1:1"] } }\n`;
 const EAST = `subjects:\n${subject('east', 'ask')}${subject('west', 'observe')}`;
 
-/** `count` people who share one role. */
+/** Builds the medic.yaml settings for `count` people who share one role. */
 function buildTeamYaml(count: number, approve: string, subjects = 'all'): string {
   const people = KEYS.slice(0, count).map((key, at) => `{ name: p${at}, key: "ed25519:${key}", roles: [oncall] }`);
   return `people: [${people.join(', ')}]\nroles: { oncall: { approve: [${approve}], subjects: [${subjects}] } }\n`;

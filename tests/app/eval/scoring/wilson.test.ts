@@ -6,7 +6,7 @@ const rounded = ({ low, high }: { low: number; high: number }) =>
   [low, high].map((rate) => Math.round(1000 * rate) / 1000);
 
 describe('the confidence interval of a rate', () => {
-  // Reference values published with the method (Newcombe 1998, Table I of both papers).
+  // Published reference values for the Wilson interval, from Table I of each of Newcombe's two 1998 papers.
   it.each([
     [{ wins: 81, of: 263 }, [0.255, 0.366]],
     [{ wins: 15, of: 148 }, [0.062, 0.16]],

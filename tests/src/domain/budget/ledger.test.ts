@@ -323,8 +323,8 @@ describe('the size of a ledger', () => {
   const bytes = (ledger: Ledger) => Buffer.byteLength(JSON.stringify(ledger));
   const name = (kind: string, n: number, length: number) => `${kind}${String(n).padStart(length - kind.length, '0')}`;
   /**
-   * Builds a worst-case call, with maximum-length names and a different ticket and agent each time. The tests span over
-   * a year.
+   * Builds a call that takes the most space in the ledger, with maximum-length names and a different ticket and agent
+   * each time. The tests simulate more than a year of such calls.
    */
   const worst = (n: number) =>
     call(name('r', n, 64), 1_000_000, {

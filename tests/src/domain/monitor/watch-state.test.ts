@@ -166,8 +166,8 @@ describe('every watch', () => {
 });
 
 /**
- * Models the dispatcher. An active violation opens, and one that was evaluated and is neither active nor suspected
- * closes.
+ * Models which violations the dispatcher keeps open. It opens each active violation. It closes a violation once the
+ * check was evaluated and the violation is neither active nor suspected.
  */
 function simulateDispatcher(reports: readonly WatchFindings[]): string[] {
   const open = new Set<string>();

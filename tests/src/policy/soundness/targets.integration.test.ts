@@ -23,7 +23,10 @@ const UNITS = [
   { node: 'kv-2:20160', host: 'kv-2', name: 'tikv-20160', sudo: false },
 ];
 const STORES = [1, 2, 3, 4].map((id) => ({ ...member(`tikv-${id - 1}`), aka: [`store-${id}`] }));
-/** No script touches the target of the step, so that target cannot mask a missed one. */
+/**
+ * The step's declared target. No generated script touches it, so it cannot hide an affected member that the policy
+ * engine failed to detect.
+ */
 const TARGET = 'pd-0';
 const QUORUM: QuorumState = {
   observedAt: NOW,

@@ -20,8 +20,8 @@ import {
 } from './fixtures.js';
 
 /*
- * The mock API rejects thinking blocks that are sent back with a different prompt, so any successful turn shows that
- * the rule was followed.
+ * The mock API rejects thinking blocks that are sent back with a different prompt. Any successful turn therefore shows
+ * that Medic sent them back only with their original prompt.
  */
 
 let api: MessagesApi;

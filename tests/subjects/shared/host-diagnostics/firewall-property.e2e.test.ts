@@ -51,7 +51,8 @@ const extra = (direction: 'i' | 'o') =>
     ['-m iprange --src-range 10.0.1.2-10.0.1.3', 'ip saddr { 10.0.1.2-10.0.1.3 }'],
     ['-m mark --mark 1', 'meta mark 1'],
     ['-m comment --comment "-j ACCEPT; it\'s $(fine)"', 'log prefix "accept " limit rate 9000/second'],
-    // Medic does not evaluate these two. The first matches every packet here, and the second none.
+    // Medic cannot evaluate these two TTL conditions. The first matches every packet in this test, and the second
+    // matches none.
     ['-m ttl --ttl-gt 5', 'ip ttl > 5'],
     ['-m ttl --ttl-lt 5', 'ip ttl < 5'],
   );
