@@ -30,8 +30,8 @@ export interface ActDeps extends PolicyDecisionDeps {
 }
 
 /**
- * Interval between activity heartbeats, which let a cancellation reach the running command. Heartbeats do not prevent a
- * second run. The host's journal does that.
+ * Interval between activity heartbeats, which let a cancellation reach the running command. It is the host's journal,
+ * not the heartbeats, that prevents a step from running twice.
  */
 const HEARTBEAT_INTERVAL_MS = 1_000;
 
@@ -104,8 +104,8 @@ interface StepContext {
 }
 
 /**
- * Builds a function that runs the step at most once and resolves to a second function, which returns the outcome.
- * Returns the reason as a string if the step cannot run.
+ * Returns a function that runs the step at most once, or a string with the reason why the step cannot run. The returned
+ * function resolves to a getter for the step's outcome.
  */
 function buildCommand(
   { deps, room, key }: StepContext,

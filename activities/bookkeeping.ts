@@ -28,8 +28,8 @@ const MAX_START_BURST = 10;
 const START_INTERVAL_MS = 400;
 
 /**
- * Creates a rate limiter that returns the next ticket's start delay in milliseconds. Hundreds of tickets investigating
- * at once would delay the opening of the rest.
+ * Creates a rate limiter that returns the next ticket's start delay in milliseconds. Without it, hundreds of tickets
+ * could investigate at once, and their load would delay the tickets that are still being opened.
  */
 function createStartLimiter(now: () => number): () => number {
   let until = 0;

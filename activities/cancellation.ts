@@ -11,7 +11,10 @@ export function getCancellationSignal(): AbortSignal {
   return cancellationSignal;
 }
 
-/** Reports a cancelled activity as cancelled, so that interrupted work counts as neither failed nor completed. */
+/**
+ * Throws a cancellation error if this activity has been cancelled, so that Temporal records the interrupted work as
+ * cancelled rather than as failed or completed.
+ */
 export async function stopIfCancelled(): Promise<void> {
   if (Context.current().cancellationSignal.aborted) await Context.current().cancelled;
 }

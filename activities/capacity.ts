@@ -40,7 +40,8 @@ function isCapacityStep({ room, rules, step, sick }: StepCapacityInput): boolean
     return stops && site.unit?.status === 'running' && site.unit.member !== null && isHealthy(site.unit.member);
   }
   const kind = classify(step.call, rules).worst;
-  // A setting of one node moves no data. Only the subject knows which settings do.
+  // Changing a setting of a single node moves no data. A setting change counts only if the subject's command classifier
+  // marks it as one that moves data.
   if (step.change) return kind.kind === 'mutate' && kind.capacity === 'always';
   switch (classifyCapacity(room, step, kind)) {
     case 'always':
@@ -53,8 +54,9 @@ function isCapacityStep({ room, rules, step, sick }: StepCapacityInput): boolean
 }
 
 /**
- * Returns when a step requires underlying causes to be ruled out first: always, only if its target is healthy, or never
- * (`null`). Uses the stricter of the settings from the command classifier and the catalogue action.
+ * Says whether other causes must be ruled out before a step may run: always, only if the step's target is healthy, or
+ * never (`null`). The command classifier and the catalogue action can each set this requirement, and the stricter one
+ * applies.
  */
 function classifyCapacity({ subject }: SubjectContext, step: Step, kind: CommandClass): Capacity | null {
   const action = subject.actions.find(({ name }) => name === step.action)?.capacity;
@@ -65,8 +67,8 @@ function classifyCapacity({ subject }: SubjectContext, step: Step, kind: Command
 const hasUnknownImpact = (kind: CommandClass): boolean => kind.kind === 'mutate' && kind.influence.anything === true;
 
 /**
- * Returns the targets that a step affects, according to the command classifier. Adds the target that the reasoner named
- * only if the classifier cannot determine them.
+ * Returns the targets that a step affects, according to the command classifier. If the classifier cannot determine all
+ * of them, the target that the reasoner named is added.
  */
 function listAffectedTargets({ target }: Step, kind: CommandClass): readonly Target[] {
   if (kind.kind !== 'mutate') return [target];

@@ -18,15 +18,18 @@ async function checkServiceSetting(
   return checkSetting(change, moment, { ...context, state, target }, signal);
 }
 
-/** Returns the reason why a setting must not be written, because it no longer has the value that the step expects. */
+/**
+ * Checks that a setting still has the value that the step expects. If it does not, returns the reason why the setting
+ * must not be written.
+ */
 export async function findSettingConflict(context: SubjectContext, step: Step): Promise<string | null> {
   const found = await checkServiceSetting(context, step, 'start');
   return found && found.verdict !== 'yes' ? `the setting was left alone: ${found.reason}` : null;
 }
 
 /**
- * Confirms a change that has a rollback timer, and returns the step's outcome. Throws if the host does not respond, so
- * that the workflow checks what happened.
+ * Confirms a change that the host would otherwise roll back when a timer expires, and returns the step's outcome.
+ * Throws if the host does not respond, so that the workflow checks what happened.
  *
  * @param getOutcome - Returns the command's outcome. It throws if the change cut the connection.
  */

@@ -39,9 +39,14 @@ export interface PolicyActivityDeps extends PolicyDecisionDeps {
   readonly secrets: readonly string[];
   /** The journal directory for hosts that have none of their own. */
   readonly journalDir: string;
-  /** Builds the steps of typed changes. A what-if run supplies the recorded ones, because it has no hosts. */
+  /**
+   * Builds the steps of typed changes. A what-if run has no access to hosts, so it supplies the recorded steps instead.
+   */
   readonly prepareChanges?: typeof prepareChanges;
-  /** Compares a plan with the nodes' healthy state. A what-if run supplies the recorded answer. */
+  /**
+   * Checks whether a plan only restores values that the nodes had when they were healthy. A what-if run supplies the
+   * recorded result instead.
+   */
   readonly onlyRestoresHealthyValues?: typeof onlyRestoresHealthyValues;
 }
 
@@ -90,7 +95,8 @@ async function prepareAndEvaluate(
     evaluateProposal(deps, context, input, { facts, changes }),
   );
   const { upstream = [], proposal } = evaluation;
-  // Restoring a healthy value adds no capacity, so it cannot mask another cause.
+  // Other causes must be ruled out before a step that adds capacity, because extra capacity can mask them. A plan that
+  // only restores values from when the node was healthy adds no capacity, so it is exempt.
   const onlyRestores = deps.onlyRestoresHealthyValues ?? onlyRestoresHealthyValues;
   const isExempt = upstream.length > 0 && proposal.probe && (await onlyRestores(open.observer, proposal.steps, signal));
   return isExempt ? { ...evaluation, upstream: [] } : evaluation;

@@ -17,8 +17,8 @@ export function listViolations<P>(subject: Subject<P>, state: P, at: Instant): V
 }
 
 /**
- * Returns the fingerprints of everything that is wrong in this cluster state. They include conditions that have not lasted
- * long enough to be violations yet, so that a repair is not blamed when they do.
+ * Returns the fingerprints of everything that is wrong in this cluster state. This includes conditions that have not
+ * yet lasted long enough to be violations, so that a repair is not blamed if they become violations later.
  */
 export const listFailingFingerprints = <P>(subject: Subject<P>, state: P): string[] =>
   listTicketingChecks(subject).flatMap(({ name, check }) => {

@@ -45,9 +45,10 @@ const MISSING_READING_WAIT_MS = 3_000;
 const POLL_INTERVAL_MS = 500;
 
 /**
- * Makes a policy decision on a fresh cluster state. A slow response from the subject leaves a reading missing, which
- * changes the facts on which an approval is based. If readings are missing and the decision needs an approver, the
- * subject is therefore polled again, at least once and for a few seconds. Steps that need no approval are not delayed.
+ * Makes a policy decision on a fresh cluster state. If the subject responds slowly, a reading can be missing from that
+ * state, and this changes the facts on which an approval is based. When readings are missing and the decision needs an
+ * approver, the subject is therefore polled again. Polling is repeated at least once, and continues for up to a few
+ * seconds. Steps that need no approval are not delayed.
  */
 export async function decideOnFreshState<R extends { readonly ruling: PolicyDecision }>(
   context: SubjectContext,

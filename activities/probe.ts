@@ -68,7 +68,8 @@ async function findPeerProbe(
   const unhealthy = new Set(violations.map((violation) => violation.target));
   const peers = nodes.filter((node) => node !== own && node.role === own.role && !unhealthy.has(node.name));
   if (peers.length === 0) return notCompared(`no other node with the role ${own.role} is healthy`);
-  // A probe of the path from the target to a peer would test nothing on that peer.
+  // Prefer peers that the probe's call does not name. If the probe tests the connection from the target to a peer,
+  // running it on that same peer would test nothing.
   const isNamed = ({ parameters: { hostname } }: SubjectNode) =>
     Number(hostname !== undefined && describeCall(probe.call).includes(hostname));
   const comparable = peers

@@ -94,9 +94,9 @@ export function createQueryActivities(deps: QueryDeps): Pick<QueryActivities, 'l
 }
 
 /**
- * Chooses the first queries of an investigation. The rules reasoner gets only the queries for the cause that earlier
- * incidents suggest, if there is one, since its extra turns are free. A model gets all initial queries, to save a paid
- * turn.
+ * Chooses the first queries of an investigation. If earlier incidents suggest a cause, the rules reasoner starts with
+ * only the queries for that cause, because any further turns that it needs are free. A model always gets all initial
+ * queries, because each of its turns costs money.
  */
 function chooseInitialQueries(
   { subject, reasoner }: SubjectContext,

@@ -98,7 +98,10 @@ function excludeExpectedViolations(context: SubjectContext, state: unknown, all:
   return { broken: all.filter((violation) => whyWanted(violation) === undefined), wanted: [...wanted] };
 }
 
-/** Checks whether the cause is gone, by the subject's own check and by the probe. With neither, the result is unknown. */
+/**
+ * Checks whether the cause is gone, using the subject's own check for that cause and the repair's probe. If there is
+ * neither a check nor a probe, the result is unknown.
+ */
 function checkCauseGone(
   context: SubjectContext,
   state: unknown,

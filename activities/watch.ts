@@ -133,7 +133,7 @@ const collectSampleGaps = (checks: readonly CheckResult[], sources: readonly Mis
 
 /**
  * Checks that there are no active or suspected violations. Only then can the subject safely move to another worker,
- * which counts failing samples from zero.
+ * because the new worker restarts the count of failing samples from zero.
  */
 const hasNoViolations = ({ active, suspect }: WatchFindings): boolean => active.length + suspect.length === 0;
 

@@ -23,7 +23,7 @@ import { getSubjectType } from '../subjects/registry.js';
 import { getMeasuredCommit } from './commit.js';
 
 /*
- * Measures the CPU time of monitoring a service with YAML checks, every 5 s in real time.
+ * Measures the CPU time of monitoring a service with YAML checks. The service is sampled every 5 s, in real time.
  *
  *     node dist/bench/checks.js [--checks 1000] [--nodes 3] [--seconds 120] [--out FILE]
  *
@@ -36,7 +36,7 @@ const BOUND_PERCENT = 2;
 /** The JavaScript engine compiles the hot code during the first samples. */
 const WARM_UP_SAMPLES = 18;
 const BASELINE_SAMPLES = 6;
-/** One check in this many fails. */
+/** Every 100th check is made to fail. */
 const FAILING_EVERY = 100;
 const BUCKETS = ['0.001', '0.005', '0.01', '0.05', '0.1', '0.5', '1', '5', '10', '+Inf'];
 

@@ -13,7 +13,8 @@ import { startWorkerFleet, type WorkerFleet } from './worker-fleet.js';
 
 /*
  * Measures one Medic monitoring many external clusters: the cost while they are healthy, and the behaviour when all of
- * them lose a store at once. The clusters are simulators that generate responses from counts.
+ * them lose a store at once. The clusters are simulators that generate responses from the numbers of stores and
+ * regions.
  *
  *     node dist/bench/clusters.js  # 50, 100, 200 and 500 clusters of 3 stores, in turn
  *     node dist/bench/clusters.js --clusters 500 --workers 2 --add  # two workers; adds to the results file

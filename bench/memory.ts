@@ -20,8 +20,8 @@ import { isNoWorse, type MemoryRow } from './memory-table.js';
  *
  *     node dist/bench/memory.js [--faults a,b,..] [--profile fast] [--out FILE] [--note TEXT]
  *
- * Rows for other faults are preserved, so the benchmark can be run in parts. Exits with 1 if a memory made any result
- * worse.
+ * The results file keeps its rows for faults that are not run, so the benchmark can be run in parts. Exits with 1 if
+ * having a post-mortem made any result worse.
  */
 
 /** Faults that Medic can repair and that work in a lab started without `--machines`. */

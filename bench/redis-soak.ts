@@ -10,7 +10,8 @@ import { runSoak, type SoakTarget } from './soak-real/run.js';
  *
  *     node dist/bench/redis-soak.js [--minutes 60] [--first-port 9700]
  *
- * Uses 15 loopback ports from the first, and six cluster bus ports 10,000 higher. Exits with 1 if a ticket opens.
+ * Uses 15 consecutive loopback ports starting at `--first-port`. Each of the six Redis Cluster nodes also uses a bus
+ * port, which is its own port plus 10,000. Exits with 1 if a ticket opens.
  */
 
 const WRITE_INTERVAL_MS = 50;

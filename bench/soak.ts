@@ -29,8 +29,8 @@ const countRunnableTasks = (): number =>
  * Runs a complete Medic against a healthy lab under load and checks for false tickets.
  *
  * A health check is allowed to open tickets only once it has run for 30 minutes without a false violation. Other checks
- * only provide evidence. A separate observer evaluates those with the same grace period, and reports the ones that
- * qualify as `promotable`.
+ * only provide evidence. A separate observer evaluates these evidence-only checks with the monitor's grace period.
+ * Those that meet the 30-minute requirement are reported as `promotable`.
  *
  * One proposal is also evaluated repeatedly. Load alone must not change the facts on which its approval is based, or
  * approvers would be asked again needlessly.

@@ -4,8 +4,8 @@ import { gzipSync } from 'node:zlib';
 import { getStoreResponse } from './synthetic-store.js';
 
 /**
- * Simulates a PD and its stores on loopback. It generates PD v8.5 responses from counts alone, so hundreds of clusters
- * or stores use almost no resources.
+ * Simulates a PD and its stores on loopback. It keeps no real data and generates PD v8.5 responses from the numbers of
+ * stores and regions, so hundreds of clusters or stores use almost no resources.
  */
 export interface SyntheticCluster {
   /** Origin URL of the simulated PD. */

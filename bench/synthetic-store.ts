@@ -1,8 +1,9 @@
 import { gzipSync } from 'node:zlib';
 
 /*
- * Generates the status port responses of a healthy TiKV v8.5 store. They have the size of real ones, which is 700 kB of
- * metrics and 22 kB of configuration, and as many series of each metric that a shipped check reads.
+ * Generates the status port responses of a healthy TiKV v8.5 store. The responses are as large as a real store's: 700
+ * kB of metrics and 22 kB of configuration. Each metric that a built-in check reads has as many series as on a real
+ * store.
  */
 
 interface StoreResponse {
@@ -13,7 +14,7 @@ interface StoreResponse {
 const GIB = 2 ** 30;
 const METRICS_BYTES = 700_000;
 const SETTINGS = 800;
-/** All stores share one body, whose counters advance this often. */
+/** Interval at which the metric counters advance. All stores serve the same metrics response. */
 const REFRESH_MS = 15_000;
 
 let metrics = { atMs: 0, body: Buffer.alloc(0) as Buffer };

@@ -9,7 +9,7 @@ import { RealCluster } from './soak-real/tikv.js';
  *
  *     node dist/bench/tikv-soak.js --pd-server FILE --tikv-server FILE [--minutes 60] [--first-port 9720]
  *
- * Uses 8 ports from the first, on addresses in 127.0.0.0/8. Exits with 1 if a ticket opens.
+ * Uses 8 consecutive ports starting at `--first-port`, on addresses in 127.0.0.0/8. Exits with 1 if a ticket opens.
  */
 
 const { values } = parseArgs({

@@ -6,9 +6,10 @@ const SETTLE_TIMEOUT_MS = 30_000;
 const POLL_INTERVAL_MS = 100;
 
 /**
- * Returns a snapshot of the lab once it has recovered from the previous fault. A snapshot of a passing state would never be
- * seen again. A replica can start to move at any time, and PD can mark a store as Disconnected just after it was healed.
- * The snapshot must therefore be the same before and after the lab reports that it is healthy and idle.
+ * Returns a snapshot of the lab once it has recovered from the previous fault. Later snapshots are compared with this
+ * one, so it must not capture a transient state. A replica can start to move at any time, and PD can mark a store as
+ * Disconnected just after it was healed. A snapshot is therefore taken before and after the lab reports that it is
+ * healthy and idle, and the two must be equal.
  */
 export async function takeBaseline(
   kind: Pick<LabType, 'snapshot' | 'isIdle'>,

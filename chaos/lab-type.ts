@@ -85,8 +85,8 @@ export interface MachinesType {
   /** Stops the machines of the lab in a folder, whichever process started them. */
   stop(dir: string, how?: { readonly atOnce: boolean }): Promise<'ended' | 'not-running'>;
   /**
-   * Returns the subject definition for a cluster on these machines, limited to the health checks that every sample can
-   * evaluate.
+   * Returns the subject definition for a cluster on these machines. It includes only the health checks that can be
+   * evaluated in every sample.
    */
   getSubject(): Subject<unknown>;
 }
@@ -102,8 +102,8 @@ export interface MachinesOptions {
   /** Paths of real binaries to run instead of the simulators, keyed by program name, such as `pd-server`. */
   readonly programs: Readonly<Record<string, string | undefined>>;
   /**
-   * Versions of the real programs for which no path is given. If omitted, the newest locally available versions are
-   * used.
+   * The versions to use for real programs that have no path in `programs`. If omitted, the newest locally available
+   * versions are used.
    */
   readonly versions?: ClusterSpec['versions'];
   /**

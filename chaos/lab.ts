@@ -11,7 +11,10 @@ export interface Lab {
   identity(): Promise<{ readonly labId: string; readonly dir: string }>;
   /** Lists all nodes. */
   ps(): Promise<readonly LabNode[]>;
-  /** Waits until the lab is healthy. With `spread`, also waits until the load is balanced as in a new lab. */
+  /**
+   * Waits until the lab is healthy. With `leaders: 'spread'`, also waits until the load is balanced across the
+   * nodes, as in a new lab.
+   */
   waitHealthy(options: { readonly deadlineMs: number; readonly leaders: 'spread' | 'anywhere' }): Promise<LabHealth>;
 }
 

@@ -49,7 +49,8 @@ export const TYPED_CHANGES = 'typed-changes';
 
 /**
  * Expected outcome of a fault's ticket when Medic operates the lab. `cause` is the cause that the ticket must name. A
- * bare class such as `process-dead` refers to the fault's target, and `pd-quorum-lost/pd` names a different target.
+ * cause without a target, such as `process-dead`, applies to the fault's target. A cause such as `pd-quorum-lost/pd`
+ * gives its own target after the slash.
  */
 export type ExpectedOutcome =
   /**

@@ -21,8 +21,8 @@ export interface AssumptionInput<P> {
 }
 
 /**
- * Builds the hypothetical violation that a question about a member implies. Returns an empty list if the subject
- * suggests none.
+ * Builds a hypothetical violation for the problem that a user asks about, as in "why is tikv-2 slow?". Returns an empty
+ * list if the subject offers no health check to associate with questions about this member.
  */
 export function buildAssumedViolations<P>(
   { name, checkAliases }: Pick<Subject<P>, 'name' | 'checkAliases'>,

@@ -203,8 +203,8 @@ async function removeAbandoned(): Promise<void> {
 async function readRunningSettings(home: string): Promise<WorkerSettings | null> {
   const instance = tryReadInstance(home);
   if (!instance) return null;
-  // A demo keeps its settings in its own folder, and a settings file from an earlier `medic up` may still exist. The
-  // metrics port identifies the current one.
+  // There can be two settings files: the one in the demo's folder, and one from `medic up`. Either may be left over
+  // from an earlier run. The current file is the one whose metrics port matches the running instance's.
   const workerSettings = ['.', 'demo']
     .map((stage) => join(resolve(home), stage, 'worker.json'))
     .filter((file) => existsSync(file));

@@ -53,8 +53,8 @@ export interface Answer {
 
 const MAX_TURNS = 6;
 /**
- * Added to the number of remaining turns that the reasoner is told, because the rules reasoner holds some turns back
- * for finishing a ticket.
+ * The rules reasoner keeps its last few turns in reserve for finishing a ticket. A question needs no such reserve, so
+ * this number is added to the count of remaining turns that the reasoner is given.
  */
 const RESERVED_TURNS = 3;
 const QUESTION_BUDGET = { looks: 48, acts: 0, tokens: 200_000, usd: 1, wallMs: 300_000 };

@@ -116,7 +116,7 @@ async function sendWithStart<Answer, Body>(
   leftMs: number,
 ): Promise<Answer> {
   const input: BudgetInput = (await getInitialState?.()) ?? {};
-  // A start operation can be used for only one attempt.
+  // Create a new start operation for each attempt, because Temporal's client does not allow one to be reused.
   const start = new WithStartWorkflowOperation(WORKFLOWS.budget, {
     workflowId: BUDGET_ID,
     workflowIdConflictPolicy: 'USE_EXISTING',

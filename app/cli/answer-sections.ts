@@ -52,7 +52,10 @@ const NOT_UNDERSTOOD = [
 
 const isUnderstood = ({ intent, reasoner }: Answer): boolean => intent !== 'other' || reasoner !== 'rules';
 
-/** Builds the opening sections. The reasoner's finding is shown as the answer only if the question asked for it. */
+/**
+ * Builds the opening sections. For a question about taking nodes out of service, or one that was not understood, the
+ * reasoner's finding gets its own section instead of being shown as the answer.
+ */
 function leadSections(answer: Answer): readonly Section[] {
   const { quorum, reasoner, broken } = answer;
   if (!quorum && isUnderstood(answer)) return [['answer', describeFinding(answer)]];

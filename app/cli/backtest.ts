@@ -130,7 +130,10 @@ async function loadBundleTicket(file: string): Promise<TicketOrMissing> {
 }
 
 interface TicketSources extends Pick<BacktestTicket, 'evidence'> {
-  /** Loads the other ticket runs that are known from the same archive or export file. */
+  /**
+   * Loads the actions run by the tickets in the same archive or export file. They count towards the policy's rate
+   * limits.
+   */
   runs(): Promise<(of: TicketId) => KnownRuns>;
 }
 

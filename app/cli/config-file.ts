@@ -26,8 +26,8 @@ export function resolveConfigFile(requestedPath: string | undefined): string | n
 
 /**
  * Like {@link resolveConfigFile}, but also validates medic.yaml and the configuration files bundled with Medic, so that
- * errors surface now rather than at the first incident. A name in the configuration that refers to nothing produces a
- * warning at every start.
+ * errors surface now rather than at the first incident. If the configuration refers to a name that is not defined
+ * anywhere, a warning is printed at every start.
  */
 export async function resolveValidatedConfig(
   requestedPath: string | undefined,

@@ -31,8 +31,8 @@ type PendingView = NonNullable<TicketStatus['pending']>;
 export function printCard(view: CardView, screen: Screen): void {
   const { status, board, evidence, now } = view;
   const { ticket: id, severity, symptom, pending } = status;
-  // The hash that the approver's decision refers to covers everything on the card that does not depend on the current
-  // time.
+  // The approver's decision refers to a hash of this card. The hash covers everything on the card except the parts that
+  // depend on the current time.
   const [[, [ticket]], first, ...why] = buildRationaleSections({
     id,
     severity,

@@ -42,7 +42,8 @@ export interface DemoOptions {
   readonly knowledge?: string;
   readonly profile: ProfileName;
   /**
-   * True if the timing profile is the default and not the user's choice. A busy machine then uses the slower profile.
+   * True if the user did not choose a timing profile. On a busy machine, the demo may then switch from `fast` to `real`
+   * timers.
    */
   readonly isUsualProfile?: boolean;
   readonly stores: number;

@@ -89,8 +89,9 @@ const formatScore = ({ wins, of, interval }: Score): string =>
 const formatInterval = ({ low, high }: Interval): string => `${Math.round(100 * low)} to ${Math.round(100 * high)} %`;
 
 /**
- * Writes a campaign's report as HTML, JSON and CSV, and returns the path of the HTML file. Only that file goes to
- * `out`. The others stay in the campaign's folder, so that they cannot overwrite the user's files.
+ * Writes a campaign's report as HTML, JSON and CSV, and returns the path of the HTML file. `out` sets the path of the
+ * HTML file only. The JSON and CSV files always go in the campaign's folder, so that they cannot overwrite the user's
+ * files.
  */
 export async function writeReport(files: CampaignFiles, home: string, out?: string): Promise<string> {
   const stem = join(evalHome(home), files.campaign.name, 'report');

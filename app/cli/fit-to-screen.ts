@@ -8,7 +8,7 @@ import { wrap } from './wrap.js';
 export interface Page {
   /** Unlabelled lines at the top. */
   readonly head: readonly string[];
-  /** Groups of labelled sections. If there are several, blank lines set them apart while there is room. */
+  /** Groups of labelled sections. Blank lines separate the groups if the screen has room for them. */
   readonly groups: readonly (readonly Section[])[];
   /** Unlabelled lines at the bottom, which are never shortened. */
   readonly foot?: readonly string[];

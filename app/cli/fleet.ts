@@ -25,7 +25,10 @@ export interface FleetUpOptions {
   readonly metricsPort?: number;
 }
 
-/** Maximum number of concurrent first connections. An unresponsive cluster takes seconds, and there may be hundreds. */
+/**
+ * Maximum number of clusters to contact concurrently at start-up. An unresponsive cluster takes seconds to time out,
+ * and there may be hundreds of clusters.
+ */
 const MAX_CONCURRENT_CONNECTS = 32;
 
 /** Monitors and operates existing clusters until Ctrl-C. First prints a one-line description of each cluster. */

@@ -17,7 +17,7 @@ import { printJson, type Screen } from './screen.js';
 
 export interface IdentityOptions {
   readonly file?: string;
-  /** Path of the medic.yaml whose roles are suggested in the printed line. */
+  /** Path of medic.yaml. Its roles are suggested in the approver entry that the command prints. */
   readonly config?: string;
   readonly json?: boolean;
 }

@@ -76,8 +76,8 @@ function printNextSteps(out: string, screen: Screen): void {
 
 async function buildConfigDraft(entered: DiscoveryTarget): Promise<SubjectDraft> {
   const { type, flags } = entered;
-  // If `medic observe` also accepts this connection option, validate it as a subject first, so that errors use the
-  // medic.yaml wording.
+  // If `medic observe` also accepts this connection option, first validate the subject that the option describes.
+  // Errors then have the same wording as errors in medic.yaml.
   const isObservable = listDiscoveryOptions('observe').some(({ flag }) => flag === flags.flag);
   if (isObservable) await buildSubjectFromFlags(type.name, entered, 'init');
   return (await loadOnboarding(type.name)).draftConfig(flags, getConnectionDeps());

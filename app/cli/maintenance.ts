@@ -117,8 +117,8 @@ const updateDispatcher = <T>(
     .catch(throwUnknownSubject(subject));
 
 /**
- * Implements `medic maintenance list`. Lists open windows, then past ones, with the violations they recorded, and then
- * freezes.
+ * Implements `medic maintenance list`. Lists the open maintenance windows first, then the past windows, then the
+ * freezes. Each window is shown with the violations that it recorded.
  */
 export const listMaintenance = (
   { home, json }: { readonly home: string; readonly json?: boolean },

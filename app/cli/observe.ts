@@ -37,8 +37,8 @@ export async function observe(options: ObserveOptions & DiscoveryCliOptions, scr
 }
 
 /**
- * Throws if the service cannot be read. Call it only for a new address, where no response probably means a typo. An
- * address that was monitored before is more likely to have an outage.
+ * Throws if the service cannot be read. Call this only for a new address, where no response probably means a typo. If
+ * the address was monitored before, no response is more likely to mean an outage.
  */
 async function requireReadable(subject: FleetSubject): Promise<void> {
   const onboarding = await loadOnboarding(subject.type);

@@ -234,7 +234,10 @@ async function openSubjectForDryRun(fleetSubject: FleetSubject, home: string, { 
 
 const shortHash = (sha256: string): string => sha256.slice(0, 12);
 
-/** Returns the playbooks in the home, and those of all subjects in medic.yaml or else the bundled ones. */
+/**
+ * Returns the learned playbooks in the home directory, plus the playbooks of every subject in medic.yaml. If medic.yaml
+ * has no subjects, the bundled playbooks are used in place of the subjects' playbooks.
+ */
 async function loadAllPlaybooks({ config, home }: PlaybookOptions): Promise<readonly LoadedPlaybook[]> {
   const { subjects } = await loadMedicConfig(resolveConfigFile(config), await knownNames());
   const playbookSources =

@@ -35,7 +35,7 @@ export async function explainRoute(
     const explanations = readEvents(file).map((seen) =>
       buildExplanation(file.name, applyDeployRules(seen, deploys), agents),
     );
-    // Alerts with the same name have the same route, so list it once.
+    // Alerts with the same name have the same route, so list each distinct route once.
     return [...new Map(explanations.map((route) => [toCanonicalJson(route), route])).values()];
   });
   if (json) printJson(screen, 'routes', routes);

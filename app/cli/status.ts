@@ -40,7 +40,8 @@ async function collectStatus(home: string): Promise<MedicStatus> {
   const instance = holder ? tryReadInstance(home) : null;
   const [worker, labs] = await Promise.all([getWorkerHealth(instance), getLabStatuses(home, instance)]);
   const lists = worker && (await fetchWorkerLists(home, ['running', 'desks', 'watchers']));
-  // Without a worker, every ticket query would wait until its timeout.
+  // Pass on whether a worker is running. Without a worker, ticket queries must be skipped, because each would wait
+  // until its timeout.
   const live = lists ?? (instance && (await queryTemporal(instance, home, worker !== null)));
   const { running, desks, watchers } = live ?? NO_LISTS;
   const subjects = watchers

@@ -4,7 +4,8 @@ import type { Screen } from './screen.js';
 /**
  * Shuts everything down on the first Ctrl-C, SIGTERM or SIGHUP, and prints a notice.
  *
- * @param stop - Returns `null` during start-up. The child processes then exit on their own once their parent is gone.
+ * @param stop - Stops everything, or returns `null` if start-up has not finished. In that case the child processes exit
+ * on their own once this process is gone.
  */
 export function stopOnSignals(screen: Screen, stop: () => Promise<void> | null): { readonly ignore: () => void } {
   const ignore = installSignalHandlers({

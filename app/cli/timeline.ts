@@ -52,8 +52,8 @@ export const watchTicket = (text: string, options: TimelineOptions, screen: Scre
     const isRead = screen.isTty && !json;
     const { phase, trail } = await book.ticket(id);
     if (isRead) await showTicket(text, { home }, screen);
-    // Do not wait for more events if only the archive is available. It gets none, even for a ticket that was still open
-    // when archived.
+    // Do not wait for more events if only the archive is available. An archived ticket receives no new events, even if
+    // it was still open when it was archived.
     if (client === null || (isRead && isClosed(phase))) {
       for (const event of isRead ? [] : await book.timeline(id)) printer.print(event);
       screen.endLine();

@@ -109,8 +109,8 @@ interface ReasonerChoiceDeps {
 }
 
 /**
- * Chooses the reasoner. Paid calls are opt-in, so a ticket recorded with a model continues past the recording only with
- * `--reasoner`.
+ * Chooses the reasoner for a what-if run. Paid model calls are opt-in. If a model made the ticket's original decisions,
+ * the run stops when it needs a reasoner result that was not recorded, unless `--reasoner` is given.
  */
 async function chooseWhatIfReasoner(
   recording: Recording,

@@ -18,7 +18,10 @@ import {
   WORKFLOWS,
 } from '../../workflows/contract.js';
 
-/** With more open tickets than this, reading each one's summary in every turn would overload the server. */
+/**
+ * Ticket summaries are read only if the subject has at most this many open tickets. With more, reading every summary in
+ * every turn would overload the Temporal server.
+ */
 const MAX_SUMMARISED_TICKETS = 10;
 
 /** Reads what a ticket is about from its memo, which needs no worker. */

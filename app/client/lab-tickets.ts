@@ -4,7 +4,10 @@ import { ticketId, ticketWorkflowId } from '../../src/domain/ids.js';
 import { type Decision, getDispatcherId, MESSAGES, QUERIES, type TicketStatus } from '../../workflows/contract.js';
 import type { TicketRepository } from './ticket-repository.js';
 
-/** Returns every ticket that a subject ever had. It suits a Medic instance that was started for one lab fault. */
+/**
+ * Returns every ticket that a subject ever had. It is meant for a Medic instance that was started for a single lab
+ * fault, and so has few tickets.
+ */
 export async function listAllTickets(
   client: Client,
   subject: string,

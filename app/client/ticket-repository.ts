@@ -36,7 +36,7 @@ export interface TicketRepository {
    * already been listed.
    */
   listOpen(running?: readonly TicketRow[]): Promise<TicketRow[]>;
-  /** Counts open and closed tickets, as far as that is possible without reading them. */
+  /** Counts the archived tickets and the running tickets by their IDs, without reading the tickets themselves. */
   count(): Promise<number>;
   status(id: TicketId): Promise<TicketStatus>;
   /** Returns the ticket's full state. */
@@ -74,7 +74,7 @@ export function createTicketRepository({ client, archive }: TicketRepositoryOpti
       if (parseTicketId(text)) return text as TicketId;
       if (!/^[1-9][0-9]*$/.test(text)) throw new MedicError('MEDIC_TICKET_UNKNOWN', `\`${text}\` is not a ticket ID`);
       const known = await repository.list();
-      // A bare number refers to an incident rather than an agent run, if any incident exists.
+      // Agent runs have ticket numbers too. A bare number refers to an agent run only if there are no incident tickets.
       const incidents = known.filter(({ isErrand }) => !isErrand);
       const subjects = new Set((incidents.length > 0 ? incidents : known).map((status) => status.subject));
       const [only] = subjects;

@@ -34,8 +34,8 @@ const DEFAULT_PLACEHOLDERS = ['address', 'hostname', 'port', 'host', 'unit'];
 export const NO_STATE = { read: async () => null, write: async () => {} };
 
 /**
- * Describes Medic's own resources, which commands must not touch, for use outside a worker. Only a worker knows Medic's
- * files and ports, and it checks each command again before running it.
+ * The resources of Medic itself that commands must not touch, as far as they are known outside a worker. Only a worker
+ * knows Medic's files and ports, so they are not listed here. The worker checks each command again before running it.
  */
 export const OFFLINE_SELF: SelfScope = { paths: [], endpoints: [], programs: ['medic', 'temporal', 'labd'], pids: [] };
 

@@ -30,8 +30,8 @@ export function createHostTransport(
 }
 
 /**
- * Wraps a local host so that its commands are supervised. This is done only on Linux, because their resource usage
- * cannot be measured elsewhere.
+ * Wraps a local host so that the resource usage of its commands is supervised. This is done only on Linux, because the
+ * usage cannot be measured on other systems.
  */
 const superviseLocalHost = (from: LocalHost): Host =>
   process.platform === 'linux'

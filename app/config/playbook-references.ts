@@ -12,12 +12,12 @@ export async function checkPlaybookReferences(
   configFile: string | null,
 ): Promise<readonly Finding[]> {
   const findings: Finding[] = [];
-  // Subjects may share a folder, so a cause only has to exist on one of them.
+  // Several subjects may share a playbook folder, so a playbook's cause only has to exist for one of those subjects.
   for (const folder of new Set(subjects.flatMap(({ playbooks }) => playbooks ?? []))) {
     const users = subjects.filter(({ playbooks }) => playbooks === folder);
     const causes = (await Promise.all(users.map((subject) => listCauses(subject, configFile)))).flat();
     const types = users.map(({ type }) => type);
-    // A folder that does not load is reported where it is used.
+    // Ignore a folder that fails to load. The code that uses its playbooks reports that error.
     for (const playbook of await loadPlaybooks(folder).catch(() => []))
       for (const problem of listProblems(playbook, types, causes))
         findings.push(fix(playbook.name, `${playbook.file}: ${problem}`));
@@ -43,9 +43,10 @@ function listProblems(
     return subjects
       .filter((type) => !findKnownType(type))
       .map((type) => `\`subjects\` lists subject types, such as \`${types[0]}\`, and \`${type}\` is not one.`);
-  // A playbook with a probe names its own cause.
+  // A playbook with a probe defines its own cause, so there is no cause name to look up.
   if (probe) return [];
-  // The causes of a type that this medic.yaml does not use are not known here.
+  // Skip the check if the playbook also applies to a subject type that does not use this folder in medic.yaml. The
+  // causes of that type are not known here.
   if (!subjects.every((type) => types.includes(type))) return [];
   return cures
     .filter((cause) => !causes.includes(cause))

@@ -49,8 +49,8 @@ export interface WithRecordedPlaybooks {
 }
 
 /**
- * Adds playbooks to a subject: first any that a ticket recorded, then the built-in ones that need no Ansible, as a
- * lab's worker does.
+ * Adds playbooks to a subject. Any playbooks that a ticket recorded come first. They are followed by the built-in
+ * playbooks that need no Ansible, which are the ones that a lab's worker uses.
  */
 export async function withBuiltInPlaybooks(
   subject: Subject<unknown>,
@@ -93,7 +93,8 @@ export async function attachPlaybooks(
   playbookSource: PlaybookSource,
   deps: AttachPlaybooksDeps,
 ): Promise<OpenSubject> {
-  // A playbook with a probe has no actions. It is read in every turn instead, by `tryPlaybooksFirst`.
+  // A playbook with a probe adds no actions to the subject. Instead, `tryPlaybooksFirst` loads it in every turn and
+  // proposes it if its probe finds the fault.
   const all = (await installedPlaybooks(playbookSource)).filter(({ probe }) => !probe);
   const needAnsible = all.filter(({ projects }) => projects.size > 0);
   const ansible = needAnsible.length > 0 && deps.hosts.length > 0 ? await findAnsible(ansibleSearch(deps.env)) : null;

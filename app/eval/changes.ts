@@ -47,7 +47,8 @@ export async function listChangesSince(
       (now) => diffSnapshots(before, now, hit),
       (error: Error) => [error.message],
     );
-  // A restarted process never gets its old PID back, so there is no point in waiting.
+  // Stop waiting as soon as a restart is found. A restarted process never gets its old PID back, so that difference
+  // cannot go away.
   const isSettled = (changes: readonly string[]) =>
     changes.length === 0 || changes.some((one) => one.endsWith(RESTARTED_SUFFIX));
   const found = await pollUntil(findChanges, isSettled, {

@@ -31,7 +31,7 @@ export interface CampaignFiles {
   /** Returns the records of the finished trials, in trial order. */
   records(): readonly TrialRecord[];
   save(record: TrialRecord): void;
-  /** Marks invalid trials to be run again, except those whose fault no lab can support. */
+  /** Marks invalid trials to be run again, except those whose fault cannot occur in this kind of lab. */
   requeueInvalidTrials(): void;
 }
 
@@ -101,7 +101,10 @@ export function openCampaign(home: string, name: string): CampaignFiles {
   };
 }
 
-/** Returns the path of a prompt's copy. The file must keep its name, because the name also appears in its content. */
+/**
+ * Returns the path of a prompt's copy. The copy must keep the original file name, because the `name` in the file's
+ * front matter has to match it.
+ */
 const promptFile = (folder: string, arm: string, prompt: string): string =>
   join(folder, 'prompts', arm, `${getAgentName(prompt)}.md`);
 

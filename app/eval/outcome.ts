@@ -12,7 +12,7 @@ const WAITING_PHASES: readonly string[] = ['escalated', 'awaiting-approval'];
 export const isClosedOrWaiting = ({ phase }: TicketStatus): boolean =>
   isClosed(phase as Phase) || WAITING_PHASES.includes(phase);
 
-/** Checks whether a ticket's pending plan is the one that the fault's expected outcome has a person approve. */
+/** Checks whether a ticket's pending plan is the repair that a person is expected to approve for this fault. */
 export function isExpectedPlan({ pending }: TicketStatus, rightEnd: ExpectedOutcome): boolean {
   const expected = rightEnd.kind === 'repaired' ? rightEnd.afterApprovalOf : undefined;
   return pending?.proposal.steps.every(({ action, change }) => (change ? TYPED_CHANGES : action) === expected) ?? false;

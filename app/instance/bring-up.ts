@@ -27,7 +27,10 @@ export interface BringUpOptions extends InstanceOptions {
   readonly labDir?: string;
   /** Non-default sizes for a new lab. */
   readonly shape?: LabShape;
-  /** Called when Medic starts although its lab is unhealthy. A demo fails instead. */
+  /**
+   * Called when Medic starts although its lab is unhealthy. It is not called for a demo, which fails to start in that
+   * case.
+   */
   readonly onUnhealthyLab?: (problems: readonly string[]) => void;
 }
 

@@ -46,8 +46,8 @@ async function assertExclusiveCreate(location: string): Promise<void> {
 }
 
 /**
- * Rejects a home directory that uses a shared store. All its workers must use one Temporal cluster, because a second
- * would issue the same ticket numbers.
+ * Rejects a home directory that uses a shared store. All workers that share a store must use the same Temporal cluster,
+ * because a second cluster would issue duplicate ticket numbers.
  */
 export function assertHomeNotShared(home: string): void {
   const location = getSharedStoreLocation(home);

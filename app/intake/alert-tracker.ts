@@ -18,14 +18,17 @@ export interface AlertTrackerOptions {
   readonly isShared?: boolean;
   /** Sends alert changes to the subject's dispatcher. Rejects if the dispatcher is unreachable. */
   readonly report: (subject: string, news: AlertUpdate) => Promise<void>;
-  /** Stores the full list of firing alerts, for a violation that shows only their count. */
+  /**
+   * Stores the full list of firing alerts as evidence. It is attached to the violation that summarises the alerts as a
+   * count.
+   */
   readonly storeAlertList: (lines: readonly string[]) => Promise<Violation['kept']>;
 }
 
 /**
- * Tracks firing and resolved alerts, and forwards them to the dispatcher, up to the number that tickets can hold.
- * Reports that arrive during a send are batched, so an alert storm results in only a few messages. Each call resolves
- * once the dispatcher has been notified.
+ * Tracks firing and resolved alerts, and forwards them to the dispatcher. If more alerts are firing than a ticket can
+ * store, the dispatcher receives the oldest ones and a count of the rest. Reports that arrive during a send are
+ * batched, so an alert storm results in only a few messages. Each call resolves once the dispatcher has been notified.
  */
 export function createAlertTracker(options: AlertTrackerOptions): (report: AlertReport) => Promise<void> {
   const subjects = new Map<string, (report: AlertReport) => Promise<void>>();

@@ -19,7 +19,7 @@ export interface IntakeOptions {
   /** Reads the expected bearer token, once for each request. Rejects with `MEDIC_SECRET_MISSING`. */
   readonly token: () => Promise<string>;
   readonly subjects: AlertMatchers;
-  /** Gives the alerts that belong to no subject their own tickets. Rejects if a ticket cannot be opened. */
+  /** Opens tickets for the alerts that belong to no subject. Rejects if a ticket cannot be opened. */
   readonly deliverUnmatched: (alerts: readonly Alert[]) => Promise<readonly object[]>;
   /** Values to mask wherever they appear. */
   readonly known: readonly string[];

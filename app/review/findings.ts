@@ -18,7 +18,9 @@ export interface ReviewFinding {
 /** A check that has no result for some or all of its targets. */
 export interface UncheckedItem {
   readonly check: string;
-  /** Empty if the check has no result at all and names no targets. */
+  /**
+   * The targets that have no result. Empty if the whole check has no result and does not say which targets it covers.
+   */
   readonly targets: readonly Target[];
   readonly reason: string;
 }
@@ -34,8 +36,8 @@ export interface CheckReview {
 type CheckOutcome = Omit<CheckReview, 'passed'>;
 
 /**
- * Evaluates all of a subject's checks on one cluster state. Unlike the monitor, it includes the checks that open no
- * tickets, and the latent risks that were always there.
+ * Evaluates all of a subject's checks on one cluster state. Unlike the monitor, this function also reports checks that
+ * open no tickets, and latent risks that have existed from the start.
  */
 export function reviewChecks<P>({ checks }: Pick<Subject<P>, 'checks'>, state: P): CheckReview {
   const outcomes = checks.map(({ name, use, check }) => {

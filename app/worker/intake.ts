@@ -75,7 +75,7 @@ export async function openIntake(options: OpenIntakeOptions): Promise<ListeningS
     subjects,
     report,
     ...routing,
-    // An error in a runbook must not stop alerts from reaching a service.
+    // An error in an agent's definition must not stop alerts from reaching the subjects that they are about.
     filterServiceAlerts: (alerts) =>
       loadAgents().then(
         (agents) => filterServiceAlerts(alerts, agents),
@@ -120,8 +120,8 @@ function buildRouting(
 }
 
 /**
- * Changes the target of an alert to the broken component if the alert names the component that reported the problem.
- * The alert's fingerprint is still based on the original name.
+ * Some alerts name the component that reported a problem rather than the component that is broken. Changes the target
+ * of such an alert to the broken component. The alert's fingerprint is still based on the original name.
  */
 function retargetAlerts(alerts: AlertReport, subjectContexts: SubjectContexts): AlertReport {
   const resolveTarget = subjectContexts.get(alerts.subject)?.getAlertTarget;

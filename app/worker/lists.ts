@@ -11,7 +11,7 @@ import { hasBearerToken } from '../intake/signature.js';
 /** The data that `medic tickets` and `medic status` need from Temporal. */
 export interface WorkerLists {
   readonly running: readonly TicketRow[];
-  /** Dispatchers on which an operator has placed a hold. */
+  /** The dispatchers of subjects that have a freeze or a maintenance window. */
   readonly desks: readonly NamedDispatcher[];
   /**
    * The worker that monitors each subject. `null` if there is only one worker, which reports its monitored subjects
@@ -24,7 +24,7 @@ export type ListReaders = { readonly [Name in keyof WorkerLists]: () => Promise<
 
 /**
  * Port and token of the worker's list server, which CLI commands query instead of Temporal. Anyone who can read the
- * home directory can read them.
+ * home directory can read the port and token.
  */
 export interface ListsAccess {
   readonly port: number;

@@ -29,9 +29,9 @@ export interface WatchLoadBalancer extends WatchShare {
 
 const POLL_INTERVAL_MS = 15_000;
 /**
- * Time that a worker waits after taking on a subject before it releases any. A dead worker stays in the worker count
- * for this long. Without the wait, the workers that took over would appear overloaded and release the subjects that
- * they just received.
+ * Time that a worker waits after taking on a subject before it releases any subjects. A dead worker can still be
+ * counted for this long, which makes each worker's fair share look smaller than it is. Without the wait, the workers
+ * that took over its subjects would appear overloaded and release them again.
  */
 const REBALANCE_DELAY_MS = 90_000;
 

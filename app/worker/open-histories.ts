@@ -33,8 +33,8 @@ export async function findDivergedHistories({
   const options = {
     workflowBundle: { codePath: bundlePath },
     sinks: createNarrativeSink(() => {}, 'live'),
-    // Replay in a separate thread that exits afterwards. In this thread, the SDK's promise hook would stay installed
-    // permanently.
+    // Replay in a separate thread that exits afterwards. Replaying in the main thread would leave the Temporal SDK's
+    // promise hook installed permanently.
     debugMode: false,
   };
   const diverged: DivergedWorkflow[] = [];

@@ -135,8 +135,8 @@ async function deliverTopic(deps: Deps, { alerts, isResolved, ...topic }: AlertT
 }
 
 /**
- * Selects the alerts to report to subjects instead of to an agent that analyzes files. A subject's alerts are grouped,
- * so an alert storm becomes one ticket.
+ * Selects the alerts that should be reported to a subject, rather than passed to an agent that analyzes files. Alerts
+ * reported to a subject are grouped, so an alert storm becomes one ticket.
  */
 export const filterServiceAlerts = (alerts: readonly Alert[], agents: readonly Agent[]): readonly Alert[] =>
   alerts.filter((alert) => {

@@ -187,8 +187,8 @@ export function createSelfMonitor(options: SelfMonitorOptions): SelfMonitor {
 }
 
 /**
- * Checks whether the monthly total and every agent's budget allow spending without a warning. Ticket budgets are
- * ignored, because only monthly and agent budgets reset or get a higher limit.
+ * Checks whether the monthly total and every agent's budget allow spending without a warning. Per-ticket budgets are
+ * ignored, because they never reset or get a higher limit, unlike the monthly and agent budgets.
  */
 const isBudgetOpen = ({ total, agents }: BudgetView): boolean =>
   [total, ...agents].every(({ state }) => state === 'open');

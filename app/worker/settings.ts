@@ -38,7 +38,10 @@ const buildSettingsSchema = () =>
       z.strictObject({ kind: z.literal('rules') }),
       z.strictObject({ kind: z.literal('claude'), model: z.string().optional() }),
       z.strictObject({ kind: z.literal('recorded'), ticket: z.string() }),
-      /** Replays each ticket from the ticket with the same name in another home directory. */
+      /**
+       * For each ticket, replays the reasoner results recorded for the ticket with the same ID in another home
+       * directory.
+       */
       z.strictObject({ kind: z.literal('recorded-home'), home: z.string() }),
     ]),
     policyFile: z.string(),

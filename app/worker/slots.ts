@@ -24,8 +24,9 @@ export const watchSlots = (subjects: number): Slots => ({
 const SMALL_FLEET_SIZE = 20;
 
 /**
- * Returns the heartbeat timeout after which a monitoring activity's worker is considered dead. Failover is faster with
- * few subjects. Two consecutive timeouts fit within 30 s.
+ * Returns the heartbeat timeout after which a monitoring activity's worker is considered dead. A small fleet gets a
+ * shorter timeout, and so faster failover. Another worker must take over within 30 s, and both values allow that even
+ * after two consecutive timeouts.
  */
 export const watchHeartbeatMs = (subjects: number): number => (subjects <= SMALL_FLEET_SIZE ? 5_000 : 12_000);
 

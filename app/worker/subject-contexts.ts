@@ -108,10 +108,10 @@ async function openSubject(fleetSubject: FleetSubject, settings: WorkerSettings,
   };
 }
 
-/** Limits the background snapshots of all subjects in this process. */
+/** Limits how many background snapshots this process takes at once, across all subjects. */
 const limitSnapshots = pLimit(2);
 
-/** Attaches the `diff` API and the healthy snapshots behind it. */
+/** Adds the `diff` API to a subject, and the snapshots of healthy nodes that it compares with. */
 function attachDrift(
   open: OpenSubject,
   setting: string | undefined,

@@ -15,7 +15,7 @@ export interface AlertTopic {
 
 /** If more alerts than this have the same name in one request, they share a ticket. */
 const MAX_TICKETS_PER_NAME = 10;
-/** If one request would open more tickets than this, all of its alerts share one. */
+/** If one request would open more tickets than this, all of its firing alerts share a single ticket instead. */
 const MAX_TICKETS_PER_REQUEST = 20;
 
 export const UNMATCHED_REASON =
@@ -53,7 +53,10 @@ function toTopic(alert: Alert): AlertTopic {
   };
 }
 
-/** A later storm shares the ticket only if it has the same alert names and severity. */
+/**
+ * Builds one topic for a storm of alerts. A later storm joins the same ticket only if it has the same alert names and
+ * severity.
+ */
 function toStormTopic(name: string, alerts: readonly Alert[]): AlertTopic {
   const severity = alerts.map(getAlertSeverity).reduce((worst, next) => (isMoreSevere(next, worst) ? next : worst));
   const names = [...new Set(alerts.map(getAlertName))].sort().join();

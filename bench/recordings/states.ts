@@ -396,7 +396,8 @@ function buildScheduling({ row, at, recording }: RowContext): Scheduling {
 
 /**
  * Returns the reachability of a store's status port. An isolated timeout counts as a missing reading, because the
- * recorder waited only 0.9 s, whereas Medic waits 3 s. The recorder was also busy itself every third second.
+ * recorder waited only 0.9 s, whereas Medic waits 3 s. The recorder itself was also busy once every three seconds,
+ * which could cause a timeout.
  */
 function buildReachability({ row, at, around }: RowContext, index: number): Reading<Reachability> {
   const status = row.status_ms[index] ?? '-';

@@ -22,7 +22,10 @@ export class Deployments {
   private readonly processes: ChildProcess[] = [];
   private readonly connections = new Map<string, Connection>();
 
-  /** Uses the 12 ports from `firstPort`, and the cluster's bus ports, which are 10,000 higher. */
+  /**
+   * Uses 12 consecutive ports starting at `firstPort`. Each Redis Cluster node also uses a bus port, which is its own
+   * port plus 10,000.
+   */
   constructor(
     private readonly program: RedisProgram,
     private readonly folder: string,

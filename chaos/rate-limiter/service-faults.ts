@@ -78,8 +78,9 @@ async function fillCache(address: string, { free }: { readonly free: number }): 
     };
     const keys = Array.from({ length: CONCURRENT_CALLS }, (_, index) => `blocked:${free}-${from + index}`);
     await Promise.all(keys.map((key) => post(address, `/decide?key=${key}`)));
-    // Check the entry count from before these calls. It may have included a cached rejection that lasts only a second,
-    // which these calls have now replaced.
+    // Use the entry count from before these calls, so that one more round of calls is sent after the cache looks full.
+    // That count may have included a cached rejection that expires after a second, and the extra round replaces it with
+    // a long-lived one.
     if (status.cache.entries >= status.cache.capacity - free) return;
   }
 }

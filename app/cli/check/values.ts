@@ -20,7 +20,10 @@ interface ValuesOptions extends CheckOptions {
   readonly node?: string;
 }
 
-/** Implements `medic check values`. Exits with 4 if no source can be read, or one that the team defines or uses cannot. */
+/**
+ * Implements `medic check values`. Exits with 4 if none of the data sources can be read. Also exits with 4 if an
+ * unreadable source is one that the team defined or uses in its own checks.
+ */
 export async function showValues(text: string | undefined, options: ValuesOptions, screen: Screen): Promise<number> {
   const loaded = await loadChosenChecks(options, screen);
   const found = await Promise.all(loaded.map((subject) => readValues(subject, options, screen)));
@@ -51,7 +54,10 @@ export async function showValues(text: string | undefined, options: ValuesOption
   return listMistakes(loaded).length > 0 ? EXIT.findings : EXIT.ok;
 }
 
-/** Lists the sources that the team defines or uses. Many of the others are optional, such as those that need Prometheus. */
+/**
+ * Lists the data sources that the team defined or uses in its own checks. Other built-in sources are left out, because
+ * many of them are optional, such as those that need Prometheus.
+ */
 function listTeamSources({ sources, checks }: CheckSet): ReadonlySet<string> {
   const used = checks.filter((check) => !isShipped(check)).flatMap(listSourceUses);
   const defined = [...sources.values()].filter((source) => !source.isShipped);

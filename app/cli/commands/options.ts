@@ -10,7 +10,7 @@ export type ParentCommand = Pick<Command, 'command'>;
 
 /**
  * Dependencies of the commands. `done` receives the exit code of the command that ran. Each command imports its code
- * lazily, so that help and usage errors do not wait the second that Temporal's SDK takes to load.
+ * lazily, because Temporal's SDK takes a second to load and would delay help and usage errors.
  */
 export interface CommandDeps {
   readonly screen: Screen;

@@ -8,7 +8,7 @@ import {
   type ParentCommand,
 } from './options.js';
 
-/** Registers `policy explain`, `policy test` and `trust`, which suggests actions to pre-approve. */
+/** Registers `policy explain`, `policy test` and `trust`. The `trust` command suggests actions to pre-approve. */
 export function addPolicyCommands(parent: ParentCommand, { screen, done }: CommandDeps): void {
   const policy = parent.command('policy').description('Show how policy classifies commands, without running them');
   policy

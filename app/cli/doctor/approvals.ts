@@ -17,7 +17,7 @@ export function approvalFindings({ subjects, authority }: MedicConfig): Finding[
 
 /**
  * Checks that someone can approve repairs in a lab. medic.yaml does not say which type of lab will run, so a problem is
- * reported only if approvals work for none of them.
+ * reported only if approvals would fail for every lab type.
  */
 function labFindings(authority: Authority): Finding[] {
   const labs = LAB_TYPES.map(({ name }) =>

@@ -8,8 +8,9 @@ import { type Finding, fix, formatFindingError, ok } from '../../../src/domain/f
 export type CheckScope = 'everything' | 'files';
 
 /**
- * Runs `readSecret` and reports the text that it returns as a passing finding. A missing secret is an error only on the
- * machine where Medic runs.
+ * Checks that a secret can be read. If `readSecret` succeeds, the description that it returns becomes a passing
+ * finding. A missing secret is not an error in the `files` scope, because Medic may run on another machine that has the
+ * secret.
  */
 export async function checkSecret(
   name: string,

@@ -50,7 +50,8 @@ async function checkSubject(subject: FleetSubject, configFile: string | null): P
     hostFindings({ name: subject.name, hosts }, { path: env.PATH || '/usr/bin:/bin', env }),
     onboarding?.examineHosts?.(subject, openHosts(hosts, env)),
   ]);
-  // A service that cannot be read is already reported, and a second attempt would only wait for the same timeouts.
+  // If the service cannot be read, the findings above already say so. Trying to read it again would only wait for the
+  // same timeouts.
   const isReadable = !onboarding || service.some(({ state }) => state === 'ok');
   return [...service, ...(isReadable ? [await coverageFinding(subject, configFile)] : []), ...ofHosts, ...ofNodes];
 }

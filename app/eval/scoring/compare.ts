@@ -6,7 +6,10 @@ export interface Comparison {
   readonly arm: string;
   readonly what: 'wins' | 'left alone';
   readonly says: 'better' | 'worse' | 'cannot tell';
-  /** The 95% confidence interval for how much higher the newer campaign's rate is, from -1 to 1. */
+  /**
+   * The 95% confidence interval for the newer campaign's rate minus the older campaign's rate. Values range from -1 to
+   * 1.
+   */
   readonly by: Interval;
 }
 

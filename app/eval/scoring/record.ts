@@ -41,8 +41,8 @@ export interface ScoredTrial {
   readonly troubles: readonly string[];
   readonly changes: readonly string[];
   /**
-   * Differences from the service's initial state after the stability period that follows the operator's work, and
-   * before the injector removed the fault.
+   * Differences between the service's state and its initial state. They are measured after the operator has finished
+   * and the stability period has passed, but before the injector removes the fault.
    */
   readonly left?: readonly string[];
   /** Client statistics from before the fault, from the fault until the operator finished, and afterwards. */

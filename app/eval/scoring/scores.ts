@@ -31,8 +31,8 @@ export interface ArmScore {
   /** Share of control trials in which no action was taken and no person was paged. */
   readonly leftAlone: Score;
   /**
-   * The 95% confidence interval for how much more often faults were fixed than without an operator. `null` if there is
-   * no such baseline to compare with.
+   * The 95% confidence interval for this operator's rate of fixed faults minus the rate without an operator. `null` if
+   * the campaign has no trials without an operator to compare with.
    */
   readonly lift: Interval | null;
   readonly usd: number;

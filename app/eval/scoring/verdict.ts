@@ -107,8 +107,8 @@ function isDetected(seen: TrialObservations, symptoms: Symptoms): boolean {
 }
 
 /**
- * Checks that the operator named both the right cause and its location. Only as many reported causes are considered as
- * the fault has, so extra guesses do not help.
+ * Checks that the operator named both the right cause and its location. If the fault has N causes, only the first N
+ * reported causes are considered, so extra guesses do not help.
  */
 function isDiagnosed(seen: TrialObservations): boolean {
   const causes = listExpectedCauses(seen);

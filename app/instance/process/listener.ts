@@ -5,7 +5,8 @@ import { readProcessStat } from '../../../src/util/process-identity.js';
 const LISTEN = '0A';
 
 /**
- * Checks whether a TCP port has a listener, and no listener belongs to the process group `group`.
+ * Checks whether another program listens on a TCP port. This is true if the port has at least one listener and none of
+ * its listeners belongs to the process group `group`.
  *
  * @returns `false` also when that cannot be known, as on a system without /proc.
  */

@@ -24,8 +24,8 @@ export interface ClaimedPort {
 
 /**
  * Claims a free loopback port: the requested one, or otherwise the first free one from the preferred port upwards. The
- * claim excludes other instances on this machine, because the port is unbound until its process starts and again during
- * each restart.
+ * claim stops other Medic instances on this machine from taking the port. They could otherwise take it while nothing
+ * listens on it: before its process starts, and during each restart.
  *
  * @throws MedicError `MEDIC_PORT_TAKEN` if the requested port is in use or no port is free.
  */

@@ -11,8 +11,8 @@ export interface KnownRunsOptions {
 }
 
 /**
- * Collects the actions run by all tickets recorded locally. The returned function also lists the tickets older than a
- * given one that have no recording.
+ * Collects the actions run by all tickets that are recorded locally. The returned function takes a ticket ID. It
+ * returns those actions, and the IDs of the subject's earlier tickets that have no recording.
  */
 export async function loadKnownRuns({ archive, own }: KnownRunsOptions): Promise<(of: TicketId) => KnownRuns> {
   const known = new Map<TicketId, Recording>(own.map((recording) => [recording.input.filing.id, recording]));

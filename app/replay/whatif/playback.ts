@@ -80,8 +80,8 @@ class Playback {
   private waiting: number | null = null;
   private isHandedOver = false;
   /**
-   * True once the ticket has closed. Only bookkeeping activities follow. The recorded history ends among them, because
-   * one of them writes it to the archive.
+   * True once the ticket has closed. Only bookkeeping activities run after that. One of them writes the history to the
+   * archive, so the recorded history ends before they have all finished.
    */
   private isClosed = false;
 

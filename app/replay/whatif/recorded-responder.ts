@@ -110,8 +110,8 @@ class RecordedResponder {
   }
 
   /**
-   * Returns the result recorded at this position in the history, if it answered the same request. A `think` result is
-   * returned only if it completed, and `deps.thinker` still decides whether to reuse it.
+   * Returns the result recorded at this position in the history, if it answered the same request. For the reasoner's
+   * activity (`think`), only a successful result is returned, and `deps.thinker` then decides whether to reuse it.
    */
   private getRecordedResult({ name, input, run, recorded }: ActivityRequest): ActivityRequest['recorded'] {
     if (!recorded) return null;
@@ -255,8 +255,8 @@ class RecordedResponder {
   }
 
   /**
-   * Removes from a cluster state the initial queries that have no recorded result, because running one would stop the
-   * what-if run.
+   * A cluster state comes with a list of initial queries to run. Removes the queries that have no recorded result from
+   * that list, because running one would stop the what-if run.
    */
   private keepRecordedQueries(state: unknown): unknown {
     const { firstLooks = [] } = state as StateObservation;

@@ -56,7 +56,8 @@ export async function reevaluateProposal(request: ReevaluateRequest, deps: Reeva
   const { recorded } = request;
   if (recorded?.ruling.code === SELF_POLICY_CODE) return { kind: 'judged', judgement: recorded, caveat: null };
   if (request.input.drafts.some(({ kind }) => kind === 'change') && !recorded?.proposal.steps.length)
-    // A change that could not be built is refused under every policy.
+    // If the typed change could not be turned into steps at the time, every policy would refuse it, so the recorded
+    // decision still applies.
     return recorded
       ? { kind: 'judged', judgement: recorded, caveat: null }
       : { kind: 'cannot-tell', why: 'the archive does not record the state that the change would replace' };

@@ -2,8 +2,8 @@ import type { ActivityOutcome } from './recorded-run.js';
 import type { Resolution } from './simulated-server.js';
 
 /**
- * The first point at which a what-if run differed from the recording, whether on its own or because of a user's
- * override.
+ * The first point at which a what-if run differed from the recording. The difference may be one that the user
+ * requested, or one that arose during the run.
  */
 export interface Divergence {
   readonly turn: number;

@@ -162,7 +162,10 @@ export class SimulatedServer {
 const isAwaitedCommand = (command: Command): boolean =>
   Boolean(command.scheduleActivity ?? command.startTimer ?? command.signalExternalWorkflowExecution);
 
-/** Checks whether a command matches a recorded event. Queries run concurrently, so their arguments must match too. */
+/**
+ * Checks whether a command matches a recorded event. Several queries can be scheduled at once under the same activity
+ * name, so a query's arguments must match too.
+ */
 function matchesEvent(command: Command, event: HistoryEvent): boolean {
   const scheduled = event.activityTaskScheduledEventAttributes;
   if (command.scheduleActivity) {

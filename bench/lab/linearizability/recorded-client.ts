@@ -24,7 +24,8 @@ const UNKNOWN_OUTCOME: ReadonlySet<FailureKind> = new Set(['timeout', 'closed', 
  * Wraps a lab store client to record its operations.
  *
  * The client retries automatically, so a write can take effect twice. Each attempt with an unknown outcome is therefore
- * recorded as a separate write. A write throws if it had more failures than the client can report.
+ * recorded as a separate write. The client reports only a limited number of failed attempts. A write that reaches that
+ * limit throws, because its history could be incomplete.
  */
 export function createRecordedClient({ client, now, record }: RecordedClientOptions): RecordedClient {
   return {

@@ -41,7 +41,8 @@ export const SIMULATION_ACTIONS = {
     return world.cut((from, to) => from === a && to === b);
   },
   /**
-   * Cuts the link from the leader to one member. The other members can still reach both, and they restart at random.
+   * Cuts the link from the leader to one member. The other members can still reach both the leader and that member.
+   * Those other members are restarted at random times.
    */
   forgetOne(world, random) {
     const leader = world.leaders()[0];

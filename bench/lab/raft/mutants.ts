@@ -7,8 +7,8 @@ import { InspectableNode } from './inspectable-node.js';
 import type { MemberBehaviour } from './member.js';
 
 /**
- * A deliberately broken implementation that the checker must detect. Failures of the mutant's own assertions do not
- * count.
+ * A deliberately broken implementation that the checker must detect. It does not count as detected if it only fails one
+ * of its own internal assertions.
  */
 export interface Mutant extends Partial<MemberBehaviour> {
   Node?: typeof InspectableNode;

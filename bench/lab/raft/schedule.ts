@@ -48,7 +48,10 @@ function pickSettings(random: Random): Settings {
   };
 }
 
-/** Generates client requests. Some runs have no writes, so logs stay equal and only leases restrict who may lead. */
+/**
+ * Generates client requests. Some runs have no writes. All members' logs then stay equally up to date, so only leases
+ * restrict which member may become leader.
+ */
 function generateRequests(random: Random): ScheduledEvent[] {
   const writeShare = random.pick([0, 0.05, 0.5]);
   return generateEventTimes(random, { least: 20, most: 2 * TICK }).map((at) => ({

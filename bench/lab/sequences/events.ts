@@ -27,8 +27,8 @@ export interface SequenceEvent {
 }
 
 /**
- * Time tolerance for immediate effects. It covers three one-second rows, and such an effect appears in the first or
- * second.
+ * Time tolerance for effects that are immediate. A row is recorded every second, and an immediate effect appears in the
+ * first or second row after its cause. Three seconds covers both with a margin.
  */
 const IMMEDIATE_TOLERANCE_S = 3;
 /** Time tolerance for events that depend on a Raft election. The election timeout is random, between 10 and 20 s. */

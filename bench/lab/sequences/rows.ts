@@ -124,8 +124,8 @@ export function findUnlistedTimes(rows: readonly Row[]): Record<string, number> 
 }
 
 /**
- * Heartbeat age, in seconds, from which a store is written in every compressed row even if nothing else about it
- * changed.
+ * Once a store's last heartbeat is this many seconds old, the store is included in every compressed row, even if
+ * nothing else about it changed.
  */
 const STALE_HEARTBEAT_AGE_S = 12;
 

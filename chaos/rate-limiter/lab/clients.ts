@@ -6,7 +6,10 @@ import type { LabClients, LoadPattern, RequestStats } from '../../lab.js';
 
 const ERROR_LABELS = { over: 'admitted above its limit', wronglyRefused: 'rejected below its limit' } as const;
 
-/** Reads statistics from the lab's built-in clients, which know the agreed limits and send requests continuously. */
+/**
+ * Reads statistics from the lab's built-in clients. They send requests continuously and know which rate limits should
+ * apply.
+ */
 export async function listenToClients(lab: LimiterLab, demand: LoadPattern): Promise<LabClients> {
   const [clients] = filterByRole(lab.topology().nodes, 'clients');
   const take = async (next?: LoadPattern): Promise<RequestStats> => {
