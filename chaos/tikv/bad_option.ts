@@ -2,7 +2,10 @@ import { TYPED_CHANGES } from '../protocol.js';
 import { killedNodesFault } from './killed-nodes.js';
 import { chooseTargetStore } from './process-fault.js';
 
-/** Simulates a restart with a mistyped option. No rule knows this fault, so it is found by comparison. */
+/**
+ * Simulates a restart with a mistyped option. No built-in rule lists this fault, so Medic finds it by comparing the
+ * node with its healthy snapshot and its peers.
+ */
 export const badOption = killedNodesFault({
   name: 'bad_option',
   describe:

@@ -1,7 +1,10 @@
 import { killedNodesFault } from './killed-nodes.js';
 import { chooseTargetStore } from './process-fault.js';
 
-/** Simulates corrupt data, which only a person may repair. The simulator reads the first file, and TiKV the second. */
+/**
+ * Simulates corrupt data, which only a person may repair. Two files are listed for corruption, because the simulator
+ * reads `store.json` and a real TiKV reads `db/CURRENT`.
+ */
 export const crashLoop = killedNodesFault({
   name: 'crash_loop',
   describe:

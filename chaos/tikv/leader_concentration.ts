@@ -6,8 +6,9 @@ import { chooseTargetStore } from './process-fault.js';
 
 const BALANCE_SCHEDULER = 'balance-leader-scheduler';
 /**
- * Number of leaders that the target must gain above an even share. PD balances only to within five leaders, and regions
- * with no peer on the store cannot move there.
+ * Number of leaders above an even share that the target must have for the fault to count as effective. The number is
+ * small for two reasons. PD tolerates an imbalance of five leaders, and the target cannot lead a region of which it has
+ * no peer.
  */
 const MIN_EXTRA_LEADERS = 2;
 /** Time allowed for the leaders to move to the target. It is long because PD moves only a few leaders at a time. */

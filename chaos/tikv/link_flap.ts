@@ -15,8 +15,8 @@ const FILE = `${FOLDER}/50-limits.conf`;
 const BACKUP_FOLDER = '/var/tmp/systemd-networkd.service.d';
 
 /**
- * Simulates experimental limits on systemd-networkd that last until the next reboot. Each time the service exits, it
- * takes the interface down.
+ * Simulates an experimental systemd override that limits how long systemd-networkd may run. The override lasts until
+ * the next reboot. Each time the service exits, it takes the network interface down.
  */
 export const linkFlap = hostFault({
   name: 'link_flap',

@@ -7,7 +7,10 @@ const FOLDER = `/etc/systemd/system/${UNIT}.service.d`;
 /** An open-file limit too low for the program to start. */
 const SETTING = 'LimitNOFILE=20';
 
-/** Simulates a limit with a missing digit that goes unnoticed until the process next starts. */
+/**
+ * Simulates an open-file limit that was typed with a digit missing. The mistake goes unnoticed until the process next
+ * starts.
+ */
 export const settingChanged = hostFault({
   name: 'setting_changed',
   describe:

@@ -8,7 +8,10 @@ import type { NodeProcessDetail } from './node-process.js';
 import type { TikvFault, TikvLab } from './own-lab.js';
 import { pickBySeed } from './target.js';
 
-/** The injections of the network partition and the node kill. Each is set as soon as that injection begins. */
+/**
+ * The injection records of the network partition (`cut`) and the node kill (`killed`). Each field is set as soon as its
+ * injection begins.
+ */
 interface TwoFaultDetail {
   readonly cut?: Injection<HostDetail>;
   readonly killed?: Injection<NodeProcessDetail>;

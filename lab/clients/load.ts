@@ -29,7 +29,7 @@ const VALUE = Buffer.alloc(128, 'x');
 export function startLoad({ client, readRoutes, tally, perSecond }: LoadOptions): () => void {
   const startedAt = performance.now();
   const getDueTime = (number: number) => startedAt + ((number - (number % BATCH_SIZE)) * 1000) / perSecond;
-  // Even at a low rate, a whole batch is in flight at once.
+  // The limit must allow one whole batch, because a batch is sent all at once even at a low request rate.
   const maxInFlight = Math.max(BATCH_SIZE, (perSecond * REQUEST_TIMEOUT_MS) / 1000);
   const lastServedBy = new Map<string, string>();
   let routes: readonly Route[] = [];

@@ -82,8 +82,8 @@ async function listUnmetConditions({ topology, regions, leaders }: HealthCriteri
 }
 
 /**
- * A member in PD's health response. This type and the following ones list only the fields in use. Their numbers are all
- * small, so plain JSON parsing loses no precision.
+ * A member in PD's health response. This type and the following ones list only the fields in use. The numbers in those
+ * fields are all small, so plain JSON parsing loses no precision.
  */
 interface Member {
   readonly name: string;

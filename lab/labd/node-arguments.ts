@@ -26,9 +26,9 @@ export function buildNodeArguments(input: NodeArgumentsInput): string[] {
  * V8 flags that reduce memory and CPU usage so that seven nodes can share a laptop. All supported Node versions accept
  * them.
  *
- * A small young generation keeps garbage from growing the resident set. Little code is hot, so disabling the optimising
- * compiler cuts an idle lab's CPU usage by a third in its first 30 s. Skipping baseline compilation of run-once code
- * cuts start-up work by 20%.
+ * A small young generation in the heap stops uncollected garbage from increasing memory usage. Little code runs often
+ * enough to need the optimising compiler, so disabling it cuts an idle lab's CPU usage by a third in its first 30 s.
+ * Skipping baseline compilation of code that runs only once cuts start-up work by 20%.
  */
 export const V8_FLAGS = ['--max-semi-space-size=2', '--max-old-space-size=128', '--no-opt', '--sparkplug'];
 

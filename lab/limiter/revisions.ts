@@ -14,9 +14,9 @@ export interface Revision {
 /**
  * Returns the Lua script that decides one call.
  *
- * KEYS holds a key's allowed calls, scored by time. ARGV holds the current time and the window length in milliseconds,
- * the limit and a call ID. The script returns whether the call is allowed and, if not, the milliseconds until the next
- * one will be.
+ * `KEYS[1]` is a sorted set of the calls allowed for one key, scored by time. `ARGV` contains the current time and the
+ * window length, both in milliseconds, then the limit and a call ID. The script returns whether the call is allowed.
+ * For a refused call, it also returns the milliseconds until the next call will be allowed.
  */
 const buildWindowScript = (
   isFull: string,

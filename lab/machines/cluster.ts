@@ -220,8 +220,8 @@ const CONFIGURATION = {
 } as const;
 
 /**
- * Returns a node's start script. The simulator exits when stdin closes, so it gets an unused pipe that stays open. Its
- * standard output is its log.
+ * Returns a node's start script. The simulator exits when stdin closes, so the script connects stdin to an unused pipe
+ * that stays open. Standard output goes to the node's log file.
  */
 const renderStartScript = ({
   kind,
@@ -245,7 +245,10 @@ const renderDirectoryConfig = (node: NodePlan): string => {
   return [...folders, `p ${folder}/run/input 0600 tidb tidb -`, ''].join('\n');
 };
 
-/** TiUP's restart delay. The `fast` profile runs all timings at 20%. */
+/**
+ * Delay before systemd restarts a node, by timing profile. `real` uses TiUP's value. `fast` shortens it to 20%, like
+ * all other timings.
+ */
 const RESTART_DELAY_S = { real: 15, fast: 3 } as const;
 
 /**

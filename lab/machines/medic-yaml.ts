@@ -21,7 +21,8 @@ export function writeMedicYaml(dir: string, nodes: readonly NodePlan[], prefix: 
     pd: { endpoints: nodes.flatMap(({ clientUrl }) => clientUrl ?? []) },
     clients: getClientsUrl(prefix),
     sharesMachine: true,
-    // Lab faults kill the same store again and again, and each of them must end with a healthy cluster.
+    // Disable the restart check. Lab faults kill the same store repeatedly, which would keep this check failing, and
+    // the cluster must be healthy again after each fault.
     checks: [{ id: 'store-restarts', enabled: false }],
     hosts: nodes.map((node) => ({
       name: node.name,

@@ -45,8 +45,8 @@ export function planNetwork(dir: string, wanted?: string): LabNetwork {
 const ROUTE_TABLE_FILE = '/proc/net/route';
 
 /**
- * Returns the route destinations of all other interfaces. Node does not list a bridge whose machines were killed, but
- * its route would still capture packets.
+ * Returns the route destinations of all interfaces except `bridge`. The routing table is needed because Node's list of
+ * interfaces omits a bridge whose machines were killed, although that bridge's route would still capture packets.
  */
 function listOtherRoutes(bridge: string): readonly string[] {
   const table = existsSync(ROUTE_TABLE_FILE) ? readFileSync(ROUTE_TABLE_FILE, 'utf8') : '';

@@ -11,7 +11,7 @@ type WritableNode = Pick<PdNode, 'propose' | 'pause' | 'dropCachedRegion' | 'han
 /**
  * Applies the state changes that HTTP route handlers return. Changes run one at a time and each sees the result of the
  * previous one. This prevents two concurrent store removals from each assuming that the other store will remain.
- * Without a quorum, changes therefore queue up.
+ * Without a quorum, the running change cannot commit, so later changes queue up behind it.
  */
 export class ChangeQueue {
   readonly #node: WritableNode;

@@ -35,9 +35,9 @@ export interface LeadershipOptions {
  * The key of a dead leader remains until its lease expires. A new Raft leader cannot know when the lease was last
  * renewed, so like etcd it waits for the full lease time plus one election timeout.
  *
- * A killed leader is therefore still reported as leader for the duration of the election (1-2 x `pdElectionMs`,
- * randomised by Raft) + `pdLeaseMs` + `pdElectionMs`. That is 11 to 14 s in the `real` timing profile, matching
- * measurements of a real PD (11.3-12.8 s), and 20% of that in `fast`.
+ * A killed leader is therefore still reported as leader for the sum of three periods: the election (one to two times
+ * `pdElectionMs`, randomised by Raft), `pdLeaseMs`, and another `pdElectionMs`. The total is 11 to 14 s in the `real`
+ * timing profile, matching measurements of a real PD (11.3-12.8 s), and 20% of that in `fast`.
  */
 export class Leadership {
   readonly #options: LeadershipOptions;

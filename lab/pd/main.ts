@@ -17,7 +17,8 @@ import { createRpcServer } from './rpc/server.js';
 async function main(log: Log): Promise<void> {
   const { self, members, dataDir, profile } = parsePdArgs(process.argv.slice(2));
   const times = profile.cluster;
-  // Called one tick after this member is removed, because the response to the removal request may still be in flight.
+  // Exits the process after this member is removed from the group. The call is delayed by one tick, because the
+  // response to the removal request may still be in flight.
   let leaveGroup: () => void = () => process.exit(0);
   const { storage, groups, droppedBytes } = await openStorage({ dir: join(dataDir, 'raft') });
   const member = await openMember({

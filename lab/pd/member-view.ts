@@ -10,7 +10,7 @@ import { NO_SCHEDULE } from './schedule/schedule-view.js';
 import { StoreHeartbeats } from './stores.js';
 import type { PdView } from './view.js';
 
-/** The components of a member from which its view is built. */
+/** The components of a PD member from which {@link buildPdView} takes a snapshot of its state. */
 export interface ViewSources {
   readonly self: Member;
   readonly members: readonly Member[];

@@ -99,8 +99,8 @@ export function findRangeHoles(regions: RegionCache): [string, string][] {
 }
 
 /**
- * Returns the fraction of regions that a leader has reported since they were loaded. The result is the minimum of the
- * overall and per-store fractions.
+ * Returns the fraction of regions for which a heartbeat has arrived since the regions were loaded from disk. The
+ * fraction is computed for the whole cluster and for each store, and the lowest value is returned.
  */
 export function getReportedRatio(regions: RegionCache): number {
   const all = regions.all();

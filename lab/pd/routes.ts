@@ -33,8 +33,9 @@ export type RouteMatch =
   | { readonly route: null; readonly scope: 'own' | 'leader'; readonly answer: PdResponse };
 
 /**
- * Finds the route for a request. Followers also forward unknown paths, so even a 404 result says which member responds.
- * The leader responds for paths under `/pd`, and the local etcd responds for all others.
+ * Finds the route for a request. If no route matches, the result still says which member sends the 404, because
+ * followers forward unknown paths too. The leader responds for unknown paths under `/pd`, and the local etcd responds
+ * for all others.
  */
 export function findRoute({ method, path }: Pick<RouteRequest, 'method' | 'path'>): RouteMatch {
   const here = PD_ROUTES.filter((route) => route.path.test(path));

@@ -12,8 +12,9 @@ export interface TransferOptions {
 }
 
 /**
- * Transfers Raft leadership, which PD leadership then follows. Like etcd, it polls once per tick, so the response takes
- * one tick (0.5 s in `real`) even though the transfer is faster.
+ * Transfers Raft leadership. PD leadership then moves to the same member. Like etcd, this function checks for
+ * completion once per tick. The response therefore takes one tick (0.5 s in the `real` timing profile), even though the
+ * transfer is faster.
  */
 export async function transferLeadership({ group, times, to }: TransferOptions): Promise<TransferOutcome> {
   const { raft } = group;

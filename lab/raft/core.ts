@@ -38,8 +38,8 @@ export class Core {
   readonly electionTicks: number;
   readonly heartbeatTicks: number;
   /**
-   * Duration of the leader's lease, in the leader's ticks. Within the allowed clock drift, the lease is shorter than
-   * `electionTicks - 1` ticks on any follower.
+   * Duration of the leader's lease, in the leader's ticks. As long as clock drift stays within the allowed limit, the
+   * lease expires before any follower has counted `electionTicks - 1` of its own ticks.
    */
   readonly leaseTicks: number;
   readonly maxEntriesPerMessage: number;

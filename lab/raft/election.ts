@@ -16,10 +16,10 @@ function canCampaign({ isVoter, log }: Core): boolean {
 }
 
 /**
- * Updates the commit index from a vote request or response (raft-rs: `maybe_commit_by_vote`). This prevents a deadlock
- * after a member is removed. The only members that know the removal is committed may be ineligible to lead, and may
- * also refuse to vote for the others because their own logs are longer. A candidate that finds that it is using an old
- * configuration abandons its election.
+ * Updates the commit index from a vote request or response (raft-rs: `maybe_commit_by_vote`). Without this, the group
+ * could deadlock after a member is removed. The only members that know the removal is committed may be ineligible to
+ * lead. They may also refuse to vote for the other members, whose logs are shorter. If the update shows a candidate
+ * that its configuration is out of date, the candidate abandons its election.
  */
 export function maybeCommitByVote(core: Core, committed: CommitPoint): void {
   if (core.role === 'leader') return;
@@ -64,9 +64,10 @@ export function onPreVoteReply(core: Core, { from, term, granted }: PreVoteReply
 }
 
 /**
- * Handles a vote request. A learner also votes, because a request means that it has been promoted, and the candidate
- * must not have to wait until the learner finds that out. The caller has already dropped requests from older terms.
- * While a leader's lease may be valid, it has also dropped requests that are not part of a leadership transfer.
+ * Handles a vote request. A learner also votes, because receiving a request means that the learner has been promoted,
+ * even if it does not know that yet. The candidate must not have to wait for it to find out. The caller has already
+ * dropped requests from older terms. While a leader's lease may be valid, the caller also drops requests that are not
+ * part of a leadership transfer.
  */
 export function onVote(core: Core, message: Vote): void {
   const free = core.vote === message.from || (core.vote === null && core.leader === null);
@@ -85,9 +86,10 @@ export function onVoteReply(core: Core, { from, granted }: VoteReply): void {
 }
 
 /**
- * Starts the election for a leadership transfer, but only if this member's log still ends where the leader's did when
- * it sent the request. A leader that abandons a transfer appends a no-op before trusting its lease again, so a delayed
- * request fails either this check or the voters' log check.
+ * Starts the election for a leadership transfer, but only if this member's log still ends where the leader's log ended
+ * when the request was sent. This guards against a request that arrives after the leader has abandoned the transfer.
+ * Such a leader appends a no-op before trusting its lease again. If this member has the no-op, the check here fails. If
+ * it does not, the voters reject its log as too short.
  */
 export function onTimeoutNow(core: Core, { from, lastIndex }: TimeoutNow): void {
   if (core.role !== 'follower' || core.leader !== from || core.log.lastIndex !== lastIndex) return;

@@ -21,8 +21,9 @@ export function isInLeaderLease(core: Core): boolean {
  * the lease period. Those members still refuse to vote, except in an election that this leader requested for a
  * transfer.
  *
- * The lease also holds across membership changes. A member whose configuration is one change ahead or behind needs a
- * majority that overlaps this one. A member with an older configuration has a log that is too old to win an election.
+ * The lease also holds across membership changes. A candidate whose configuration is one change ahead or behind needs
+ * the vote of at least one member of the majority that acknowledged the heartbeats. A candidate that is further behind
+ * has a log that is too old to win an election.
  */
 export function isLeaseValid(core: Core): boolean {
   if (core.role !== 'leader' || core.transfer !== null) return false;

@@ -24,8 +24,8 @@ export class Progress {
   /** True while a probe is in flight. The next probe waits for a response. */
   probing = false;
   /**
-   * True if the peer lacks entries that were already sent. An append may have been lost, so the leader checks with an
-   * empty one.
+   * True if the peer has not acknowledged entries that were already sent. An append may have been lost, so the leader
+   * sends an empty append to find out.
    */
   doubted = false;
   /** Highest commit index sent to the peer. */

@@ -1,7 +1,7 @@
 import { listMembers } from './membership.js';
 import type { Membership, NodeId } from './types.js';
 
-/** Status of an election. `lost` means that no outstanding votes can change the result. */
+/** Status of an election. `lost` means that the candidate cannot win, even with all the outstanding votes. */
 export type VoteResult = 'won' | 'lost' | 'open';
 
 /** Sentinel for a value that no voter has reached. */

@@ -101,7 +101,8 @@ function onAppendRefused(core: Core, peer: Progress, { prevIndex, hintIndex, hin
 }
 
 function installSnapshot(core: Core, snapshot: InstallSnapshot['snapshot']): void {
-  // The log already contains everything in the snapshot, so keep the entries after it.
+  // If the log already contains everything in the snapshot, only advance the commit index. This keeps the entries that
+  // follow the snapshot.
   if (core.log.termAt(snapshot.index) === snapshot.term) {
     core.log.commitTo(snapshot.index);
     return;

@@ -38,8 +38,8 @@ export function expireTransfer(core: Core): void {
 
 /**
  * Cancels a leadership transfer. The request for the target to start an election may still be in flight, and voters
- * would take part in that election despite the lease. The lease therefore becomes valid again only after another entry
- * is committed, at which point the delayed request can no longer lead to a win.
+ * would take part in that election despite the lease. The leader therefore appends a no-op, and its lease becomes valid
+ * again only when that entry is committed. From then on, the delayed request cannot make the target win an election.
  */
 export function cancelTransfer(core: Core): void {
   const { transfer } = core;

@@ -46,8 +46,8 @@ export interface RedisSearchOptions {
 }
 
 /**
- * Minimum Redis version. The lab relies on the way that Sentinel announces its nodes, and that scripts take keys, in
- * this version and later.
+ * Minimum Redis version. The lab relies on two behaviours of this version and later: how Sentinel announces its nodes,
+ * and how keys are passed to scripts.
  */
 const MIN_REDIS_VERSION = '6.2.0';
 

@@ -24,8 +24,8 @@ export interface Addresses {
 }
 
 /**
- * Minimum interval between address lookups for one store. The limit is needed because code that has messages for that
- * store requests a lookup repeatedly.
+ * Minimum interval between address lookups for one store. The limit is needed because the transport keeps requesting a
+ * lookup for as long as it cannot deliver messages to that store.
  */
 const MIN_LOOKUP_INTERVAL_MS = 300;
 

@@ -64,9 +64,9 @@ function changePeers(region: RegionPeer, { changes }: PdCommandOfKind<'change pe
 }
 
 /**
- * Checks whether a majority of the new configuration has the entries that were truncated from the log (TiKV compares
- * `maximal_committed_index` with the truncated index). If the majority depended on peers without data, nothing could
- * commit until they all caught up.
+ * Checks whether a majority of the new configuration already has the entries that were truncated from the leader's log
+ * (TiKV compares `maximal_committed_index` with the truncated index). Otherwise, a majority would need peers that lack
+ * this data, and nothing could commit until they caught up.
  */
 function isSafeConfChange({ node, peerId }: RegionPeer, steps: readonly ChangeStep[]): boolean {
   const after = changeMembership(node.membership, steps);

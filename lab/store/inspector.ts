@@ -31,8 +31,9 @@ export interface Inspector {
 
 /**
  * The store's own slow score is evaluated every ten seconds and recovers from 100 to 1 in five minutes, matching
- * recordings of a real TiKV. These times apply in every timing profile, because CPU starvation on a busy machine does
- * not scale with the profile, and a score of 100 gets the store's leaders evicted.
+ * recordings of a real TiKV. These times are not shortened in the `fast` timing profile, because CPU stalls on a busy
+ * machine do not get shorter either. With shorter times, such stalls could raise the score to 100, at which PD evicts
+ * the store's leaders.
  */
 const STORE_ROUND_MS = 10_000;
 const STORE_RECOVERY_MS = 300_000;
@@ -50,8 +51,9 @@ const SLOW_TIMER_THRESHOLD_MS = 500;
 const MIN_RECORDED_LATENCY_MS = 100;
 const MAX_PROBES_IN_FLIGHT = 60;
 /**
- * Fraction of the latency at which a probe counts as slow. If this process's timer is late by more than this, it cannot
- * know whether the other stores responded in time, so it discards the in-flight probes.
+ * Maximum delay of this process's own timer, as a fraction of the latency at which a probe counts as slow. After a
+ * longer delay, the process cannot know whether the other stores responded in time, so it discards the in-flight
+ * probes.
  */
 const STALL_THRESHOLD_RATIO = 0.5;
 

@@ -31,7 +31,8 @@ export interface MultiRaftOptions extends Omit<ReadyLoopOptions, 'table' | 'onDo
    */
   readonly onTick: () => void;
   /**
-   * Called when a region's leader, the end of the leader's log or its followers change, which may need reporting to PD.
+   * Called when a region may have a change to report to PD: a new leader, new entries in the leader's log, or a change
+   * in its followers.
    */
   readonly onChange: (region: RegionPeer) => void;
   /**
@@ -228,8 +229,8 @@ export function createMultiRaft(options: MultiRaftOptions): MultiRaft {
     reportUnreachable(storeId) {
       for (const region of table.all) {
         const peer = String(region.meta.peers.find((candidate) => candidate.storeId === storeId)?.id);
-        // A lost probe is retried after the next heartbeat response. Also reporting a peer as unreachable while it is
-        // being probed would resend the probe endlessly.
+        // Report only peers to which the leader is streaming entries. A lost Raft probe is retried after the next
+        // heartbeat response anyway, and reporting a peer that is being probed would resend the probe endlessly.
         if (region.node.progress().get(peer)?.state === 'replicate') region.node.reportUnreachable(peer);
       }
     },

@@ -23,7 +23,8 @@ export interface PdDirectory {
   regions(): Promise<ListedRegion[] | null>;
   /**
    * Temporarily pauses PD's split checker. PD repeatedly requests splits at keyspace boundaries, and schedules nothing
-   * else for a region until it splits. Lab regions cannot split.
+   * else for a region until it splits. Lab regions cannot split, so without the pause such a region would never be
+   * scheduled.
    */
   pauseSplits(): Promise<void>;
 }

@@ -1,6 +1,9 @@
 /** A store's metadata about its peer of a region, written atomically with the Raft log. */
 export interface PeerRecord {
-  /** ID of the newest peer of the region on this store. IDs increase, so any other peer named in a message is older. */
+  /**
+   * ID of the newest peer of the region on this store. Peer IDs only increase, so a message for a lower ID is addressed
+   * to an older peer.
+   */
   readonly peer: number;
   /**
    * The `conf_ver` of a configuration that included the peer. A newer configuration without the peer means that it was

@@ -66,7 +66,8 @@ function buildSeedGroup(region: RegionMeta, storeId: number) {
   const voters = region.peers.map((peer) => String(peer.id));
   const data = encodeSnapshot({ region, rows: [] });
   return {
-    // Term 0 shows that no lease can depend on this peer, so the first election need not wait.
+    // Term 0 shows that this peer has never followed a leader, so it has no leader lease to honour. The first election
+    // can therefore start without delay.
     hardState: { term: 0, vote: null, commit: INITIAL_INDEX },
     snapshot: { index: INITIAL_INDEX, term: 0, voters, data },
     entries: [],

@@ -24,8 +24,8 @@ export interface StoreStatsSources {
 export const CAPACITY_BYTES = 100 * 1024 ** 3;
 
 /**
- * Returns the free part of the reported capacity. On a dedicated volume, the capacity is scaled by that volume's free
- * fraction.
+ * Returns the free space that a store reports, which is its capacity minus `usedBytes`. If the store has a dedicated
+ * volume, the capacity is first multiplied by the fraction of that volume that is free.
  */
 export function getAvailableBytes(usedBytes: number, freeShare = 1): number {
   return Math.max(0, Math.floor(freeShare * CAPACITY_BYTES) - usedBytes);

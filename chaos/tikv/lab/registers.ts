@@ -3,8 +3,8 @@ import type { LabClients, LoadPattern } from '../../lab.js';
 /** A key-value store, used to check availability and that acknowledged writes survive. */
 export interface Registers {
   /**
-   * Returns one key in each of several locations, such as regions, that can fail independently. Each name gives a
-   * different set of keys.
+   * Returns one key from each part of the service that can fail independently, such as each region. Each value of
+   * `name` gives a different set of keys.
    */
   keys(name: string): readonly string[];
   /** Returns `false` if the write was not acknowledged. It may still have been applied. */

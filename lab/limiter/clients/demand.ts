@@ -1,16 +1,16 @@
 import { isWithinLimit, type Tenant } from '../tenants.js';
 
 /**
- * Client traffic patterns. `growing` ramps up from 10% within a minute. In `hot-key`, one client makes a third of all
- * calls.
+ * Client traffic patterns. `growing` ramps up from 10% to 100% of the usual call rate within a minute. In `hot-key`,
+ * one client makes a third of all calls.
  */
 export const DEMANDS = ['steady', 'growing', 'hot-key'] as const;
 export type Demand = (typeof DEMANDS)[number];
 
 const RAMP_UP_S = 60;
 /**
- * Call rate of the busiest tenant in the `hot-key` pattern. It is two below the tenant's limit, because a busy machine
- * delays calls and then sends two at once.
+ * Calls per second of the busiest tenant in the `hot-key` pattern. The rate is two calls per second below the tenant's
+ * limit. The margin is needed because a busy machine delays calls and then sends two at once.
  */
 const HOT_PER_SECOND = 8;
 const COLD_PER_SECOND = 3;

@@ -1,8 +1,8 @@
 import type { Call, TenantCounter } from './tally.js';
 
 /**
- * The clients' response to `POST /served`, covering the time since the previous such request. It has results for
- * tenants within their limits, and wrong decisions for all tenants.
+ * The clients' response to `POST /served`, covering the time since the previous such request. The call counts and the
+ * latency cover only tenants that stay within their limits. The list of wrong decisions covers all tenants.
  */
 export interface ServedReport {
   readonly asked: number;

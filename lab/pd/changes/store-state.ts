@@ -13,7 +13,8 @@ const SET_OFFLINE = json('The store is set as Offline.');
 const STATE_UPDATED = json("The store's state is updated.");
 
 /**
- * Store removal mode. A forced removal is irreversible and treats the store's data as lost, regardless of what remains.
+ * Store removal mode. A forced removal is irreversible and treats the store's data as lost. It skips the check that
+ * enough stores remain.
  */
 export type RemovalMode = 'orderly' | 'by-force';
 
@@ -59,8 +60,8 @@ interface RemovalRequest {
 }
 
 /**
- * Sets a store Offline (PD: `RaftCluster.RemoveStore`). The check that enough stores remain counts every store whose
- * recorded state is Up, including dead ones.
+ * Sets a store Offline (PD: `RaftCluster.RemoveStore`). An orderly removal is refused if too few stores would remain.
+ * Every store whose recorded state is Up counts as remaining, even a dead one.
  */
 function setStoreOffline(view: PdView, { store, removal, answer }: RemovalRequest): RouteOutcome {
   if (store.state === 'Tombstone') return storeRemovedError(store);

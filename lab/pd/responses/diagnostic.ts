@@ -10,8 +10,9 @@ const LIMIT_BY_SCHEDULER: Readonly<Record<string, 'leader' | 'region'>> = {
 };
 
 /**
- * Handles `GET /schedulers/diagnostic/{name}`. An active scheduler is `scheduling` while one of its operators runs, and
- * `pending` while its schedule limit is exhausted. Otherwise it is `normal`, with the number of balanced stores.
+ * Handles `GET /schedulers/diagnostic/{name}`. An active scheduler's status is `scheduling` while one of its operators
+ * runs, and `pending` while its schedule limit is exhausted. Otherwise the status is `normal`, and the summary gives
+ * the number of balanced stores.
  */
 export function handleGetDiagnostic(view: PdView, name: string): PdResponse {
   const counts = LIMIT_BY_SCHEDULER[name];

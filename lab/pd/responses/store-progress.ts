@@ -6,8 +6,8 @@ import { formatStrconvError, json, type PdResponse } from './response.js';
 const UNKNOWN_REMAINING_SECONDS = Number.MAX_VALUE;
 
 /**
- * Values of `?action=` for which progress is reported. `preparing` is left out, because on a small cluster a store
- * starts serving at PD's next check of store states.
+ * Values of `?action=` for which progress is reported. `preparing` is left out, because that state is very brief on a
+ * small cluster: a new store starts serving at PD's next check of store states.
  */
 const ACTIONS: Readonly<Record<string, NodeState>> = { removing: 'Removing' };
 

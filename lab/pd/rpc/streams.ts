@@ -19,8 +19,8 @@ interface TsoRequest {
 }
 
 /**
- * Records which store a heartbeat stream belongs to. PD refreshes this binding on the first heartbeat after it is a
- * minute old.
+ * Records which store a heartbeat stream belongs to. Once this binding is a minute old, PD refreshes it on the next
+ * heartbeat.
  */
 interface Binding {
   readonly storeId: number;

@@ -120,7 +120,8 @@ export function statsFromWire(stats: WireStoreStats): StoreStats {
 
 /**
  * Decodes a 64-bit map key. protobufjs returns such keys as eight little-endian bytes, regardless of the `longs`
- * option. An ID encoded that way never consists only of digits, so a key that does is returned unchanged.
+ * option. An ID encoded that way never consists only of digits. A key that has only digits is therefore already
+ * decimal, and is returned unchanged.
  */
 function decodeMapKey(key: string): string {
   if (/^\d+$/.test(key)) return key;

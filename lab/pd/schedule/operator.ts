@@ -110,8 +110,8 @@ export function getCurrentStep({ steps, currentStep }: Operator): Step | undefin
 }
 
 /**
- * Checks whether something other than this operator changed the region. That is the case if `version` changed, or if
- * `conf_ver` grew by more than the steps up to the current one explain.
+ * Checks whether something other than this operator changed the region. That is the case if the epoch's `version`
+ * changed. It is also the case if `conf_ver` grew by more than the operator's finished and current steps account for.
  */
 export function isOperatorStale(operator: Operator, report: RegionReport): boolean {
   const { confVer, version } = report.region.epoch;

@@ -27,7 +27,9 @@ const waitForAllExited = (processes: Awaited<ReturnType<typeof listProcesses>>, 
 
 const countStarts = (lab: Lab, node: string) => readFileSync(join(lab.dir, 'data', node, 'starts'), 'utf8').length;
 
-/** Waits until every node is running its own script, and so handles signals and its pipe. */
+/**
+ * Waits until every node's script has started. Only then does a node react to signals and to its stdin pipe closing.
+ */
 const waitForAllStarted = async (lab: Lab) => {
   for (const { name } of await lab.ps()) {
     await until(`${name} runs its script`, async () =>

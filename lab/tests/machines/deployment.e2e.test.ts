@@ -24,7 +24,9 @@ describeMachines(
     let medic: Deployment;
     let temporal: ConnectedClient;
 
-    /** Resolves once every subject has a watcher that satisfies `predicate`. */
+    /**
+     * Resolves once every subject is monitored by a worker, and each subject's `Watcher` record satisfies `predicate`.
+     */
     const allWatched = (deadlineMs: number, predicate: (watcher: Watcher) => boolean = () => true) => {
       let seen: readonly Watcher[] = [];
       const pollWatchers = async () => {

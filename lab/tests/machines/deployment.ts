@@ -186,7 +186,7 @@ const buildMedicConfig = ({ host, caches, hook }: MedicConfigOptions) => ({
   })),
 });
 
-/** Each server start takes a few seconds and appends a line to `/var/lib/starts`. */
+/** The systemd unit of a Redis server. Each start takes a few seconds and appends a line to `/var/lib/starts`. */
 const CACHE_UNIT = `[Service]
 ExecStartPre=/bin/sh -c 'echo %i >> /var/lib/starts; sleep 4'
 ExecStart=/opt/redis/bin/redis-server --port %i --bind 0.0.0.0 --protected-mode no --save ""
@@ -195,7 +195,8 @@ WantedBy=multi-user.target
 `;
 
 async function buildCachesPlan(caches: readonly number[]): Promise<ServiceMachinePlan> {
-  // A Redis installed here by Debian needs libraries that the machine lacks.
+  // Clear PATH to skip any Redis installed from a Debian package, because it needs libraries that the lab machine
+  // lacks.
   const { server } = await resolveRedisProgram({ env: { ...process.env, PATH: '' } });
   return {
     sees: [{ here: dirname(dirname(server)), there: '/opt/redis' }],

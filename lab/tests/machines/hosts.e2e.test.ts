@@ -38,7 +38,8 @@ const FILES: readonly MachineFile[] = [
   },
   { path: '/etc/systemd/system/tikv-20160.service', text: unitText('User=tidb\n', 'multi-user.target') },
   { path: '/home/tidb/.config/systemd/user/tikv-20161.service', text: unitText('', 'default.target') },
-  // Sets a variable that a login would normally provide. It is missing here, as on hosts whose sshd opens no session.
+  // Sets `XDG_RUNTIME_DIR`, which a login session would normally provide. It is missing on this machine, as on real
+  // hosts whose sshd opens no login session.
   {
     path: '/etc/systemd/system/user@.service.d/hosts.conf',
     text: '[Service]\nEnvironment=XDG_RUNTIME_DIR=/run/user/%i\n',
@@ -126,7 +127,8 @@ describeMachines('a host transport', () => {
     end = await startMachines({ dir, network, machines, onProgress: (what) => process.stderr.write(`${what}\n`) });
     root(CREATE_USERS_SCRIPT);
     const lab = `Include "${getSshConfigPath(dir)}"\n`;
-    // The local 127.0.0.1 has no port 2222. This address is resolved on the jump host.
+    // Nothing listens on port 2222 of the test's own machine. The connection succeeds only through the jump host, where
+    // 127.0.0.1 means the jump host itself.
     const behind = `Host behind\n  HostName 127.0.0.1\n  Port 2222\n  HostKeyAlias ${address}\n  ProxyJump kv\nHost *\n`;
     writeFileSync(config('jump'), `${behind}${lab}`);
     execFileSync('ssh-keygen', ['-q', '-t', 'ed25519', '-N', '', '-f', config('other')]);

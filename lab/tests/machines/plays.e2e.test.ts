@@ -17,7 +17,10 @@ import { startMachines } from '../../machines/machines.js';
 import { planNetwork } from '../../machines/network.js';
 import { describeMachines, START_TIMEOUT_MS } from './describe-machines.js';
 
-/** Needs root, which shows whether the `sudo` setting in medic.yaml or in an inventory takes effect. */
+/**
+ * An Ansible play that needs root. It succeeds only if the `sudo` setting in medic.yaml or in an inventory takes
+ * effect.
+ */
 const PLAY = `- hosts: all
   gather_facts: false
   tasks:

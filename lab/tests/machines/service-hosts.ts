@@ -10,7 +10,7 @@ import { planNetwork } from '../../machines/network.js';
 export interface ServiceHosts {
   /** The machines' addresses are this prefix followed by `.11`, `.12` and `.13`. */
   readonly prefix: string;
-  /** A `PATH` whose `ssh` reads the lab's configuration, as it would read the user's own. */
+  /** A `PATH` with an `ssh` command that reads the lab's SSH configuration in place of the user's own. */
   readonly path: string;
   /** Runs a script as root on machine 1, 2 or 3. */
   run(machine: number, script: string): Promise<string>;

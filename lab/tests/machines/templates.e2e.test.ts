@@ -12,7 +12,10 @@ const TEMPLATES = ['etcd', 'postgresql', 'nginx'];
 const TEST_TIMEOUT_MS = 600_000;
 const POSTGRESQL_UNIT = 'postgresql@15-main';
 
-/** Overwrites one key until etcd raises its alarm. Then compacts the history, as auto-compaction would, which leaves the file as large. */
+/**
+ * Overwrites one key until etcd raises its NOSPACE alarm. Then compacts the history, as auto-compaction would.
+ * Compaction does not shrink the database file.
+ */
 const FILL_ETCD = `until etcdctl alarm list | grep -q NOSPACE; do head -c 500000 /dev/zero | tr '\\0' x | etcdctl put big || true; done
 etcdctl compact --physical "$(etcdctl get big --keys-only -w fields | sed -n 's/^"Revision" : //p')"`;
 
@@ -78,7 +81,7 @@ describeMachines('the service templates, with the real programs', () => {
     const readProcess = () =>
       hosts.run(2, 'systemctl show -p MainPID -p ActiveState -p ExecMainStartTimestampMonotonic etcd');
     const before = await readProcess();
-    // Without this, the test could not tell Medic's refusal from sudo's.
+    // Allow the command in sudoers. Otherwise, the test could not tell whether Medic or sudo refused it.
     await hosts.run(2, "echo 'medic ALL=(root) NOPASSWD: /usr/bin/systemctl stop etcd' > /etc/sudoers.d/stop");
     const step = {
       describe: 'stop a second member',
@@ -138,7 +141,7 @@ describeMachines('the service templates, with the real programs', () => {
       const [doctor, checks] = await Promise.all([medic.cli('doctor'), medic.cli('check', 'run')]);
       expect(doctor.stdout).toMatch(/^etcd host etcd-3\tok/m);
       expect(doctor.stdout).not.toMatch(/^(etcd|postgresql|nginx) .*\tfix\t/m);
-      // The checks of latency mostly measure the machine that runs this test.
+      // Ignore failing latency checks, because they mostly measure the speed of the machine that runs this test.
       const rows = checks.stdout.split('\n').filter((row) => !/\tslow-\w+\t.*\tfailing\t/.test(row));
       expect(new Set(rows.map((row) => row.split('\t')[3]))).toEqual(new Set(['passing']));
     },
@@ -153,7 +156,8 @@ describeMachines('the service templates, with the real programs', () => {
     };
     let results: readonly PromiseSettledResult<void>[];
 
-    // Jest forbids imports once one of several concurrent tests has ended, and the Temporal client imports lazily.
+    // Run the scenarios concurrently in this hook, not as concurrent tests. Jest forbids imports once one of several
+    // concurrent tests has ended, and the Temporal client imports modules lazily.
     beforeAll(async () => {
       results = await Promise.allSettled(Object.values(SCENARIOS).map((run) => run()));
     }, 2 * TEST_TIMEOUT_MS);

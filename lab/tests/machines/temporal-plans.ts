@@ -10,8 +10,8 @@ export const TEMPORAL = { unit: 'temporal', disk: '/var/lib/temporal' };
 export const POSTGRES = { unit: 'postgres', disk: '/var/lib/postgresql' };
 
 /**
- * Temporal's server is not packaged by Debian, conda-forge, npm or PyPI. docs/workers.md describes the contents of
- * these directories.
+ * Directories with the Temporal server and PostgreSQL binaries. The user must supply them, because Temporal's server is
+ * not packaged by Debian, conda-forge, npm or PyPI. docs/workers.md describes their contents.
  */
 const { TEMPORAL_SERVER_DIR: server = '', POSTGRES_DIR: postgres = '' } = process.env;
 if (!server !== !postgres) throw new Error('TEMPORAL_SERVER_DIR and POSTGRES_DIR are of use only together');
@@ -57,7 +57,7 @@ function buildServerPlan(address: string): ServiceMachinePlan {
       { here: join(packageRoot(), 'deploy/temporal'), there: '/etc/temporal/medic' },
     ],
     files: [
-      // The container image detects this address automatically.
+      // Set the broadcast address explicitly. In a container, the image would detect it automatically.
       { path: '/etc/service.env', text: `${environment}TEMPORAL_BROADCAST_ADDRESS=${address}\nHOME=/\nUSER=root\n` },
       buildScriptFile('server', 'sh /etc/temporal/medic/schema.sh && exec temporal-server start'),
       buildScriptFile('namespace', readComposeService('temporal', 'namespace').command),
@@ -67,7 +67,10 @@ function buildServerPlan(address: string): ServiceMachinePlan {
   };
 }
 
-/** Reproduces what the PostgreSQL image does with these variables. */
+/**
+ * Script that starts PostgreSQL. It handles the `POSTGRES_*` environment variables as the PostgreSQL container image
+ * does.
+ */
 const START_POSTGRES = `export PATH=${postgres}/bin:$PATH PGDATA=${POSTGRES.disk}/data
 if [ ! -e $PGDATA ]; then
   initdb --username="$POSTGRES_USER" --pwfile=<(echo "$POSTGRES_PASSWORD") --encoding=UTF8

@@ -37,7 +37,10 @@ const NOT_SERVED_SAMPLES =
 const NOT_SERVED_SETTINGS =
   /type="(affinity-schedule-limit|enable-[\w-]+|hot-region-cache-hits-threshold|max-affinity-merge-region-size|region-(max|split)-(keys|size)|offline-peer-region-count|oversized-region-count|undersized-region-count|witness-leader-region-count)"/;
 
-/** Lists the differences between `actual` and `recorded` in families, types, labels and determined values. */
+/**
+ * Lists the differences between `actual` and `recorded` in metric families, types and labels. Values are compared only
+ * for `DETERMINISTIC_FAMILIES`.
+ */
 export function diffMetrics(recorded: string, actual: string): string[] {
   const [left, right] = [parseMetricFamilies(recorded), parseMetricFamilies(actual)];
   const unknown = [...right.keys()].filter((name) => !left.has(name)).map((name) => `${name}: a real PD has none`);

@@ -9,8 +9,8 @@ import { EVENTS, getMembershipAt, SCENARIOS, SETUPS } from './scenarios.js';
 import { getTier } from './tiers.js';
 
 /**
- * Rules for values that PD smooths, or that the recorded stores reported outside the protocol subset that the simulator
- * implements.
+ * Matching rules for values that cannot be equal. Either PD smooths them over time, or the recorded stores reported
+ * them through parts of the protocol that the simulator does not implement.
  */
 const COMMON_MATCH_RULES: MatchRules = {
   slow_trend: 'absent',
@@ -32,7 +32,10 @@ const ROUTE_MATCH_RULES: readonly { readonly path: RegExp; readonly slack: Match
   { path: /\.trend/, slack: { available: 'near', end: 'type' } },
 ];
 
-/** For traffic of regions that no response in the scenario lists. */
+/**
+ * Matching rules that ignore traffic rates. They apply when the traffic comes from regions that no response in the
+ * scenario lists.
+ */
 const WITHOUT_FLOWS: MatchRules = {
   'bytes-write-rate': 'keys',
   'bytes-read-rate': 'keys',
@@ -51,7 +54,10 @@ const WITHOUT_SIZES: MatchRules = Object.fromEntries(
     .map((field) => [field, 'type']),
 );
 
-/** Once PD has replaced the silent store's peers, these counts match only if scheduling has run. */
+/**
+ * Matching rules for responses recorded after PD replaced the peers of an unresponsive store. These counts would be
+ * equal only if the simulator had run scheduling too, which this test does not do.
+ */
 const AFTER_REPAIR: MatchRules = {
   ...Object.fromEntries(
     'leader_count leader_score leader_size region_count region_size region_score'
@@ -197,7 +203,11 @@ function buildInitialCluster(scenario: Scenario): RecordedCluster {
   return cluster;
 }
 
-/** Region reports apply from the start of their moment. A store's last heartbeat comes from the response itself. */
+/**
+ * Checks whether the heartbeats shown in `other` must be applied before `requested` is replayed. Both recordings are
+ * from the same moment of a scenario. Region reports apply to every request of that moment. A store's last heartbeat is
+ * taken only from the requested response itself.
+ */
 function isInputFor(requested: Recording, other: Recording): boolean {
   return other === requested || other.request.path.startsWith('/pd/api/v1/regions/check/');
 }

@@ -8,8 +8,8 @@ import { parseExact } from './recordings.js';
 import { type HeartbeatStream, RpcClient, type RpcResponse } from './rpc-client.js';
 
 /**
- * A generous timeout that is still shorter than Jest's, so a failed wait reports what it was waiting for. Upper bounds
- * are checked where PD has one.
+ * A generous timeout that is still shorter than Jest's, so a failed wait reports what it was waiting for. Where PD
+ * guarantees a maximum duration, the test checks that duration separately.
  */
 const WAIT_TIMEOUT_MS = 20_000;
 const { pdElectionMs, pdLeaseMs, pdRedirectWaitMs } = PROFILES.fast.cluster;
@@ -329,8 +329,8 @@ describe('a removed member', () => {
       three.startAll();
       const leader = await waitForGroupLeader(three);
       const [gone, stays] = three.names.filter((name) => name !== leader) as [PdName, PdName];
-      // The log must be longer than the tail kept after a snapshot. Any cluster with stores reaches that within
-      // seconds.
+      // A membership change needs a log that is longer than the entries retained after a snapshot, so add some entries.
+      // In a cluster with stores, the log reaches that length within seconds.
       for (let changes = 0; changes < 12; changes += 1) {
         const body = JSON.stringify({ 'schedule.leader-schedule-limit': 5 + changes });
         expect((await three.get(leader, '/pd/api/v1/config', { method: 'POST', body })).status).toBe(200);

@@ -60,7 +60,10 @@ export interface MembershipSnapshot {
   readonly running: readonly string[];
   /** Start time of the queried member's process, in Unix seconds. */
   readonly startedAt: number;
-  /** `0.0.0` until the leader that bootstrapped the cluster is gone. */
+  /**
+   * Cluster version that followers read at the last leader change. It is `0.0.0` until the leader that bootstrapped the
+   * cluster is gone.
+   */
   readonly knownClusterVersion: string;
 }
 
@@ -437,8 +440,8 @@ function isObject(value: unknown): value is Record<string, unknown> {
 }
 
 /**
- * Rebuilds the request text. JSON bodies are recorded as values and were sent with spaces. Other bodies are recorded
- * verbatim.
+ * Rebuilds the text of a request body. A JSON body is recorded as a parsed value, so this restores the spaces that the
+ * original had after colons and commas. Other bodies are recorded verbatim.
  */
 function serializeBody(body: unknown): string {
   if (body === undefined || body === null) return '';

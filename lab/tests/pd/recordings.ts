@@ -35,7 +35,7 @@ export type Scenario =
 /** One recorded request and its response. */
 export interface Recording {
   readonly scenario: Scenario;
-  /** `<scenario>/<file without .json>`, the name used in lists. */
+  /** The recording's name, `<scenario>/<file without .json>`. Lists such as `NOT_COVERED` refer to it by this name. */
   readonly name: string;
   readonly seq: number;
   readonly recordedAt: string;

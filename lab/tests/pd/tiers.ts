@@ -2,11 +2,15 @@ import { NOT_COVERED, type NotCoveredReason } from './not-covered.js';
 import type { Recording, Scenario } from './recordings.js';
 
 /**
- * Tier 1 is the core that Medic depends on. Tier 2 is every other response that is compared. Tier 3 is not compared.
+ * Class of a recorded PD response. Tier 1 is the core responses that Medic depends on. Tier 2 is every other response
+ * that is compared with the simulator's. Tier 3 is not compared.
  */
 export type Tier = 1 | 2 | 3;
 
-/** Scenarios in which only the cluster's own state can differ, so values are compared too. */
+/**
+ * The scenarios of tier 1. In them, a response depends only on the cluster's own state, so its values are compared as
+ * well as its structure.
+ */
 const CORE_SCENARIOS: readonly Scenario[] = [
   'not-bootstrapped',
   'healthy',

@@ -115,7 +115,8 @@ describe('a leadership transfer', () => {
     const late: Message[] = [];
     cluster.shouldDrop = (message) => message.type === 'timeout-now' && late.push(message) > 0;
     leader.transferLeader('c');
-    // The target also misses the sealing entry, so it will campaign. The others must reject it.
+    // The target also misses the no-op that the leader appends when it abandons the transfer. The target will therefore
+    // start an election, and the other members must reject it.
     cluster.tick(ELECTION_TICKS - 1);
     cluster.shouldDrop = ({ to, type }) => to === 'c' && type === 'append';
     cluster.tick(1);

@@ -33,7 +33,7 @@ describe("the lab's stores and PD", () => {
       );
       const threeEach = async () => {
         const { regions: listed } = await cluster.get<{ regions: ListedRegion[] }>('regions');
-        // While PD moves a peer, it briefly exists twice.
+        // Wait for exactly three peers per region. While PD moves a peer, the old and the new peer briefly both exist.
         return listed.every(({ peers }) => new Set(peers.map(({ store_id }) => store_id)).size === 3)
           ? listed
           : undefined;

@@ -8,7 +8,7 @@ import { type ListedRegion, type ListedStore, REGIONS, scaleDuration, withCluste
  * that the previous one left.
  */
 const cluster = withCluster();
-/** Leader count imbalance that PD tolerates: 5 x 2 leaders. */
+/** Difference in leader count that PD tolerates between two stores: 5 leaders on the source plus 5 on the target. */
 const TOLERANCE = 10;
 
 const getLeaderCount = ({ status }: ListedStore) => status.leader_count ?? 0;

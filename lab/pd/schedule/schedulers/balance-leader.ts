@@ -7,8 +7,8 @@ import { isHealthy, listFollowerStoreIds, listIdleRegions, type SchedulingRound 
 /** The scheduler's name in PD. */
 export const BALANCE_LEADER = 'balance-leader-scheduler';
 /**
- * Number of leaders by which PD lets the source and the target of a transfer each be out of balance (PD:
- * `leaderTolerantSizeRatio`), unless `tolerant-size-ratio` is set.
+ * Imbalance, in leaders, that PD tolerates on each of the two stores in a leader transfer (PD:
+ * `leaderTolerantSizeRatio`). It applies unless `tolerant-size-ratio` is set.
  */
 const TOLERANCE = 5;
 

@@ -1,7 +1,10 @@
 import fc from 'fast-check';
 import type { Operation } from '../../../../bench/lab/linearizability/operation.js';
 
-/** A planned operation. It takes effect `gap` after the previous one, unless it is a write whose outcome is `never`. */
+/**
+ * A planned operation. It takes effect `gap` time units after the previous operation. A write whose outcome is `never`
+ * does not take effect at all.
+ */
 interface PlannedOperation {
   readonly kind: 'read' | 'write';
   readonly gap: number;

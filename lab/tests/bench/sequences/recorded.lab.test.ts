@@ -9,7 +9,9 @@ import { readLabRows, readRows } from './recordings.js';
 
 const PAGE = new URL('../../../docs/sequences.md', import.meta.url);
 const GENERATED_SECTION = /(?<=<!-- sequences: begin -->\n\n)[\s\S]*(?=<!-- sequences: end -->)/;
-/** This number may only decrease. */
+/**
+ * Number of known differences between the simulator and a real cluster. Lower it when one is fixed, and never raise it.
+ */
 const MAX_DIFFERENCES = 11;
 
 const comparisons = SCENES.map(({ scene: fault }) => ({

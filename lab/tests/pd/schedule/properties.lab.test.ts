@@ -5,7 +5,10 @@ import { STATS } from '../samples.js';
 import { createSeededRandom, ModelCluster, type ModelRegion, SEED } from './model-cluster.js';
 
 const SECOND = 200;
-/** The longest operator moves a leader's peer. Each step for an empty region times out after at most 600 s. */
+/**
+ * Number of steps in the longest operator, which is one that moves the leader's peer. For an empty region, each step
+ * times out after at most 600 s.
+ */
 const MAX_STEPS = 5;
 const STORES = [1, 2, 3, 4, 5];
 
