@@ -9,7 +9,7 @@ export interface Watchdog {
 }
 
 /**
- * Starts the watchdog, a plain shell (1 MB) that reads the processes to watch from a pipe.
+ * Starts the watchdog, a plain shell that uses 1 MB of memory and reads the processes to watch from a pipe.
  *
  * If labd is killed, nodes exit when their stdin pipes close, but a frozen node cannot. When the watchdog's own pipe
  * closes, it waits briefly and kills each watched process that is still running. It compares start times to guard

@@ -52,9 +52,8 @@ export const REPLICAS = 3;
 const FIRST_ID = 10;
 
 /**
- * Computes the region placement of a new cluster. From one region to the next, a different store is the leader, and a
- * different store has no peer. This balances leaders and peers, and lets a lost store's leaders move to every other
- * store.
+ * Computes the region placement of a new cluster. The stores take turns at leading a region, and also at having no peer
+ * of a region. This balances leaders and peers, and lets a lost store's leaders move to every other store.
  *
  * These regions have a higher version than the bootstrap region (version 1), so that they replace it. PD rejects a
  * region only if it overlaps one with a higher version.
