@@ -1,3 +1,5 @@
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
 import { type RunningDemo, startMachineDemo } from '../../app/cli/demo-machines.js';
 import { adaptTypeForMachines, waitForHealthyBaseline, waitForSnapshots } from '../../app/eval/gates.js';
 import type { WorkerSettings } from '../../app/worker/settings.js';
@@ -37,6 +39,8 @@ export async function stopCluster(running: RunningDemo): Promise<void> {
     (await openHost(running, `tikv-${index}`)).run('systemctl stop --no-block $UNIT; crash');
   await Promise.allSettled(Array.from({ length: NODES }, (_, index) => stopStore(index)));
   await running.stop();
+  // Each machine has its own copy of the programs, so the disks of a few clusters fill a small host.
+  rmSync(join(running.labDir, 'machines'), { recursive: true, force: true });
 }
 
 /** Runs a fault's scripts as root on a node's host. */

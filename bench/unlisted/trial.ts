@@ -102,7 +102,9 @@ async function judge(fault: UnlistedFault, { tickets, repository, home, isFaultP
   const lastTurn = main?.events.findLast((event) => event.type === 'thought');
   const leading = lastTurn ? getLeadingHypothesis(lastTurn.board) : null;
   const diagnosis =
-    leading?.status === 'supported' ? `${leading.cause.class}: ${leading.claim}. ${leading.because}` : null;
+    leading?.status === 'supported'
+      ? `${leading.cause.class}: ${leading.claim}. ${leading.because.replace(leading.claim, '')}`
+      : null;
   const verified = main?.events.findLast((event) => event.type === 'proof' && event.result === 'healthy');
   return {
     fault: fault.name,
