@@ -10,9 +10,10 @@ import type { Target } from '../domain/ids.js';
 import { sortBySeverity } from '../domain/monitor/violation.js';
 import { type HttpClassifier, READ } from '../policy/classifier.js';
 import type { Subject } from '../subject/protocol.js';
+import type { FactRequest } from './compare/comparer.js';
 import { describeBasis, type RenderLimits, renderComparison, summarizeComparison } from './compare/render.js';
 import { parseComparisonBody } from './compare/serialize.js';
-import { type FactId, parseFactKey } from './snapshot/snapshot.js';
+import { parseFactKey } from './snapshot/snapshot.js';
 
 /** Marks a recorded cluster state whose subject had the `diff` API. */
 export interface WithDiffApi {
@@ -22,17 +23,21 @@ export interface WithDiffApi {
 const NODE_PATH = /^\/nodes\/[^/?]+$/;
 
 /** Parses the path of a call to the `diff` API. Returns `null` if it is malformed. */
-export function parseDiffPath(
-  path: string,
-): { readonly node: Target; readonly fact?: FactId; readonly isPeerCheck?: true } | null {
+export function parseDiffPath(path: string): ({ readonly node: Target } & Partial<FactRequest>) | null {
   const isPeerCheck = path.endsWith(PEER_CHECK_SUFFIX);
-  const [, node, key] =
-    /^\/nodes\/([^/?]+)(?:\?fact=(.+))?$/s.exec(isPeerCheck ? path.slice(0, -PEER_CHECK_SUFFIX.length) : path) ?? [];
+  const [, node, key, line] =
+    /^\/nodes\/([^/?]+)(?:\?fact=(.+?)(?:&line=(.+))?)?$/s.exec(
+      isPeerCheck ? path.slice(0, -PEER_CHECK_SUFFIX.length) : path,
+    ) ?? [];
   try {
     const fact = key === undefined ? undefined : parseFactKey(decodeURIComponent(key));
-    return node === undefined
-      ? null
-      : { node: decodeURIComponent(node), ...(fact && { fact }), ...(isPeerCheck && { isPeerCheck }) };
+    if (node === undefined) return null;
+    return {
+      node: decodeURIComponent(node),
+      ...(fact && { fact }),
+      ...(line && { line: decodeURIComponent(line) }),
+      ...(isPeerCheck && { isPeerCheck }),
+    };
   } catch {
     return null;
   }

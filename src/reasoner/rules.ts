@@ -12,6 +12,7 @@ import {
   chooseNodeToCompare,
   listUnexplained,
   planComparison,
+  waitForNextExit,
   withdrawDifferences,
 } from './rules/differences.js';
 import { selectHypothesesToQuery } from './rules/expected.js';
@@ -97,7 +98,10 @@ async function runRules<P>({
   const hypotheses = addDifference(known, compared);
   const step = chooseNextStep(turn, hypotheses);
   return {
-    nextStep: planComparison(digest, node, step) ?? listUnexplained(step, hypotheses, compared),
+    nextStep:
+      planComparison(digest, node, step) ??
+      waitForNextExit(step, hypotheses, compared) ??
+      listUnexplained(step, hypotheses, compared),
     hypotheses: [...toHypothesisUpdates(hypotheses, digest), ...withdrawDifferences(hypotheses, digest)],
   };
 }

@@ -39,7 +39,7 @@ export const RULES: readonly Rule[] = [
 ];
 
 /** Version of the diagnosis rules. It changes whenever a rule, a query or a confidence value changes. */
-export const RULES_VERSION = 'redis-rules-7';
+export const RULES_VERSION = 'redis-rules-8';
 
 /**
  * Returns the first violation's target, in the order of the listed health checks rather than that of the violations.

@@ -27,7 +27,11 @@ export interface ComparedNodes {
   /** Returns the comparison as it is after the redaction of evidence. */
   compare(node: string, options: { readonly isUp: boolean }): Promise<Comparison>;
   /** Returns `same` or `differs`, or `null` if there is no response. */
-  checkFact(node: string, fact: FactId, options?: { readonly isPeerCheck: boolean }): Promise<string | null>;
+  checkFact(
+    node: string,
+    fact: FactId,
+    options?: { readonly isPeerCheck?: boolean; readonly line?: string },
+  ): Promise<string | null>;
   close(): Promise<void>;
 }
 
@@ -70,8 +74,8 @@ export function openComparedNodes({ dir, hosts, nodes, http }: ComparedNodesOpti
       if (failure) throw new Error(failure);
       return JSON.parse(redact(body, { known: [] }).text);
     },
-    async checkFact(node, fact, { isPeerCheck } = { isPeerCheck: false }) {
-      const { status, body } = await open.observer.http(setPeerCheck(buildFactCall(node, fact), isPeerCheck));
+    async checkFact(node, fact, { isPeerCheck = false, line } = {}) {
+      const { status, body } = await open.observer.http(setPeerCheck(buildFactCall(node, fact, line), isPeerCheck));
       return status === null ? null : body;
     },
     close: () => open.observer.close(),

@@ -39,6 +39,9 @@ export type FactKind =
   | 'clock'
   | 'setting';
 
+/** The kinds of fact that say whether a path exists. */
+export const EXISTENCE_KINDS: readonly FactKind[] = ['file', 'program', 'entry'];
+
 /** A fact whose value is not the healthy one. `null` means that the thing does not exist, never that it is unknown. */
 export interface Difference {
   readonly kind: FactKind;
@@ -61,7 +64,7 @@ export interface Difference {
   readonly hunks?: readonly Hunk[];
   /** For a missing `entry` or `file`, its healthy owner and mode. */
   readonly permissions?: { readonly owner: string; readonly mode: string };
-  /** For a missing `entry` or `file`, the path that it was moved to, which is found by its inode. */
+  /** For a missing path or a replaced `program`, the path that it was moved to, which is found by its inode. */
   readonly movedTo?: string;
 }
 
@@ -151,11 +154,14 @@ export const getDifferenceKey = ({ kind, name }: Pick<Difference, 'kind' | 'name
 /**
  * Builds the query that reads one node again and responds with `differs` while this fact does not have its healthy
  * value, and with `same` once it does. If the fact cannot be read, there is no response.
+ *
+ * @param line - The start of one added or removed line of a file. The file's other edits are then ignored.
  */
-export const buildFactCall = (node: Target, difference: Pick<Difference, 'kind' | 'name'>): HttpCall => ({
-  ...buildDiffCall(node),
-  path: `${buildDiffCall(node).path}?fact=${encodeURIComponent(getDifferenceKey(difference))}`,
-});
+export function buildFactCall(node: Target, difference: Pick<Difference, 'kind' | 'name'>, line?: string): HttpCall {
+  const call = buildDiffCall(node);
+  const narrowing = line === undefined ? '' : `&line=${encodeURIComponent(line)}`;
+  return { ...call, path: `${call.path}?fact=${encodeURIComponent(getDifferenceKey(difference))}${narrowing}` };
+}
 
 /**
  * Appended to the path of a query about one fact (see `buildFactCall`) if the node is being read as a healthy peer, for

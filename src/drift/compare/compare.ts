@@ -1,5 +1,5 @@
 import { posix } from 'node:path';
-import { type Difference, type Hunk, REPLACED_DATA } from '../../domain/drift/comparison.js';
+import { type Difference, EXISTENCE_KINDS, type Hunk, REPLACED_DATA } from '../../domain/drift/comparison.js';
 import { instant } from '../../domain/ids.js';
 import { parseAddress } from '../../subject/address.js';
 import { withoutDigest } from '../snapshot/secrets.js';
@@ -13,7 +13,7 @@ import {
   type Snapshot,
 } from '../snapshot/snapshot.js';
 import { type CompareInput, findHealthyValue, type HealthyValue, isSameValue } from './healthy-value.js';
-import { buildHunks } from './hunks.js';
+import { buildHunks, isInert } from './hunks.js';
 
 /** What was seen on the host besides its facts. */
 export interface CompareContext extends CompareInput {
@@ -71,7 +71,8 @@ export function compareFact(fact: FactId, context: CompareContext): FactVerdict 
   const isSame =
     hunks && value !== null && healthy.value !== null ? hunks.length === 0 : isSameValue(fact, healthy.value, value);
   if (isSame || isExpected(fact, { value, healthy: healthy.value }, context)) return 'same';
-  const movedTo = value === null && healthy.basis === 'snapshot' ? findMove(fact, healthy, context) : undefined;
+  const isGone = value === null || fact.kind === 'program';
+  const movedTo = isGone && healthy.basis === 'snapshot' ? findMove(fact, healthy, context) : undefined;
   const changedAtMs = getChangeTime(fact, movedTo?.inode ?? context.current.inodes[fact.name]);
   const permissions = value === null ? findPermissions(fact, healthy) : undefined;
   return {
@@ -109,7 +110,6 @@ function isExpected(
   );
 }
 
-const isComment = (line: string): boolean => /^\s*(#(?!!)|;|$)/.test(line);
 const getHunkKey = ({ healthy, current }: Hunk): string => JSON.stringify([healthy, current]);
 
 /** Returns `undefined` if the text of either version is not known. */
@@ -130,15 +130,16 @@ function listHunks(
   return first?.filter(
     (hunk) =>
       others.every((hunks) => hunks.some((other) => getHunkKey(other) === getHunkKey(hunk))) &&
-      (lines === null || ![...hunk.healthy, ...hunk.current].every(isComment)),
+      (lines === null || ![...hunk.healthy, ...hunk.current].every(isInert)),
   );
 }
 
 /** A file system reuses the inode numbers of deleted files, so the number alone does not identify one. */
 function findMove({ kind, name }: FactId, { sources }: HealthyValue, { moves }: CompareContext) {
   const [move, before] = [moves.get(name), sources[0]?.inodes[name]];
-  if (!move || !before || move.inode.type !== before.type || (kind !== 'entry' && kind !== 'file')) return undefined;
+  if (!move || !before || move.inode.type !== before.type || !EXISTENCE_KINDS.includes(kind)) return undefined;
   const { bornAtMs, modifiedAtMs, type } = move.inode;
+  if (kind === 'program' && modifiedAtMs !== before.modifiedAtMs) return undefined;
   const isSame =
     bornAtMs > 0 && before.bornAtMs > 0
       ? bornAtMs === before.bornAtMs

@@ -29,6 +29,8 @@ export interface NodeInCluster {
 
 export interface FactRequest {
   readonly fact: FactId;
+  /** For a file, the start of the one added or removed line that matters. */
+  readonly line?: string;
   /** True if the node is only read as the healthy counterpart of the node under repair. */
   readonly isPeerCheck?: boolean;
 }
@@ -92,7 +94,7 @@ export class NodeComparer {
   /** Reads a node again, and checks whether one fact has its healthy value. */
   async checkFact(
     target: NodeInCluster,
-    { fact, isPeerCheck }: FactRequest,
+    { fact, line, isPeerCheck }: FactRequest,
     signal?: AbortSignal,
   ): Promise<FactResult> {
     const { collection, context } = await this.#read(target, { fact, signal });
@@ -104,6 +106,8 @@ export class NodeComparer {
     const entry = PATH_KINDS.includes(fact.kind) ? getFact(current, { kind: 'entry', name: fact.name }) : undefined;
     if (verdict === 'same') return { answer: 'same' };
     if (typeof verdict !== 'string') {
+      const changed = verdict.hunks?.flatMap((hunk) => [...hunk.healthy, ...hunk.current]);
+      if (line !== undefined && changed && !changed.some((one) => one.startsWith(line))) return { answer: 'same' };
       const isUnapplied = appliesAtStart(fact) && baseline?.atStart.process.runId === current.process.runId;
       return { answer: isReference && (isUnapplied || verdict.wasHealthyWith) ? 'same' : 'differs' };
     }

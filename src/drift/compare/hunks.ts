@@ -7,6 +7,9 @@ import { isVerbatim, withoutDigest } from '../snapshot/secrets.js';
 const MAX_EDIT_LENGTH = 1_000;
 const MAX_CONTEXT_LINES = 30;
 
+/** Checks whether a line is blank or a comment. */
+export const isInert = (line: string): boolean => /^\s*(#(?!!)|;|\/\/|$)/.test(line);
+
 /** A range of the current lines, and the healthy lines that belong there. */
 interface Run {
   readonly start: number;

@@ -1,5 +1,6 @@
 import type { TextEdit } from '../../domain/changes/change.js';
 import type { Comparison, Difference, Hunk } from '../../domain/drift/comparison.js';
+import { isInert } from '../compare/hunks.js';
 import { type Clue, findStrongest, POINTS, type Signal, sumPoints } from './clues.js';
 import { RESOURCE_LIMIT } from './error-classes.js';
 import { containsTerm, isRaised, listDistinctiveTerms, listNamedLines, listWords, measureMention } from './mentions.js';
@@ -14,10 +15,14 @@ export interface LineChange {
   readonly signals: readonly Signal[];
 }
 
-const isInert = (line: string): boolean => /^\s*(#(?!!)|;|\/\/|$)/.test(line);
 const isSectionHeader = (line: string): boolean => /^\s*\[.*\]\s*$/.test(line);
 /** Returns the name that a configuration line sets, as in `name = value`, `name: value` or `name value`. */
 const getKey = (line: string): string => /^\s*([\w.-]+)/.exec(line)?.[1] ?? '';
+/** Lists the environment variables that a line of a unit file or a script sets. */
+const listVariables = (line: string): readonly string[] =>
+  /^\s*(\w*Environment=|export )/.test(line)
+    ? [...line.matchAll(/[ "'=](\w+)(?==)/g)].map(([, name = '']) => name)
+    : [];
 const listEffective = (lines: readonly string[]): readonly string[] => lines.filter((line) => !isInert(line));
 
 /** Lists the edits of a file that could have an effect, most suspicious first. Comments and raised limits do no harm. */
@@ -37,6 +42,10 @@ export function rankLineChanges(
     .toSorted((a, b) => sumPoints(b.signals) - sumPoints(a.signals));
 }
 
+/** Checks whether existing lines were saved again with CRLF endings. */
+export const hasNewLineEndings = ({ healthy, current }: Pick<Hunk, 'healthy' | 'current'>): boolean =>
+  healthy.some((line) => current.includes(`${line}\r`)) && current.every((line) => line.endsWith('\r'));
+
 type Part = Omit<LineChange, 'signals'>;
 
 /**
@@ -44,6 +53,8 @@ type Part = Omit<LineChange, 'signals'>;
  * The added lines of a new section stay together, because they would change meaning without their header.
  */
 function splitHunk(hunk: Hunk): readonly Part[] {
+  if (hasNewLineEndings(hunk))
+    return [{ hunk, offset: 0, healthy: hunk.current.map((line) => line.replace(/\r$/, '')), current: hunk.current }];
   const unpaired = [...hunk.healthy];
   const parts: Part[] = [];
   let isInNewSection = false;
@@ -74,11 +85,15 @@ function listLineSignals(part: Part, { file, comparison, clues }: LineContext): 
   ];
   const keys = [...part.healthy, ...part.current]
     .filter((line) => !isInert(line) && line.length < MAX_SETTING_LINE)
-    .map(getKey);
+    .flatMap((line) => [getKey(line), ...listVariables(line)]);
   const first = part.hunk.line + part.offset;
   const isCited = (line: number) => line >= first && line < first + Math.max(1, part.current.length);
-  const { addresses, peerAddresses } = comparison.dependencies;
-  const lost = [...addresses, ...peerAddresses].find((one) => containsTerm(before, one) && !containsTerm(after, one));
+  const { addresses, peerAddresses, dataDirs, startFiles } = comparison.dependencies;
+  const namesPath = (text: string, path: string) => listDistinctiveTerms(text).includes(path);
+  const lost =
+    [...addresses, ...peerAddresses].find((one) => containsTerm(before, one) && !containsTerm(after, one)) ??
+    [...dataDirs, ...startFiles].find((path) => namesPath(before, path) && !namesPath(after, path));
+  const breaksScript = hasNewLineEndings(part) && (file.name.endsWith('.sh') || before.startsWith('#!'));
   const quoted = [...terms, ...keys.flatMap(listDistinctiveTerms)];
   return [
     ...findStrongest(clues, ({ text, label, paths }) => {
@@ -92,7 +107,10 @@ function listLineSignals(part: Part, { file, comparison, clues }: LineContext): 
       const caused = classes.find(({ settings }) => keys.some((key) => settings?.test(key)));
       return caused ? { points: POINTS.related, reason: `the changed setting can cause ${caused.name}` } : null;
     }),
-    ...(lost ? [{ points: POINTS.related, reason: `it no longer has the member address ${lost}` }] : []),
+    ...(lost ? [{ points: POINTS.related, reason: `it no longer names ${lost}, which the node needs` }] : []),
+    ...(breaksScript
+      ? [{ points: POINTS.related, reason: 'a shell reads a carriage return as part of a command' }]
+      : []),
   ];
 }
 
@@ -109,7 +127,7 @@ export function buildRevertEdits(changes: readonly LineChange[]): readonly TextE
 function narrowRevert(hunk: Hunk, changes: readonly LineChange[]): TextEdit | null {
   const { revert } = hunk;
   const own = changes.filter((change) => change.hunk === hunk).toSorted((a, b) => b.offset - a.offset);
-  if (!revert || own.some(({ current }) => current.length === hunk.current.length)) return revert ?? null;
+  if (!revert || own.some(({ healthy }) => healthy === hunk.healthy)) return revert ?? null;
   const lines = revert.old.split('\n');
   const start = lines.findIndex((_, at) => hunk.current.every((line, offset) => lines[at + offset] === line));
   if (start < 0) return null;

@@ -5,7 +5,7 @@ export interface ErrorClass {
   readonly name: string;
   readonly pattern: RegExp;
   readonly kinds: readonly FactKind[];
-  /** Matches the names of unit properties, limits, kernel parameters and settings that can cause it. */
+  /** Matches the names of unit properties, limits, kernel parameters, variables and settings that can cause it. */
   readonly settings?: RegExp;
 }
 
@@ -36,9 +36,9 @@ const ERROR_CLASSES: readonly ErrorClass[] = [
   },
   {
     name: 'a broken executable',
-    pattern: /exec format|cannot execute|shared librar|\bSIG(ILL|SEGV|BUS)\b|\/(EXEC|ILL|SEGV|BUS)\b/i,
+    pattern: /exec format|cannot execute|shared (librar|object)|\bSIG(ILL|SEGV|BUS)\b|\/(EXEC|ILL|SEGV|BUS)\b/i,
     kinds: ['program'],
-    settings: /^(Environment|ExecStart)/,
+    settings: /^(LD_|PATH$|ExecStart)|\.so\b/,
   },
   {
     name: 'a read-only file system',
@@ -90,6 +90,13 @@ const ERROR_CLASSES: readonly ErrorClass[] = [
     kinds: [],
     settings: /^(Watchdog|Runtime(Max)?|TimeoutStart|Type$|(Limit)?CPU$)/i,
   },
+  { name: 'a forbidden system call', pattern: /\bSIGSYS|\/SYS\b/, kinds: [], settings: /^SystemCall/ },
+  {
+    name: 'a failed check before the start',
+    pattern: /control process exited|unmet condition|assertion failed for|dependency failed/i,
+    kinds: [],
+    settings: /^(Exec(StartPre|StartPost|Condition)|Condition|Assert|Requi|BindsTo)/,
+  },
   { name: 'a TLS error', pattern: /x509|certificate|\btls\b|\bssl\b/i, kinds: ['certificate', 'clock'] },
   { name: 'a clock error', pattern: /\bclock\b|system time/i, kinds: ['clock'] },
   {
@@ -101,9 +108,9 @@ const ERROR_CLASSES: readonly ErrorClass[] = [
   {
     name: 'a connection failure',
     pattern:
-      /unreachable|no route|\bconnect|timed? ?out|deadline|heartbeat|not respond|unavailable|\bE(NET|HOST|CONN|TIMEDOUT)/i,
+      /unreachable|no route|\bconnect|timed? ?out|deadline|heartbeat|(not|to) respond|unavailable|\bE(NET|HOST|CONN|TIMEDOUT)/i,
     kinds: NETWORK,
-    settings: /^(IPAddress|PrivateNetwork|RestrictAddress)|^net\./,
+    settings: /^(IPAddress|PrivateNetwork|RestrictAddress|NetworkNamespace)|^net\.|_proxy$/i,
   },
 ];
 

@@ -4,20 +4,20 @@ import { buildDiffCall, buildFactCall } from '../../domain/drift/comparison.js';
 import type { RecordedComparison } from '../../domain/drift/recorded.js';
 import type { Target } from '../../domain/ids.js';
 import type { CandidateCause, RepairPlan } from '../../subject/diagnosis-rule.js';
+import { isInert } from '../compare/hunks.js';
 import { describeLink, describeSuspect, getCauseClass } from './describe.js';
-import { listSuspects, type Suspect } from './explain.js';
+import type { Suspect } from './explain.js';
 import { planRevert } from './revert.js';
 
 /** Above a cause that only describes the symptom, and below a playbook that a person has accepted. */
 export const DIFFERENCE_CONFIDENCE = 0.96;
 
-/** Builds the candidate cause for the change that explains a node's failure, or returns `null` if no change does. */
+/** Builds the candidate cause for the changes that could explain a node's failure, or returns `null` if there is none. */
 export function buildDifferenceCandidate<P>(
   { comparison, id }: RecordedComparison,
-  symptoms: readonly string[],
+  suspects: readonly Suspect[],
 ): CandidateCause<P> | null {
   const { node } = comparison;
-  const suspects = listSuspects(comparison, symptoms);
   const [suspect] = suspects;
   if (!suspect) return null;
   const build = (name: string, claim: string, because: string): CandidateCause<P> => ({
@@ -37,7 +37,11 @@ export function buildDifferenceCandidate<P>(
       advice: `Run \`medic diff ${node}\`, and revert the change that was not intended.`,
     };
   const claim = describeSuspect(suspect);
-  const candidate = build(getCauseClass(suspect[0].difference), claim, `${claim}; ${describeLink(suspect)}`);
+  const candidate = build(
+    getCauseClass(suspect[0].difference),
+    claim,
+    `${claim}; ${describeLink(suspect, comparison)}`,
+  );
   const revert = planRevert(suspect, comparison);
   return 'whyNot' in revert
     ? {
@@ -58,7 +62,24 @@ function buildRepair(suspect: Suspect, node: Target, changes: readonly Change[])
     risk: stopsHolder
       ? 'another unit is stopped, so check with its owner first'
       : 'the change may have been deliberate; every step records the prior state and can be rolled back',
-    probe: { call: buildFactCall(node, difference), faultWhen: { result: 'contains', text: 'differs' } },
+    probe: {
+      call: buildFactCall(node, difference, chooseProbedLine(suspect)),
+      faultWhen: { result: 'contains', text: 'differs' },
+    },
     steps: changes.map((change) => ({ kind: 'change', describe: describeChange(change, node), change, target: node })),
   };
+}
+
+const MAX_PROBED_CHARS = 60;
+
+/** Chooses a line to probe if the repair leaves other edits in the file, which therefore keeps differing. */
+function chooseProbedLine([{ difference, lines }]: Suspect): string | undefined {
+  const { healthy, current, hunks = [] } = difference;
+  const isWhole = hunks.every((hunk) => lines.some((change) => change.healthy === hunk.healthy));
+  if (isWhole || healthy === null || current === null) return undefined;
+  // A section header may also belong to an edit that stays, so the last line is the most specific.
+  const line = [...lines.flatMap((one) => one.healthy), ...lines.flatMap((one) => one.current)].findLast(
+    (one) => !isInert(one),
+  );
+  return line && [...line].slice(0, MAX_PROBED_CHARS).join('');
 }

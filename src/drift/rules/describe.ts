@@ -1,9 +1,10 @@
-import { type Difference, REPLACED_DATA } from '../../domain/drift/comparison.js';
-import { quoteError, shortenLine } from '../../domain/drift/recorded.js';
+import { type Comparison, type Difference, REPLACED_DATA } from '../../domain/drift/comparison.js';
+import { describeFatalError, quoteError, shortenLine } from '../../domain/drift/recorded.js';
+import { hasNewLineEndings } from '../rank/changed-lines.js';
 import type { RankedDifference } from '../rank/rank.js';
 import type { Suspect } from './explain.js';
 
-const MAX_VALUE_CHARS = 80;
+const MAX_VALUE_CHARS = 120;
 const MAX_REASONS = 2;
 
 /** Returns the cause class for a difference, such as `owner-changed` or `route-added`. */
@@ -30,12 +31,15 @@ function describeDifference({ difference, lines }: RankedDifference): string {
         ? `the ${kind} of ${name}`
         : `${kind} \`${name}\``;
   if (current === null) return movedTo ? `${subject} was moved to ${movedTo}` : `${subject} is missing`;
+  const getText = (side: 'healthy' | 'current') =>
+    kind === 'file' ? lines.flatMap((line) => line[side]).join(' ') : (difference[side] ?? '');
   const quote = (side: 'healthy' | 'current') =>
-    `\`${shortenLine(kind === 'file' ? lines.flatMap((line) => line[side]).join(' ') : (difference[side] ?? ''), MAX_VALUE_CHARS)}\``;
+    `\`${shortenLine(dropSharedWords(getText(side), getText(side === 'healthy' ? 'current' : 'healthy')), MAX_VALUE_CHARS)}\``;
   if (healthy === null)
     return kind === 'file' && lines.length > 0
       ? `${subject} was added, with ${quote('current')}`
       : `${subject} was added`;
+  if (lines.some(hasNewLineEndings)) return `the line endings of ${subject} changed to CRLF`;
   const [before, after] = [quote('healthy'), quote('current')];
   if (before === '``') return `${after} was added to ${subject}`;
   if (after === '``') return `${before} was removed from ${subject}`;
@@ -45,6 +49,20 @@ function describeDifference({ difference, lines }: RankedDifference): string {
     : `${subject} changed from ${before} to ${after}`;
 }
 
-/** Says why a suspect explains the failure, quoting the message that points at it. */
-export const describeLink = ([{ reasons, message }]: Suspect): string =>
-  reasons.slice(0, MAX_REASONS).join(', and ') + (message === null ? '' : `: ${quoteError(message)}`);
+/** Reduces a long text to the words that the other version lacks, so that shortening it does not hide the change. */
+function dropSharedWords(text: string, other: string): string {
+  if (text.length <= MAX_VALUE_CHARS) return text;
+  const shared = new Set(other.split(/\s+/));
+  return text
+    .split(/\s+/)
+    .filter((word) => !shared.has(word))
+    .join(' ');
+}
+
+/** Says why a suspect explains the failure. It quotes the message that points at it, or else the fatal error. */
+export function describeLink([{ reasons, message }]: Suspect, comparison: Comparison): string {
+  const link = reasons.slice(0, MAX_REASONS).join(', and ');
+  if (message !== null) return `${link}: ${quoteError(message)}`;
+  const fatal = describeFatalError(comparison);
+  return fatal === null ? link : `${link}; ${fatal}`;
+}

@@ -1,4 +1,4 @@
-import type { Comparison, Difference, FactKind } from '../../domain/drift/comparison.js';
+import { type Comparison, type Difference, EXISTENCE_KINDS, type FactKind } from '../../domain/drift/comparison.js';
 import { isWithin } from '../../policy/classifiers/paths.js';
 import type { LineChange } from '../rank/changed-lines.js';
 import { POINTS, sumPoints } from '../rank/clues.js';
@@ -26,6 +26,22 @@ export function listSuspects(comparison: Comparison, symptoms: readonly string[]
   return suspects.filter(([{ score }]) => best - score < POINTS.related).flatMap(splitByLine);
 }
 
+/**
+ * Lists the edits that apply at a start, if the process ended with a plain error status and without a message. Nothing
+ * links any of them to the failure, but nothing points elsewhere either.
+ */
+export function listSilentExitSuspects(comparison: Comparison): readonly Suspect[] {
+  const { errors, dependencies } = comparison;
+  const messages = errors.filter(({ isFatal, text }) => isFatal && !text.includes('Main process exited'));
+  if (messages.length === 0 || !messages.every(({ text }) => /^exited with status \d+(,|$)/.test(text))) return [];
+  return rankDifferences(comparison)
+    .filter(({ difference: { name, wasHealthyWith } }) => dependencies.startFiles.includes(name) && !wasHealthyWith)
+    .filter(({ difference, lines }) => lines.length > 0 || difference.kind === 'program')
+    .flatMap((one) => splitByLine([{ ...one, reasons: [SILENT_EXIT_REASON] }]));
+}
+
+const SILENT_EXIT_REASON = 'the process exits without a message, and nothing else that it starts with has changed';
+
 const SET_IN_FILES: readonly FactKind[] = ['unit', 'limit', 'setting'];
 
 /** Replaces a changed property with the file edit that set it, because reverting only the effect would not last. */
@@ -47,19 +63,17 @@ function traceToFile(
 
 /** Compares loosely, because systemd reports `CPUQuota` as `CPUQuotaPerSecUSec`, and `LimitNOFILE` sets `nofile`. */
 function isSetBy({ healthy, current }: LineChange, property: string): boolean {
-  const normalize = (name: string) => name.toLowerCase().replace(/^limit|[-_]/g, '');
+  const normalize = (name: string) => name.toLowerCase().replace(/^(default)?(limit)?|[-_]/g, '');
   const wanted = normalize(property.split('.').at(-1) ?? property);
   const keys = [...healthy, ...current].map((line) => normalize(/^\s*([\w-]+)/.exec(line)?.[1] ?? ''));
   return keys.some((key) => key !== '' && (wanted === key || (key.length >= 4 && wanted.startsWith(key))));
 }
 
-const EXISTENCE: readonly FactKind[] = ['file', 'program', 'entry'];
-
 /** Checks whether one command or edit probably made both differences. */
 function isSameEvent(a: Difference, b: Difference): boolean {
   if (a.name === b.name) return true;
   const isNested = a.name.startsWith('/') && (isWithin(a.name, b.name) || isWithin(b.name, a.name));
-  if (EXISTENCE.includes(a.kind) && EXISTENCE.includes(b.kind))
+  if (EXISTENCE_KINDS.includes(a.kind) && EXISTENCE_KINDS.includes(b.kind))
     return (a.current === null && b.current === null) || (isNested && (a.current === null || b.current === null));
   if (a.kind === 'mount' || b.kind === 'mount') return isNested;
   if (a.kind !== b.kind) return false;

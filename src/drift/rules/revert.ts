@@ -30,7 +30,8 @@ export function planRevert(suspect: Suspect, comparison: Comparison): Revert {
 function orderMembers(suspect: Suspect): readonly RankedDifference[] {
   const covers = (outer: Difference, inner: Difference) =>
     outer.name === inner.name
-      ? (outer.kind === 'entry' && outer.current !== null && inner.kind !== 'entry') ||
+      ? (outer.kind === 'mount' && inner.kind !== 'mount') ||
+        (outer.kind === 'entry' && outer.current !== null && inner.kind !== 'entry' && inner.kind !== 'mount') ||
         (outer.current === null && inner.current === null && rank(outer) < rank(inner))
       : inner.name.startsWith('/') && isWithin(inner.name, outer.name) && restoresDescendants(outer, inner);
   return suspect

@@ -161,6 +161,8 @@ function buildSnapshot(node: NodeDescription, readings: Readings, { secrets, now
   const startFiles = records.names('start');
   const listed = new Set([...dataDirs, ...startFiles]);
   const hostname = records.output('hostname');
+  // Entries are reported after their directory's listing. If the script was cut off, an unreported entry may exist.
+  const listings = records.output('end') === undefined ? [] : [...records.all('listing')];
   return {
     at: instant(now()),
     role: node.role,
@@ -188,9 +190,7 @@ function buildSnapshot(node: NodeDescription, readings: Readings, { secrets, now
       ...tables.map(([table]) => table),
       ...(records.output('locks') === undefined ? [] : ['lock' as const]),
     ],
-    listings: Object.fromEntries(
-      [...records.all('listing')].map(([path, how]) => [path, how === 'all' ? how : 'stable']),
-    ),
+    listings: Object.fromEntries(listings.map(([path, how]) => [path, how === 'all' ? how : 'stable'])),
     outliers: records.names('outlier'),
   };
 }

@@ -23,10 +23,11 @@ export function parseLogTime(line: string, zone: string): number | null {
 
 const ROUTINE_LEVEL =
   /\b(INFO|DEBUG|TRACE|NOTICE|LOG:)|\[(info|debug|notice)\]|level"?[=:]"?(info|debug)|\.\d{3} [*.-] /;
+const WARNING_LEVEL = /\bWARN(ING)?\b|\[warn(ing)?\]|level"?[=:]"?warn/;
 const FATAL_LEVEL =
   /\b(FATAL|PANIC|CRITICAL)\b|\[(emerg|crit|alert)\]|\b(fatal( error)?|panic):|\bpanicked\b|level"?[=:]"?fatal/;
 const ERROR_WORDS =
-  /error|exception|traceback|\b(fatal|fail(ed|ure|s)?|denied|refused|cannot|can't|could not|couldn't|unable|invalid|unknown|unrecognized|no such|not (found|permitted)|no space|too many|out of memory|aborting|killed|timed out|bad)\b/i;
+  /error|exception|traceback|\b(fatal|fail(ed|ure|s)?|denied|refused|cannot|can't|could not|couldn't|unable|invalid|unknown|unrecognized|no such|not (found|permitted)|no space|too many|out of memory|aborting|killed|timed out|bad|unmet)\b/i;
 
 /** The level of a line is near its start. Later words belong to the message. */
 const LEVEL_LENGTH = 80;
@@ -42,7 +43,8 @@ function getSeverity(line: string): Severity {
   const start = line.slice(0, LEVEL_LENGTH);
   if (ROUTINE_LEVEL.test(start)) return 'routine';
   if (FATAL_LEVEL.test(start)) return 'fatal';
-  return ERROR_WORDS.test(line) ? 'error' : 'unknown';
+  if (ERROR_WORDS.test(line)) return 'error';
+  return WARNING_LEVEL.test(start) ? 'routine' : 'unknown';
 }
 
 interface Message {

@@ -1,5 +1,6 @@
 import { constants } from 'node:os';
 import * as z from 'zod';
+import { parseJsonOrUndefined } from '../../domain/text/json.js';
 import type { Fact, HostClock } from './host-facts.js';
 import type { Records } from './records.js';
 import { STABLE_UNIT_PROPERTIES } from './script/process.js';
@@ -117,7 +118,7 @@ const CONTAINER_PROPERTIES =
   'Memory MemorySwap NanoCpus CpuQuota CpusetCpus PidsLimit Ulimits ReadonlyRootfs NetworkMode PortBindings RestartPolicy';
 
 function parseContainer(text: string | undefined): ManagerReport | null {
-  const container = parseJson(Container, text);
+  const container = Container.safeParse(parseJsonOrUndefined(text ?? '')).data;
   if (!container) return null;
   const { state, restarts, mounts, image, command, entrypoint, user, host } = container;
   const properties = {
@@ -150,7 +151,7 @@ const LabNode = z.object({
 });
 
 function parseLabNode(text: string | undefined): ManagerReport | null {
-  const node = parseJson(LabNode, text);
+  const node = LabNode.safeParse(parseJsonOrUndefined(text ?? '')).data;
   if (!node) return null;
   const hasFailed = node.state === 'exited' && !node.stoppedByRequest && node.exitCode !== 0;
   const exit = node.signal ? `killed by signal ${node.signal}` : `exited with status ${node.exitCode}`;
@@ -162,14 +163,6 @@ function parseLabNode(text: string | undefined): ManagerReport | null {
     properties: [],
     failure: hasFailed ? exit : null,
   };
-}
-
-function parseJson<T>(schema: z.ZodType<T>, text = ''): T | null {
-  try {
-    return schema.parse(JSON.parse(text));
-  } catch {
-    return null;
-  }
 }
 
 const LIMIT_NAMES: Readonly<Record<string, string>> = {

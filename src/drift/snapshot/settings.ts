@@ -1,3 +1,4 @@
+import { parseJsonOrUndefined } from '../../domain/text/json.js';
 import type { RuntimeSettings } from '../../subject/capabilities/node-descriptions.js';
 import type { HttpResult } from '../../subject/observer.js';
 import type { Fact } from './host-facts.js';
@@ -13,7 +14,7 @@ export function parseSettings(
   { ignored }: RuntimeSettings,
   secrets: readonly string[],
 ): readonly Fact[] | null {
-  const parsed = status === 200 ? parseJson(body) : null;
+  const parsed = status === 200 ? parseJsonOrUndefined(body) : null;
   if (typeof parsed !== 'object' || parsed === null) return null;
   const pairs = Array.isArray(parsed)
     ? parsed.flatMap((name: unknown, at) => (at % 2 === 0 ? flatten(parsed[at + 1], [String(name)]) : []))
@@ -28,12 +29,4 @@ function flatten(value: unknown, path: readonly string[]): (readonly [string, st
   if (typeof value !== 'object' || value === null || Array.isArray(value) || path.length >= MAX_DEPTH)
     return [[path.join('.'), typeof value === 'string' ? value : JSON.stringify(value ?? null)]];
   return Object.entries(value).flatMap(([name, inner]) => flatten(inner, [...path, name]));
-}
-
-function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return null;
-  }
 }

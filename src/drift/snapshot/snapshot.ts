@@ -1,6 +1,7 @@
 import { posix } from 'node:path';
 import { type Dependencies, type FactKind, getDifferenceKey } from '../../domain/drift/comparison.js';
 import type { Instant } from '../../domain/ids.js';
+import { isWithin } from '../../policy/classifiers/paths.js';
 
 /** The redacted facts on which one node's health depends, at one time. */
 export interface Snapshot {
@@ -75,8 +76,7 @@ export function getFact(snapshot: Snapshot, { kind, name }: FactId): FactValue {
   return listing === 'all' || (listing === 'stable' && !CHURNING_NAME.test(posix.basename(name))) ? null : undefined;
 }
 
-export const isBelow = (path: string, directory: string): boolean =>
-  path !== directory && path.startsWith(directory === '/' ? '/' : `${directory}/`);
+export const isBelow = (path: string, directory: string): boolean => path !== directory && isWithin(path, directory);
 
 export const isInDataDir = ({ dependencies }: Snapshot, path: string): boolean =>
   dependencies.dataDirs.some((directory) => isBelow(path, directory));

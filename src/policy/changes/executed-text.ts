@@ -26,13 +26,13 @@ const EXECUTABLE = 0o111;
  */
 export type ProgramKind = 'script' | 'executable';
 
-/** Lists the lines that a change adds to a file, without blank ones. */
+/** Lists the lines that a change adds to a file, without blank ones. A line that only loses its carriage return is not new. */
 export function listAddedLines(change: Change): readonly string[] {
   const split = (text: string) => text.split('\n').filter((line) => line.trim() !== '');
   if (change.kind === 'create-file') return split(change.content);
   if (change.kind !== 'edit-file') return [];
   return change.edits.flatMap((edit) => {
-    const kept = split(edit.old);
+    const kept = split(edit.old).map((line) => (edit.new.includes('\r') ? line : line.replace(/\r$/, '')));
     return split(edit.new).filter((line) => !kept.includes(line) || kept.splice(kept.indexOf(line), 1).length === 0);
   });
 }

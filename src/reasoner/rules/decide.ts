@@ -26,11 +26,12 @@ const MAX_ATTEMPTS = 3;
 /** Decides the next step from the hypotheses, once all queries have been run. */
 export function decideNextStep<P>({ digest, board, target, playbooks }: DecisionInput<P>): NextStep {
   const supportedHypotheses = sortByConfidence(board.filter(({ assessment }) => assessment.status === 'supported'));
-  const [leading, rival] = supportedHypotheses;
-  if (!leading) return decideWithoutCause({ digest, board, target });
-  const isClose = rival && leading.assessment.confidence - rival.assessment.confidence < MIN_CONFIDENCE_GAP;
-  if (isClose && !leading.suspect.explainsOthers)
-    return escalate(`the evidence does not distinguish ${getCauseName(leading)} from ${getCauseName(rival)}`);
+  const [first, rival] = supportedHypotheses;
+  if (!first) return decideWithoutCause({ digest, board, target });
+  const isClose = rival && first.assessment.confidence - rival.assessment.confidence < MIN_CONFIDENCE_GAP;
+  const leading = isClose ? [first, rival].find(({ suspect }) => suspect.explainsOthers) : first;
+  if (!leading)
+    return escalate(`the evidence does not distinguish ${[first, rival ?? first].map(getCauseName).join(' from ')}`);
   const { outcome } = leading.suspect;
   const repairPlan = chooseRepairPlan(leading, playbooks);
   if (outcome) return conclude({ digest, leading, ending: outcome });
@@ -51,9 +52,10 @@ function decideWithoutCause<P>({ digest, board, target }: Omit<DecisionInput<P>,
   const undecided = describeUndecidedCauses(board);
   if (undecided) return escalate(undecided);
   const why = `no cause found for the problem with ${target}`;
-  const ages = digest.violations.map(({ since }) => msBetween(since, digest.at));
-  const forMs = METRIC_LAG_MS - Math.max(0, ...ages);
-  const isEarly = ages.length > 0 && forMs > 0 && hasTurnsToSpare(digest);
+  // A violation in a fresh cluster state has the time of that state, so the ticket's first evidence may be older.
+  const starts = [...digest.violations.map(({ since }) => since), ...digest.evidence.slice(0, 1).map(({ at }) => at)];
+  const forMs = METRIC_LAG_MS - Math.max(0, ...starts.map((start) => msBetween(start, digest.at)));
+  const isEarly = digest.violations.length > 0 && forMs > 0 && hasTurnsToSpare(digest);
   return isEarly ? { kind: 'wait', why: `${why} yet; the problem started only seconds ago`, forMs } : escalate(why);
 }
 

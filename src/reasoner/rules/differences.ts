@@ -3,11 +3,12 @@ import type { HypothesisUpdate } from '../../domain/diagnosis/hypothesis.js';
 import { MAX_CALLS_PER_QUERY, type NextStep } from '../../domain/diagnosis/next-step.js';
 import { serializeCall } from '../../domain/diagnosis/query.js';
 import type { ReasonerInput } from '../../domain/diagnosis/reasoner-input.js';
-import { buildDiffCall, DIFF_API, getDifferenceKey } from '../../domain/drift/comparison.js';
+import { buildDiffCall, type Comparison, DIFF_API, getDifferenceKey } from '../../domain/drift/comparison.js';
 import { getComparison } from '../../domain/drift/recorded.js';
 import type { Target } from '../../domain/ids.js';
 import type { Violation } from '../../domain/monitor/violation.js';
 import { buildDifferenceCandidate, DIFFERENCE_CONFIDENCE } from '../../drift/rules/candidates.js';
+import { listSilentExitSuspects, listSuspects, type Suspect } from '../../drift/rules/explain.js';
 import type { Action } from '../../subject/action.js';
 import type { Playbook } from '../../subject/capabilities/playbooks.js';
 import type { CandidateCause, Facts } from '../../subject/diagnosis-rule.js';
@@ -53,12 +54,7 @@ export function addDifference<P>(
   { digest, facts, node, playbooks, actions }: DifferenceInput<P>,
 ): Hypotheses<P> {
   const recorded = getComparison(facts, node);
-  const candidate =
-    recorded &&
-    buildDifferenceCandidate<P>(
-      recorded,
-      digest.violations.map(({ message }) => message),
-    );
+  const candidate = recorded && buildDifferenceCandidate<P>(recorded, chooseSuspects(recorded.comparison, digest));
   const tried = new Set(
     digest.proposals.flatMap(({ cause, end }) => (end === 'ran' || end === 'undone' ? [formatCause(cause)] : [])),
   );
@@ -71,6 +67,35 @@ export function addDifference<P>(
   if (!candidate || isHandled) return known;
   const others = known.filter(({ suspect }) => formatCause(suspect.cause) !== formatCause(candidate.cause));
   return [...assessCandidates([preferAction(candidate, actions, facts.state)], facts), ...others];
+}
+
+/** A process that exits can lose its last log line. Medic reads the logs of this many exits before it does without. */
+const SILENT_EXIT_COMPARISONS = 3;
+/** Longer than the restart delay of most units. */
+const NEXT_EXIT_MS = 16_000;
+
+const mayReadAnotherExit = (digest: ReasonerInput, node: Target): boolean =>
+  hasTurnsToSpare(digest) &&
+  digest.evidence.filter(({ call }) => call && serializeCall(call) === serializeCall(buildDiffCall(node))).length <
+    SILENT_EXIT_COMPARISONS;
+
+function chooseSuspects(comparison: Comparison, digest: ReasonerInput): readonly Suspect[] {
+  const symptoms = digest.violations.map(({ message }) => message);
+  const linked = listSuspects(comparison, symptoms);
+  return linked.length > 0 || mayReadAnotherExit(digest, comparison.node) ? linked : listSilentExitSuspects(comparison);
+}
+
+/** Replaces an escalation with a wait if the next exit may log which of the node's changes is to blame. */
+export function waitForNextExit<P>(
+  step: NextStep,
+  hypotheses: Hypotheses<P>,
+  { digest, facts, node }: DifferenceInput<P>,
+): NextStep | null {
+  const { comparison } = getComparison(facts, node) ?? {};
+  const isExplained = hypotheses.some(({ suspect }) => suspect.explainsOthers);
+  if (step.kind !== 'escalate' || !comparison || isExplained || !mayReadAnotherExit(digest, node)) return null;
+  if (listSilentExitSuspects(comparison).length === 0) return null;
+  return { kind: 'wait', why: `${node} exited without a message; its next exit may log one`, forMs: NEXT_EXIT_MS };
 }
 
 /** Uses a catalogue action that makes the same changes, so that a policy which pre-approves it by name applies. */

@@ -1,7 +1,10 @@
 import { describe, expect, it } from '@jest/globals';
 import { type Comparison, REPLACED_DATA } from '../../../src/domain/drift/comparison.js';
 import { evidenceId } from '../../../src/domain/ids.js';
+import { parseDiffPath } from '../../../src/drift/diff-api.js';
 import { buildDifferenceCandidate } from '../../../src/drift/rules/candidates.js';
+import { listSuspects } from '../../../src/drift/rules/explain.js';
+import { planRevert } from '../../../src/drift/rules/revert.js';
 import { added, CONFIG, comparisonWith, DROP_IN, differs, edited, fatal, minutesAgo } from './comparisons.js';
 
 const RESTART = { kind: 'control-unit', operation: 'restart' };
@@ -9,9 +12,12 @@ const RUNNING = { process: 'running', startedAt: minutesAgo(60) } as const;
 
 function diagnose(comparison: Partial<Comparison>) {
   const recorded = { comparison: comparisonWith(comparison), id: evidenceId(2) };
-  const candidate = buildDifferenceCandidate(recorded, ['app-1 is not responding']);
+  const candidate = buildDifferenceCandidate(recorded, listSuspects(recorded.comparison, ['app-1 is not responding']));
   const changes = candidate?.repair?.steps.map((step) => (step.kind === 'change' ? step.change : step));
-  return candidate && { cause: candidate.cause.class, changes, claim: candidate.claim, advice: candidate.advice };
+  const probe = parseDiffPath(candidate?.repair?.probe?.call.path ?? '');
+  return (
+    candidate && { cause: candidate.cause.class, changes, probe, claim: candidate.claim, advice: candidate.advice }
+  );
 }
 
 describe('reverting the difference that explains a failure', () => {
@@ -40,6 +46,66 @@ describe('reverting the difference that explains a failure', () => {
         path: CONFIG,
         edits: [{ old: `anchor\n${current.join('\n')}`, new: 'anchor\n[log]\nkeep-days = 14' }],
       },
+      RESTART,
+    ]);
+  });
+
+  it('probes only the reverted line if another edit stays in the file', () => {
+    const errors = [fatal('invalid value for cache_capacity')];
+    const differences = [edited(CONFIG, [], ['cache-capacity = a&b', 'keep-days = 14'])];
+    expect(diagnose({ errors, differences })?.probe).toEqual({
+      node: 'app-1',
+      fact: { kind: 'file', name: CONFIG },
+      line: 'cache-capacity = a&b',
+    });
+  });
+
+  it('restores the line endings of a script, and keeps a line that was added at the same time', () => {
+    const script = edited('/srv/app/run.sh', ['#!/bin/sh', 'exec app'], ['#!/bin/sh\r', 'export A=1\r', 'exec app\r']);
+    expect(diagnose({ errors: [fatal('exited with status 1')], differences: [script] })).toMatchObject({
+      claim: 'the line endings of /srv/app/run.sh changed to CRLF',
+      changes: [{ edits: [{ new: 'anchor\n#!/bin/sh\nexport A=1\nexec app' }] }, RESTART],
+    });
+  });
+
+  it('blames a start command that no longer names the data directory, and quotes the changed word', () => {
+    const start = (directory: string) => [`exec app ${'--verbose '.repeat(15)}--data ${directory}`];
+    const differences = [edited('/srv/app/run.sh', start('/data/app'), start('/data/app-2'))];
+    expect(diagnose({ errors: [fatal('this member is already registered')], differences })?.claim).toBe(
+      '/srv/app/run.sh changed from `/data/app` to `/data/app-2`',
+    );
+  });
+
+  it.each([
+    ['the members failed to respond', 'Environment="HTTPS_PROXY=http://192.0.2.1:8080"'],
+    ['killed by signal SIGSEGV', 'Environment=A=1 LD_PRELOAD=/opt/hook'],
+    ['killed by signal SIGSYS', 'SystemCallFilter=@basic-io'],
+    ['app.service: Control process exited, code=exited, status=1/FAILURE', 'ExecStartPre=/opt/check'],
+  ])('links "%s" to %s, and not to another variable', (error, line) => {
+    const differences = [edited(DROP_IN, [], ['Environment=TZ=UTC', line])];
+    expect(diagnose({ errors: [fatal(error)], differences })?.changes).toMatchObject([
+      { edits: [{ new: 'anchor\nEnvironment=TZ=UTC' }] },
+      RESTART,
+    ]);
+  });
+
+  it('puts a replaced program back if the original is still on the host', () => {
+    const program = differs('program', '/srv/app/run.sh', ['90 bytes', '7 bytes'], { movedTo: '/srv/app/run.old' });
+    const decoyless = { ...comparisonWith({ errors: [fatal('Exec format error')] }), differences: [program] };
+    expect(planRevert(listSuspects(decoyless, [])[0], decoyless).changes).toEqual([
+      { kind: 'move', path: '/srv/app/run.sh' },
+      { kind: 'move', path: '/srv/app/run.old', to: '/srv/app/run.sh' },
+      RESTART,
+    ]);
+  });
+
+  it('unmounts a file system that hides the data', () => {
+    const differences = [
+      differs('entry', '/data/app', ['directory', REPLACED_DATA]),
+      differs('mount', '/data/app', [null, 'tmpfs tmpfs rw']),
+    ];
+    expect(diagnose({ errors: [fatal('/data/app/db: No such file or directory')], differences })?.changes).toEqual([
+      { kind: 'mount', path: '/data/app', operation: 'unmount' },
       RESTART,
     ]);
   });

@@ -2,12 +2,14 @@ import { describe, expect, it } from '@jest/globals';
 import type { Evidence } from '../../../src/domain/diagnosis/evidence.js';
 import type { Call } from '../../../src/domain/diagnosis/query.js';
 import type { ReasonerInput } from '../../../src/domain/diagnosis/reasoner-input.js';
+import { buildDiffCall } from '../../../src/domain/drift/comparison.js';
 import { MedicError } from '../../../src/domain/errors.js';
 import { type EvidenceId, evidenceId, instant, ticketId } from '../../../src/domain/ids.js';
 import type { Violation } from '../../../src/domain/monitor/violation.js';
 import { createRulesReasoner, type RuleSet } from '../../../src/reasoner/rules.js';
 import type { Assessment, CandidateCause, DiagnosisRule } from '../../../src/subject/diagnosis-rule.js';
 import { firstAttempt } from '../../support/first-attempt.js';
+import { CONFIG, comparisonWith, edited, fatal } from '../drift/comparisons.js';
 
 /** A toy subject with two lamps, which shows that the engine does not depend on TiKV. */
 interface Lamps {
@@ -556,5 +558,65 @@ describe('a result from the rules reasoner', () => {
       promptSha: expect.stringMatching(/^[0-9a-f]{64}$/),
     });
     expect(await runReasoner(createEngine(buildCandidate('burnt', supported)), buildInput())).toEqual(one);
+  });
+});
+
+describe('a ticket without one clear cause', () => {
+  it('stops waiting for metrics to catch up, although each fresh violation looks new', async () => {
+    const engine = createEngine(buildCandidate('burnt', refuted));
+    const decideAfter = (ms: number) =>
+      getNextStep(engine, buildInput({ at: instant(NOW + ms), violations: [{ ...dark, since: instant(NOW + ms) }] }));
+    expect([(await decideAfter(1_000)).kind, (await decideAfter(13_000)).kind]).toEqual(['wait', 'escalate']);
+  });
+
+  it('prefers the cause that explains a slightly more confident one', async () => {
+    const engine = createEngine(
+      buildCandidate('burnt', { ...supported, confidence: 0.97 }),
+      buildCandidate('unplugged', supported, { explainsOthers: true, repair: REPAIR_PLAN }),
+    );
+    expect(await getNextStep(engine, buildInput())).toMatchObject({ proposal: { cause: { class: 'unplugged' } } });
+  });
+});
+
+describe('a process that exits without a message', () => {
+  const engine = createRulesReasoner<Lamps>({
+    rules: [{ name: 'dark', matches: () => 'lamp-1', candidates: () => [] }],
+    checks: [],
+    rulesVersion: 'lamps-1',
+    tools: ['diff'],
+    nodes: () => [{ name: 'lamp-1' }],
+  });
+
+  /** Decides the next step after a number of comparisons that all show these new lines and this exit. */
+  async function decide(count: number, lines: string[], exit = 'exited with status 1, result exit-code') {
+    const comparison = comparisonWith({
+      node: 'lamp-1',
+      errors: [fatal(exit)],
+      differences: [edited(CONFIG, [], lines)],
+    });
+    const evidence = Array.from({ length: count }, (_, at) =>
+      buildQueryEvidence(at + 2, buildDiffCall('lamp-1'), { exit: 200 }),
+    );
+    const body = async (id: EvidenceId) => JSON.stringify(id === STATE_EVIDENCE_ID ? { lit: 'some' } : comparison);
+    return (await engine.reason(buildInput({ evidence }), { body, attempt: firstAttempt() })).nextStep;
+  }
+
+  it('gets more exits in which to log its error', async () => {
+    expect(await decide(1, ['fast = true'])).toMatchObject({ kind: 'wait' });
+  });
+
+  it('has its only edit reverted after three silent exits', async () => {
+    expect(await decide(3, ['fast = true'])).toMatchObject({ proposal: { cause: { class: 'file-changed' } } });
+  });
+
+  it('is escalated with a list if it has several edits', async () => {
+    expect(await decide(3, ['fast = true', 'keep = 14'])).toMatchObject({
+      kind: 'escalate',
+      why: expect.stringMatching(/^several-changes.*fast = true.*keep = 14/),
+    });
+  });
+
+  it('has no edit reverted if it was killed', async () => {
+    expect(await decide(3, ['fast = true'], 'killed by signal SIGKILL')).toMatchObject({ kind: 'escalate' });
   });
 });

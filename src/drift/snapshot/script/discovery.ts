@@ -11,6 +11,7 @@ churning='${CHURNING_NAME.source}'
 path_pattern='(^|[][:space:]"'\''=:,;(<>[])[-@+!]?([A-Za-z0-9_.@+*-]*/[A-Za-z0-9_./@+*-]*)'
 data_key='(^|[^A-Za-z_-]|--)(data[-_.]?(dir|directory|path)|dir|db[-_]?path|wal[-_]dir)["'\''[:space:]=:]*$'
 log_key='(>|append:|file:|log[-_]?file|error_log)["'\''[:space:]=]*$'
+input_key='([^<]<|(^|[[:space:];])(source|[.]))[[:space:]"'\'']+$'
 cd_key='(^|[[:space:];])cd[[:space:]"'\'']+$'
 
 # Adds a path and its ancestors, and leaves the normalised path in $path.
@@ -82,6 +83,7 @@ add_named() {
   if [[ $word == *\** ]]; then [[ \${word%/*} == *\** ]] || add_matches "\${word%/*}" "\${word##*/}"
   elif [[ $before =~ $data_key ]]; then add_data_dir "$word"
   elif [[ $before =~ $cd_key ]]; then add_role named "$word"; script_cwd=$word
+  elif [[ $before =~ $input_key && -f $word ]]; then add_start_file "$word"
   elif [[ $before =~ $log_key && $word != *.pid ]]; then add_log "$word"
   else consider "$word" named; fi
 }

@@ -26,6 +26,7 @@ may_read() {
 read_file() {
   local size text
   may_read "$1" && size=$(stat -Lc %s -- "$1") || return
+  [ ! -x "$1" ] || has_role[program$1]=1
   if [ $size -gt ${MAX_TEXT_BYTES} ] || { [ $size -gt 0 ] && timeout 1 grep -qaP '\x00' -- "$1"; }; then
     if [ $size -le ${MAX_CHECKSUM_BYTES} ]; then text=$(timeout 2 cksum -- "$1")
     else text=$(set -o pipefail; { timeout 2 head -c 1M -- "$1" && timeout 2 tail -c 1M -- "$1"; } | cksum); fi &&
@@ -90,12 +91,15 @@ read_metadata() {
   else emit skip attributes 'lsattr is not installed'; fi
 }
 
-# Searches near each missing path for the inode that it had.
+is_replaced_program() { [ -n "\${has_role[program$1]}" ] && [ "$(stat -c %i -- "$1")" != "$2" ]; }
+
+# Searches near each missing path or replaced program for the inode that it had.
 find_moved() {
   local at file near found count=0
   for at in "\${!known_paths[@]}"; do
     file=\${known_paths[at]}; near=\${file%/*}
-    [ -n "\${known_inodes[at]}" ] && [ ! -e "$file" ] && [ -d "$near/" ] && [ $((count += 1)) -le 4 ] || continue
+    [ -n "\${known_inodes[at]}" ] && [ -d "$near/" ] || continue
+    { [ ! -e "$file" ] || is_replaced_program "$file" "\${known_inodes[at]}"; } && [ $((count += 1)) -le 4 ] || continue
     for near in "$near" "\${near%/*}" /tmp /var/tmp; do
       [[ $near/ == "$scope"/* ]] || continue
       IFS= read -r -d '' found < <(timeout 1 find -H "$near/" -maxdepth 2 -xdev -inum "\${known_inodes[at]}" -print0 -quit

@@ -43,6 +43,12 @@ inspect_systemd() {
     done
   done
   add_start_file "\${bases[0]}/$unit"
+  # The manager's defaults and the dynamic linker's preload list apply to every unit.
+  add_start_file /etc/ld.so.preload
+  [ -z "$user_flag" ] || return
+  add_start_file /etc/systemd/system.conf
+  if [ -d /etc/systemd/system.conf.d ]; then add_matches /etc/systemd/system.conf.d '*.conf'
+  else emit listing /etc/systemd/system.conf.d all; fi
 }
 
 inspect_container() {
@@ -83,6 +89,10 @@ inspect_process() {
     while IFS= read -r -d '' file; do open_files+=("$file"); [ \${#open_files[@]} -lt 40 ] || break
     done < <(timeout 1 find /proc/$pid/fd -lname '/*' ! -lname '* (deleted)' ! -lname '/dev/*' ! -lname '/proc/*' \
       -printf '%l\0' | grep -zvE '[0-9]{3}[^/]*$')
+    # A lock file is needed at every start, even if its name has a number.
+    while IFS= read -r word; do
+      word=$(readlink "/proc/$pid/fd/\${word##*/}") && [ -f "$word" ] && add_role named "$word"
+    done < <(timeout 1 grep -rls '^lock:' /proc/$pid/fdinfo | head -n 20)
   else
     emit skip 'open files' denied
   fi
