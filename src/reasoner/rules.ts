@@ -6,15 +6,9 @@ import type { Target } from '../domain/ids.js';
 import type { Violation } from '../domain/monitor/violation.js';
 import type { Subject } from '../subject/protocol.js';
 import type { Reasoner, ReasonerTools } from './reasoner.js';
+import { chooseNodesToCompare, planComparison, planWiderSearch } from './rules/compared-nodes.js';
 import { decideNextStep } from './rules/decide.js';
-import {
-  addDifference,
-  chooseNodeToCompare,
-  listUnexplained,
-  planComparison,
-  waitForNextExit,
-  withdrawDifferences,
-} from './rules/differences.js';
+import { addDifference, listUnexplained, waitForNextExit, withdrawDifferences } from './rules/differences.js';
 import { selectHypothesesToQuery } from './rules/expected.js';
 import { gatherFacts } from './rules/facts.js';
 import { assessCandidates, type Hypotheses, toHypothesisUpdates } from './rules/hypotheses.js';
@@ -79,7 +73,8 @@ async function runRules<P>({
   const symptoms = getSymptoms(digest);
   const followed = findMatchingRule(ruleSet.rules, symptoms);
   const target = followed?.target ?? null;
-  const node = chooseNodeToCompare(ruleSet, clusterState, { target, symptoms });
+  const nodes = chooseNodesToCompare(ruleSet, clusterState, { target, symptoms });
+  const { affected, others } = nodes;
   const candidates = (followed?.rule.candidates(followed.target, clusterState, symptoms) ?? []).map((candidate) => ({
     advice: ruleSet.causes?.find((one) => one.class === candidate.cause.class)?.advice,
     ...candidate,
@@ -87,19 +82,17 @@ async function runRules<P>({
   const facts = await gatherFacts({
     digest,
     picture: clusterState,
-    calls: [...listCandidateQueries(candidates), ...(node === null ? [] : [buildDiffCall(node)])],
+    calls: [...listCandidateQueries(candidates), ...[affected ?? [], others].flat().map(buildDiffCall)],
     body: tools.body,
   });
   const known = assessCandidates(candidates, facts);
-  const turn = { ruleSet, digest, clusterState, target };
-  if (node === null) return { nextStep: chooseNextStep(turn, known), hypotheses: toHypothesisUpdates(known, digest) };
-
-  const compared = { digest, facts, node, playbooks: ruleSet.playbooks ?? [], actions: ruleSet.actions ?? [] };
+  const compared = { ...nodes, digest, facts, playbooks: ruleSet.playbooks ?? [], actions: ruleSet.actions ?? [] };
   const hypotheses = addDifference(known, compared);
-  const step = chooseNextStep(turn, hypotheses);
+  const step = chooseNextStep({ ruleSet, digest, clusterState, target }, hypotheses);
   return {
     nextStep:
-      planComparison(digest, node, step) ??
+      (affected === null ? null : planComparison(digest, affected, step)) ??
+      planWiderSearch(step, nodes, { digest, facts, hypotheses }) ??
       waitForNextExit(step, hypotheses, compared) ??
       listUnexplained(step, hypotheses, compared),
     hypotheses: [...toHypothesisUpdates(hypotheses, digest), ...withdrawDifferences(hypotheses, digest)],

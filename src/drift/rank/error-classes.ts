@@ -9,7 +9,7 @@ export interface ErrorClass {
   readonly settings?: RegExp;
 }
 
-const NETWORK: readonly FactKind[] = [
+export const NETWORK_KINDS: readonly FactKind[] = [
   'route',
   'routing-rule',
   'address',
@@ -109,7 +109,7 @@ const ERROR_CLASSES: readonly ErrorClass[] = [
     name: 'a connection failure',
     pattern:
       /unreachable|no route|\bconnect|timed? ?out|deadline|heartbeat|(not|to) respond|unavailable|\bE(NET|HOST|CONN|TIMEDOUT)/i,
-    kinds: NETWORK,
+    kinds: NETWORK_KINDS,
     settings: /^(IPAddress|PrivateNetwork|RestrictAddress|NetworkNamespace)|^net\.|_proxy$/i,
   },
 ];

@@ -2,6 +2,7 @@ import { type Comparison, type Difference, EXISTENCE_KINDS, type FactKind } from
 import { isWithin } from '../../policy/classifiers/paths.js';
 import type { LineChange } from '../rank/changed-lines.js';
 import { POINTS, sumPoints } from '../rank/clues.js';
+import { NETWORK_KINDS } from '../rank/error-classes.js';
 import { EXPLAINS_FAILURE, type RankedDifference, rankDifferences } from '../rank/rank.js';
 
 /** The differences that one event left behind, most suspicious first. `lines` has only the edits that are to blame. */
@@ -25,6 +26,12 @@ export function listSuspects(comparison: Comparison, symptoms: readonly string[]
   const best = suspects[0]?.[0].score ?? 0;
   return suspects.filter(([{ score }]) => best - score < POINTS.related).flatMap(splitByLine);
 }
+
+/** Lists the changes on a working node's host that certainly block traffic to or from another member. */
+export const listNetworkSuspects = (comparison: Comparison): readonly Suspect[] =>
+  listSuspects({ ...comparison, errors: [] }, []).filter(
+    ([{ difference }]) => NETWORK_KINDS.includes(difference.kind) && !difference.wasHealthyWith,
+  );
 
 /**
  * Lists the edits that apply at a start, if the process ended with a plain error status and without a message. Nothing

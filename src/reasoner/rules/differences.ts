@@ -1,43 +1,23 @@
 import { formatCause } from '../../domain/diagnosis/cause.js';
 import type { HypothesisUpdate } from '../../domain/diagnosis/hypothesis.js';
-import { MAX_CALLS_PER_QUERY, type NextStep } from '../../domain/diagnosis/next-step.js';
-import { serializeCall } from '../../domain/diagnosis/query.js';
+import type { NextStep } from '../../domain/diagnosis/next-step.js';
 import type { ReasonerInput } from '../../domain/diagnosis/reasoner-input.js';
-import { buildDiffCall, type Comparison, DIFF_API, getDifferenceKey } from '../../domain/drift/comparison.js';
+import { type Comparison, getDifferenceKey } from '../../domain/drift/comparison.js';
 import { getComparison } from '../../domain/drift/recorded.js';
 import type { Target } from '../../domain/ids.js';
-import type { Violation } from '../../domain/monitor/violation.js';
 import { buildDifferenceCandidate, DIFFERENCE_CONFIDENCE } from '../../drift/rules/candidates.js';
-import { listSilentExitSuspects, listSuspects, type Suspect } from '../../drift/rules/explain.js';
+import { listNetworkSuspects, listSilentExitSuspects, listSuspects, type Suspect } from '../../drift/rules/explain.js';
 import type { Action } from '../../subject/action.js';
 import type { Playbook } from '../../subject/capabilities/playbooks.js';
 import type { CandidateCause, Facts } from '../../subject/diagnosis-rule.js';
-import type { Subject } from '../../subject/protocol.js';
+import { type ComparedNodes, countComparisons } from './compared-nodes.js';
 import { chooseRepairPlan } from './decide.js';
-import { getLatestEvidence } from './facts.js';
 import { assessCandidates, type Hypotheses } from './hypotheses.js';
 import { hasTurnsToSpare } from './queries.js';
 
-/**
- * Returns the node to compare with its healthy state: the target of the matching rule, or else the only node that has
- * symptoms. Returns `null` if there is none, or if the subject cannot compare nodes.
- */
-export function chooseNodeToCompare<P>(
-  { tools, nodes }: Pick<Subject<P>, 'tools' | 'nodes'>,
-  state: P,
-  { target, symptoms }: { readonly target: Target | null; readonly symptoms: readonly Violation[] },
-): Target | null {
-  if (!tools?.includes(DIFF_API)) return null;
-  const names = nodes?.(state).map(({ name }) => name) ?? [];
-  if (target !== null && names.includes(target)) return target;
-  const [only = null, second] = names.filter((name) => symptoms.some((symptom) => symptom.target === name));
-  return second === undefined ? only : null;
-}
-
-export interface DifferenceInput<P> {
+export interface DifferenceInput<P> extends ComparedNodes {
   readonly digest: ReasonerInput;
   readonly facts: Facts<P>;
-  readonly node: Target;
   readonly playbooks: readonly Playbook[];
   readonly actions: readonly Action<P>[];
 }
@@ -51,10 +31,15 @@ const PROCESS_EXITS: readonly string[] = ['process-dead', 'crash-loop'];
  */
 export function addDifference<P>(
   known: Hypotheses<P>,
-  { digest, facts, node, playbooks, actions }: DifferenceInput<P>,
+  { digest, facts, affected, others, playbooks, actions }: DifferenceInput<P>,
 ): Hypotheses<P> {
-  const recorded = getComparison(facts, node);
-  const candidate = recorded && buildDifferenceCandidate<P>(recorded, chooseSuspects(recorded.comparison, digest));
+  const [candidate] = [...(affected === null ? [] : [affected]), ...others].flatMap((node) => {
+    const recorded = getComparison(facts, node);
+    if (!recorded) return [];
+    const { comparison } = recorded;
+    const suspects = node === affected ? chooseSuspects(comparison, digest) : listNetworkSuspects(comparison);
+    return buildDifferenceCandidate<P>(recorded, suspects) ?? [];
+  });
   const tried = new Set(
     digest.proposals.flatMap(({ cause, end }) => (end === 'ran' || end === 'undone' ? [formatCause(cause)] : [])),
   );
@@ -65,8 +50,8 @@ export function addDifference<P>(
     return one.assessment.status === 'supported' && (outcome || isNeeded || canRepair);
   });
   if (!candidate || isHandled) return known;
-  const others = known.filter(({ suspect }) => formatCause(suspect.cause) !== formatCause(candidate.cause));
-  return [...assessCandidates([preferAction(candidate, actions, facts.state)], facts), ...others];
+  const rest = known.filter(({ suspect }) => formatCause(suspect.cause) !== formatCause(candidate.cause));
+  return [...assessCandidates([preferAction(candidate, actions, facts.state)], facts), ...rest];
 }
 
 /** A process that exits can lose its last log line. Medic reads the logs of this many exits before it does without. */
@@ -75,9 +60,7 @@ const SILENT_EXIT_COMPARISONS = 3;
 const NEXT_EXIT_MS = 16_000;
 
 const mayReadAnotherExit = (digest: ReasonerInput, node: Target): boolean =>
-  hasTurnsToSpare(digest) &&
-  digest.evidence.filter(({ call }) => call && serializeCall(call) === serializeCall(buildDiffCall(node))).length <
-    SILENT_EXIT_COMPARISONS;
+  hasTurnsToSpare(digest) && countComparisons(digest, node) < SILENT_EXIT_COMPARISONS;
 
 function chooseSuspects(comparison: Comparison, digest: ReasonerInput): readonly Suspect[] {
   const symptoms = digest.violations.map(({ message }) => message);
@@ -89,8 +72,9 @@ function chooseSuspects(comparison: Comparison, digest: ReasonerInput): readonly
 export function waitForNextExit<P>(
   step: NextStep,
   hypotheses: Hypotheses<P>,
-  { digest, facts, node }: DifferenceInput<P>,
+  { digest, facts, affected: node }: DifferenceInput<P>,
 ): NextStep | null {
+  if (node === null) return null;
   const { comparison } = getComparison(facts, node) ?? {};
   const isExplained = hypotheses.some(({ suspect }) => suspect.explainsOthers);
   if (step.kind !== 'escalate' || !comparison || isExplained || !mayReadAnotherExit(digest, node)) return null;
@@ -130,35 +114,15 @@ export function withdrawDifferences<P>(
     }));
 }
 
-/**
- * Compares the node if there is no comparison yet. Before an escalation it also replaces one from an earlier turn,
- * because the process may have reported its error since.
- */
-export function planComparison(digest: ReasonerInput, node: Target, step: NextStep): NextStep | null {
-  const call = buildDiffCall(node);
-  const latest = getLatestEvidence(digest, call);
-  const previousTurn = digest.evidence.findLastIndex((one) => one.call === null && one.id !== digest.picture.evidence);
-  const isStale = !latest || (step.kind === 'escalate' && digest.evidence.indexOf(latest) < previousTurn);
-  if (!isStale || step.kind === 'wait' || step.kind === 'conclude' || !hasTurnsToSpare(digest)) return null;
-  if (step.kind === 'look')
-    return {
-      ...step,
-      calls: [call, ...step.calls.filter((one) => serializeCall(one) !== serializeCall(call))].slice(
-        0,
-        MAX_CALLS_PER_QUERY,
-      ),
-    };
-  return { kind: 'look', why: `comparing ${node} with its healthy state`, calls: [call] };
-}
-
 const MAX_LISTED = 3;
 
 /** Adds to an escalation the differences that nothing links to the failure, for a person to consider. */
 export function listUnexplained<P>(
   step: NextStep,
   hypotheses: Hypotheses<P>,
-  { facts, node }: DifferenceInput<P>,
+  { facts, affected: node }: DifferenceInput<P>,
 ): NextStep {
+  if (node === null) return step;
   const { differences = [] } = getComparison(facts, node)?.comparison ?? {};
   if (step.kind !== 'escalate' || differences.length === 0 || hypotheses.some(({ suspect }) => suspect.explainsOthers))
     return step;

@@ -9,7 +9,7 @@ import type { Violation } from '../../../src/domain/monitor/violation.js';
 import { createRulesReasoner, type RuleSet } from '../../../src/reasoner/rules.js';
 import type { Assessment, CandidateCause, DiagnosisRule } from '../../../src/subject/diagnosis-rule.js';
 import { firstAttempt } from '../../support/first-attempt.js';
-import { CONFIG, comparisonWith, edited, fatal } from '../drift/comparisons.js';
+import { added, CONFIG, comparisonWith, edited, fatal } from '../drift/comparisons.js';
 
 /** A toy subject with two lamps, which shows that the engine does not depend on TiKV. */
 interface Lamps {
@@ -618,5 +618,41 @@ describe('a process that exits without a message', () => {
 
   it('has no edit reverted if it was killed', async () => {
     expect(await decide(3, ['fast = true'], 'killed by signal SIGKILL')).toMatchObject({ kind: 'escalate' });
+  });
+});
+
+describe("a running node that another node's host cuts off", () => {
+  const engine = createRulesReasoner<Lamps>({
+    rules: [{ name: 'dark', matches: () => 'lamp-1', candidates: () => [] }],
+    checks: [],
+    rulesVersion: 'lamps-1',
+    tools: ['diff'],
+    nodes: () => [{ name: 'lamp-2' }, { name: 'lamp-1' }],
+  });
+
+  /** Decides the next step after the given nodes were compared, each with its own differences. */
+  async function decide(compared: Record<string, unknown[]>) {
+    const nodes = Object.keys(compared);
+    const evidence = nodes.map((node, at) => buildQueryEvidence(at + 2, buildDiffCall(node), { exit: 200 }));
+    const body = async (id: EvidenceId) => {
+      const node = nodes[evidence.findIndex((one) => one.id === id)];
+      return JSON.stringify(comparisonWith({ node, process: 'running', differences: compared[node] }));
+    };
+    return (await engine.reason(buildInput({ evidence }), { body, attempt: firstAttempt() })).nextStep;
+  }
+
+  it('makes the rules compare the other nodes before they escalate', async () => {
+    expect(await decide({ 'lamp-1': [] })).toMatchObject({ calls: ['lamp-1', 'lamp-2'].map(buildDiffCall) });
+  });
+
+  it('is repaired on that host', async () => {
+    expect(await decide({ 'lamp-1': [], 'lamp-2': [added('route', 'prohibit 10.0.1.5')] })).toMatchObject({
+      proposal: { cause: { class: 'route-added', target: 'lamp-2' }, steps: [{ target: 'lamp-2' }] },
+    });
+  });
+
+  it("is escalated if that host's changes block nothing", async () => {
+    const edit = edited(CONFIG, ['peer = 10.0.1.5:7000'], []);
+    expect(await decide({ 'lamp-1': [], 'lamp-2': [edit] })).toMatchObject({ kind: 'escalate' });
   });
 });

@@ -1,0 +1,77 @@
+import { MAX_CALLS_PER_QUERY, type NextStep } from '../../domain/diagnosis/next-step.js';
+import { serializeCall } from '../../domain/diagnosis/query.js';
+import type { ReasonerInput } from '../../domain/diagnosis/reasoner-input.js';
+import { buildDiffCall, DIFF_API } from '../../domain/drift/comparison.js';
+import { getComparison, type Responses } from '../../domain/drift/recorded.js';
+import type { Target } from '../../domain/ids.js';
+import type { Violation } from '../../domain/monitor/violation.js';
+import type { Subject } from '../../subject/protocol.js';
+import { getLatestEvidence } from './facts.js';
+import type { Hypotheses } from './hypotheses.js';
+import { hasTurnsToSpare } from './queries.js';
+
+/** The nodes that a ticket may compare with their healthy state. */
+export interface ComparedNodes {
+  /** The target of the matching rule, or else the first node with symptoms. `null` if the symptoms name no node. */
+  readonly affected: Target | null;
+  /** Nodes whose hosts could be blocking the traffic that fails. Those with symptoms come first. */
+  readonly others: readonly Target[];
+}
+
+export function chooseNodesToCompare<P>(
+  { tools, nodes }: Pick<Subject<P>, 'tools' | 'nodes'>,
+  state: P,
+  { target, symptoms }: { readonly target: Target | null; readonly symptoms: readonly Violation[] },
+): ComparedNodes {
+  const names = tools?.includes(DIFF_API) ? (nodes?.(state).map(({ name }) => name) ?? []) : [];
+  const named = [target, ...symptoms.map((symptom) => symptom.target)];
+  const ordered = [...new Set([...named.flatMap((one) => names.filter((name) => name === one)), ...names])];
+  const affected = ordered.find((name) => named.includes(name)) ?? null;
+  return { affected, others: ordered.filter((name) => name !== affected).slice(0, MAX_CALLS_PER_QUERY) };
+}
+
+export const countComparisons = ({ evidence }: ReasonerInput, node: Target): number =>
+  evidence.filter(({ call }) => call && serializeCall(call) === serializeCall(buildDiffCall(node))).length;
+
+/**
+ * Compares the node if there is no comparison yet. Before an escalation it also replaces one from an earlier turn,
+ * because the process may have reported its error since.
+ */
+export function planComparison(digest: ReasonerInput, node: Target, step: NextStep): NextStep | null {
+  const call = buildDiffCall(node);
+  const latest = getLatestEvidence(digest, call);
+  const previousTurn = digest.evidence.findLastIndex((one) => one.call === null && one.id !== digest.picture.evidence);
+  const isStale = !latest || (step.kind === 'escalate' && digest.evidence.indexOf(latest) < previousTurn);
+  if (!isStale || step.kind === 'wait' || step.kind === 'conclude' || !hasTurnsToSpare(digest)) return null;
+  if (step.kind !== 'look') return { kind: 'look', why: `comparing ${node} with its healthy state`, calls: [call] };
+  const calls = [call, ...step.calls.filter((one) => serializeCall(one) !== serializeCall(call))];
+  return { ...step, calls: calls.slice(0, MAX_CALLS_PER_QUERY) };
+}
+
+interface SearchInput<P> {
+  readonly digest: ReasonerInput;
+  readonly facts: Responses;
+  readonly hypotheses: Hypotheses<P>;
+}
+
+/**
+ * Compares the other nodes once before an escalation, because a route or firewall rule on one host can cut off another.
+ * This is skipped if the affected node's process is failing, or if a problem of the whole cluster has a known cause.
+ */
+export function planWiderSearch<P>(
+  step: NextStep,
+  { affected, others }: ComparedNodes,
+  { digest, facts, hypotheses }: SearchInput<P>,
+): NextStep | null {
+  const supported = hypotheses.filter(({ assessment }) => assessment.status === 'supported');
+  const mayBeElsewhere =
+    affected === null
+      ? supported.length === 0
+      : getComparison(facts, affected)?.comparison.process === 'running' &&
+        !supported.some(({ suspect }) => suspect.explainsOthers || suspect.isSymptom);
+  const left = others.filter((node) => countComparisons(digest, node) === 0);
+  if (step.kind !== 'escalate' || !mayBeElsewhere || left.length === 0 || !hasTurnsToSpare(digest)) return null;
+  // The affected node's comparison would otherwise be out of date in the next turn.
+  const calls = [...(affected === null ? [] : [affected]), ...left].slice(0, MAX_CALLS_PER_QUERY).map(buildDiffCall);
+  return { kind: 'look', why: 'checking the other nodes for changes that block traffic', calls };
+}
