@@ -87,30 +87,34 @@ const defineOperatorEvent = (name: string): SequenceEvent =>
 
 /** Events between the fault and its healing. `T` is the targeted store. */
 export const FAULT_EVENTS: readonly SequenceEvent[] = [
-  defineEvent('process of T gone', IMMEDIATE_TOLERANCE_S, ({ row, target }) =>
+  defineEvent('process of T exits', IMMEDIATE_TOLERANCE_S, ({ row, target }) =>
     '-Z'.includes(row.proc[target?.number ?? -1] ?? 'S'),
   ),
   defineEvent(
-    'process of T stopped',
+    'process of T is frozen',
     IMMEDIATE_TOLERANCE_S,
     ({ row, target }) => row.proc[target?.number ?? -1] === 'T',
   ),
   defineEvent(
-    'status of T refused',
+    'status port of T refuses connections',
     IMMEDIATE_TOLERANCE_S,
     ({ row, target }) => row.status_ms[target?.number ?? -1] === 'refused',
   ),
   // Require timeouts in two consecutive rows, because a single one may be caused by the recorder itself.
-  defineEvent('status of T silent', IMMEDIATE_TOLERANCE_S, ({ row, last, target }) =>
+  defineEvent('status port of T times out', IMMEDIATE_TOLERANCE_S, ({ row, last, target }) =>
     [row, last].every(({ status_ms }) => status_ms[target?.number ?? -1] === 'timeout'),
   ),
   defineClientErrorEvent('clients are refused', /connection refused/),
-  defineClientErrorEvent('clients wait in vain', /DeadlineExceeded/),
+  defineClientErrorEvent('client requests time out', /DeadlineExceeded/),
   defineClientErrorEvent('clients are sent to another store', /NotLeader/),
   { ...defineClientErrorEvent('clients give up', /GAVE UP/), toleranceS: ELECTION_TOLERANCE_S },
-  defineTargetEvent('first leader of T elsewhere', ELECTION_TOLERANCE_S, ([, leaders], [, before]) => leaders < before),
   defineTargetEvent(
-    'last leader of T elsewhere',
+    'the first leader moves off T',
+    ELECTION_TOLERANCE_S,
+    ([, leaders], [, before]) => leaders < before,
+  ),
+  defineTargetEvent(
+    'the last leader moves off T',
     ELECTION_TOLERANCE_S,
     ([, leaders], [, before]) => leaders === 0 && before > 0,
   ),
@@ -130,11 +134,13 @@ export const FAULT_EVENTS: readonly SequenceEvent[] = [
   ),
   defineTargetEvent('slow_score of T rises', HEARTBEAT_TOLERANCE_S, (now, before) => now[4] > Math.max(before[4], 1)),
   defineEvent('PD lists no stores', IMMEDIATE_TOLERANCE_S, ({ row }) => row.stores === NO_ANSWER),
-  defineEvent('a PD member refuses', IMMEDIATE_TOLERANCE_S, ({ row }) => listPdResponses(row).includes('refused')),
+  defineEvent('a PD member refuses connections', IMMEDIATE_TOLERANCE_S, ({ row }) =>
+    listPdResponses(row).includes('refused'),
+  ),
   defineEvent('PD says "redirect failed"', IMMEDIATE_TOLERANCE_S, ({ row }) =>
     listPdResponses(row).some((a) => a.includes('redirect failed')),
   ),
-  defineEvent('PD calls a member unhealthy', IMMEDIATE_TOLERANCE_S, ({ row }) => row.unhealthy.length > 0),
+  defineEvent('PD reports a member as unhealthy', IMMEDIATE_TOLERANCE_S, ({ row }) => row.unhealthy.length > 0),
   defineEvent('PD has another leader', ELECTION_TOLERANCE_S, ({ row, pdLeaderBefore }) => {
     const [leader] = listReportedPdLeaders(row);
     return leader !== undefined && leader !== pdLeaderBefore;
@@ -154,7 +160,7 @@ export const FAULT_EVENTS: readonly SequenceEvent[] = [
   defineEvent('leaders move', IMMEDIATE_TOLERANCE_S, ({ row, before }) =>
     listStoreCells(row.stores).some(([id, [, leaders]]) => Math.abs(leaders - getLeaderCount(before, id)) >= 2),
   ),
-  defineTargetEvent('leaders come to T', IMMEDIATE_TOLERANCE_S, ([, leaders], [, before]) => leaders > before + 1),
+  defineTargetEvent('leaders move to T', IMMEDIATE_TOLERANCE_S, ([, leaders], [, before]) => leaders > before + 1),
   defineOperatorEvent('replace-rule-offline'),
   defineOperatorEvent('evict-stopping-store'),
 ];
@@ -162,12 +168,12 @@ export const FAULT_EVENTS: readonly SequenceEvent[] = [
 /** Events after healing. An event counts only if it was not already true in the last row before healing. */
 export const RECOVERY_EVENTS: readonly SequenceEvent[] = [
   defineEvent(
-    'status of T answers',
+    'status port of T responds',
     IMMEDIATE_TOLERANCE_S,
     ({ row, target }) => typeof row.status_ms[target?.number ?? -1] === 'number',
   ),
   defineEvent(
-    'nothing pending',
+    'no peer is pending',
     ELECTION_TOLERANCE_S,
     ({ row, before }) => getPendingPeerCount(row) <= getPendingPeerCount(before),
   ),
@@ -177,8 +183,8 @@ export const RECOVERY_EVENTS: readonly SequenceEvent[] = [
     HEARTBEAT_TOLERANCE_S,
     ([state, , , , , , others]) => state === 'Up' && others?.is_busy === true,
   ),
-  defineTargetEvent('leaders of T again', HEARTBEAT_TOLERANCE_S, ([, leaders]) => leaders > 0),
-  defineEvent('PD calls all members healthy', IMMEDIATE_TOLERANCE_S, ({ row }) => row.unhealthy.length === 0),
+  defineTargetEvent('leaders return to T', HEARTBEAT_TOLERANCE_S, ([, leaders]) => leaders > 0),
+  defineEvent('PD reports all members as healthy', IMMEDIATE_TOLERANCE_S, ({ row }) => row.unhealthy.length === 0),
   defineEvent('PD has a leader', ELECTION_TOLERANCE_S, ({ row }) => listReportedPdLeaders(row).length > 0),
   defineStoresEvent('all stores Disconnected', (cells) => cells.every(([state]) => state === 'Disconnected')),
   defineStoresEvent('all stores Up', areAllStoresUp),

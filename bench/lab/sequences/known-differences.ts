@@ -14,22 +14,22 @@ const NO_BALANCE_REASON =
 /** Known differences keyed by fault. A test fails if a difference is not listed or a listed one no longer occurs. */
 export const KNOWN_DIFFERENCES: Readonly<Record<string, readonly KnownDifference[]>> = {
   node_kill: [
-    { what: 'later: healed, status of T answers', why: SLOW_START_REASON },
-    { what: 'later: healed, nothing pending', why: SLOW_START_REASON },
-    { what: 'only real: healed, leaders of T again', why: NO_BALANCE_REASON },
+    { what: 'later: healed, status port of T responds', why: SLOW_START_REASON },
+    { what: 'later: healed, no peer is pending', why: SLOW_START_REASON },
+    { what: 'only real: healed, leaders return to T', why: NO_BALANCE_REASON },
   ],
   process_pause: [
     {
       what: 'only real: clients give up',
       why: 'clients give up after 15 s; the last region elected a new leader just before that limit in the simulator, and just after it on the real cluster',
     },
-    { what: 'only real: healed, leaders of T again', why: NO_BALANCE_REASON },
+    { what: 'only real: healed, leaders return to T', why: NO_BALANCE_REASON },
   ],
-  pd_leader_kill: [{ what: 'later: healed, PD calls all members healthy', why: SLOW_START_REASON }],
-  two_pds_killed: [{ what: 'later: healed, PD calls all members healthy', why: SLOW_START_REASON }],
+  pd_leader_kill: [{ what: 'later: healed, PD reports all members as healthy', why: SLOW_START_REASON }],
+  two_pds_killed: [{ what: 'later: healed, PD reports all members as healthy', why: SLOW_START_REASON }],
   leader_concentration: [
     {
-      what: 'only simulated: leaders come to T',
+      what: 'only simulated: leaders move to T',
       why: 'before the fault, the store on the real cluster already led 11 of its 12 regions; the simulated store leads a third of its regions',
     },
   ],
@@ -39,7 +39,7 @@ export const KNOWN_DIFFERENCES: Readonly<Record<string, readonly KnownDifference
       why: 'on the real cluster, balance-leader kept running, so leaders moved back and forth throughout the fault and overloaded the store; in the simulator, balance-leader is paused',
     },
     {
-      what: 'only real: healed, nothing pending',
+      what: 'only real: healed, no peer is pending',
       why: 'on the real cluster, a peer was pending while leaders moved back and forth; in the simulator, leaders do not move back',
     },
   ],

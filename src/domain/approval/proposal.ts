@@ -77,7 +77,7 @@ export interface Step {
   readonly isCheck?: true;
   /** Set if a person has to change code. `call` is the command for them to type, and Medic runs nothing. */
   readonly patch?: Patch;
-  /** Set for a typed change. `call` and `inverse` are derived from it. */
+  /** Set if the step is a typed change, such as a file edit. `call` and `inverse` are derived from it. */
   readonly change?: PreparedChange;
 }
 

@@ -34,7 +34,8 @@ export const replicationCheck: RedisHealthCheck = {
 
 /**
  * Returns the server to use as the target for a broken replication link. That is the upstream server if it is down, or
- * if it has several replicas and all their links are down. Otherwise it is the replica.
+ * if it has several replicas and all their links are down. Otherwise it is the replica. In a loop of full
+ * resynchronisations, it is the server that the check of that loop blames.
  */
 function findBlamedServer(state: RedisState, name: Target | null): Target | null {
   const replica = state.servers.find((server) => server.name === name);

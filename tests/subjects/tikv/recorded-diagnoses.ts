@@ -88,7 +88,7 @@ function listNamedCauses(step: NextStep): readonly string[] {
   return several ? several.split(/, | and /) : one ? [one] : [];
 }
 
-/** Builds the rows of the table in docs/evaluation.md, without the header. */
+/** Builds the rows of the table in docs/results.md, without the header. */
 export async function buildDiagnosisRows(): Promise<readonly string[]> {
   const rows: string[] = [];
   for (const scenario of SCENARIOS) rows.push(formatDiagnosisRow(scenario, await diagnoseScenario(scenario)));

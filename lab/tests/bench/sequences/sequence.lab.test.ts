@@ -10,24 +10,24 @@ const listEventLines = (fault: string, phase: Phase) =>
 describe('the event sequence of a real cluster', () => {
   it('is extracted for a killed store', () => {
     expect(listEventLines('node_kill', 'during')).toEqual([
-      '1 process of T gone',
-      '1 status of T refused',
+      '1 process of T exits',
+      '1 status port of T refuses connections',
       '1 clients are refused',
       '1 clients are sent to another store',
-      '8 first leader of T elsewhere',
+      '8 the first leader moves off T',
       '8 first pending peer',
       '10 leaders move',
       '15 T Disconnected',
       '16 clients give up',
-      '17 last leader of T elsewhere',
+      '17 the last leader moves off T',
     ]);
     expect(listEventLines('node_kill', 'after')).toEqual([
-      '1.8 status of T answers',
-      '3.8 nothing pending',
+      '1.8 status port of T responds',
+      '3.8 no peer is pending',
       '11.8 T Up',
       '11.8 T Up and busy',
       '11.8 all stores Up',
-      '35.8 leaders of T again',
+      '35.8 leaders return to T',
     ]);
   });
 
@@ -35,8 +35,8 @@ describe('the event sequence of a real cluster', () => {
     const lines = listEventLines('process_pause', 'during');
     expect(lines).toEqual(
       expect.arrayContaining([
-        '2 status of T silent',
-        '3 clients wait in vain',
+        '2 status port of T times out',
+        '3 client requests time out',
         '7 first network score about T',
         '9 network scores about T from all others',
         '17 T Disconnected',
@@ -48,20 +48,20 @@ describe('the event sequence of a real cluster', () => {
   it('shows that a killed PD leader affects no client and that its successor starts with no store state', () => {
     expect(listEventLines('pd_leader_kill', 'during')).toEqual([
       '1 PD lists no stores',
-      '1 a PD member refuses',
+      '1 a PD member refuses connections',
       '1 PD says "redirect failed"',
-      '1 PD calls a member unhealthy',
+      '1 PD reports a member as unhealthy',
       '13 PD has another leader',
       '13 all stores Disconnected',
       '13 no store has a slow_score',
       '24 all stores Up again',
     ]);
-    expect(listEventLines('pd_leader_kill', 'after')).toEqual(['1.7 PD calls all members healthy']);
+    expect(listEventLines('pd_leader_kill', 'after')).toEqual(['1.7 PD reports all members as healthy']);
   });
 
   it('shows that missing data returns only after two killed PD members do', () => {
     expect(listEventLines('two_pds_killed', 'after')).toEqual([
-      '2.9 PD calls all members healthy',
+      '2.9 PD reports all members as healthy',
       '3.9 PD has a leader',
       '3.9 all stores Disconnected',
       '16.9 all stores Up',
