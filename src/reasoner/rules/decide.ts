@@ -26,12 +26,11 @@ const MAX_ATTEMPTS = 3;
 /** Decides the next step from the hypotheses, once all queries have been run. */
 export function decideNextStep<P>({ digest, board, target, playbooks }: DecisionInput<P>): NextStep {
   const supportedHypotheses = sortByConfidence(board.filter(({ assessment }) => assessment.status === 'supported'));
-  const [first, rival] = supportedHypotheses;
-  if (!first) return decideWithoutCause({ digest, board, target });
-  const isClose = rival && first.assessment.confidence - rival.assessment.confidence < MIN_CONFIDENCE_GAP;
-  const leading = isClose ? [first, rival].find(({ suspect }) => suspect.explainsOthers) : first;
-  if (!leading)
-    return escalate(`the evidence does not distinguish ${[first, rival ?? first].map(getCauseName).join(' from ')}`);
+  const [leading, rival] = supportedHypotheses;
+  if (!leading) return decideWithoutCause({ digest, board, target });
+  const isClose = rival && leading.assessment.confidence - rival.assessment.confidence < MIN_CONFIDENCE_GAP;
+  if (isClose && !leading.suspect.explainsOthers)
+    return escalate(`the evidence does not distinguish ${getCauseName(leading)} from ${getCauseName(rival)}`);
   const { outcome } = leading.suspect;
   const repairPlan = chooseRepairPlan(leading, playbooks);
   if (outcome) return conclude({ digest, leading, ending: outcome });

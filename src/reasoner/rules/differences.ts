@@ -12,7 +12,7 @@ import type { Playbook } from '../../subject/capabilities/playbooks.js';
 import type { CandidateCause, Facts } from '../../subject/diagnosis-rule.js';
 import { type ComparedNodes, countComparisons } from './compared-nodes.js';
 import { chooseRepairPlan } from './decide.js';
-import { assessCandidates, type Hypotheses } from './hypotheses.js';
+import { assessCandidates, type Hypotheses, type ScoredCause } from './hypotheses.js';
 import { hasTurnsToSpare } from './queries.js';
 
 export interface DifferenceInput<P> extends ComparedNodes {
@@ -51,8 +51,19 @@ export function addDifference<P>(
   });
   if (!candidate || isHandled) return known;
   const rest = known.filter(({ suspect }) => formatCause(suspect.cause) !== formatCause(candidate.cause));
-  return [...assessCandidates([preferAction(candidate, actions, facts.state)], facts), ...rest];
+  return [
+    ...assessCandidates([preferAction(candidate, actions, facts.state)], facts),
+    ...rest.map(rankBelowDifference),
+  ];
 }
+
+const MAX_EXPLAINED_CONFIDENCE = 0.95;
+
+/** Only the leading hypothesis can be repaired, so a cause that the change explains must not outrank it. */
+const rankBelowDifference = <P>({ suspect, assessment }: ScoredCause<P>): ScoredCause<P> => ({
+  suspect,
+  assessment: { ...assessment, confidence: Math.min(assessment.confidence, MAX_EXPLAINED_CONFIDENCE) },
+});
 
 /** A process that exits can lose its last log line. Medic reads the logs of this many exits before it does without. */
 const SILENT_EXIT_COMPARISONS = 3;

@@ -568,14 +568,6 @@ describe('a ticket without one clear cause', () => {
       getNextStep(engine, buildInput({ at: instant(NOW + ms), violations: [{ ...dark, since: instant(NOW + ms) }] }));
     expect([(await decideAfter(1_000)).kind, (await decideAfter(13_000)).kind]).toEqual(['wait', 'escalate']);
   });
-
-  it('prefers the cause that explains a slightly more confident one', async () => {
-    const engine = createEngine(
-      buildCandidate('burnt', { ...supported, confidence: 0.97 }),
-      buildCandidate('unplugged', supported, { explainsOthers: true, repair: REPAIR_PLAN }),
-    );
-    expect(await getNextStep(engine, buildInput())).toMatchObject({ proposal: { cause: { class: 'unplugged' } } });
-  });
 });
 
 describe('a process that exits without a message', () => {
@@ -622,8 +614,10 @@ describe('a process that exits without a message', () => {
 });
 
 describe("a running node that another node's host cuts off", () => {
+  // A confident cause without a repair, which the change on the other host explains.
+  const blocked = buildCandidate('blocked', { ...supported, confidence: 0.97 });
   const engine = createRulesReasoner<Lamps>({
-    rules: [{ name: 'dark', matches: () => 'lamp-1', candidates: () => [] }],
+    rules: [{ name: 'dark', matches: () => 'lamp-1', candidates: () => [{ ...blocked, queries: [] }] }],
     checks: [],
     rulesVersion: 'lamps-1',
     tools: ['diff'],
@@ -638,7 +632,8 @@ describe("a running node that another node's host cuts off", () => {
       const node = nodes[evidence.findIndex((one) => one.id === id)];
       return JSON.stringify(comparisonWith({ node, process: 'running', differences: compared[node] }));
     };
-    return (await engine.reason(buildInput({ evidence }), { body, attempt: firstAttempt() })).nextStep;
+    const { nextStep, hypotheses } = await engine.reason(buildInput({ evidence }), { body, attempt: firstAttempt() });
+    return { ...nextStep, leading: hypotheses.toSorted((a, b) => b.confidence - a.confidence)[0]?.cause.class };
   }
 
   it('makes the rules compare the other nodes before they escalate', async () => {
@@ -647,6 +642,7 @@ describe("a running node that another node's host cuts off", () => {
 
   it('is repaired on that host', async () => {
     expect(await decide({ 'lamp-1': [], 'lamp-2': [added('route', 'prohibit 10.0.1.5')] })).toMatchObject({
+      leading: 'route-added',
       proposal: { cause: { class: 'route-added', target: 'lamp-2' }, steps: [{ target: 'lamp-2' }] },
     });
   });
