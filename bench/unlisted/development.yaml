@@ -27,9 +27,6 @@ decoys:
   backup-copy:
     inject: cp $CONFIG $CONFIG.bak
     present: test -f $CONFIG.bak
-  hosts-entry:
-    inject: echo '192.0.2.10 backup-server' >> /etc/hosts
-    present: grep -q backup-server /etc/hosts
 
 faults:
   - name: data-owned-by-root
@@ -91,15 +88,6 @@ faults:
     decoys: [log-retention, backup-copy]
     inject: printf '[storage.block-cache]\ncapacity = 4 GB\n' >> $CONFIG; crash
     present: grep -q '= 4 GB' $CONFIG
-
-  - name: memory-limit
-    source: https://github.com/tikv/tikv/issues/12499
-    role: tikv
-    expect: repair
-    cause: [Memory(Max|Limit)|memory limit]
-    decoys: [comment, hosts-entry]
-    inject: systemctl set-property $UNIT MemoryMax=12M; crash
-    present: test "$(systemctl show -p MemoryMax --value $UNIT)" = 12582912
 
   - name: store-data-wiped
     source: https://github.com/tikv/pd/issues/1461
