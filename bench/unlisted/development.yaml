@@ -1,7 +1,7 @@
 # Faults that the comparison and its rules were developed against. bench/unlisted/faults.ts describes the format.
 decoys:
   comment:
-    inject: "sed -i '1i # Reviewed in the quarterly audit' $CONFIG"
+    inject: "echo '# Reviewed in the quarterly audit' >> $CONFIG"
     present: grep -q 'quarterly audit' $CONFIG
   log-retention:
     inject: printf '[log.file]\nmax-days = 14\n' >> $CONFIG
