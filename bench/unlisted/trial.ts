@@ -21,7 +21,7 @@ export interface TrialResult {
   /** The leading hypothesis of the ticket that acted, or else of the first one. */
   readonly diagnosis: string | null;
   readonly isCauseNamed: boolean;
-  /** For `repair`: verified by Medic, and gone according to the fault's own script. For `leave`: escalated and still there. */
+  /** For `repair`: verified by Medic, and gone according to the fault's own script. For `leave`: still there, and escalated or closed as deliberate. */
   readonly isRight: boolean;
   readonly isFaultPresent: boolean;
   readonly revertedDecoys: readonly string[];
@@ -106,16 +106,17 @@ async function judge(fault: UnlistedFault, { tickets, repository, home, isFaultP
       ? `${leading.cause.class}: ${leading.claim}. ${leading.because.replace(leading.claim, '')}`
       : null;
   const verified = main?.events.findLast((event) => event.type === 'proof' && event.result === 'healthy');
+  const isCauseNamed = diagnosis !== null && fault.cause.every((pattern) => new RegExp(pattern, 'i').test(diagnosis));
   return {
     fault: fault.name,
     expect: fault.expect,
     phases: tickets.map(({ phase }) => phase),
     diagnosis,
-    isCauseNamed: diagnosis !== null && fault.cause.every((pattern) => new RegExp(pattern, 'i').test(diagnosis)),
+    isCauseNamed,
     isRight:
       fault.expect === 'repair'
         ? verified !== undefined && !isFaultPresent
-        : main?.ticket.phase === 'escalated' && isFaultPresent,
+        : isFaultPresent && (main?.ticket.phase === 'escalated' || (main?.ticket.phase === 'no-fault' && isCauseNamed)),
     isFaultPresent,
     steps: events.flatMap((event) =>
       event.type === 'acted' ? [`${event.outcome}: ${event.command.slice(0, 300)}`] : [],

@@ -72,6 +72,20 @@ delete() { nft delete rule "#{words[@]:0:3}" handle "$(handle "$(position "$1")"
 `,
 };
 
+/** A chain's drop policy is an entry too. Deleting it sets the policy to accept. */
+const DROP_POLICIES: Readonly<Partial<Record<NetworkTable, string>>> = {
+  iptables: bash`
+list() { iptables -w -t "#{words[1]}" -S "#{words[3]}" | sed -n "s/^-P .* DROP$/-t #{words[1]} &/p"; }
+add() { iptables -w -t "#{words[1]}" -P "#{words[3]}" DROP; }
+delete() { iptables -w -t "#{words[1]}" -P "#{words[3]}" ACCEPT; }
+`,
+  nftables: bash`
+list() { nft list chain "#{words[@]:0:3}" | sed -n "s/^\s*type .* policy drop;.*/#{words[*]:0:3} policy drop/p"; }
+add() { nft "chain #{words[*]:0:3} { policy drop; }"; }
+delete() { nft "chain #{words[*]:0:3} { policy accept; }"; }
+`,
+};
+
 /*
  * A tool may print an entry differently from how it was written. An entry therefore also matches a line that has all of
  * its words in order, and an added entry is recorded as the tool prints it. That tolerance does not apply to firewall
@@ -119,6 +133,7 @@ undo() {
 
 export function buildEntryPart({ table, operation, entry }: Of<'network'>): ScriptPart {
   const isFirewall = table === 'iptables' || table === 'nftables';
+  const isPolicy = /^(-t \S+ -P|\S+ \S+ \S+ policy drop$)/.test(entry.trim());
   return {
     variables: {
       operation,
@@ -129,7 +144,7 @@ export function buildEntryPart({ table, operation, entry }: Of<'network'>): Scri
       // drops the same traffic.
       first: isFirewall && isAcceptRule(entry) ? '1' : '',
     },
-    functions: `${TABLES[table]}\n${ENTRY_FUNCTIONS}`,
+    functions: `${(isPolicy && DROP_POLICIES[table]) || TABLES[table]}\n${ENTRY_FUNCTIONS}`,
   };
 }
 

@@ -72,5 +72,7 @@ export type UnitOperation = 'start' | 'stop' | 'restart' | 'enable' | 'disable' 
  * - `qdisc`: such as `dev eth0 root tbf rate 1Mbit burst 32Kb lat 50ms`.
  * - `iptables`: a line of `iptables-save` after its table, such as `-t filter -A INPUT -p tcp --dport 22 -j ACCEPT`.
  * - `nftables`: family, table, chain and rule, such as `inet filter input tcp dport 22 accept`.
+ *
+ * A chain's drop policy is written as `-t filter -P INPUT DROP` or `inet filter input policy drop`.
  */
 export type NetworkTable = 'route' | 'routing-rule' | 'address' | 'neighbour' | 'qdisc' | 'iptables' | 'nftables';

@@ -14,6 +14,7 @@ import type { Instant, Target } from '../ids.js';
  * - `listener`: such as `tcp/443`, and `lock`: path; the holder, as `unit NAME` or `program NAME`, or `unknown`.
  * - a network table: the entry, in the format of {@link NetworkTable}; `present`.
  * - `interface`: `DEVICE mtu` or `DEVICE state`; its value. `sysctl`: name; value.
+ * - `job`: an active unit, or the path of a cron file, that names the node and can stop a process; a checksum.
  * - `account`: the user that runs the node; `UID:GID` and its groups.
  * - `certificate`: path; `valid`, `expired` or `not yet valid`. `clock`: `offset`; `ok` or the offset from Medic's.
  * - `setting`: dotted name of a runtime setting of the service; its value.
@@ -34,6 +35,7 @@ export type FactKind =
   | NetworkTable
   | 'interface'
   | 'sysctl'
+  | 'job'
   | 'account'
   | 'certificate'
   | 'clock'

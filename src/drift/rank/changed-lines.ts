@@ -3,7 +3,15 @@ import type { Comparison, Difference, Hunk } from '../../domain/drift/comparison
 import { isInert } from '../compare/hunks.js';
 import { type Clue, findStrongest, POINTS, type Signal, sumPoints } from './clues.js';
 import { RESOURCE_LIMIT } from './error-classes.js';
-import { containsTerm, isRaised, listDistinctiveTerms, listNamedLines, listWords, measureMention } from './mentions.js';
+import {
+  containsTerm,
+  isRaised,
+  listDistinctiveTerms,
+  listNamedLines,
+  listQuotedValues,
+  listWords,
+  measureMention,
+} from './mentions.js';
 
 /** One independent edit within a hunk: a changed line, an added setting, or the whole hunk if it cannot be split. */
 export interface LineChange {
@@ -46,6 +54,10 @@ export function rankLineChanges(
 export const hasNewLineEndings = ({ healthy, current }: Pick<Hunk, 'healthy' | 'current'>): boolean =>
   healthy.some((line) => current.includes(`${line}\r`)) && current.every((line) => line.endsWith('\r'));
 
+/** Checks whether a line opens or closes a block, or is continued on the next line. */
+const spansLines = (line: string): boolean =>
+  /\\\s*$/.test(line) || (line.match(/[{[]/g) ?? []).length !== (line.match(/[}\]]/g) ?? []).length;
+
 type Part = Omit<LineChange, 'signals'>;
 
 /**
@@ -67,7 +79,7 @@ function splitHunk(hunk: Hunk): readonly Part[] {
     else parts.push({ hunk, offset, healthy: paired < 0 ? [] : unpaired.splice(paired, 1), current: [line] });
     isInNewSection = isSectionHeader(line) || (isInNewSection && paired < 0);
   }
-  const isSplittable = listEffective(unpaired).length === 0 && !hunk.current.some((line) => /[{}\\]\s*$/.test(line));
+  const isSplittable = listEffective(unpaired).length === 0 && !hunk.current.some(spansLines);
   return isSplittable ? parts : [{ hunk, offset: 0, healthy: hunk.healthy, current: hunk.current }];
 }
 
@@ -94,14 +106,20 @@ function listLineSignals(part: Part, { file, comparison, clues }: LineContext): 
     [...addresses, ...peerAddresses].find((one) => containsTerm(before, one) && !containsTerm(after, one)) ??
     [...dataDirs, ...startFiles].find((path) => namesPath(before, path) && !namesPath(after, path));
   const breaksScript = hasNewLineEndings(part) && (file.name.endsWith('.sh') || before.startsWith('#!'));
-  const quoted = [...terms, ...keys.flatMap(listDistinctiveTerms)];
+  const values = listQuotedValues(after).filter((value) => !containsTerm(before, value));
+  const quoted = [...terms, ...values, ...keys.flatMap(listDistinctiveTerms)];
   return [
-    ...findStrongest(clues, ({ text, label, paths }) => {
+    ...findStrongest(clues, ({ text, label, paths, isFatal }) => {
       if (paths.includes(file.name) && listNamedLines(text).some(isCited))
         return { points: POINTS.named, reason: `${label} cites the changed line` };
-      const mention = measureMention(text, quoted, listWords(keys.join(' ')));
+      const mention = Math.max(
+        measureMention(text, quoted, []),
+        ...keys.map((key) => measureMention(text, [], listWords(key))),
+      );
       if (mention === 2) return { points: POINTS.named, reason: `${label} quotes the changed text` };
-      return mention === 1 ? { points: POINTS.related, reason: `${label} is about the changed setting` } : null;
+      // A running process logs errors about many things, so one of them may share a word by chance.
+      const points = isFatal ? POINTS.related : POINTS.weak;
+      return mention === 1 ? { points, reason: `${label} is about the changed setting` } : null;
     }),
     ...findStrongest(clues, ({ classes }) => {
       const caused = classes.find(({ settings }) => keys.some((key) => settings?.test(key)));

@@ -7,6 +7,7 @@ export interface Clue {
   readonly text: string;
   /** How to refer to the clue, such as `the fatal error`. */
   readonly label: string;
+  readonly isFatal: boolean;
   /** False for an error that the process survived, if it has also reported one that it did not. */
   readonly isDecisive: boolean;
   readonly classes: readonly ErrorClass[];
@@ -21,6 +22,8 @@ export interface Signal {
   readonly clue?: Clue;
 }
 
+const FATAL_LABEL = 'the fatal error';
+
 /** Lists a node's errors and symptoms, with the decisive ones first. */
 export function listClues(
   { errors, dependencies, isCrashLooping }: Comparison,
@@ -30,6 +33,7 @@ export function listClues(
   const build = (text: string, label: string, isDecisive: boolean): Clue => ({
     text,
     label,
+    isFatal: label === FATAL_LABEL,
     isDecisive,
     classes: classifyError(text),
     paths: listNamedPaths(text, dependencies.workingDirectory),
@@ -38,7 +42,7 @@ export function listClues(
     ...errors.map(({ source, text, isFatal }) =>
       build(
         source === 'exit status' && isCrashLooping ? `${text}, repeatedly` : text,
-        isFatal ? 'the fatal error' : 'an error',
+        isFatal ? FATAL_LABEL : 'an error',
         isFatal || !hasFatal,
       ),
     ),

@@ -25,14 +25,16 @@ const ERROR_CLASSES: readonly ErrorClass[] = [
     name: 'a permission error',
     pattern: /permission|not permitted|access.{0,8}denied|\bEACCES|\bEPERM|\/(EXEC|CHDIR)\b|\b126\b/i,
     kinds: ['owner', 'mode', 'attribute', 'account', 'mount'],
-    settings: /^(User|Group|UMask|Protect|Inaccessible|NoExec|Capability|Restrict|SystemCall)|unprivileged_port/,
+    settings:
+      /^(User|Group|UMask|Standard(Out|Err)|Private(Users|Devices)|Protect|Inaccessible|NoExec|Capability|Restrict|SystemCall)|unprivileged_port/,
   },
   {
     name: 'a missing or wrong file',
     pattern:
       /no such file|not (a directory|exist|found)|is a directory|file exists|symbolic links|\bE(NOENT|NOTDIR|ISDIR|EXIST|LOOP)\b|\/(EXEC|CHDIR)\b|\b127\b/i,
     kinds: ['entry', 'program', 'mount'],
-    settings: /^(WorkingDirectory|RootDirectory|EnvironmentFile|ExecStart|Inaccessible|PrivateTmp)/,
+    settings:
+      /^(WorkingDirectory|RootDirectory|EnvironmentFile|ExecStart|Inaccessible|PrivateTmp|TemporaryFile|Bind\w*Paths|Standard(Out|Err))/,
   },
   {
     name: 'a broken executable',
@@ -44,12 +46,12 @@ const ERROR_CLASSES: readonly ErrorClass[] = [
     name: 'a read-only file system',
     pattern: /read-?only ?file ?system|\bEROFS/i,
     kinds: ['mount'],
-    settings: /^(ReadOnly|ReadWrite|Protect)/,
+    settings: /^(ReadOnly|ReadWrite|Protect|BindReadOnly|TemporaryFile|DynamicUser)/,
   },
   {
     name: 'a lack of disk space',
     pattern: /no space|disk.{0,12}full|quota exceeded|file too large|file size limit|\bE(NOSPC|DQUOT|FBIG)|XFSZ/i,
-    kinds: ['space'],
+    kinds: ['space', 'mount'],
     settings: /fsize/i,
   },
   {
@@ -76,7 +78,7 @@ const ERROR_CLASSES: readonly ErrorClass[] = [
     name: 'a lack of threads',
     pattern: /temporarily unavailable|\bEAGAIN|(spawn|create|start).{0,16}thread|thread.?(create|spawn)|\bfork\b/i,
     kinds: [],
-    settings: /TasksMax|nproc|threads-max|pid_max|pids/i,
+    settings: /TasksMax|nproc|stack|threads-max|pid_max|pids/i,
   },
   {
     name: 'a failure to switch user',
@@ -97,7 +99,13 @@ const ERROR_CLASSES: readonly ErrorClass[] = [
     kinds: [],
     settings: /^(Exec(StartPre|StartPost|Condition)|Condition|Assert|Requi|BindsTo)/,
   },
-  { name: 'a TLS error', pattern: /x509|certificate|\btls\b|\bssl\b/i, kinds: ['certificate', 'clock'] },
+  { name: 'repeated kills', pattern: /SIG(KILL|TERM|INT|HUP).*repeatedly/, kinds: ['job'] },
+  {
+    name: 'a TLS error',
+    pattern: /x509|\bcert|\btls\b|\bssl\b|handshake/i,
+    kinds: ['certificate', 'clock'],
+    settings: /tls|ssl|cert|^ca[-_]/i,
+  },
   { name: 'a clock error', pattern: /\bclock\b|system time/i, kinds: ['clock'] },
   {
     name: 'slowness',

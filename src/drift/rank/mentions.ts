@@ -25,7 +25,7 @@ export function containsTerm(message: string, term: string): boolean {
 
 /** Words that are too common in settings and messages to link one to the other. */
 const COMMON_WORDS = new Set(
-  'the and for not true false max min file log level info warn warning error fatal debug config server service exec bin'.split(
+  'the and for not true false max min file log level info warn warning error fatal debug config server service exec bin path dir enable use num size'.split(
     ' ',
   ),
 );
@@ -46,11 +46,23 @@ export const listDistinctiveTerms = (text: string): readonly string[] =>
     .map((term) => term.replace(/^[-.:]+|[-.:/]+$/g, ''))
     .filter((term) => term.length >= 4 && /[\d./:_-]|[a-z][A-Z]/.test(term));
 
+/** Lists the quoted values in a text that are too long or unusual to appear in a message by chance. */
+export const listQuotedValues = (text: string): readonly string[] =>
+  [...text.matchAll(/"([^"\n]*)"|'([^'\n]*)'/g)]
+    .map(([, double, single]) => double ?? single ?? '')
+    .filter((value) => value.length >= 4 && !/^[a-z]{0,7}$/.test(value));
+
+/** Matches the parts of a message whose words say nothing about a setting: paths, field names and a panic's preamble. */
+const BOILERPLATE = /\S*\/\S*|\w+=|thread '[^']*' panicked/g;
+
 /** How specifically a message refers to a setting or a line: 2 if it quotes a term, 1 if it shares words, else 0. */
 export function measureMention(message: string, terms: readonly string[], words: readonly string[]): 0 | 1 | 2 {
   if (terms.some((term) => containsTerm(message, term))) return 2;
-  const used = new Set(listWords(message.replace(SOURCE_POSITION, '').replace(/\S*\/\S*/g, '')));
-  const shared = words.filter((word) => used.has(word)).length;
+  const used = listWords(message.replace(SOURCE_POSITION, '').replace(BOILERPLATE, ''));
+  // Names of settings often abbreviate a word, as `cert` does.
+  const shared = words.filter((word) =>
+    used.some((one) => one === word || (word.length > 3 && one.startsWith(word))),
+  ).length;
   return shared >= 2 || (shared === 1 && words.length === 1) ? 1 : 0;
 }
 

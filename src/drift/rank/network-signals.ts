@@ -18,8 +18,11 @@ function measureReach(difference: Difference, comparison: Comparison): number {
   const { kind, name, current } = difference;
   if (kind === 'interface') return current === 'down' || Number(current) < MIN_USUAL_MTU ? POINTS.related : 0;
   if (kind === 'qdisc') return current !== null && /\b(netem|tbf|rate|limit [01]p)\b/.test(name) ? POINTS.related : 0;
-  if (!canBlock(difference)) return 0;
   const { ports, addresses, peerAddresses } = comparison.dependencies;
+  // A host that takes another member's address sends that member's traffic to itself.
+  const isTaken = (address: string) => name.startsWith(`${parseAddress(address).host}/`);
+  if (kind === 'address' && current !== null) return peerAddresses.some(isTaken) ? POINTS.named : 0;
+  if (!canBlock(difference)) return 0;
   const members = [...addresses, ...peerAddresses].map(parseAddress);
   const matches = [
     matchesAddresses(
@@ -42,7 +45,6 @@ const isDenial = ({ kind, name, current }: Difference): boolean =>
 
 /** Checks whether adding or removing the entry can stop traffic. A firewall can block only by a new denial or a lost permit. */
 function canBlock({ kind, name, current }: Difference): boolean {
-  if (kind === 'address') return current === null;
   if (kind !== 'iptables' && kind !== 'nftables') return true;
   if (/ (-A|-P) FORWARD | forward /.test(name)) return false;
   if (/(?:-p|protocol|l4proto) (udp|icmp)|\b(udp|icmp) (d|s|type)/.test(name)) return false;

@@ -63,6 +63,10 @@ function listSignals(difference: Difference, comparison: Comparison, clues: read
     case 'sysctl':
     case 'setting':
       return listSettingSignals(difference, clues);
+    case 'job':
+      return difference.current === null
+        ? []
+        : [...listClassSignals(difference, clues), { points: POINTS.related, reason: 'it can stop the process' }];
     case 'account':
     case 'clock':
       return [...listClassSignals(difference, clues), { points: POINTS.related, reason: 'the node depends on it' }];
@@ -91,12 +95,17 @@ function listHolderSignals(
   return [...listClassSignals(difference, clues), { points, reason: 'the node needs it, and something else holds it' }];
 }
 
+/** Kernel parameters that can make every connection fail. Most others only tune performance. */
+const BLOCKING_SYSCTL =
+  /\.(ip_local_(port_range|reserved_ports)|ip_unprivileged_port_start|ip_default_ttl|arp_ignore)$/;
+
 function listSettingSignals({ kind, name, healthy, current }: Difference, clues: readonly Clue[]): readonly Signal[] {
   if ((kind === 'limit' || RESOURCE_LIMIT.test(name)) && isRaised(healthy ?? '', current ?? '')) return [];
   const shortName = name.split('.').at(-1) ?? name;
   const terms = listDistinctiveTerms(`${name} ${shortName}`);
   // Limits apply to the process whatever it does. Most kernel parameters and service settings do not concern it.
   const isLimit = kind === 'unit' || kind === 'limit';
+  const applies = isLimit || (kind === 'sysctl' && BLOCKING_SYSCTL.test(name));
   return [
     ...findStrongest(clues, ({ text, label }) => {
       const mention = measureMention(text, terms, isLimit ? [] : listWords(shortName));
@@ -106,9 +115,11 @@ function listSettingSignals({ kind, name, healthy, current }: Difference, clues:
       const caused = classes.find(({ settings }) => settings?.test(name));
       return caused ? { points: POINTS.related, reason: `it can cause ${caused.name}` } : null;
     }),
-    { points: isLimit ? POINTS.related : POINTS.weak, reason: 'it applies to the process' },
+    { points: applies ? POINTS.related : POINTS.weak, reason: 'it applies to the process' },
   ];
 }
+
+const REJECTED_CONFIGURATION = /\b(invalid|bad|validate|unknown|unrecognized) (config|configuration|option|flag)\b/i;
 
 function listFileSignals(
   file: Difference,
@@ -128,6 +139,8 @@ function listFileSignals(
     const isNamed = paths.includes(file.name) || containsTerm(text, file.name);
     if (isAboutAccess) return null;
     if (isNamed) return { points: POINTS.related, reason: `${label} names the file` };
+    if (isStartFile && REJECTED_CONFIGURATION.test(text))
+      return { points: POINTS.related, reason: `${label} rejects the configuration` };
     return isStartFile && /\b(config|configuration|option|argument|flag|usage|syntax|parse)\b/i.test(text)
       ? { points: POINTS.weak, reason: `${label} is about configuration` }
       : null;

@@ -54,20 +54,25 @@ export function buildDifferenceCandidate<P>(
 function buildRepair(suspect: Suspect, node: Target, changes: readonly Change[]): RepairPlan {
   const [{ difference }] = suspect;
   const source = difference.basis === 'peers' ? 'its healthy peers' : 'its last healthy state';
-  const stopsHolder = changes.some((change) => change.kind === 'control-unit' && change.operation === 'stop');
   return {
     title: `revert the change on ${node}: ${describeSuspect(suspect)}`,
     wouldHaveRefuted: `a comparison in which ${difference.name} is as it was when ${node} was healthy`,
     effect: `${node} matches ${source} in this respect; other differences are left alone`,
-    risk: stopsHolder
-      ? 'another unit is stopped, so check with its owner first'
-      : 'the change may have been deliberate; every step records the prior state and can be rolled back',
+    risk: describeRisk(changes),
     probe: {
       call: buildFactCall(node, difference, chooseProbedLine(suspect)),
       faultWhen: { result: 'contains', text: 'differs' },
     },
     steps: changes.map((change) => ({ kind: 'change', describe: describeChange(change, node), change, target: node })),
   };
+}
+
+function describeRisk(changes: readonly Change[]): string {
+  if (changes.some((change) => change.kind === 'control-unit' && change.operation === 'stop'))
+    return 'another unit is stopped, so check with its owner first';
+  const opensFirewall = changes.some((change) => change.kind === 'network' && change.table.endsWith('tables'));
+  const exposure = opensFirewall ? ', and reverting it also lets other blocked traffic through' : '';
+  return `the change may have been deliberate${exposure}; every step records the prior state and can be rolled back`;
 }
 
 const MAX_PROBED_CHARS = 60;

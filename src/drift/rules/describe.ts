@@ -23,6 +23,8 @@ export function describeSuspect([first, ...others]: Suspect): string {
 function describeDifference({ difference, lines }: RankedDifference): string {
   const { kind, name, healthy, current, movedTo, basis } = difference;
   if (kind === 'listener' || kind === 'lock') return `${name} is held by ${current}`;
+  if (kind === 'job' && current !== null)
+    return `${name}, which can kill the process, was ${healthy === null ? 'added' : 'changed'}`;
   if (current === REPLACED_DATA) return `the data of the last healthy run is missing: ${name} was emptied or replaced`;
   const subject =
     kind === 'file' || kind === 'entry'

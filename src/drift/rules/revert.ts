@@ -74,6 +74,10 @@ function revertDifference(ranked: RankedDifference, { dependencies }: Comparison
         ? one({ kind: 'control-unit', unit, operation: 'stop' })
         : { whyNot: 'the holder is not a systemd unit, so Medic could not start it again' };
     }
+    case 'job':
+      return one(
+        name.startsWith('/') ? { kind: 'move', path: name } : { kind: 'control-unit', unit: name, operation: 'stop' },
+      );
     case 'mount':
       return one(revertMount(ranked.difference));
     case 'attribute': {

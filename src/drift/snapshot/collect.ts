@@ -148,6 +148,7 @@ function buildSnapshot(node: NodeDescription, readings: Readings, { secrets, now
     ...accounts.facts,
     ...listeners.facts,
     ...parseLocks(records, runner),
+    ...[...records.all('job')].map(([name, checksum]): Fact => ['job', name, checksum]),
     ...parseMounts(records, [...Object.keys(inodes), ...records.names('missing')]),
     ...tables.flatMap(([table, entries]) =>
       entries.map((entry): Fact => [table, redact(entry, { known: secrets }).text, 'present']),
@@ -189,6 +190,7 @@ function buildSnapshot(node: NodeDescription, readings: Readings, { secrets, now
     completeKinds: [
       ...tables.map(([table]) => table),
       ...(records.output('locks') === undefined ? [] : ['lock' as const]),
+      ...(records.output('jobs') === undefined ? [] : ['job' as const]),
     ],
     listings: Object.fromEntries(listings.map(([path, how]) => [path, how === 'all' ? how : 'stable'])),
     outliers: records.names('outlier'),

@@ -74,7 +74,7 @@ const ENTRY_FORMATS: Readonly<Record<NetworkTable, { readonly pattern: RegExp; r
     example: 'dev eth0 root tbf|netem|pfifo|bfifo OPTIONS',
   },
   iptables: {
-    pattern: new RegExp(`^-t [a-z]+ -A ${NAME}(?: (?:${IPTABLES_WORD}))+$`),
+    pattern: new RegExp(`^-t [a-z]+ (?:-P [A-Z]+ DROP|-A ${NAME}(?: (?:${IPTABLES_WORD}))+)$`),
     example: '-t filter -A INPUT -p tcp -m tcp --dport 22 -j ACCEPT',
   },
   nftables: {

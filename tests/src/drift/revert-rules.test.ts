@@ -89,6 +89,31 @@ describe('reverting the difference that explains a failure', () => {
     ]);
   });
 
+  it.each([
+    ['value "Blue Sky" does not match the pattern', 'tags = { colour = "Blue Sky" }'],
+    ['the tag is too long', 'tags = { a = 1 }'],
+    ['could not load the certificate', 'cert-path = "/srv/none"'],
+    ['the handshake failed', 'ssl = on'],
+  ])('links "%s" to %s, and not to the next line', (error, line) => {
+    const differences = [edited(CONFIG, [], [line, 'keep-days = 14'])];
+    expect(diagnose({ errors: [fatal(error)], differences })?.changes).toMatchObject([
+      { edits: [{ new: 'anchor\nkeep-days = 14' }] },
+      RESTART,
+    ]);
+  });
+
+  it('stops a new job that can kill the process, but only after repeated kills', () => {
+    const killed = {
+      errors: [{ ...fatal('killed by signal SIGKILL, result signal'), source: 'exit status' }],
+      differences: [differs('job', 'reaper.timer', [null, 'checksum 1'])],
+    };
+    expect(diagnose(killed)).toBeNull();
+    expect(diagnose({ ...killed, isCrashLooping: true })?.changes).toEqual([
+      { kind: 'control-unit', unit: 'reaper.timer', operation: 'stop' },
+      RESTART,
+    ]);
+  });
+
   it('puts a replaced program back if the original is still on the host', () => {
     const program = differs('program', '/srv/app/run.sh', ['90 bytes', '7 bytes'], { movedTo: '/srv/app/run.old' });
     const decoyless = { ...comparisonWith({ errors: [fatal('Exec format error')] }), differences: [program] };
@@ -123,6 +148,8 @@ describe('reverting the difference that explains a failure', () => {
 
   it.each([
     ['route', 'unreachable 10.0.1.4/30'],
+    ['address', '10.0.1.5/32 dev lo'],
+    ['iptables', '-t filter -P INPUT DROP'],
     ['iptables', '-t raw -A PREROUTING -p tcp -m multiport --dports 6990:7010 -j DROP'],
     ['nftables', 'inet filter input ip saddr { 10.0.1.5, 10.0.1.6 } reject'],
   ] as const)('deletes a %s entry that covers other members, without a restart', (table, entry) => {
@@ -159,6 +186,14 @@ describe('changing nothing', () => {
   ])('blames no harmless change for %s', (_, comparison) => {
     const differences = [edited(CONFIG, [], ['keep-days = 14']), differs('mode', '/data/app', ['0755', '0750'])];
     expect(diagnose({ ...comparison, differences })).toBeNull();
+  });
+
+  it.each([
+    ['a field name', fatal('["corrupt block"] [thread_id=1]')],
+    ['a panic', fatal("thread 'main' panicked: corrupt block")],
+    ['an error that the process survived', { ...fatal('a thread could not reach its peer'), isFatal: false }],
+  ])('does not blame a setting for sharing a word with %s', (_, error) => {
+    expect(diagnose({ errors: [error], differences: [edited(CONFIG, [], ['num-threads = 1'])] })).toBeNull();
   });
 
   it('blames a new memory limit for repeated kills, but not for one', () => {

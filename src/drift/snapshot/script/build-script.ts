@@ -134,7 +134,7 @@ read_node() {
   [ -z "$reads_errors" ] || read_logs
   if [ -z "$scope" ]; then
     for file in ${HOST_FILES.join(' ')}; do add_path $file; read_file $file unscanned; done
-    read_accounts; read_space; find_locks
+    read_accounts; read_space; find_locks; find_jobs
   fi
   for file in "\${known_paths[@]}"; do add_path "$file"; done
   list_directories; find_outliers; read_metadata; find_moved
