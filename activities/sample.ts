@@ -49,7 +49,9 @@ export function createSampleActivities({
         healthy,
         ...(clients ? { clients } : {}),
         ...(isLate ? { late: true } : {}),
-        ...(hasAnyRecovered(context, state, failingBeforePlan) && { hasImproved: true as const }),
+        ...(hasAnyRecovered(context, state, preferOwn(failingBeforePlan, cause.target)) && {
+          hasImproved: true as const,
+        }),
         ...(probed && { probed: probed.evidence }),
         broken: broken.map((v) => v.fingerprint),
         causeGone: gone.verdict,
@@ -62,6 +64,12 @@ export function createSampleActivities({
       };
     },
   };
+}
+
+/** Narrows violations to those of the repaired node, if it has any. A cluster can recover by working around the node. */
+function preferOwn(fingerprints: readonly string[], node: string): readonly string[] {
+  const own = fingerprints.filter((one) => one.endsWith(`:${node}`));
+  return own.length > 0 ? own : fingerprints;
 }
 
 /** Checks whether one of the earlier violations is gone. A check without a complete result does not count as passing. */

@@ -12,6 +12,8 @@ const MAX_CHANGES = 8;
 
 /** Plans how to revert a suspect, followed by a restart if the node needs one. */
 export function planRevert(suspect: Suspect, comparison: Comparison): Revert {
+  if (suspect.some(concernsEncryption))
+    return { whyNot: 'it concerns encryption, and data may already have been written with the new setting' };
   const changes: Change[] = [];
   for (const member of orderMembers(suspect)) {
     const revert = revertDifference(member, comparison);
@@ -22,6 +24,11 @@ export function planRevert(suspect: Suspect, comparison: Comparison): Revert {
   if (comparison.process === 'failing' || appliesAtStart) changes.push({ kind: 'control-unit', operation: 'restart' });
   return changes.length <= MAX_CHANGES ? { changes } : { whyNot: `reverting it takes more than ${MAX_CHANGES} steps` };
 }
+
+const concernsEncryption = ({ difference, lines }: RankedDifference): boolean =>
+  /encrypt|master.?key/i.test(
+    [difference.kind === 'setting' ? difference.name : '', ...lines.flatMap(({ current }) => current)].join(),
+  );
 
 /**
  * Drops what restoring an enclosing path or a file's entry also restores. Additions are removed first, because they may

@@ -196,6 +196,14 @@ describe('changing nothing', () => {
     expect(diagnose({ errors: [error], differences: [edited(CONFIG, [], ['num-threads = 1'])] })).toBeNull();
   });
 
+  it('names a new encryption setting, but does not turn it off', () => {
+    const differences = [edited(CONFIG, [], ['encryption = aes'])];
+    expect(diagnose({ errors: [fatal('encryption could not start')], differences })).toMatchObject({
+      cause: 'file-changed',
+      changes: undefined,
+    });
+  });
+
   it('blames a new memory limit for repeated kills, but not for one', () => {
     const killed = {
       errors: [{ ...fatal('killed by signal SIGKILL, result signal'), source: 'exit status' }],
