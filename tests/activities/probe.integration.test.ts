@@ -122,7 +122,9 @@ describe('a probe in a verification sample', () => {
 
   it("does not count the cluster's recovery as an improvement while the repaired node still fails", async () => {
     const context = deps.subjectContexts.get('house');
-    const checks = [{ name: 'up', use: 'files', check: () => ({ invariant: 'up', known: true, broken: [{ target: 'db-1' }] }) }];
+    const checks = [
+      { name: 'up', use: 'files', check: () => ({ invariant: 'up', known: true, broken: [{ target: 'db-1' }] }) },
+    ];
     deps = { ...deps, subjectContexts: new Map([['house', { ...context, subject: { ...context.subject, checks } }]]) };
     const before = ['up:db-1', 'serves:-'].map((one) => `${context.subject.name}:${one}`);
     expect((await sample(shell('test -e DIR/x', { result: 'succeeds' }), before)).hasImproved).toBeUndefined();

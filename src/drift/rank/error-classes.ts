@@ -118,7 +118,7 @@ const ERROR_CLASSES: readonly ErrorClass[] = [
     pattern:
       /unreachable|no route|\bconnect|timed? ?out|deadline|heartbeat|(not|to) respond|unavailable|\bE(NET|HOST|CONN|TIMEDOUT)/i,
     kinds: NETWORK_KINDS,
-    settings: /^(IPAddress|PrivateNetwork|RestrictAddress|NetworkNamespace)|^net\.|_proxy$/i,
+    settings: /^(IPAddress|PrivateNetwork|RestrictAddress|NetworkNamespace)|^net\.|(?<!no|no_grpc)_proxy$/i,
   },
 ];
 

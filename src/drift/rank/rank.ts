@@ -5,7 +5,7 @@ import { type Clue, findStrongest, listClues, POINTS, type Signal, sumPoints } f
 import { RESOURCE_LIMIT } from './error-classes.js';
 import { containsTerm, isRaised, listDistinctiveTerms, listWords, measureMention } from './mentions.js';
 import { listNetworkSignals } from './network-signals.js';
-import { listPathSignals } from './path-signals.js';
+import { isNeededPath, listPathSignals } from './path-signals.js';
 
 export interface RankedDifference {
   readonly difference: Difference;
@@ -95,9 +95,13 @@ function listHolderSignals(
   return [...listClassSignals(difference, clues), { points, reason: 'the node needs it, and something else holds it' }];
 }
 
-/** Kernel parameters that can make every connection fail. Most others only tune performance. */
-const BLOCKING_SYSCTL =
-  /\.(ip_local_(port_range|reserved_ports)|ip_unprivileged_port_start|ip_default_ttl|arp_ignore)$/;
+/** With fewer local ports than this, a node cannot open all of its connections. */
+const MIN_LOCAL_PORTS = 64;
+
+function countPorts(range: string | null): number {
+  const [first, last] = (range ?? '').split(/\s+/).map(Number);
+  return Number(last) - Number(first) + 1;
+}
 
 function listSettingSignals({ kind, name, healthy, current }: Difference, clues: readonly Clue[]): readonly Signal[] {
   if ((kind === 'limit' || RESOURCE_LIMIT.test(name)) && isRaised(healthy ?? '', current ?? '')) return [];
@@ -105,7 +109,7 @@ function listSettingSignals({ kind, name, healthy, current }: Difference, clues:
   const terms = listDistinctiveTerms(`${name} ${shortName}`);
   // Limits apply to the process whatever it does. Most kernel parameters and service settings do not concern it.
   const isLimit = kind === 'unit' || kind === 'limit';
-  const applies = isLimit || (kind === 'sysctl' && BLOCKING_SYSCTL.test(name));
+  const applies = isLimit || (shortName === 'ip_local_port_range' && countPorts(current) < MIN_LOCAL_PORTS);
   return [
     ...findStrongest(clues, ({ text, label }) => {
       const mention = measureMention(text, terms, isLimit ? [] : listWords(shortName));
@@ -133,13 +137,14 @@ function listFileSignals(
   const isStartFile = dependencies.startFiles.includes(file.name);
   const isPending = process === 'running' && startedAt && file.changedAt && msBetween(startedAt, file.changedAt) > 0;
   if (isStartFile && isPending) return [{ points: 0, reason: 'it changed after the process started' }];
-  const named = findStrongest(clues, ({ text, label, paths, classes }) => {
+  const named = findStrongest(clues, ({ text, label, paths, classes, isFatal }) => {
     // If the file cannot be opened, its content is not the problem.
     const isAboutAccess = classes.some(({ kinds }) => kinds.includes('owner') || kinds.includes('entry'));
     const isNamed = paths.includes(file.name) || containsTerm(text, file.name);
     if (isAboutAccess) return null;
     if (isNamed) return { points: POINTS.related, reason: `${label} names the file` };
-    if (isStartFile && REJECTED_CONFIGURATION.test(text))
+    const isElsewhere = file.name.includes('/systemd/') || paths.some((path) => isNeededPath(path, dependencies));
+    if (isStartFile && isFatal && !isElsewhere && REJECTED_CONFIGURATION.test(text))
       return { points: POINTS.related, reason: `${label} rejects the configuration` };
     return isStartFile && /\b(config|configuration|option|argument|flag|usage|syntax|parse)\b/i.test(text)
       ? { points: POINTS.weak, reason: `${label} is about configuration` }

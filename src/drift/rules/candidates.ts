@@ -82,9 +82,12 @@ function chooseProbedLine([{ difference, lines }]: Suspect): string | undefined 
   const { healthy, current, hunks = [] } = difference;
   const isWhole = hunks.every((hunk) => lines.some((change) => change.healthy === hunk.healthy));
   if (isWhole || healthy === null || current === null) return undefined;
-  // A section header may also belong to an edit that stays, so the last line is the most specific.
-  const line = [...lines.flatMap((one) => one.healthy), ...lines.flatMap((one) => one.current)].findLast(
-    (one) => !isInert(one),
-  );
-  return line && [...line].slice(0, MAX_PROBED_CHARS).join('');
+  const changed = hunks.flatMap((hunk) => [...hunk.healthy, ...hunk.current]);
+  // A line that has to return is a stricter test than one that has to go.
+  const reverted = [...lines.flatMap((one) => one.current), ...lines.flatMap((one) => one.healthy)];
+  const kept = changed.filter((line) => !reverted.includes(line));
+  return reverted
+    .filter((line) => !isInert(line) && changed.includes(line))
+    .map((line) => [...line].slice(0, MAX_PROBED_CHARS).join(''))
+    .findLast((start) => !kept.some((line) => line.startsWith(start)));
 }

@@ -27,23 +27,34 @@ export function listSuspects(comparison: Comparison, symptoms: readonly string[]
   return suspects.filter(([{ score }]) => best - score < POINTS.related).flatMap(splitByLine);
 }
 
-/** Lists the changes on a working node's host that certainly block traffic to or from another member. */
-export const listNetworkSuspects = (comparison: Comparison): readonly Suspect[] =>
-  listSuspects({ ...comparison, errors: [] }, []).filter(
+/**
+ * Lists the changes on a working node's host that certainly block traffic to or from another member.
+ *
+ * @param peerAddresses - The addresses of the members that matter. The default is all other members.
+ */
+export function listNetworkSuspects(
+  comparison: Comparison,
+  peerAddresses = comparison.dependencies.peerAddresses,
+): readonly Suspect[] {
+  const dependencies = { ...comparison.dependencies, peerAddresses };
+  return listSuspects({ ...comparison, dependencies, errors: [] }, []).filter(
     ([{ difference }]) => NETWORK_KINDS.includes(difference.kind) && !difference.wasHealthyWith,
   );
+}
 
 /**
  * Lists the edits that apply at a start, if the process ended with a plain error status and without a message. Nothing
  * links any of them to the failure, but nothing points elsewhere either.
  */
 export function listSilentExitSuspects(comparison: Comparison): readonly Suspect[] {
-  const { errors, dependencies } = comparison;
+  const { errors, dependencies, notChecked } = comparison;
+  // The message or the cause may be in whatever could not be read.
+  if (notChecked.some(({ what }) => /\/|^the host |^journal$/.test(what))) return [];
   const messages = errors.filter(({ isFatal, text }) => isFatal && !text.includes('Main process exited'));
   if (messages.length === 0 || !messages.every(({ text }) => /^exited with status \d+(,|$)/.test(text))) return [];
   return rankDifferences(comparison)
     .filter(({ difference: { name, wasHealthyWith } }) => dependencies.startFiles.includes(name) && !wasHealthyWith)
-    .filter(({ difference, lines }) => lines.length > 0 || difference.kind === 'program')
+    .filter(({ difference, lines }) => lines.length > 0 || difference.hunks === undefined)
     .flatMap((one) => splitByLine([{ ...one, reasons: [SILENT_EXIT_REASON] }]));
 }
 

@@ -82,6 +82,8 @@ function revertDifference(ranked: RankedDifference, { dependencies }: Comparison
         : { whyNot: 'the holder is not a systemd unit, so Medic could not start it again' };
     }
     case 'job':
+      if (healthy !== null || name === '/etc/crontab')
+        return { whyNot: 'it also does other work, which has to continue' };
       return one(
         name.startsWith('/') ? { kind: 'move', path: name } : { kind: 'control-unit', unit: name, operation: 'stop' },
       );

@@ -1,3 +1,4 @@
+import type { Evidence } from '../../domain/diagnosis/evidence.js';
 import { MAX_CALLS_PER_QUERY, type NextStep } from '../../domain/diagnosis/next-step.js';
 import { serializeCall } from '../../domain/diagnosis/query.js';
 import type { ReasonerInput } from '../../domain/diagnosis/reasoner-input.js';
@@ -27,11 +28,14 @@ export function chooseNodesToCompare<P>(
   const named = [target, ...symptoms.map((symptom) => symptom.target)];
   const ordered = [...new Set([...named.flatMap((one) => names.filter((name) => name === one)), ...names])];
   const affected = ordered.find((name) => named.includes(name)) ?? null;
-  return { affected, others: ordered.filter((name) => name !== affected).slice(0, MAX_CALLS_PER_QUERY) };
+  return { affected, others: ordered.filter((name) => name !== affected).slice(0, MAX_CALLS_PER_QUERY - 1) };
 }
 
-export const countComparisons = ({ evidence }: ReasonerInput, node: Target): number =>
-  evidence.filter(({ call }) => call && serializeCall(call) === serializeCall(buildDiffCall(node))).length;
+/** Lists a node's comparisons since the ticket was opened or reopened, including those that failed. */
+export const listComparisons = ({ evidence, reopenedAt = '' }: ReasonerInput, node: Target): readonly Evidence[] =>
+  evidence.filter(
+    ({ call, at }) => at >= reopenedAt && call && serializeCall(call) === serializeCall(buildDiffCall(node)),
+  );
 
 /**
  * Compares the node if there is no comparison yet. Before an escalation it also replaces one from an earlier turn,
@@ -54,8 +58,11 @@ interface SearchInput<P> {
   readonly hypotheses: Hypotheses<P>;
 }
 
+/** Comparisons go out of date, so a ticket that lasts may need to repeat them. */
+const MAX_SEARCHES = 2;
+
 /**
- * Compares the other nodes once before an escalation, because a route or firewall rule on one host can cut off another.
+ * Compares the other nodes before an escalation, because a route or firewall rule on one host can cut off another.
  * This is skipped if the affected node's process is failing, or if a problem of the whole cluster has a known cause.
  */
 export function planWiderSearch<P>(
@@ -69,9 +76,11 @@ export function planWiderSearch<P>(
       ? supported.length === 0
       : getComparison(facts, affected)?.comparison.process === 'running' &&
         !supported.some(({ suspect }) => suspect.explainsOthers || suspect.isSymptom);
-  const left = others.filter((node) => countComparisons(digest, node) === 0);
+  const left = others.filter(
+    (node) => !getLatestEvidence(digest, buildDiffCall(node)) && listComparisons(digest, node).length < MAX_SEARCHES,
+  );
   if (step.kind !== 'escalate' || !mayBeElsewhere || left.length === 0 || !hasTurnsToSpare(digest)) return null;
   // The affected node's comparison would otherwise be out of date in the next turn.
-  const calls = [...(affected === null ? [] : [affected]), ...left].slice(0, MAX_CALLS_PER_QUERY).map(buildDiffCall);
+  const calls = [...(affected === null ? [] : [affected]), ...left].map(buildDiffCall);
   return { kind: 'look', why: 'checking the other nodes for changes that block traffic', calls };
 }

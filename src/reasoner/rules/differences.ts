@@ -10,7 +10,7 @@ import { listNetworkSuspects, listSilentExitSuspects, listSuspects, type Suspect
 import type { Action } from '../../subject/action.js';
 import type { Playbook } from '../../subject/capabilities/playbooks.js';
 import type { CandidateCause, Facts } from '../../subject/diagnosis-rule.js';
-import { type ComparedNodes, countComparisons } from './compared-nodes.js';
+import { type ComparedNodes, listComparisons } from './compared-nodes.js';
 import { chooseRepairPlan } from './decide.js';
 import { assessCandidates, type Hypotheses, type ScoredCause } from './hypotheses.js';
 import { hasTurnsToSpare } from './queries.js';
@@ -33,11 +33,13 @@ export function addDifference<P>(
   known: Hypotheses<P>,
   { digest, facts, affected, others, playbooks, actions }: DifferenceInput<P>,
 ): Hypotheses<P> {
+  const addresses = affected === null ? undefined : getComparison(facts, affected)?.comparison.dependencies.addresses;
   const [candidate] = [...(affected === null ? [] : [affected]), ...others].flatMap((node) => {
     const recorded = getComparison(facts, node);
     if (!recorded) return [];
     const { comparison } = recorded;
-    const suspects = node === affected ? chooseSuspects(comparison, digest) : listNetworkSuspects(comparison);
+    const suspects =
+      node === affected ? chooseSuspects(comparison, digest) : listNetworkSuspects(comparison, addresses);
     return buildDifferenceCandidate<P>(recorded, suspects) ?? [];
   });
   const tried = new Set(
@@ -71,12 +73,13 @@ const SILENT_EXIT_COMPARISONS = 3;
 const NEXT_EXIT_MS = 16_000;
 
 const mayReadAnotherExit = (digest: ReasonerInput, node: Target): boolean =>
-  hasTurnsToSpare(digest) && countComparisons(digest, node) < SILENT_EXIT_COMPARISONS;
+  hasTurnsToSpare(digest) && listComparisons(digest, node).length < SILENT_EXIT_COMPARISONS;
 
 function chooseSuspects(comparison: Comparison, digest: ReasonerInput): readonly Suspect[] {
   const symptoms = digest.violations.map(({ message }) => message);
   const linked = listSuspects(comparison, symptoms);
-  return linked.length > 0 || mayReadAnotherExit(digest, comparison.node) ? linked : listSilentExitSuspects(comparison);
+  const reads = listComparisons(digest, comparison.node).filter(({ exit }) => exit === 200).length;
+  return linked.length > 0 || reads < SILENT_EXIT_COMPARISONS ? linked : listSilentExitSuspects(comparison);
 }
 
 /** Replaces an escalation with a wait if the next exit may log which of the node's changes is to blame. */

@@ -204,6 +204,20 @@ describe('changing nothing', () => {
     });
   });
 
+  it.each([
+    [differs('sysctl', 'net.ipv4.ip_local_port_range', ['32768 60999', '1024 65000']), null],
+    [differs('sysctl', 'net.ipv4.ip_local_port_range', ['32768 60999', '40000 40001']), 'sysctl-changed'],
+    [edited(DROP_IN, [], ['Environment=NO_PROXY=localhost'], { changedAt: minutesAgo(90) }), null],
+  ])('tells harmless network tuning from a harmful one: %j', (difference, cause) => {
+    expect(diagnose({ ...RUNNING, differences: [difference] })?.cause ?? null).toBe(cause);
+  });
+
+  it('leaves a job alone that the node was once healthy with', () => {
+    const errors = [{ ...fatal('killed by signal SIGKILL'), source: 'exit status' }];
+    const differences = [differs('job', 'nightly.timer', ['checksum 1', 'checksum 2'])];
+    expect(diagnose({ errors, differences, isCrashLooping: true })).toMatchObject({ changes: undefined });
+  });
+
   it('blames a new memory limit for repeated kills, but not for one', () => {
     const killed = {
       errors: [{ ...fatal('killed by signal SIGKILL, result signal'), source: 'exit status' }],

@@ -630,7 +630,9 @@ describe("a running node that another node's host cuts off", () => {
     const evidence = nodes.map((node, at) => buildQueryEvidence(at + 2, buildDiffCall(node), { exit: 200 }));
     const body = async (id: EvidenceId) => {
       const node = nodes[evidence.findIndex((one) => one.id === id)];
-      return JSON.stringify(comparisonWith({ node, process: 'running', differences: compared[node] }));
+      const comparison = comparisonWith({ node, process: 'running', differences: compared[node] });
+      if (node === 'lamp-1') comparison.dependencies.addresses = ['10.0.1.5:7000'];
+      return JSON.stringify(comparison);
     };
     const { nextStep, hypotheses } = await engine.reason(buildInput({ evidence }), { body, attempt: firstAttempt() });
     return { ...nextStep, leading: hypotheses.toSorted((a, b) => b.confidence - a.confidence)[0]?.cause.class };
@@ -647,8 +649,10 @@ describe("a running node that another node's host cuts off", () => {
     });
   });
 
-  it("is escalated if that host's changes block nothing", async () => {
+  it("is escalated if that host's changes do not block its traffic", async () => {
     const edit = edited(CONFIG, ['peer = 10.0.1.5:7000'], []);
-    expect(await decide({ 'lamp-1': [], 'lamp-2': [edit] })).toMatchObject({ kind: 'escalate' });
+    expect(await decide({ 'lamp-1': [], 'lamp-2': [edit, added('route', 'prohibit 10.0.1.6')] })).toMatchObject({
+      kind: 'escalate',
+    });
   });
 });

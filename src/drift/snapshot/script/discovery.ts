@@ -11,7 +11,7 @@ churning='${CHURNING_NAME.source}'
 path_pattern='(^|[][:space:]"'\''=:,;(<>[])[-@+!]?([A-Za-z0-9_.@+*-]*/[A-Za-z0-9_./@+*-]*)'
 data_key='(^|[^A-Za-z_-]|--)(data[-_.]?(dir|directory|path)|dir|db[-_]?path|wal[-_]dir)["'\''[:space:]=:]*$'
 log_key='(>|append:|file:|log[-_]?file|error_log)["'\''[:space:]=]*$'
-input_key='([^<]<|(^|[[:space:];])(source|[.]))[[:space:]"'\'']+$'
+input_key='(^|[[:space:];])(source|[.]|(mapfile|readarray) [^<]*<)[[:space:]"'\'']+$'
 cd_key='(^|[[:space:];])cd[[:space:]"'\'']+$'
 
 # Adds a path and its ancestors, and leaves the normalised path in $path.

@@ -31,21 +31,22 @@ capture_as_root() {
   else emit skip "$1" denied; fi
 }
 
-# Prints a unit or cron file, and the scripts outside the system's own directories that it names.
+# Prints a unit or cron file, and the executable scripts outside the system's own directories that it names.
 print_job() {
   local file
   head -c 65536 -- "$1" || return
   for file in $(grep -aoE '/[A-Za-z0-9_./-]+' -- "$1" | grep -vE '^/(usr/)?s?bin/|^/(proc|sys|dev)/' | head -n 4); do
-    [ -f "$file" ] && [ -z "\${has_role[start$file]}" ] && head -c 65536 -- "$file" | grep -I ''
+    [ -f "$file" ] && [ -x "$file" ] && [ -z "\${has_role[start$file]}" ] && head -c 65536 -- "$file" | grep -I ''
   done
 }
 
 # Reports the locally defined units and cron files that name the node and send a signal or stop a unit.
 find_jobs() {
-  local file job text names=(-e "\${name:-:$port}")
+  local file job text count=0 names=(-e "\${name:-:$port}")
   for file in "\${start_files[@]}"; do [ -z "\${has_role[program$file]}" ] || [[ $file == /bin/* || $file == /usr/bin/*sh ]] || names+=(-e "\${file##*/}"); done
   while IFS= read -r -d '' file; do
-    [ "$file" != late ] || { emit skip jobs 'the search took too long'; return; }
+    [ "$file" != late ] && [ $((count += 1)) -le 100 ] || { emit skip jobs 'there are too many to search'; return; }
+    [ -r "$file" ] || { emit skip jobs denied; return; }
     [ -z "\${has_role[start$file]}" ] && text=$(print_job "$file" | grep -av '^[[:space:]]*#') || continue
     [[ $text =~ (^|[^A-Za-z])(p?kill|killall|fuser)[[:space:]]|systemctl[^$'\n']*(stop|restart|freeze) ]] || continue
     grep -qF "\${names[@]}" <<< "$text" || continue
@@ -53,11 +54,13 @@ find_jobs() {
     if [[ $file == *.service ]]; then
       job=\${file##*/}
       if timeout 2 systemctl -q is-active -- "\${job%.*}.timer"; then job=\${job%.*}.timer
-      else [[ $(timeout 2 systemctl is-active -- "$job") == activ* ]] || continue; fi
+      else case $(timeout 2 systemctl is-active -- "$job") in
+        activ*) ;; ?*) continue ;; *) emit skip jobs 'systemd did not respond'; return ;;
+      esac; fi
     fi
     text=$(cksum <<< "$text"); emit job "$job" "checksum \${text%% *}"
   done < <(timeout 1 find /etc/systemd/system /run/systemd/transient /etc/cron.d /etc/crontab -maxdepth 1 -type f \
-    \( -name '*.service' -o -path '/etc/cron*' \) -print0 | head -zn 40; [ "\${PIPESTATUS[0]}" != 124 ] || printf 'late\0')
+    \( -name '*.service' -o -path '/etc/cron*' \) -print0; [ $? != 124 ] || printf 'late\0')
   emit out jobs ''
 }
 
