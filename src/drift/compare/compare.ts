@@ -177,6 +177,8 @@ function foldConsequences(differences: readonly Difference[]): readonly Differen
           (current === null || healthy === null) &&
           files.some((file) => file.name === name))
       );
+    // Files keep their numeric owner when an account is removed or gets another ID.
+    if (kind === 'owner' && current?.startsWith('UNKNOWN:') && ofKind('account').length > 0) return true;
     if (kind !== 'owner' && kind !== 'mode') return false;
     const isReplaced = entries.some((entry) => entry.name === name && !entry.wasHealthyWith);
     return isReplaced || (kind === 'owner' && owners.some((upper) => covers(upper, difference)));

@@ -8,6 +8,7 @@ import {
   isRaised,
   listDistinctiveTerms,
   listNamedLines,
+  listNamedPaths,
   listQuotedValues,
   listWords,
   measureMention,
@@ -100,14 +101,15 @@ function listLineSignals(part: Part, { file, comparison, clues }: LineContext): 
     .flatMap((line) => [getKey(line), ...listVariables(line)]);
   const first = part.hunk.line + part.offset;
   const isCited = (line: number) => line >= first && line < first + Math.max(1, part.current.length);
-  const { addresses, peerAddresses, dataDirs, startFiles } = comparison.dependencies;
-  const namesPath = (text: string, path: string) => listDistinctiveTerms(text).includes(path);
+  const { addresses, peerAddresses, dataDirs, startFiles, workingDirectory, unit } = comparison.dependencies;
+  const namesPath = (text: string, path: string) => listNamedPaths(text, workingDirectory).includes(path);
   const lost =
     [...addresses, ...peerAddresses].find((one) => containsTerm(before, one) && !containsTerm(after, one)) ??
     [...dataDirs, ...startFiles].find((path) => namesPath(before, path) && !namesPath(after, path));
   const breaksScript = hasNewLineEndings(part) && (file.name.endsWith('.sh') || before.startsWith('#!'));
   const values = listQuotedValues(after).filter((value) => !containsTerm(before, value));
-  const quoted = [...terms, ...values, ...keys.flatMap(listDistinctiveTerms)];
+  // Every message from systemd has the unit's name, as do many of the node's paths.
+  const quoted = [...terms, ...values, ...keys.flatMap(listDistinctiveTerms)].filter((term) => !unit?.includes(term));
   return [
     ...findStrongest(clues, ({ text, label, paths, isFatal }) => {
       if (paths.includes(file.name) && listNamedLines(text).some(isCited))

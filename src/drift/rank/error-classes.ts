@@ -99,6 +99,12 @@ const ERROR_CLASSES: readonly ErrorClass[] = [
     kinds: [],
     settings: /^(Exec(StartPre|StartPost|Condition)|Condition|Assert|Requi|BindsTo)/,
   },
+  {
+    name: 'a unit that systemd rejects',
+    pattern: /LoadState=(bad-setting|error)/,
+    kinds: [],
+    settings: /^(Exec[A-Z]|(Type|User|Group|WorkingDirectory|Restart)$)/,
+  },
   { name: 'repeated kills', pattern: /SIG(KILL|TERM|INT|HUP).*repeatedly/, kinds: ['job'] },
   {
     name: 'a TLS error',

@@ -40,6 +40,7 @@ function measureHarm({ kind, name, healthy, current }: Difference, { user, dataD
   const isLost = current === null || current === REPLACED_DATA;
   if (isLost && dataDirs.some((directory) => isWithin(name, directory))) return POINTS.named;
   if (healthy === null || current === null) return POINTS.related;
+  if (kind === 'space' && current !== 'ok') return POINTS.named;
   if (kind === 'mode') {
     const lost = Number.parseInt(healthy, 8) & ~Number.parseInt(current, 8);
     return lost & OWNER_BITS ? POINTS.related : lost === 0 ? 0 : POINTS.weak;

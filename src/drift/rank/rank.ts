@@ -105,6 +105,8 @@ function countPorts(range: string | null): number {
 
 function listSettingSignals({ kind, name, healthy, current }: Difference, clues: readonly Clue[]): readonly Signal[] {
   if ((kind === 'limit' || RESOURCE_LIMIT.test(name)) && isRaised(healthy ?? '', current ?? '')) return [];
+  // This only reports that one of the unit's files is invalid.
+  if (name === 'LoadState' && (current === 'bad-setting' || current === 'error')) return [];
   const shortName = name.split('.').at(-1) ?? name;
   const terms = listDistinctiveTerms(`${name} ${shortName}`);
   // Limits apply to the process whatever it does. Most kernel parameters and service settings do not concern it.

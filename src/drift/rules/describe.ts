@@ -26,6 +26,9 @@ function describeDifference({ difference, lines }: RankedDifference): string {
   if (kind === 'job' && current !== null)
     return `${name}, which can kill the process, was ${healthy === null ? 'added' : 'changed'}`;
   if (current === REPLACED_DATA) return `the data of the last healthy run is missing: ${name} was emptied or replaced`;
+  if (kind === 'space') return `the file system at ${name} ${current === 'full' ? 'is full' : `has ${current}`}`;
+  if (kind === 'account' && healthy !== null && current !== null)
+    return `the UID, GID and groups of the account ${name} changed from \`${healthy}\` to \`${current}\``;
   const subject =
     kind === 'file' || kind === 'entry'
       ? name

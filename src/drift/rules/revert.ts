@@ -12,6 +12,7 @@ const MAX_CHANGES = 8;
 
 /** Plans how to revert a suspect, followed by a restart if the node needs one. */
 export function planRevert(suspect: Suspect, comparison: Comparison): Revert {
+  if (suspect.some(isMarkedDeliberate)) return { whyNot: 'its comment says that it is deliberate' };
   if (suspect.some(concernsEncryption))
     return { whyNot: 'it concerns encryption, and data may already have been written with the new setting' };
   const changes: Change[] = [];
@@ -24,6 +25,14 @@ export function planRevert(suspect: Suspect, comparison: Comparison): Revert {
   if (comparison.process === 'failing' || appliesAtStart) changes.push({ kind: 'control-unit', operation: 'restart' });
   return changes.length <= MAX_CHANGES ? { changes } : { whyNot: `reverting it takes more than ${MAX_CHANGES} steps` };
 }
+
+const KEEP_NOTE =
+  /\b(do not|don't|never) (remove|revert|undo|delete|change|touch|start)|\b(deliberate|intentional|on purpose)/i;
+
+/** Checks whether a firewall rule's comment, or a comment that was added with the edit, asks to keep the change. */
+const isMarkedDeliberate = ({ difference, lines }: RankedDifference): boolean =>
+  difference.current !== null &&
+  [difference.name, ...lines.flatMap(({ hunk }) => hunk.current)].some((text) => KEEP_NOTE.test(text));
 
 const concernsEncryption = ({ difference, lines }: RankedDifference): boolean =>
   /encrypt|master.?key/i.test(

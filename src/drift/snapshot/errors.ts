@@ -48,7 +48,7 @@ export function listErrors(collection: Collection, options: ErrorOptions): reado
 
 /** systemd's messages that say why a process ended or could not start, unlike those that only report the consequence. */
 const MANAGER_FATAL =
-  /Failed (at step|to (?!start))|process exited|OOM killer|timed out|bad unit file|unmet condition/i;
+  /Failed (at step|to (?!start))|process exited|OOM killer|timed out|bad unit file|unmet condition|refusing/i;
 
 const shorten = (text: string): string =>
   text.length <= MAX_MESSAGE_LENGTH

@@ -27,7 +27,7 @@ const WARNING_LEVEL = /\bWARN(ING)?\b|\[warn(ing)?\]|level"?[=:]"?warn/;
 const FATAL_LEVEL =
   /\b(FATAL|PANIC|CRITICAL)\b|\[(emerg|crit|alert)\]|\b(fatal( error)?|panic):|\bpanicked\b|level"?[=:]"?fatal/;
 const ERROR_WORDS =
-  /error|exception|traceback|\b(fatal|fail(ed|ure|s)?|denied|refused|cannot|can't|could not|couldn't|unable|invalid|unknown|unrecognized|no such|not (found|permitted)|no space|too many|out of memory|aborting|killed|timed out|bad|unmet)\b/i;
+  /error|exception|traceback|\b(fatal|fail(ed|ure|s)?|denied|refus(ed|ing)|cannot|can't|could not|couldn't|unable|invalid|unknown|unrecognized|no such|not (found|permitted)|no space|too many|out of memory|aborting|killed|timed out|bad|unmet)\b/i;
 
 /** The level of a line is near its start. Later words belong to the message. */
 const LEVEL_LENGTH = 80;

@@ -25,6 +25,13 @@ describe('a node and its own snapshots', () => {
     expect(compareFact({ kind: 'mode', name: '/b' }, context)).toBe('no-reference');
   });
 
+  it('reports a renumbered account, and not the files that lost their owner', () => {
+    const baseline = buildBaseline(withFacts({ 'account app': '1000:1000 app', 'owner /data': 'app:app' }));
+    const current = withFacts({ 'account app': '2000:1000 app', 'owner /data': 'UNKNOWN:app' });
+
+    expect(compare({ current, baseline }).map(getDifferenceKey)).toEqual(['account app']);
+  });
+
   it('compares a start file with the version that the process started with', () => {
     const edited = withConfig('workers 0');
 

@@ -102,6 +102,40 @@ describe('reverting the difference that explains a failure', () => {
     ]);
   });
 
+  it('blames a start command that runs another program, and not a line with the name of the unit', () => {
+    const comparison = comparisonWith({});
+    const dependencies = {
+      ...comparison.dependencies,
+      unit: 'app-7000',
+      startFiles: ['/srv/app/run.sh', '/srv/app/bin/app'],
+    };
+    const differences = [
+      edited('/srv/app/run.sh', ['exec bin/app'], ['exec bin/app-new']),
+      edited(DROP_IN, [], ['SyslogIdentifier=app-7000']),
+    ];
+    const errors = [fatal('app-7000.service: Main process exited, code=killed, status=11/SEGV')];
+    expect(diagnose({ dependencies, errors, differences })?.changes).toMatchObject([
+      { path: '/srv/app/run.sh' },
+      RESTART,
+    ]);
+  });
+
+  it('blames the directive that makes a unit invalid, and not the resulting state', () => {
+    const differences = [
+      differs('unit', 'LoadState', ['loaded', 'bad-setting']),
+      edited(DROP_IN, [], ['Nice=1', 'ExecStart=/bin/app']),
+    ];
+    const errors = [fatal('the unit cannot be started: LoadState=bad-setting')];
+    expect(diagnose({ errors, differences })?.changes).toMatchObject([{ edits: [{ new: 'anchor\nNice=1' }] }, RESTART]);
+  });
+
+  it('names a data disk without free inodes, although the process could log nothing', () => {
+    expect(diagnose({ differences: [differs('space', '/data', ['ok', 'no free inodes'])] })).toMatchObject({
+      claim: 'the file system at /data has no free inodes',
+      changes: undefined,
+    });
+  });
+
   it('stops a new job that can kill the process, but only after repeated kills', () => {
     const killed = {
       errors: [{ ...fatal('killed by signal SIGKILL, result signal'), source: 'exit status' }],
@@ -194,6 +228,19 @@ describe('changing nothing', () => {
     ['an error that the process survived', { ...fatal('a thread could not reach its peer'), isFatal: false }],
   ])('does not blame a setting for sharing a word with %s', (_, error) => {
     expect(diagnose({ errors: [error], differences: [edited(CONFIG, [], ['num-threads = 1'])] })).toBeNull();
+  });
+
+  it.each([
+    [RUNNING, added('nftables', 'inet filter input ip saddr 10.0.1.5 drop comment "Do not remove"')],
+    [
+      { errors: [fatal('cannot bind to no-such-host')] },
+      edited(CONFIG, [], ['# Broken on purpose', 'bind = no-such-host']),
+    ],
+  ])('names a change whose comment asks to keep it, but does not revert it', (state, difference) => {
+    expect(diagnose({ ...state, differences: [difference] })).toMatchObject({
+      advice: expect.stringContaining('deliberate'),
+      changes: undefined,
+    });
   });
 
   it('names a new encryption setting, but does not turn it off', () => {
