@@ -25,5 +25,5 @@ export function checkActionLimit(run: TicketRun, steps: readonly Step[]): string
   if (spent.acts + acts <= limits.acts) return null;
   return spent.acts >= limits.acts
     ? `the ticket has reached its limit of ${limits.acts} actions`
-    : `the plan needs ${acts} actions, but only ${limits.acts - spent.acts} of the ticket's limit of ${limits.acts} actions remain`;
+    : `the plan needs ${acts} actions, but the ticket has only ${limits.acts - spent.acts} left of its limit of ${limits.acts} actions`;
 }

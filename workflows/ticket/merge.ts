@@ -12,7 +12,7 @@ const canMerge = ({ phase, firstActAt, taken }: Ticket): boolean =>
  */
 export function requestMerge(run: TicketRun, into: TicketId): void {
   if (canMerge(run.ticket))
-    run.wish ??= { kind: 'merge', into, by: 'medic', reason: `merged into ${into}, which has the cause` };
+    run.wish ??= { kind: 'merge', into, by: 'medic', reason: `merged into ${into}, which covers the cause` };
 }
 
 /**

@@ -137,7 +137,7 @@ function handleFailedVerification(run: TicketRun, reason: string, samples: reado
   const last = samples.at(-1);
   const hasHelped = last?.causeGone === 'yes' && last.hasImproved;
   const message = hasHelped
-    ? `the repair removed its cause and stays in place, but some health checks still fail: ${reason}`
+    ? `the repair fixed the cause and stays in place, but some health checks still fail: ${reason}`
     : `the repair did not help: ${reason}`;
   if (getLastRepair(run)?.changes && !hasHelped) return run.transition('ineffective', message);
   run.recordObjection('proposal', message);

@@ -41,7 +41,7 @@ const describeNodeFailures = ({ servers, sentinels }: RedisState): string =>
   [...servers, ...sentinels]
     .map(({ name, reach }) => {
       if (!reach.known) return reach.reason;
-      return `${name}: ${reach.value.kind === 'answers' ? 'the node responds, but reports no data server that is responding' : reach.value.why}`;
+      return `${name}: ${reach.value.kind === 'answers' ? 'the node responds, but none of the data servers that it lists is responding' : reach.value.why}`;
     })
     .join('; ');
 

@@ -14,7 +14,7 @@ const REQUIRED_COMMANDS: readonly {
   {
     right: 'config|get',
     words: ['CONFIG', 'GET', 'maxmemory'],
-    for: 'changed settings and what would survive a restart',
+    for: 'changed settings and whether the data would survive a restart',
   },
   { right: 'slowlog|get', words: ['SLOWLOG', 'GET', '1'], for: 'which commands are slow' },
   { right: 'latency|latest', words: ['LATENCY', 'LATEST'], for: 'other sources of latency' },

@@ -20,7 +20,7 @@ export const ADVICE = {
   'resync-loop':
     "The logs of both servers say why each sync fails. Check the replica's disk and memory, the primary's ability to fork, client-output-buffer-limit, repl-timeout and repl-backlog-size.",
   'replica-buffer-limit':
-    "Raise the primary's client-output-buffer-limit for replicas above the writes during one whole sync.",
+    "Raise the primary's client-output-buffer-limit for replicas to hold all writes made during one full sync.",
   'replica-auth':
     "On the replica, set masterauth (and masteruser, with ACLs) to the primary's credentials with CONFIG SET, and add the same to its configuration file.",
   'sync-stuck':

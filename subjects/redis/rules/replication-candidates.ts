@@ -99,7 +99,7 @@ function describeSyncs(source: Server): string {
   const limit = getReplicaBufferLimit(source);
   const syncs = `${source.name} recently served ${source.lately?.fullSyncs ?? 0} full syncs`;
   if (!isRepeatingSyncs(source)) return syncs;
-  return `${syncs} and took about ${formatBytes(getBytesPerSync(source))} of writes for each; its client-output-buffer-limit for replicas is ${limit ? describeBufferLimit(limit) : 'unknown'}`;
+  return `${syncs} and received about ${formatBytes(getBytesPerSync(source))} of writes per sync; its client-output-buffer-limit for replicas is ${limit ? describeBufferLimit(limit) : 'unknown'}`;
 }
 
 const assessBufferLimit = (source: Server): ServerSignal => ({
@@ -130,7 +130,7 @@ function assessAuth(replica: Server, state: RedisState): ServerSignal {
   const why = explainAuthFailure(replica, state);
   return {
     isSo: why !== null,
-    words: why ?? `nothing shows that the login of ${replica.name} is rejected`,
+    words: why ?? `there is no sign that ${replica.name} is failing to authenticate`,
   };
 }
 
@@ -139,7 +139,7 @@ function assessStuckSync(replica: Server, state: RedisState): ServerSignal {
   const received = formatBytes(getLastInfo(replica)?.details?.receivedBytes ?? 0);
   return {
     isSo: why !== null && !isRepeatingSyncs(findUpstream(state, replica)),
-    words: why ? `the full sync of ${replica.name} ${why}, and ${received} has arrived` : 'no full sync is stuck',
+    words: why ? `the full sync of ${replica.name} ${why} (${received} received so far)` : 'no full sync is stuck',
   };
 }
 

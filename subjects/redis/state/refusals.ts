@@ -23,7 +23,7 @@ export function getWriteRefusal(server: Server): RefusedWrites | null {
   const set = settings.known ? settings.value : {};
   const isFull = memory.maxBytes > 0 && memory.usedBytes >= memory.maxBytes && memory.policy === 'noeviction';
   if (got && got.OOM > 0 && memory.usedBytes < NEARLY_FULL_SHARE * memory.maxBytes)
-    return { kind: 'memory', words: `${got.OOM} commands recently exceeded the memory limit (OOM)` };
+    return { kind: 'memory', words: `${got.OOM} commands were recently rejected for lack of memory (OOM)` };
   if (isFull || (got && got.OOM > 0))
     return {
       kind: 'memory',

@@ -27,8 +27,8 @@ function buildRemovalAction(name: string, kind: HostFaultKind, what: string): Ac
     if (found) return yes(`the ${what} disrupts traffic between members: ${found.evidence}`);
     const { obstacles, doubt } = checkHostFaults(state, getTargetNode(target), kind);
     if (obstacles.length === 0 && doubt !== null) return unknown(doubt);
-    const shown = obstacles.map((one) => `; \`${one.name}\` is`).join('');
-    return no(`the targeted ${what} is not shown to disrupt traffic between cluster members${shown}`);
+    const shown = obstacles.map((one) => `; \`${one.name}\` does disrupt that traffic`).join('');
+    return no(`there is no evidence that the targeted ${what} disrupts traffic between cluster members${shown}`);
   };
   return {
     name,

@@ -42,7 +42,7 @@ function assessProcesses(facts: TikvFacts, wrong: ProcessStatus['state']): Asses
   if (!hosts.value) return assessByHeartbeats(facts) ?? open(0.2, hosts.why);
   const hit = [...hosts.value].filter(([, { state }]) => state === wrong);
   if (hit.length === 0)
-    return refuted(`the host shows none of the ${hosts.value.size} nodes as ${wrong}`, {
+    return refuted(`none of the ${hosts.value.size} nodes has the process status "${wrong}"`, {
       against: [hosts.id, ...(host ? [] : [getEvidenceId(facts, buildStoresQuery())])],
     });
   return open(0.4, hit.map(([node, status]) => `${node} ${describeProcessStatus(status)}`).join(', '), {

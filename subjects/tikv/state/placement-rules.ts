@@ -27,7 +27,7 @@ export function describeUnmetRules(demands: readonly PlacementDemand[], stores: 
     const domains = countFailureDomains(matching, isolation);
     if (domains >= count) return [];
     const level = isolation.at(-1);
-    return `${wants}, each in another ${level} (isolation_level), but the number of ${level} values that qualify is ${domains}`;
+    return `${wants}, each in a different ${level} (isolation_level), but the number of ${level} values that qualify is ${domains}`;
   });
 }
 

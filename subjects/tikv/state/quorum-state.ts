@@ -123,7 +123,7 @@ function pdToQuorumMember(member: PdMember): Member {
     impaired: describePdImpairment(member),
     ...getDownFlag(member.witness),
     ...(hasLostData && {
-      unsafeStart: `${member.name} has lost its data, so it could vote twice: restore its data directory first`,
+      unsafeStart: `${member.name} has lost its data, so it could vote twice in one Raft election: restore its data directory first`,
     }),
   };
 }

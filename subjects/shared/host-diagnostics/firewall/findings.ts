@@ -103,5 +103,5 @@ function describeCounter({ status }: EvaluatedHit, growth: number | null): strin
   if (status !== 'blocks') return 'no packet counter shows whether the rule affects the connection';
   return growth === null
     ? "the rule matches the connection's packets"
-    : "the rule is the next one that would drop the connection's packets";
+    : "the rule would drop the connection's packets if an earlier rule did not drop them first";
 }
