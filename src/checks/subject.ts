@@ -79,7 +79,7 @@ function summarizeChecks(state: unknown): string {
       .filter((check) => (verdicts.find((one) => check[one]) ?? 'passing') === verdict)
       .map(({ id }) => id);
     const names = `${ids.slice(0, MAX_NAMED_CHECKS).join(', ')}${ids.length > MAX_NAMED_CHECKS ? ', …' : ''}`;
-    const label = verdict === 'preexisting' ? 'with a latent risk that was always there' : verdict;
+    const label = verdict === 'preexisting' ? 'with a latent risk present since monitoring began' : verdict;
     return ids.length === 0 ? [] : [`${ids.length} ${label}${verdict === 'passing' ? '' : ` (${names})`}`];
   });
   if (results.length < all.length) parts.push(`${all.length - results.length} without data`);

@@ -38,7 +38,7 @@ const Undo = z
   .describe('an undo entry')
   .refine((undo) => Object.keys(undo).length === 1, {
     error:
-      'must have exactly one of `run`, `play`, `needless` (nothing to roll back) or `impossible`; the last two take the reason',
+      'must have exactly one of `run`, `play`, `needless` (nothing to roll back) or `impossible`; for `needless` and `impossible`, give the reason as the value',
   });
 
 const STEP_KIND_ERROR = 'must have exactly one of `check`, `run`, `play`, `action` or `change`';
@@ -106,7 +106,7 @@ const Probe = z
   })
   .describe('a probe')
   .refine(({ query, difference }) => /^diff GET \/.*\?fact=/.test(query) === (difference !== undefined), {
-    error: 'must have `difference` if, and only if, its query asks the `diff` API about a fact',
+    error: 'must have `difference` if `query` is like `diff GET /...?fact=...`, and must not have it otherwise',
   });
 
 export const PlaybookSchema = z

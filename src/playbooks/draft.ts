@@ -48,12 +48,13 @@ export async function draftPlaybook(ticket: Ticket, deps: DraftDeps): Promise<Pl
   const state = ticket.evidence.findLast(({ call, host }) => call === null && host === 'picture');
   const nodes = state ? deps.subject.nodes?.(JSON.parse(await deps.readBody(state))) : [];
   const node = nodes?.find(({ name }) => name === cause.target);
-  if (!node || changes.some(({ target }) => target !== node.name)) return unsuitable('it is not about a single node');
+  if (!node || changes.some(({ target }) => target !== node.name))
+    return unsuitable('its cause and steps do not all target the same node');
   const found = await findDifference(ticket, { probe, node: node.name }, deps);
   const typed = changes.map(({ change }) => change);
   const difference = found && getDifferenceValues(found, typed);
   if (getProbedFact(probe.call) !== null && !difference)
-    return unsuitable('no comparison shows the fact that it probes');
+    return unsuitable('no `diff` result on the ticket shows the difference that its probe tests for');
   const repair = { probe, difference, changes: typed };
   const json = JSON.stringify([describeCall(probe.call), repair]);
   if (json.includes('{{')) return unsuitable('it contains `{{`, which a playbook would read as a placeholder');

@@ -70,7 +70,7 @@ export async function saveDraft(folder: string, draft: PlaybookDraft): Promise<P
 export async function acceptDraft(folder: string, { name, file }: LoadedPlaybook): Promise<string> {
   const accepted = join(folder, `${name}.yaml`);
   await copyFile(file, accepted, constants.COPYFILE_EXCL).catch(({ code, message }: NodeJS.ErrnoException) => {
-    const why = code === 'EEXIST' ? `${accepted} already exists. Remove it first, or delete the draft.` : message;
+    const why = code === 'EEXIST' ? `${accepted} already exists. Remove that file, or delete the draft.` : message;
     throw new MedicError('MEDIC_USAGE', `cannot accept ${name}: ${why}`);
   });
   await rm(file);

@@ -80,7 +80,7 @@ function validatePlaceholders({ steps, parameters }: PlaybookDefinition): string
     if (unknown)
       return `step ${at + 1}: \`{{${unknown}}}\` is neither a parameter nor one of ${TARGET_FACTS.join(', ')}`;
     const text = commands.flatMap(listPlaceholders).find((name) => parameters[name]?.type === 'text');
-    if (text) return `step ${at + 1}: \`{{${text}}}\` has type text, which is only allowed in \`variables\``;
+    if (text) return `step ${at + 1}: \`{{${text}}}\` is a text parameter, which is only allowed in \`variables\``;
     const later = listPlaceholders(describe ?? '').find((name) => parameters[name]?.from !== undefined);
     if (later) return `step ${at + 1}: \`describe\` is shown before \`{{${later}}}\` is known: remove that placeholder`;
   }
@@ -93,5 +93,5 @@ function validateProbedPlaceholders({ probe, claim, steps, parameters }: Playboo
   );
   if (unknown) return `\`{{${unknown}}}\` is neither a parameter nor one of ${TARGET_FACTS.join(', ')}`;
   const text = listPlaceholders(probe?.query ?? '').find((name) => parameters[name]?.type === 'text');
-  return text ? `probe: \`{{${text}}}\` has type text, which is not allowed in a query` : null;
+  return text ? `probe: \`{{${text}}}\` is a text parameter, which is not allowed in a query` : null;
 }

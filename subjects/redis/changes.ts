@@ -14,7 +14,7 @@ const SERVER_ROLES = ['primary', 'replica', 'unknown'];
 /** The typed changes that go through Redis commands. */
 export const REDIS_CHANGES: ChangeSupport<RedisState> = {
   getSettingAccess(_, node, name) {
-    if (UNSAFE_SETTING.test(name)) return { refusal: `a change of ${name} could overwrite files or lock Medic out` };
+    if (UNSAFE_SETTING.test(name)) return { refusal: `changing ${name} could overwrite files or lock Medic out` };
     // Replace digits for this check only. Setting names may contain digits, but the classifier accepts only letters and
     // hyphens in a read-only `CONFIG GET`.
     if (classifyRedisCommand(['CONFIG', 'GET', name.replaceAll(/\d/g, 'x')], node).kind !== 'read')

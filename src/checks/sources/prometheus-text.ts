@@ -68,7 +68,7 @@ function getWantedLinePattern(wanted: ReadonlySet<string>): RegExp {
 function throwTooLarge(name: string): never {
   throw new Unknown(
     'invalid',
-    `${name} was dropped, because the metrics in use have more than ${MAX_KEPT_SERIES} series`,
+    `${name} was dropped, because the metrics that checks use have more than ${MAX_KEPT_SERIES} series in total`,
   );
 }
 

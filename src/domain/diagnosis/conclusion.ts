@@ -96,8 +96,14 @@ function validateExpected(
   const targets = new Set(recognised.map((e) => e.target));
   const beyond = broken.filter((v) => v.target !== null && !targets.has(v.target) && v.severity !== 'critical');
   const reasons = [
-    ...(own ? [] : [`not expected: the cluster state shows no ${expectation}${target ? ` of ${target}` : ''}`]),
-    ...(critical.length > 0 ? [`not expected, because the violation is critical: ${joinMessages(critical)}`] : []),
+    ...(own
+      ? []
+      : [
+          `cannot close as expected behaviour: the cluster state has no ${expectation}${target ? ` of ${target}` : ''}`,
+        ]),
+    ...(critical.length > 0
+      ? [`cannot close as expected behaviour, because the violation is critical: ${joinMessages(critical)}`]
+      : []),
     // Add an objection that lists the unexplained violations only if the cited condition, such as a planned stop, was
     // really found in the cluster state.
     ...(own && beyond.length > 0 ? [`${expectation} does not explain: ${joinMessages(beyond)}`] : []),

@@ -29,11 +29,11 @@ export function listProbeObjections({ faultWhen }: Probe, { own, peer }: ProbeCh
     return [`the probe gave no usable result (${describeRun(own)}), so it cannot show the fault; see ${id}`];
   if (own.showsFault === 'no')
     return [
-      `the probe does not show the fault now (${describeRun(own)}): it is not true that it ${describeCondition(faultWhen)}; see ${id}`,
+      `the probe does not show the fault now (${describeRun(own)}): the fault is present only if the probe's query ${describeCondition(faultWhen)}; see ${id}`,
     ];
   if (peer.kind === 'compared' && peer.run.showsFault === 'yes')
     return [
-      `the probe also shows the fault on ${peer.name}, which is healthy (${describeRun(peer.run)}), so what it tests does not explain the symptom`,
+      `the probe also shows the fault on ${peer.name}, which is healthy (${describeRun(peer.run)}), so the condition that the probe tests does not explain the symptom`,
     ];
   return [];
 }

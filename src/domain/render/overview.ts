@@ -207,7 +207,7 @@ function describeNextAction(ticket: Ticket): string {
   if (errand?.unrouted) return 'Handle this yourself, then close the ticket.';
   if (errand) return 'Fix the problem yourself, or give Medic a hint so that it tries again.';
   if (isAboutRisk(violations))
-    return 'Remove the risk. If it is intended, close the ticket: Medic then stays quiet until the check has passed and fails again.';
+    return 'Remove the risk. If it is intended, close the ticket: Medic then opens a new ticket only if the check passes and later fails again.';
   if (listAdvice(ticket).length > 0) return 'Follow the advice, or give Medic a hint so that it tries again.';
   const target = getTicketTarget(ticket);
   const place = target === null || target === CLUSTER ? ticket.subject : target;

@@ -23,7 +23,7 @@ export function checkHostChange(change: Change, site: ChangeSite, limits: PathLi
     case 'set-sysctl':
       return TUNABLE.test(change.name) && !NOT_TUNABLE.test(change.name)
         ? null
-        : forbid(`${change.name} is not a tuning parameter that can be restored`);
+        : forbid(`${change.name} is not one of the kernel tuning parameters that Medic may change`);
     case 'set-process-limit':
       return RESOURCES.includes(change.resource) ? null : reject(`the resource must be one of ${RESOURCES.join(', ')}`);
     default:

@@ -65,7 +65,7 @@ function checkProtectedPath(
     SYSTEM_PATHS.some(reaches) ||
     (isDeep && SYSTEM_DIRECTORY.test(path))
   )
-    return forbid(`${path} is or contains a secret, an account file or a part of the system`);
+    return forbid(`${path} is or contains a secret, an account file or operating system files`);
   return null;
 }
 
@@ -86,7 +86,7 @@ function checkMode(change: PathChange, paths: readonly string[], site: ChangeSit
     return forbid(`the mode ${change.mode} would let a program run as another user`);
   const mayBeData = findOverlap(paths, site) !== undefined || (site.hasUnknownData && !paths.includes('/tmp'));
   return mode & WORLD_WRITABLE && mayBeData
-    ? forbid(`the mode ${change.mode} could let every user write to data`)
+    ? forbid(`the mode ${change.mode} could let every user write to the service's data`)
     : null;
 }
 
@@ -125,5 +125,5 @@ function checkData(
   );
   return unknown === undefined
     ? null
-    : forbid(`${unknown} could be data, because the data directories on ${site.host} are not all known`);
+    : forbid(`${unknown} could hold service data, because the data directories on ${site.host} are not all known`);
 }

@@ -35,7 +35,7 @@ export function checkConstruct(node: bash.SyntaxNode): Refusal | null {
 }
 
 function checkParameter({ prefix, parameter, operation, text }: bash.ParameterExpansionPart): Refusal | null {
-  if (prefix === '!') return createDynamicRefusal(`\`${text}\` evaluates the value of a variable as a name`);
+  if (prefix === '!') return createDynamicRefusal(`\`${text}\` uses a variable's value as a variable name`);
   if (operation?.type === 'Transform')
     return createDynamicRefusal(`\`${text}\` may evaluate the value of a variable as code`);
   if (operation?.type === 'Unknown') return createParseRefusal(`\`${text}\` cannot be parsed`);

@@ -25,7 +25,7 @@ export const raiseBufferLimit: Action<RedisState> = {
     if (!isInResyncLoop(state, server)) return no(`${server.name} is not repeating full syncs`);
     return getRaisedBufferLimit(server)
       ? yes(`${server.name} keeps repeating full syncs, and its host has memory for a larger buffer`)
-      : no(`the limit of ${server.name} is unknown or disabled, or its host has no memory for a larger buffer`);
+      : no(`the replica buffer limit on ${server.name} is unknown or disabled, or the host lacks memory to raise it`);
   },
   call: (target, state) => buildSetLimitCall(state, target, getRaisedBufferLimit),
   inverse: (state, target) => ({

@@ -57,13 +57,16 @@ export function checkResetIsSafe(state: RedisState, view: SentinelView): CheckVe
   if (/[*?[\]\\]/.test(name)) return no(`SENTINEL RESET would treat the name ${name} as a pattern`);
   const isPrimaryUp = flags.join() === 'master' && listPrimaries(state, set).some((one) => one.name === primary);
   if (!isPrimaryUp)
-    return no(`the primary of ${name} is down or being replaced, so ${sentinel.name} would lose its replicas`);
+    return no(
+      `the primary of ${name} is down or being replaced, so a reset would make ${sentinel.name} forget the replicas`,
+    );
   const unlinked = listServersInSet(state, set).find(
     (server) => server.name !== primary && !(server.info.known && server.info.value.primary?.isUp),
   );
-  if (unlinked) return no(`${unlinked.name} is not replicating, and ${sentinel.name} would forget that server`);
+  if (unlinked)
+    return no(`${unlinked.name} is not replicating, and a reset would make ${sentinel.name} forget that server`);
   const dead = state.sentinels.find(isUnresponsive);
   return dead
-    ? no(`${dead.name} is not responding, and ${sentinel.name} would forget that node too`)
+    ? no(`${dead.name} is not responding, and a reset would make ${sentinel.name} forget that Sentinel too`)
     : yes(`${sentinel.name} lists dead Sentinels, and the primary of ${name} is up`);
 }

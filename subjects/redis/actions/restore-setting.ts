@@ -37,5 +37,5 @@ export function isChanged(state: RedisState, target: Target): CheckVerdict {
   const change = findSettingChange(state, target);
   return change
     ? yes(`${target} changed from \`${change.was}\` to \`${change.now}\``)
-    : no(`${target} has the value that Medic first saw`);
+    : no(`${target} has the same value as when Medic first read it`);
 }

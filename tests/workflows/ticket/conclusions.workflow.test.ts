@@ -90,8 +90,8 @@ describe('the conclusion that a violation is expected', () => {
     expect(now.brief).toContain('nothing was accepted');
     expect(refusals).toEqual([
       'an `expected` conclusion must specify an expectation: planned-stop, cold-start or even-by-score',
-      'not expected: the cluster state shows no planned-stop of tikv-2',
-      'not expected: the cluster state shows no cold-start of tikv-2',
+      'cannot close as expected behaviour: the cluster state has no planned-stop of tikv-2',
+      'cannot close as expected behaviour: the cluster state has no cold-start of tikv-2',
     ]);
   });
 

@@ -104,19 +104,19 @@ describe('a conclusion that the state is expected', () => {
       'is not in the cluster state',
       planned,
       { broken: [DOWN] },
-      'not expected: the cluster state shows no planned-stop of tikv-2',
+      'cannot close as expected behaviour: the cluster state has no planned-stop of tikv-2',
     ],
     [
       'names a different expectation than the cluster state shows',
       claim('expected', { expectation: 'cold-start' }),
       { expected: [STOPPED] },
-      'not expected: the cluster state shows no cold-start of tikv-2',
+      'cannot close as expected behaviour: the cluster state has no cold-start of tikv-2',
     ],
     [
       'concerns a different member than the ticket',
       planned,
       { expected: [{ ...STOPPED, target: 'tikv-3' }] },
-      'not expected: the cluster state shows no planned-stop of tikv-2',
+      'cannot close as expected behaviour: the cluster state has no planned-stop of tikv-2',
     ],
     [
       'leaves another violation unexplained',
@@ -134,7 +134,7 @@ describe('a conclusion that the state is expected', () => {
       'would dismiss a critical violation',
       planned,
       { broken: [DOWN, violation('regions-have-leader', null, 'critical')], expected: [STOPPED] },
-      'not expected, because the violation is critical: all: regions-have-leader',
+      'cannot close as expected behaviour, because the violation is critical: all: regions-have-leader',
     ],
   ])('is rejected when it %s', (_, step, part, expectedText) => {
     expect(getValidationResult(step, part)).toBe(expectedText);
