@@ -21,7 +21,7 @@ export type AuthoriseDeps = Pick<PolicyDecisionDeps, 'policy' | 'authority' | 'n
  * the commands but not all the facts shown with them.
  */
 const OUTDATED_REQUEST_REASON =
-  'an older Medic version requested this approval, and its approvals do not cover every fact shown to the approver, so the plan must be approved again';
+  'the plan must be approved again: an older Medic version requested this approval, and approvals in that version did not cover every fact shown to the approver';
 
 /** Validity period of an approval that has no expiry time. */
 const DEFAULT_VALIDITY_MS = 15 * 60_000;

@@ -103,7 +103,7 @@ async function checkStepEffect(
     if (effect) return effect;
     return found.isAccepted
       ? { verdict: 'yes', reason: 'the service accepted the call' }
-      : { verdict: 'unknown', reason: 'only a response shows whether the call took effect' };
+      : { verdict: 'unknown', reason: 'Medic cannot tell whether the call took effect' };
   }
   const action = context.subject.actions.find((a) => a.name === plan.action);
   if (!action)

@@ -122,7 +122,7 @@ async function runAsTicket(
   const printWait = (event: TimelineEvent) => {
     if (event.type === 'waited')
       screen.err(
-        `${ticket} will report ${event.why} at ${formatUtcTime(event.until)}; the ticket keeps running if you exit`,
+        `${ticket} is waiting until ${formatUtcTime(event.until)} (${event.why}); the ticket keeps running if you exit`,
       );
   };
   await followTimeline(book, ticket, { print: printWait }, { until: (phase) => phase === 'escalated' });

@@ -27,7 +27,7 @@ export function chooseTimingProfile(
   if (!isUsualProfile)
     return {
       profile,
-      why: `${slowdownText}. Keeping --profile fast, but the lab may fail without a fault; --profile real has longer timeouts`,
+      why: `${slowdownText}. Keeping --profile fast, but the lab may fail even if no fault is injected; --profile real has longer timeouts`,
     };
   return {
     profile: 'real',

@@ -171,7 +171,7 @@ async function dryRunSteps(
     if (actions.length === 0)
       throw new MedicError(
         'MEDIC_USAGE',
-        `${fleetSubject.name} has no playbook ${name} that can be dry-run; one with a probe cannot`,
+        `${fleetSubject.name} has no playbook ${name} that can be dry-run; a playbook with a probe has no dry run`,
       );
     const clusterState = await open.observer.observe('placement');
     const steps: DryRunStepResult[] = [];

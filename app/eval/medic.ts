@@ -121,7 +121,7 @@ function createRunningOperator({ client, type, site, book, archive, stop }: Oper
     async getTotals() {
       const tickets = await pollUntil(pollTickets, (all) => all !== null, { withinMs: 10 * POLL_MS, everyMs: POLL_MS });
       if (!tickets)
-        throw new Error('Medic did not return its ticket list after the period in which the service must stay healthy');
+        throw new Error('Medic did not return its ticket list at the end of the trial');
       await archiveUnfinished(tickets, { book, archive });
       return { tickets: tickets.length, acts: tickets.reduce((sum, { spent }) => sum + spent.acts, 0) };
     },

@@ -41,7 +41,7 @@ async function assertExclusiveCreate(location: string): Promise<void> {
   await objects.create(STORE_MARKER.name, STORE_MARKER.text);
   if (await objects.create(STORE_MARKER.name, ''))
     throw workerSetupError(
-      `${location} lets two workers create the same object: use a store that supports \`If-None-Match\``,
+      `${location} does not support atomic create-if-absent: use a store that supports \`If-None-Match\``,
     );
 }
 

@@ -48,7 +48,7 @@ export async function prepareHostChange(request: HostChangeRequest, signal?: Abo
   const { change, target, host, data, folder, earlier, self } = request;
   const limits = { self, confinedTo: host.control?.confinedTo };
   const unit = findUnit(request, change.kind === 'control-unit' ? change.unit : undefined);
-  if (change.kind === 'set-process-limit' && !unit) return reject(`the unit of ${target} is not known`);
+  if (change.kind === 'set-process-limit' && !unit) return reject(`${target} has no known systemd unit`);
   const draft: ChangeSite = {
     host: host.name,
     sudo: host.control?.sudo ?? false,

@@ -221,7 +221,7 @@ class CheckRound implements TermContext {
     if (!isPartial) return undefined;
     const scope = { ...this.createScope(node), getTerm: (term: Term) => getProjectedValue(term, getState(term)) };
     return catchUnknown(() => when.evaluate(scope)) === true
-      ? new Unknown('waiting', 'too little time was observed: the check would fail if the values went on like this')
+      ? new Unknown('waiting', 'the window is not full yet, but the check would fail if this trend continued')
       : undefined;
   }
 

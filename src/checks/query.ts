@@ -21,7 +21,7 @@ export const CHECK_CLASSIFIERS: readonly HttpClassifier[] = (['GET', 'POST', 'PU
     api: CHECKS_API,
     method,
     path: /^\//,
-    classify: () => (method === 'GET' ? READ : { kind: 'forbidden', reason: 'a check can only be evaluated' }),
+    classify: () => (method === 'GET' ? READ : { kind: 'forbidden', reason: 'checks accept only GET requests' }),
   }),
 );
 

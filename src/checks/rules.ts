@@ -152,7 +152,7 @@ function buildCheckCandidate(
     isSymptom: true,
     advice:
       failure.advice ??
-      `Run \`medic check run ${check.id}\` to see the current values, and find out what changed them.`,
+      `Run \`medic check run ${check.id}\` to see the current values, then find out why they changed.`,
     assess(facts) {
       const fresh = getFreshResult(failing, facts);
       if (!fresh) return { ...OPEN, because: `${describeFailure(failure)}; it could not be evaluated again` };

@@ -28,7 +28,7 @@ const SampleSchema = z
       .record(
         z.string(),
         z.union([Verdict, z.record(z.string(), Verdict)], {
-          error: `must be one of ${VERDICTS.join(', ')}, or that for each node`,
+          error: `must be one of ${VERDICTS.join(', ')}, or a mapping from node names to those values`,
         }),
       )
       .default({})
@@ -45,7 +45,7 @@ const TestSchema = z
       .describe('The subject whose checks are tested. It may be omitted if there is only one.'),
     start: z.iso.datetime({ offset: true }).optional().describe('The time of `at: 0s`, for now() and age().'),
     roles: z.record(z.string(), z.string()).default({}).describe('The role of each node.'),
-    samples: z.array(SampleSchema).min(1).max(10_000).describe('The samples, in the order of their time.'),
+    samples: z.array(SampleSchema).min(1).max(10_000).describe('The samples, in chronological order.'),
   })
   .describe('a test');
 

@@ -144,5 +144,5 @@ async function saveTests(file: string, tests: readonly unknown[], screen: Screen
   }).catch((error: Error) => {
     throw new MedicError('MEDIC_USAGE', `cannot write ${file}: ${error.message}`, 'Choose another file for --save.');
   });
-  screen.err(`Saved the samples to ${file}. Read the file before you commit it, because it contains the responses.`);
+  screen.err(`Saved the samples to ${file}. It contains your service's responses, so review it before committing.`);
 }

@@ -44,7 +44,7 @@ export function addCheckCommands(parent: ParentCommand, { screen, done }: Comman
     });
   check
     .command('values [text]')
-    .description('Read the sources now, and list the values that a check can use, or those that contain a text')
+    .description('Read the data sources now and list the values that checks can use, optionally filtered by text')
     .addOption(subjectOption())
     .option('--node <name>', 'The node to read (default: the first node of each role)')
     .addOption(configOption())

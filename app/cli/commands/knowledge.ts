@@ -27,7 +27,7 @@ export function addKnowledgeCommands(parent: ParentCommand, { screen, done }: Co
     });
   knowledge
     .command('check [name]')
-    .description('Find unreadable or edited documents and causes without evidence; exit 3 if a fix is needed')
+    .description('Find unreadable or edited documents and causal claims without evidence; exit 3 if a fix is needed')
     .addOption(configOption())
     .addOption(homeOption())
     .addOption(jsonOption())

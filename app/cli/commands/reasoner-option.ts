@@ -27,7 +27,7 @@ function parseWhatIfReasoner(text: string): Reasoner {
   const reasoner = parseReasoner(text);
   if (reasoner.kind !== 'recorded') return reasoner;
   throw new InvalidArgumentError(
-    'Expected `rules`, `claude` or `claude:MODEL`. The recording is already used by default.',
+    'Expected `rules`, `claude` or `claude:MODEL`. To use the recorded answers, omit this option.',
   );
 }
 

@@ -149,5 +149,5 @@ function describeCaveat({ ruling, rate }: PolicyEvaluation, { missing }: KnownRu
   if (ruling.kind !== 'pre-approved' || rate === null || missing.length === 0) return null;
   const named = missing.slice(0, MAX_LISTED_TICKETS).join(', ');
   const more = missing.length > MAX_LISTED_TICKETS ? ` and ${missing.length - MAX_LISTED_TICKETS} more` : '';
-  return `unless its rate limit was reached: the actions of ${named}${more} are not known here`;
+  return `unless its rate limit was reached: the actions taken in ${named}${more} could not be counted`;
 }

@@ -53,7 +53,7 @@ export function evaluateSeries({ name, points }: Series, { at, objectives }: Dep
   const bad = HIGHER_IS_WORSE.test(name) ? 1 : LOWER_IS_WORSE.test(name) ? -1 : 0;
   if (!isSignificant(shift)) return buildVerdict('well', `no clear change: ${describeShift(shift)}`);
   if (bad === 0)
-    return buildVerdict('unknown', `${describeShift(shift)}; define an objective to show which direction is worse`);
+    return buildVerdict('unknown', `${describeShift(shift)}; define an objective to say if higher or lower is worse`);
   if (bad * shift.z < 0) return buildVerdict('well', `better: ${describeShift(shift)}`);
   return hasRegressedBeforeDeploy(values(before), bad)
     ? buildVerdict('unknown', `${describeShift(shift)}, but the metric was already getting worse before the deploy`)

@@ -73,9 +73,9 @@ function translateNodeField(translation: Translation, { root, keys }: Path): str
 function explainUnknownName({ vocabulary, outerVariables }: Translation, root: Path['root']): string {
   const name = root.args;
   if (outerVariables.includes(name))
-    return `The loop variable \`${name}\` cannot be used in a function over time or nodes. Loop over the function's result instead.`;
+    return `The loop variable \`${name}\` cannot be used inside a function that aggregates over time or across nodes. Loop over the function's result instead.`;
   if (name === 'params') return '`params` needs the name of a parameter, as in `params.limit`.';
   if (/\w-$/.test(root.input.slice(0, root.start)))
-    return `\`${name}\` is not a source. If the \`-\` before it is part of a field's name, write \`_\` instead.`;
+    return `\`${name}\` is not a source. If the preceding \`-\` is part of a field name, replace the \`-\` with \`_\`.`;
   return `\`${name}\` is not a source. ${suggestName(name, [...vocabulary.sources.keys()])}`;
 }

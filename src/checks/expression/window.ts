@@ -76,7 +76,7 @@ export function advanceWindow(
   }
   const [first] = series;
   if (!first) {
-    const needed = term.kind === 'baseline' ? 'samples from a quarter of its window' : 'two samples';
+    const needed = term.kind === 'baseline' ? 'samples spanning 25% of its window' : 'two samples';
     throw new Unknown('waiting', `${term.kind}() needs ${needed}`);
   }
   if (term.kind === 'quantile') return estimateQuantile(term.quantile, series);

@@ -70,7 +70,7 @@ function limitCount<T>(
 ): readonly T[] {
   const extra = items[max];
   if (extra === undefined) return items;
-  const message = `A subject can have at most ${max} ${what}. This one and the later ones are skipped.`;
+  const message = `A subject can have at most ${max} ${what}. This entry and all later entries are skipped.`;
   mistakes.push(buildMistake(getEntry(extra), getEntry(extra).yaml.getPosition([]), message));
   return items.slice(0, max);
 }

@@ -15,7 +15,7 @@ describe('the timing profile of a new lab', () => {
     });
     expect(chooseTimingProfile({ profile: 'fast' }, 3)).toEqual({
       profile: 'fast',
-      why: 'this machine is too busy: everything takes 3.0 times as long. Keeping --profile fast, but the lab may fail without a fault; --profile real has longer timeouts',
+      why: 'this machine is too busy: everything takes 3.0 times as long. Keeping --profile fast, but the lab may fail even if no fault is injected; --profile real has longer timeouts',
     });
   });
 

@@ -264,7 +264,7 @@ describe('a what-if run with a different policy', () => {
   it('notes when unavailable tickets could have used up the rate limit', async () => {
     const { notes } = await run({ turn: 1, rule: await buildReevaluation({}, ['tikv/0']) });
     expect(notes).toEqual([
-      '#1 is pre-approved unless its rate limit was reached: the actions of tikv/0 are not known here',
+      '#1 is pre-approved unless its rate limit was reached: the actions taken in tikv/0 could not be counted',
     ]);
   });
 
