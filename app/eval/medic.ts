@@ -120,8 +120,7 @@ function createRunningOperator({ client, type, site, book, archive, stop }: Oper
     },
     async getTotals() {
       const tickets = await pollUntil(pollTickets, (all) => all !== null, { withinMs: 10 * POLL_MS, everyMs: POLL_MS });
-      if (!tickets)
-        throw new Error('Medic did not return its ticket list at the end of the trial');
+      if (!tickets) throw new Error('Medic did not return its ticket list at the end of the trial');
       await archiveUnfinished(tickets, { book, archive });
       return { tickets: tickets.length, acts: tickets.reduce((sum, { spent }) => sum + spent.acts, 0) };
     },
