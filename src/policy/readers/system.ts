@@ -38,7 +38,7 @@ export const SYSTEM_READERS: Readonly<Record<string, ReadOnlySpec>> = {
   },
   du: {
     flags: 'abchklmsxS0',
-    longs: ['summarize', 'human-readable', 'total', 'apparent-size', 'all', 'one-file-system', 'bytes'],
+    longs: ['summarize', 'human-readable', 'total', 'apparent-size', 'all', 'one-file-system', 'bytes', 'inodes'],
     values: { 'd B max-depth block-size exclude threshold t': 'text' },
     operands: ['place'],
     harmless: true,

@@ -28,6 +28,7 @@ describe('command classification', () => {
     'df --output=avail -B1M /',
     'du -s -B1M /',
     'du -sh /data',
+    'du --inodes -d 3 /data',
     'ss -tlnp',
     'free -m; uptime; nproc',
     'iptables -L -n -v',
