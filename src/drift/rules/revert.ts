@@ -97,7 +97,9 @@ function revertDifference(ranked: RankedDifference, { dependencies }: Comparison
         name.startsWith('/') ? { kind: 'move', path: name } : { kind: 'control-unit', unit: name, operation: 'stop' },
       );
     case 'mount':
-      return one(revertMount(ranked.difference));
+      return healthy === null && dependencies.dataDirs.some((directory) => isWithin(directory, name))
+        ? { whyNot: "the new file system may now hold the node's data" }
+        : one(revertMount(ranked.difference));
     case 'attribute': {
       const added = (['i', 'a'] as const).filter((flag) => current !== 'none' && current?.includes(flag));
       return { changes: added.map((attribute) => ({ kind: 'set-attribute', path: name, attribute, on: false })) };

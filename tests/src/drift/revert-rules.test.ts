@@ -158,15 +158,17 @@ describe('reverting the difference that explains a failure', () => {
     ]);
   });
 
-  it('unmounts a file system that hides the data', () => {
-    const differences = [
-      differs('entry', '/data/app', ['directory', REPLACED_DATA]),
-      differs('mount', '/data/app', [null, 'tmpfs tmpfs rw']),
-    ];
-    expect(diagnose({ errors: [fatal('/data/app/db: No such file or directory')], differences })?.changes).toEqual([
-      { kind: 'mount', path: '/data/app', operation: 'unmount' },
+  it('unmounts a new file system that hides the logs, but not one at the data directory', () => {
+    const revert = (path: string) =>
+      diagnose({
+        errors: [fatal(`${path}/file: No space left on device`)],
+        differences: [differs('space', path, ['ok', 'full']), differs('mount', path, [null, 'tmpfs tmpfs rw'])],
+      });
+    expect(revert('/srv/app/log')?.changes).toEqual([
+      { kind: 'mount', path: '/srv/app/log', operation: 'unmount' },
       RESTART,
     ]);
+    expect(revert('/data')).toMatchObject({ cause: 'space-changed', changes: undefined });
   });
 
   it('traces a unit property to the file that set it, even if the file is newer than the process', () => {
