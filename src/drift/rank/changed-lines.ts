@@ -97,7 +97,7 @@ function listLineSignals(part: Part, { file, comparison, clues }: LineContext): 
     ...listDistinctiveTerms(before).filter((term) => !containsTerm(after, term)),
   ];
   const keys = [...part.healthy, ...part.current]
-    .filter((line) => !isInert(line) && line.length < MAX_SETTING_LINE)
+    .filter((line) => !isInert(line) && !IGNORES_FAILURE.test(line) && line.length < MAX_SETTING_LINE)
     .flatMap((line) => [getKey(line), ...listVariables(line)]);
   const first = part.hunk.line + part.offset;
   const isCited = (line: number) => line >= first && line < first + Math.max(1, part.current.length);
@@ -133,6 +133,9 @@ function listLineSignals(part: Part, { file, comparison, clues }: LineContext): 
       : []),
   ];
 }
+
+/** In a unit file, `-` before a path means that a missing file or a failed command is not an error. */
+const IGNORES_FAILURE = /^\s*[A-Z]\w+=-\//;
 
 /** A longer line is a command, and its first word says nothing about what changed in it. */
 const MAX_SETTING_LINE = 120;

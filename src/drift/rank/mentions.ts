@@ -43,7 +43,7 @@ export function listWords(text: string): readonly string[] {
 /** Lists the terms that would identify a line if a message quoted them: compound names, addresses and long numbers. */
 export const listDistinctiveTerms = (text: string): readonly string[] =>
   (text.match(/[\w./:@-]+/g) ?? [])
-    .map((term) => term.replace(/^[-.:]+|[-.:/]+$/g, ''))
+    .map((term) => term.replace(/^\w+:\/\/|^[-.:]+|[-.:/]+$/g, ''))
     .filter((term) => term.length >= 4 && /[\d./:_-]|[a-z][A-Z]/.test(term));
 
 /** Lists the quoted values in a text that are too long or unusual to appear in a message by chance. */

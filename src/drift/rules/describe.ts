@@ -27,6 +27,8 @@ function describeDifference({ difference, lines }: RankedDifference): string {
     return `${name}, which can kill the process, was ${healthy === null ? 'added' : 'changed'}`;
   if (current === REPLACED_DATA) return `the data of the last healthy run is missing: ${name} was emptied or replaced`;
   if (kind === 'space') return `the file system at ${name} ${current === 'full' ? 'is full' : `has ${current}`}`;
+  if (kind === 'mount' && healthy === null)
+    return `\`${shortenLine(current ?? '', MAX_VALUE_CHARS)}\` was mounted at ${name}`;
   if (kind === 'account' && healthy !== null && current !== null)
     return `the UID, GID and groups of the account ${name} changed from \`${healthy}\` to \`${current}\``;
   const subject =

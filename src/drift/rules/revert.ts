@@ -135,10 +135,9 @@ const NO_TYPED_CHANGE: Revert = { whyNot: 'Medic has no reversible step that res
 
 function revertMount({ name: path, healthy, current }: Difference): Change {
   if (current === null) return { kind: 'mount', path, operation: 'mount' };
-  if (healthy === null) return { kind: 'mount', path, operation: 'unmount' };
   const listOptions = (mount: string) => mount.split(' ')[2]?.split(',') ?? [];
   const lifted = Object.entries({ ro: 'rw', noexec: 'exec' })
-    .filter(([option]) => listOptions(current).includes(option) && !listOptions(healthy).includes(option))
+    .filter(([option]) => listOptions(current).includes(option) && !listOptions(healthy ?? '').includes(option))
     .map(([, opposite]) => opposite);
   return lifted.length > 0
     ? { kind: 'mount', path, operation: 'remount', options: lifted.join() }

@@ -94,6 +94,7 @@ describe('reverting the difference that explains a failure', () => {
     ['the tag is too long', 'tags = { a = 1 }'],
     ['could not load the certificate', 'cert-path = "/srv/none"'],
     ['the handshake failed', 'ssl = on'],
+    ['listen tcp 192.0.2.9:7000 failed', 'urls = http://192.0.2.9:7000'],
   ])('links "%s" to %s, and not to the next line', (error, line) => {
     const differences = [edited(CONFIG, [], [line, 'keep-days = 14'])];
     expect(diagnose({ errors: [fatal(error)], differences })?.changes).toMatchObject([
@@ -134,6 +135,22 @@ describe('reverting the difference that explains a failure', () => {
       claim: 'the file system at /data has no free inodes',
       changes: undefined,
     });
+  });
+
+  it('lifts the restriction of a new mount instead of unmounting it', () => {
+    const differences = [differs('mount', '/srv', [null, '/dev/sdb ext4 rw,noexec'])];
+    expect(diagnose({ errors: [fatal('/srv/app/run.sh: Permission denied')], differences })).toMatchObject({
+      claim: '`/dev/sdb ext4 rw,noexec` was mounted at /srv',
+      changes: [{ operation: 'remount', options: 'exec' }, RESTART],
+    });
+  });
+
+  it('does not blame an optional file for being missing', () => {
+    const differences = [edited(DROP_IN, [], ['EnvironmentFile=-/etc/a', 'Nice=1', 'WorkingDirectory=/b'])];
+    expect(diagnose({ errors: [fatal('No such file or directory')], differences })?.changes).toMatchObject([
+      { edits: [{ new: 'anchor\nEnvironmentFile=-/etc/a\nNice=1' }] },
+      RESTART,
+    ]);
   });
 
   it('stops a new job that can kill the process, but only after repeated kills', () => {
