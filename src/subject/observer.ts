@@ -16,7 +16,7 @@ export interface CauseUnderVerification extends Cause {
   readonly targets?: readonly Target[];
 }
 
-/** The observer, which is the part of a subject that has side effects. */
+/** Reads a subject's state over the network. The rest of a subject's code does no I/O. */
 export interface SubjectObserver<P> {
   /**
    * Reads the cluster state. Never throws if the cluster is not responding, because missing readings are part of the

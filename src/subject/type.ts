@@ -35,10 +35,7 @@ export interface KnownType {
    * @param settings - The subject's entry in medic.yaml. It is omitted for a lab.
    */
   checkSupport?(settings?: SubjectSettings): Promise<CheckSupport>;
-  /**
-   * A kind of data source for YAML health checks that is read through this service's own protocol, such as Redis
-   * `INFO`.
-   */
+  /** A kind of data source for YAML health checks that is read through this service's own protocol. */
   readonly sourceProtocol?: SourceProtocol;
   /**
    * Opens a subject from one recorded cluster state, for a what-if run. `state` is the value that the subject's

@@ -43,7 +43,7 @@ describe('a mistake in a check', () => {
     ["when: metrics.x.where(§'a') > 1", 'label matchers'],
     ['when: §metrics.x * 2', 'true or false'],
     ['when: size(§metrics) > 1', 'Name one metric'],
-    ['when: lag.flow-§control > 1', 'write `_`'],
+    ['when: lag.flow-§control > 1', 'replace the `-` with `_`'],
     ["when: lag.exists(v, rate(§v, '5m') > 1)", 'loop variable'],
     ['when: lag > §params.limt\n    params: { limit: 1 }', 'Did you mean `limit`?'],
     ['when: §lag > 1\n    scope: cluster', 'nodes()'],

@@ -13,7 +13,7 @@ describe('placement rules that cannot be met', () => {
   it.each([
     ['more replicas than stores', demand({ count: 5 }), zones, /5 replicas, .* is 3$/],
     ['a constraint', demand({ constraints: [{ key: 'zone', op: 'in', values: ['a'] }] }), zones, /zone in a, .* is 2$/],
-    ['an isolation level', demand({ isolation: ['zone'] }), zones, /another zone .* is 2$/],
+    ['an isolation level', demand({ isolation: ['zone'] }), zones, /a different zone .* is 2$/],
     [
       'a store that is being removed',
       demand(),
