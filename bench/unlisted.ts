@@ -13,7 +13,7 @@ import { runTrial, type TrialResult } from './unlisted/trial.js';
  * Measures how Medic handles faults that none of its rules, playbooks or prompts name. Each fault gets a fresh node of a
  * cluster on lab machines, so this needs root. Without the two programs, PD and TiKV are simulated.
  *
- *     node dist/bench/unlisted.js bench/unlisted/held-out.yaml --pd-server FILE --tikv-server FILE
+ *     node dist/bench/unlisted.js bench/unlisted/held-out-1.yaml --pd-server FILE --tikv-server FILE
  *         [--reasoner rules|claude] [--only NAME,NAME] [--parallel 1] [--out FILE]
  */
 

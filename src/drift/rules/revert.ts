@@ -92,7 +92,7 @@ function revertDifference(ranked: RankedDifference, { dependencies }: Comparison
     }
     case 'job':
       if (healthy !== null || name === '/etc/crontab')
-        return { whyNot: 'it also does other work, which has to continue' };
+        return { whyNot: 'it may also do other work that has to continue' };
       return one(
         name.startsWith('/') ? { kind: 'move', path: name } : { kind: 'control-unit', unit: name, operation: 'stop' },
       );
