@@ -22,19 +22,17 @@ export interface Signal {
   readonly clue?: Clue;
 }
 
-const FATAL_LABEL = 'the fatal error';
-
 /** Lists a node's errors and symptoms, with the decisive ones first. */
 export function listClues(
   { errors, dependencies, isCrashLooping }: Comparison,
   symptoms: readonly string[],
 ): readonly Clue[] {
   const hasFatal = errors.some(({ isFatal }) => isFatal);
-  const build = (text: string, label: string, isDecisive: boolean): Clue => ({
+  const build = (text: string, label: string, isFatal: boolean): Clue => ({
     text,
     label,
-    isFatal: label === FATAL_LABEL,
-    isDecisive,
+    isFatal,
+    isDecisive: isFatal || !hasFatal,
     classes: classifyError(text),
     paths: listNamedPaths(text, dependencies.workingDirectory),
   });
@@ -42,11 +40,11 @@ export function listClues(
     ...errors.map(({ source, text, isFatal }) =>
       build(
         source === 'exit status' && isCrashLooping ? `${text}, repeatedly` : text,
-        isFatal ? FATAL_LABEL : 'an error',
-        isFatal || !hasFatal,
+        isFatal ? 'the fatal error' : 'an error',
+        isFatal,
       ),
     ),
-    ...symptoms.map((text) => build(text, 'the symptom', !hasFatal)),
+    ...symptoms.map((text) => build(text, 'the symptom', false)),
   ];
   return clues.toSorted((a, b) => Number(b.isDecisive) - Number(a.isDecisive));
 }
