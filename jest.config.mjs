@@ -3,18 +3,15 @@
  * workflow tests. Run Jest through the `test` scripts in package.json, which enable ES modules.
  */
 import { LANES } from './scripts/test/lanes.mjs';
+import { SWC_OPTIONS } from './scripts/test/swc-options.mjs';
 
 const COMMON = {
   testEnvironment: 'node',
   roots: ['<rootDir>/tests', '<rootDir>/lab/tests'],
   extensionsToTreatAsEsm: ['.ts'],
   moduleNameMapper: { '^(\\.{1,2}/.*)\\.js$': '$1' },
-  transform: {
-    '^.+\\.ts$': [
-      '@swc/jest',
-      { jsc: { target: 'es2022', parser: { syntax: 'typescript' } }, module: { type: 'es6' }, sourceMaps: 'inline' },
-    ],
-  },
+  transform: { '^.+\\.ts$': ['@swc/jest', SWC_OPTIONS] },
+  testRunner: '<rootDir>/scripts/test/shared-modules/runner.mjs',
 };
 
 const SOURCE_FOLDERS = ['src', 'workflows', 'activities', 'subjects', 'app'];

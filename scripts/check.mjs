@@ -2,8 +2,10 @@
  * Checks formatting, lint, types, import boundaries and dead code. Prints one line per check with its duration,
  * followed by the full output of any failures. Exits with 1 if any check fails.
  */
+import { availableParallelism } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import pLimit from 'p-limit';
 import { checkBoundaries } from './check/boundaries.mjs';
 import { createToolCheck } from './check/tool.mjs';
 import { formatRow } from './setup/progress-logger.mjs';
@@ -18,13 +20,13 @@ const CHECKS = {
   'knip: dead code and dependencies': createToolCheck('knip', 'knip', ['--no-progress']),
 };
 
-const failures = [];
-for (const [title, check] of Object.entries(CHECKS)) {
+const results = await pLimit(availableParallelism()).map(Object.entries(CHECKS), async ([title, check]) => {
   const startedMs = performance.now();
   const { ok, output } = await check({ root });
   console.log(formatRow('check', `${ok ? 'ok    ' : 'FAILED'} ${title}`, performance.now() - startedMs));
-  if (!ok) failures.push({ title, output });
-}
+  return { title, ok, output };
+});
+const failures = results.filter(({ ok }) => !ok);
 for (const { title, output } of failures) console.error(`\n${title}\n${output.trimEnd()}`);
 if (failures.length > 0) {
   console.error(

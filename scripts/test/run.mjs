@@ -3,9 +3,10 @@
  * computed from Jest's JSON report. A run in which no test passed is a failure.
  */
 import { spawn } from 'node:child_process';
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
+import { rootCertificates } from 'node:tls';
 import { fileURLToPath } from 'node:url';
 import { getBinaryPath } from '../check/tool.mjs';
 import { countTests, formatCounts, isGreen } from './counts.mjs';
@@ -28,7 +29,10 @@ process.exitCode = exitCode || (isGreen(counts) ? 0 : 1);
 function runJest(args) {
   // Jest needs this flag to run ES modules in a VM context.
   const flags = '--experimental-vm-modules --disable-warning=ExperimentalWarning';
-  const env = { ...process.env, NODE_OPTIONS: `${process.env.NODE_OPTIONS ?? ''} ${flags}`.trim() };
+  const env = {
+    ...moveCertificatesToNpm(process.env),
+    NODE_OPTIONS: `${process.env.NODE_OPTIONS ?? ''} ${flags}`.trim(),
+  };
   // On a terminal Jest stays in the foreground process group, where it can read keys and Ctrl-C reaches all of its children.
   const detached = !process.stdin.isTTY;
   const child = spawn(process.execPath, [getBinaryPath(root, 'jest', 'jest'), ...args], {
@@ -48,4 +52,15 @@ function runJest(args) {
       }
     });
   return new Promise((resolve) => child.on('close', (code) => resolve(code ?? 1)));
+}
+
+/**
+ * Node parses NODE_EXTRA_CA_CERTS at every start, which can triple its start-up time, and tests start Node thousands of
+ * times. Only npm connects to another machine, so only npm gets the certificates.
+ */
+function moveCertificatesToNpm({ NODE_EXTRA_CA_CERTS: extra, ...env }) {
+  if (!extra || !existsSync(extra)) return env;
+  const file = join(folder, 'certificates.pem');
+  writeFileSync(file, [...rootCertificates, readFileSync(extra, 'utf8')].join('\n'));
+  return { npm_config_cafile: file, ...env };
 }

@@ -10,7 +10,14 @@ const importBuilt = (path) => import(new URL(`../../dist/app/instance/${path}`, 
  * every service of the server has cached it.
  */
 export const NAMESPACE_REFRESH_MS = 250;
-const FAST_NAMESPACES = ['--dynamic-config-value', `system.namespaceCacheRefreshInterval="${NAMESPACE_REFRESH_MS}ms"`];
+const DYNAMIC_CONFIG = [
+  `system.namespaceCacheRefreshInterval="${NAMESPACE_REFRESH_MS}ms"`,
+  // No test uses schedules or batch operations, for which the server would run a worker in every namespace.
+  'worker.perNamespaceWorkerCount=0',
+  // By default each task queue has four partitions, which forward tasks and polls to each other.
+  'matching.numTaskqueueReadPartitions=1',
+  'matching.numTaskqueueWritePartitions=1',
+].flatMap((setting) => ['--dynamic-config-value', setting]);
 
 export default async function startTemporal() {
   const { devServerAddress, devServerChild, devServerReadiness } = await importBuilt('process/dev-server.js');
@@ -24,7 +31,7 @@ export default async function startTemporal() {
   const server = devServerChild({ cli: (await temporalCli()).path, port, logFile: join(folder, 'temporal.log') });
   const supervisor = createSupervisor({ report: () => undefined });
   await supervisor.start(
-    { ...server, args: [...server.args, ...FAST_NAMESPACES] },
+    { ...server, args: [...server.args, ...DYNAMIC_CONFIG] },
     devServerReadiness({ address, namespace: 'default', withinMs: 120_000 }),
   );
 

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
-import { beforeAll, describe, expect, it } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { DefaultLogger, Runtime, Worker } from '@temporalio/worker';
 import { fixturePath, readJsonFixture, WORKFLOW_BUNDLE } from './fixtures.js';
 
@@ -24,6 +24,7 @@ describe('histories that the released build recorded', () => {
     const options = { workflowBundle: { codePath: WORKFLOW_BUNDLE }, sinks: { story: { event: { fn: () => {} } } } };
     for await (const { error } of Worker.runReplayHistories(options, histories)) errors.set(names[errors.size]!, error);
   }, 120_000);
+  afterAll(() => Runtime.instance().shutdown());
 
   it.each(Object.keys(WORKFLOW_IDS))('replays %s on the current bundle', (name) => {
     expect(errors.has(name)).toBe(true);

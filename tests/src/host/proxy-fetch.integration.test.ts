@@ -1,3 +1,4 @@
+/** @jest-sandbox The proxy agent reads the environment once per process. */
 import { createServer, type Server } from 'node:http';
 import { type AddressInfo, connect } from 'node:net';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
