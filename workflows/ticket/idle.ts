@@ -1,6 +1,7 @@
 import { condition } from '@temporalio/workflow';
 import { hasIntermittentCause } from '../../src/domain/diagnosis/hypotheses.js';
 import { hasNewSymptoms } from '../../src/domain/ticket/reopening.js';
+import { canVerifyAgain, verifyAgain } from './late-recovery.js';
 import type { Inbox } from './messages.js';
 import type { TicketRun } from './run.js';
 import { waitForPerson } from './wait-for-person.js';
@@ -31,19 +32,21 @@ export async function tryAutoClose(run: TicketRun, inbox: Inbox): Promise<boolea
   return true;
 }
 
-/** Waits indefinitely on an escalated ticket for a hint, close or abort, and sends reminders. Holds no lease. */
+/** Waits indefinitely on an escalated ticket for a hint, close, abort or recovery, and sends reminders. Holds no lease. */
 export async function waitWhileEscalated(run: TicketRun, inbox: Inbox, remind: () => Promise<void>): Promise<void> {
   const started = Date.now();
+  const awaitsRecovery = canVerifyAgain(run);
+  const hasRecovered = () => awaitsRecovery && run.ticket.violations.length === 0;
   await waitForPerson(run, {
     what: 'a person',
     expiresAt: null,
-    isWoken: () => inbox.hinted || run.wish !== null || canAutoClose(run) || hasNewSymptoms(run.ticket),
+    isWoken: () => inbox.hinted || run.wish !== null || canAutoClose(run) || hasRecovered() || hasNewSymptoms(run.ticket),
     remind,
     telling: { kind: 'escalated', text: run.ticket.brief ?? run.ticket.symptom },
   });
   run.updateState({ waitedMs: run.ticket.waitedMs + (Date.now() - started) });
   if (run.wish || (await tryAutoClose(run, inbox))) return;
-  if (!inbox.hinted) return;
+  if (!inbox.hinted) return hasRecovered() ? verifyAgain(run) : undefined;
   inbox.hinted = false;
   run.updateState({ brief: null });
   run.transition('hinted', `hint received: ${run.ticket.hints.at(-1)?.text ?? ''}`);

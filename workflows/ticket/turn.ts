@@ -20,6 +20,7 @@ import {
 } from '../activity-options.js';
 import { conclude, type TurnObservation } from './conclude.js';
 import { escalate } from './escalate.js';
+import { canVerifyAgain, verifyAgain } from './late-recovery.js';
 import type { Inbox } from './messages.js';
 import { draftProposal } from './propose.js';
 import { runQueries } from './query.js';
@@ -44,6 +45,7 @@ export async function runTurn(run: TicketRun, inbox: Inbox): Promise<void> {
   run.recordEvent({ type: 'turn', turn: number, run: seenBy });
   const observation = await observeState(run, { number, openedBy: seenBy });
   if (typeof observation === 'string') return escalate(run, `the cluster state could not be read: ${observation}`);
+  if (observation.broken.length === 0 && canVerifyAgain(run)) return verifyAgain(run);
   if (patched('first-looks')) await runInitialQueries(run, observation.firstLooks ?? []);
   const seen: TurnObservation = { picture: observation, others };
   // The reasoner is about to read any pending hint, so mark the hint as handled. Otherwise it would withdraw the

@@ -189,6 +189,7 @@ const UNEXPLAINED_TRANSITIONS: ReadonlySet<Transition> = new Set([
   'basisChanged',
   'notRun',
   'notBetter',
+  'recovered',
   'ineffective',
   'worse',
   'interrupted',

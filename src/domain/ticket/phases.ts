@@ -56,6 +56,7 @@ export const TRANSITIONS = {
   acted: { from: ['remediating'], to: 'verifying' },
   proven: { from: ['verifying'], to: 'resolved' },
   notBetter: { from: ['verifying'], to: 'investigating' },
+  recovered: { from: ['investigating', 'escalated'], to: 'verifying' },
   ineffective: { from: ['verifying'], to: 'undoing' },
   worse: { from: ['verifying'], to: 'undoing' },
   interrupted: { from: OPEN_PHASES.filter((phase) => phase !== 'undoing'), to: 'undoing' },

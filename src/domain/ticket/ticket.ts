@@ -94,6 +94,8 @@ export interface Ticket {
     readonly causeGone: boolean | 'unknown';
     readonly at: Instant;
   } | null;
+  /** The number of the last proposal that was verified a second time, because the service recovered late. */
+  readonly reverifiedProposal?: number;
   readonly brief: string | null;
   /** The user who took over the ticket. Omitted while Medic owns it. */
   readonly taken?: Takeover;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import type { TicketStatus } from '../../../workflows/contract.js';
+import { MESSAGES, type TicketStatus } from '../../../workflows/contract.js';
 import {
   type AllActivities,
   buildReasonerResult,
@@ -13,7 +13,7 @@ import {
 import { listTransitions } from '../ticket-run.js';
 import { withVirtualTicket } from '../virtual-ticket.js';
 
-describe('a proof', () => {
+describe('a verification', () => {
   const runVerification = (sample: ReturnType<typeof goodSample>, counts = createActivityCalls()) => {
     const activities = createMockActivities(counts);
     activities.sample = async () => ({ ...sample, at: new Date().toISOString() });
@@ -55,6 +55,54 @@ describe('a proof', () => {
       }),
     );
     expect(why).toContain('notBetter');
+  });
+
+  describe('that fails although the cause is gone', () => {
+    const stillFailing = { ...goodSample(), healthy: 'no' as const, broken: [violation().fingerprint] };
+
+    /** After the first sample, the cluster state shows no violation. */
+    function showRecovery(activities: AllActivities, onRecovery = () => {}) {
+      const { lookAtPicture, sample } = activities;
+      let hasSampled = false;
+      activities.sample = (input) => {
+        hasSampled = true;
+        return sample(input);
+      };
+      activities.lookAtPicture = async (input) => {
+        if (hasSampled) onRecovery();
+        return { ...(await lookAtPicture(input)), ...(hasSampled && { broken: [] }) };
+      };
+      return activities;
+    }
+
+    it('is repeated if the next turn finds that the service has recovered', async () => {
+      const sample = { ...stillFailing };
+      const counts = createActivityCalls();
+      const activities = showRecovery(runVerification(sample, counts), () => Object.assign(sample, goodSample()));
+      await withVirtualTicket({ activities, input: ticketInput(FAST_VERIFICATION) }, async (ticket) => {
+        await ticket.advance(3_000);
+        expect(listTransitions(await ticket.timeline()).slice(-3)).toEqual(['notBetter', 'recovered', 'proven']);
+        expect(counts.acts).toBe(1);
+      });
+    });
+
+    it('is repeated if the violations clear while the ticket is escalated', async () => {
+      const sample = { ...stillFailing };
+      const input = ticketInput(FAST_VERIFICATION);
+      await withVirtualTicket({ activities: runVerification(sample), input }, async (ticket) => {
+        await ticket.advance(3_000);
+        expect((await ticket.status()).phase).toBe('escalated');
+        Object.assign(sample, goodSample());
+        await ticket.signal(MESSAGES.sighting, { at: new Date().toISOString(), added: [], cleared: [violation()] });
+        await ticket.advance(3_000);
+        expect(await ticket.status()).toMatchObject({ phase: 'resolved', proof: { result: 'healthy' } });
+      });
+    });
+
+    it('is repeated only once', async () => {
+      const { moves } = await runToEnd(showRecovery(runVerification(stillFailing)));
+      expect(moves.filter((move) => move === 'recovered')).toHaveLength(1);
+    });
   });
 
   it('rolls the repair back if it finds a new violation', async () => {

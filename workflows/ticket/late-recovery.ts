@@ -1,0 +1,20 @@
+import { patched } from '@temporalio/workflow';
+import type { TicketRun } from './run.js';
+
+/**
+ * Checks whether the last repair removed its cause, but the service had not recovered by the verification deadline. A
+ * restarted store may need longer than that to catch up. Each repair is verified again at most once.
+ */
+export function canVerifyAgain({ ticket }: TicketRun): boolean {
+  const { proof, proposals, errand, reverifiedProposal } = ticket;
+  const repair = proposals.findLast(({ end }) => end === 'ran' || end === 'undone');
+  if (errand || repair?.end !== 'ran' || repair.number === reverifiedProposal) return false;
+  return proof?.result === 'unhealthy' && proof.causeGone === true && patched('late-recovery-is-verified');
+}
+
+/** Starts the second verification of the last repair. Call it once the failing checks pass. */
+export function verifyAgain(run: TicketRun): void {
+  const repair = run.ticket.proposals.findLast(({ end }) => end === 'ran');
+  run.updateState({ reverifiedProposal: repair?.number, brief: null });
+  run.transition('recovered', 'the failing checks recovered after the verification deadline');
+}
