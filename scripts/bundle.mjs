@@ -7,6 +7,9 @@ import { dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { bundleWorkflowCode, DefaultLogger } from '@temporalio/worker';
 
+/** Stack traces and the SDK's own error handling use the names of functions and classes. */
+const KEEP_NAMES = { keepFnNames: true, keepClassNames: true };
+
 const root = join(dirname(fileURLToPath(import.meta.url)), '..');
 const { code } = await bundleWorkflowCode({
   workflowsPath: join(root, 'dist', 'workflows', 'all.js'),
@@ -22,7 +25,7 @@ writeFileSync(join(root, 'dist', 'workflow-bundle.js'), code.replace(WEBPACK_COM
 
 /**
  * Adjusts the webpack configuration to keep the bundle small and identical on every machine. Stack traces need only
- * names and lines, so the source map has no sources, columns or absolute paths. Comments in dependencies are dropped.
+ * names and lines, so the source map has no sources, columns or absolute paths. Dependencies are minified.
  */
 function shrink(config) {
   const devtoolModuleFilenameTemplate = ({ absoluteResourcePath: path }) =>
@@ -32,7 +35,8 @@ function shrink(config) {
   const { loader } = config.module.rules.find(({ test }) => test.test('.ts')).use;
   const options = {
     isModule: 'unknown',
-    jsc: { target: 'es2022', minify: { compress: false, mangle: false, format: { comments: false } } },
+    minify: true,
+    jsc: { target: 'es2022', minify: { compress: false, mangle: KEEP_NAMES, format: { comments: false } } },
   };
   const rules = [
     { test: /\.js$/, include: /node_modules/, exclude: join(root, 'dist'), loader, options },
