@@ -57,7 +57,7 @@ module.exports = {
     allowOnly('pure-domain', 'The domain imports nothing else.', '^src/domain/', ['^src/domain/']),
     allowOnly('pure-policy', 'Policy uses only the domain, the shell parser and signatures.', '^src/policy/', [
       '^src/(domain|policy)/',
-      '(^|/)node_modules/unbash/',
+      '(^|/)node_modules/(unbash|@simplewebauthn/server)/',
       '^(node:)?crypto$',
     ]),
     allowOnly('pure-subject-files', "A subject's knowledge is data and pure functions.", PURE_SUBJECT, [

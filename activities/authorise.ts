@@ -42,7 +42,7 @@ export function createAuthoriseActivities(deps: AuthoriseDeps): AuthoriseActivit
     authoriseRequest: ({ request, ...about }) =>
       refuseOnError(async () => {
         const authority = await deps.authority();
-        const weight = validateSignedRequest({ ...about, authority, now: instant(deps.now()) }, request);
+        const weight = await validateSignedRequest({ ...about, authority, now: instant(deps.now()) }, request);
         if (!weight.ok) return toRefusal(weight);
         return { kind: 'counts', signed: authority.people.length > 0 };
       }),
@@ -72,11 +72,14 @@ async function loadApprovalContext(deps: AuthoriseDeps, input: AuthoriseInput): 
   return { authority, matter, run: getCurrentRunId(), proposal: proposal.id, basisHash, now: instant(deps.now()) };
 }
 
-function authoriseDecision({ decision, approvals }: AuthoriseInput, approvalContext: ApprovalContext): Authorisation {
-  const weight = validateApproval(approvalContext, decision);
+async function authoriseDecision(
+  { decision, approvals }: AuthoriseInput,
+  approvalContext: ApprovalContext,
+): Promise<Authorisation> {
+  const weight = await validateApproval(approvalContext, decision);
   if (!weight.ok) return toRefusal(weight);
   if (decision.answer === 'deny') return { kind: 'counts', approvals: [] };
-  const validApprovals = listValidApprovals(approvalContext, [
+  const validApprovals = await listValidApprovals(approvalContext, [
     ...approvals,
     { ...decision, expiresAt: decision.expiresAt ?? getDefaultExpiry(approvalContext) },
   ]);

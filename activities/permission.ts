@@ -48,13 +48,17 @@ export async function getRefusalReason(
   );
 }
 
-function describeMissingApprovals(approvalContext: ApprovalContext, approvals: readonly Approval[]): string | null {
-  const validApprovals = listValidApprovals(approvalContext, approvals);
+async function describeMissingApprovals(
+  approvalContext: ApprovalContext,
+  approvals: readonly Approval[],
+): Promise<string | null> {
+  const validApprovals = await listValidApprovals(approvalContext, approvals);
   if (hasEnoughApprovals(approvalContext, validApprovals)) return null;
-  const lost = approvals.flatMap((approval) => {
-    const weight = validateApproval(approvalContext, approval);
-    return weight.ok ? [] : [`the approval by ${approval.by} is no longer valid: ${weight.reason}`];
-  });
+  const lost: string[] = [];
+  for (const approval of approvals) {
+    const validation = await validateApproval(approvalContext, approval);
+    if (!validation.ok) lost.push(`the approval by ${approval.by} is no longer valid: ${validation.reason}`);
+  }
   const { people } = getApprovalRequirement(approvalContext.authority, approvalContext.matter);
   return [...lost, `the plan has ${validApprovals.length} of ${people} required approvals`].join('; ');
 }

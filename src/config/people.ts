@@ -14,15 +14,36 @@ const APPROVABLE_ERROR =
 const Approvable = z.string().regex(SHORT_NAME, { error: APPROVABLE_ERROR });
 const Subjects = z.array(ShortName).min(1);
 
+const Base64url = z.string().regex(/^[\w-]{1,1400}$/, { error: 'must be a value written by `./medic passkey enrol`' });
+const Passkey = z
+  .strictObject({
+    id: Base64url,
+    key: Base64url,
+    origin: z.string().refine((text) => URL.canParse(text) && new URL(text).origin === text, {
+      error: 'must be an origin like `https://medic.example.com`, without a path',
+    }),
+  })
+  .describe('a passkey');
+
 const Person = z
   .strictObject({
     name: z.string().regex(PERSON_NAME, { error: 'must be a name like `ana`' }),
-    key: z.string().regex(PUBLIC_KEY, { error: 'must be a public key as printed by `./medic identity show`' }),
+    key: z
+      .string()
+      .regex(PUBLIC_KEY, { error: 'must be a public key as printed by `./medic identity show`' })
+      .optional(),
+    passkeys: z.array(Passkey).max(20).optional(),
+    slack: z
+      .string()
+      .regex(/^[UW][A-Z0-9]{2,20}$/, { error: 'must be a Slack member ID like `U012AB3CD`' })
+      .optional(),
     roles: z.array(ShortName).min(1),
   })
   .describe('a person');
 
-const Role = z.strictObject({ approve: z.array(Approvable).min(1), subjects: Subjects }).describe('a role');
+const Role = z
+  .strictObject({ approve: z.array(Approvable).min(1), subjects: Subjects, slack: z.array(Approvable).optional() })
+  .describe('a role');
 
 const Anonymous = z
   .strictObject({
@@ -50,7 +71,7 @@ export const toAuthority = ({ people, roles, anonymous, autonomy }: ParsedAuthor
 });
 
 /**
- * Rejects duplicate names and keys. Two people who share a key would be indistinguishable, so one could approve for
+ * Rejects duplicate names, keys, passkeys and Slack members. Two people who share a key would be indistinguishable, so one could approve for
  * both.
  */
 export function checkPeople({ people }: Pick<ParsedAuthority, 'people'>, context: z.RefinementCtx): void {
@@ -62,14 +83,22 @@ export function checkPeople({ people }: Pick<ParsedAuthority, 'people'>, context
         message: 'must be unique',
         input: person.name,
       });
-    if (before.some(({ key }) => key === person.key))
+    const taken = new Set(before.flatMap(listCredentials).map(({ value }) => value));
+    for (const { path, value } of listCredentials(person).filter((each) => taken.has(each.value)))
       addCustomIssue(context, {
-        path: ['people', index, 'key'],
+        path: ['people', index, ...path],
         message: 'must be unique to one person',
-        input: person.key,
+        input: value,
       });
   }
 }
+
+const listCredentials = ({ key, slack, passkeys = [] }: z.infer<typeof Person>) =>
+  [
+    { path: ['key'], value: key },
+    { path: ['slack'], value: slack },
+    ...passkeys.map((passkey, index) => ({ path: ['passkeys', index, 'key'], value: passkey.key })),
+  ].filter(({ value }) => value !== undefined);
 
 /**
  * Rejects settings that allow anonymous approval of plans that are irreversible or cannot be shown to be safe

@@ -1,6 +1,7 @@
 import type { ApprovalRequirement } from '../domain/approval/approval.js';
 import type { PolicyDecisionKind, Step } from '../domain/approval/proposal.js';
 import { getPolicyActionName } from '../domain/approval/proposal.js';
+import type { Passkey } from './passkey.js';
 import type { Autonomy } from './policy-file.js';
 
 /**
@@ -15,13 +16,22 @@ export interface Grant {
   readonly approve: readonly string[];
   /** Subject names, or `all` for every subject. */
   readonly subjects: readonly string[];
+  /**
+   * Which of the steps in `approve` may also be approved from Slack, in the same terms.
+   *
+   * @default ['reversible']
+   */
+  readonly slack?: readonly string[];
 }
 
 /** A person who may respond to approval requests. */
 export interface Person {
   readonly name: string;
   /** Public key, in the form `ed25519:...`. */
-  readonly key: string;
+  readonly key?: string;
+  readonly passkeys?: readonly Passkey[];
+  /** Slack member ID. */
+  readonly slack?: string;
   readonly roles: readonly string[];
 }
 
@@ -36,6 +46,8 @@ export interface Authority {
   readonly anonymous: Grant | null;
   /** Per-subject overrides that lower the autonomy level. */
   readonly autonomy: Readonly<Record<string, Autonomy>>;
+  /** Public key of the Slack connector. If omitted, no answer from Slack counts. */
+  readonly slackKey?: string;
 }
 
 /** The approval permissions of an installation without medic.yaml. */
@@ -58,6 +70,15 @@ export function getApprovalRequirement(authority: Authority, matter: ApprovalReq
   const unsigned = people === 1 && isCoveredByGrants([getAnonymousGrant(authority, matter)], matter);
   const who = authority.people.filter((person) => isCoveredByGrants(listGrants(authority, person), matter));
   return { people, unsigned, who: who.map(({ name }) => name) };
+}
+
+/** Checks whether a person's roles let them approve a request from Slack, given that they may approve it at all. */
+export function canApproveFromSlack(authority: Authority, name: string, matter: ApprovalRequest): boolean {
+  const grants = authority.people.flatMap((person) => (person.name === name ? listGrants(authority, person) : []));
+  return isCoveredByGrants(
+    grants.map(({ subjects, slack = ['reversible'] }) => ({ subjects, approve: slack })),
+    matter,
+  );
 }
 
 /** Returns the reason that two approvers are required, or `null` if one is enough. */

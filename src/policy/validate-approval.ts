@@ -1,14 +1,24 @@
-import type { Approval, ProposalResponse, SignaturePurpose, UserMessage } from '../domain/approval/approval.js';
+import {
+  type Approval,
+  getSignatureKind,
+  type ProposalResponse,
+  type SignaturePurpose,
+  type UserMessage,
+} from '../domain/approval/approval.js';
 import type { ErrorCode } from '../domain/errors.js';
 import type { Instant } from '../domain/ids.js';
 import {
   type ApprovalRequest,
   type Authority,
+  canApproveFromSlack,
   getApprovalRequirement,
   getTwoApproverReason,
   listAuthorizedPeople,
+  type Person,
 } from './authority.js';
-import { isSignedBy } from './signature.js';
+import { isSignedByPasskey } from './passkey.js';
+import { isSignedBy, type SigningInput } from './signature.js';
+import { isAttestedBySlack } from './slack-attestation.js';
 
 /** The context for validating an answer: the approval request, and the identifiers that the answer must match. */
 export interface ApprovalContext {
@@ -32,10 +42,13 @@ const MAX_APPROVAL_VALIDITY_MS = 24 * 3_600_000;
  * Validates an approval or rejection of a proposal. Anyone may reject a proposal, provided that they do not impersonate
  * someone else.
  */
-export function validateApproval(approvalContext: ApprovalContext, answer: ProposalResponse): ApprovalValidation {
+export async function validateApproval(
+  approvalContext: ApprovalContext,
+  answer: ProposalResponse,
+): Promise<ApprovalValidation> {
   return (
     checkNotStale(approvalContext, answer) ??
-    checkSignature(approvalContext, answer) ??
+    (await checkSignature(approvalContext, answer)) ??
     (answer.answer === 'approve'
       ? (checkExpiry(approvalContext, answer) ?? checkAuthorisation(approvalContext, answer))
       : null) ?? {
@@ -53,7 +66,10 @@ export interface SignedRequestContext extends Pick<ApprovalContext, 'authority' 
 /**
  * Validates a request. If medic.yaml lists people, the signer must be one of them and have a role for this service.
  */
-export function validateSignedRequest(requestContext: SignedRequestContext, request: UserMessage): ApprovalValidation {
+export async function validateSignedRequest(
+  requestContext: SignedRequestContext,
+  request: UserMessage,
+): Promise<ApprovalValidation> {
   const { authority, purpose, subject } = requestContext;
   if (authority.people.length === 0) return { ok: true };
   if (request.signature === undefined)
@@ -61,8 +77,10 @@ export function validateSignedRequest(requestContext: SignedRequestContext, requ
       'MEDIC_DECIDE_UNSIGNED',
       `an ${purpose} on ${subject} must be signed, because medic.yaml has a \`people\` list`,
     );
+  if (getSignatureKind(request.signature) === 'slack')
+    return no('MEDIC_DECIDE_NOT_ALLOWED', `an ${purpose} cannot be sent from Slack`);
   return (
-    checkSignature(requestContext, request) ??
+    (await checkSignature(requestContext, request)) ??
     checkExpiry(requestContext, request) ??
     checkRole(requestContext, request) ?? { ok: true }
   );
@@ -77,8 +95,12 @@ function checkRole(
 }
 
 /** Returns the currently valid approvals, keeping the latest from each person. */
-export function listValidApprovals(approvalContext: ApprovalContext, approvals: readonly Approval[]): Approval[] {
-  const counting = approvals.filter((each) => each.answer === 'approve' && validateApproval(approvalContext, each).ok);
+export async function listValidApprovals(
+  approvalContext: ApprovalContext,
+  approvals: readonly Approval[],
+): Promise<Approval[]> {
+  const results = await Promise.all(approvals.map((each) => validateApproval(approvalContext, each)));
+  const counting = approvals.filter((each, i) => each.answer === 'approve' && results[i]?.ok);
   return counting.filter(
     (each, i) => !counting.slice(i + 1).some((later) => getApproverKey(later) === getApproverKey(each)),
   );
@@ -104,15 +126,27 @@ function checkNotStale({ proposal, basisHash }: ApprovalContext, answer: Proposa
   return no('MEDIC_DECIDE_STALE', 'the decision refers to a different proposal, or to facts that have since changed');
 }
 
-function checkSignature(
+async function checkSignature(
   { authority, run, purpose }: Pick<ApprovalContext, 'authority' | 'run'> & { readonly purpose?: SignaturePurpose },
   answer: UserMessage,
-): ApprovalValidation | null {
+): Promise<ApprovalValidation | null> {
   if (answer.signature === undefined) return null;
   const person = authority.people.find(({ name }) => name === answer.by);
   if (!person) return no('MEDIC_DECIDE_UNKNOWN_PERSON', `${answer.by} is not listed under \`people\` in medic.yaml`);
-  if (isSignedBy({ purpose, run, answer, key: person.key })) return null;
+  if (await isSignedByPerson({ purpose, run, answer }, person, authority)) return null;
   return no('MEDIC_DECIDE_FORGED', `the signature is not valid for ${answer.by}, this request and this workflow run`);
+}
+
+async function isSignedByPerson(signing: SigningInput, person: Person, { slackKey }: Authority): Promise<boolean> {
+  const { key, passkeys = [], slack: member } = person;
+  switch (getSignatureKind(signing.answer.signature ?? '')) {
+    case 'key':
+      return key !== undefined && isSignedBy({ ...signing, key });
+    case 'passkey':
+      return isSignedByPasskey(signing, passkeys);
+    case 'slack':
+      return member !== undefined && slackKey !== undefined && isAttestedBySlack(signing, { member, key: slackKey });
+  }
 }
 
 function checkExpiry(
@@ -135,9 +169,17 @@ function checkAuthorisation(
   if (matter.autonomy === 'observe')
     return no('MEDIC_POLICY_OBSERVE', `${matter.subject} is observe-only, so nothing can be approved`);
   const { unsigned, who } = getApprovalRequirement(authority, matter);
-  if (unsigned || (answer.signature !== undefined && who.includes(answer.by))) return null;
+  if (unsigned) return null;
+  const hasRole = answer.signature !== undefined && who.includes(answer.by);
+  const isFromSlack = getSignatureKind(answer.signature ?? '') === 'slack';
+  if (hasRole && (!isFromSlack || canApproveFromSlack(authority, answer.by, matter))) return null;
   const why = getTwoApproverReason(matter);
   const what = `${matter.steps.map(getStepName).join(', ')} on ${matter.subject}${why ? `: ${why}, so two people must approve` : ''}`;
+  if (hasRole)
+    return no(
+      'MEDIC_DECIDE_NOT_ALLOWED',
+      `${answer.by} may not use Slack to approve ${what}. Use the web page or the command line`,
+    );
   return answer.signature === undefined
     ? no('MEDIC_DECIDE_UNSIGNED', `environment ${matter.environment} requires a signed approval for ${what}`)
     : no('MEDIC_DECIDE_NOT_ALLOWED', `${answer.by} has no role that can approve ${what}`);

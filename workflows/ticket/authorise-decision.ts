@@ -1,3 +1,4 @@
+import { getSignedAnswerId } from '../../src/domain/approval/approval.js';
 import type { ErrorCode } from '../../src/domain/errors.js';
 import { escapeMarkdown } from '../../src/domain/text/markdown.js';
 import type { PendingProposal } from '../../src/domain/ticket/ticket.js';
@@ -21,7 +22,8 @@ export async function authoriseDecision(run: TicketRun, answers: DecisionState):
   const { decision } = answers;
   const { pending } = run.ticket;
   if (!decision || !pending || !answers.isWeighed || run.wish) return 'answered';
-  if (decision.signature && pending.usedSignatures?.includes(decision.signature))
+  const answerId = getSignedAnswerId(decision);
+  if (answerId && pending.usedSignatures?.includes(answerId))
     return rejectDecision(run, answers, {
       kind: 'refused',
       code: 'MEDIC_DECIDE_STALE',
@@ -97,11 +99,12 @@ function awaitMoreApprovals(
   return 'waiting';
 }
 
-function storeApprovals(run: TicketRun, { signature }: Decision, approvals: PendingProposal['approvals']): void {
+function storeApprovals(run: TicketRun, decision: Decision, approvals: PendingProposal['approvals']): void {
   const { pending } = run.ticket;
   if (!pending) return;
   const used = pending.usedSignatures ?? [];
-  run.updateState({ pending: { ...pending, approvals, usedSignatures: signature ? [...used, signature] : used } });
+  const answerId = getSignedAnswerId(decision);
+  run.updateState({ pending: { ...pending, approvals, usedSignatures: answerId ? [...used, answerId] : used } });
 }
 
 function rejectDecision(

@@ -40,7 +40,8 @@ export async function waitWhileEscalated(run: TicketRun, inbox: Inbox, remind: (
   await waitForPerson(run, {
     what: 'a person',
     expiresAt: null,
-    isWoken: () => inbox.hinted || run.wish !== null || canAutoClose(run) || hasRecovered() || hasNewSymptoms(run.ticket),
+    isWoken: () =>
+      inbox.hinted || run.wish !== null || canAutoClose(run) || hasRecovered() || hasNewSymptoms(run.ticket),
     remind,
     telling: { kind: 'escalated', text: run.ticket.brief ?? run.ticket.symptom },
   });

@@ -10,11 +10,29 @@ export interface UserMessage {
   /** Time until which the message may be acted on. Always present in a signed message. */
   readonly expiresAt?: Instant;
   /**
-   * Ed25519 signature of `buildTextToSign`, as 86 base64url characters. If omitted, the message is anonymous regardless of
-   * `by`.
+   * Signature of `buildTextToSign`, in one of the forms of `SignatureKind`. If omitted, the message is anonymous
+   * regardless of `by`.
    */
   readonly signature?: string;
 }
+
+export const PASSKEY_SIGNATURE_PREFIX = 'webauthn/';
+export const SLACK_SIGNATURE_PREFIX = 'slack/';
+
+/** What signed a message: the person's Ed25519 key file, their passkey, or the Slack connector on their behalf. */
+export type SignatureKind = 'key' | 'passkey' | 'slack';
+
+export function getSignatureKind(signature: string): SignatureKind {
+  if (signature.startsWith(PASSKEY_SIGNATURE_PREFIX)) return 'passkey';
+  return signature.startsWith(SLACK_SIGNATURE_PREFIX) ? 'slack' : 'key';
+}
+
+/**
+ * Identifies a signed answer, so that it counts only once. Anyone can turn a passkey's ECDSA signature into a second
+ * valid one, so such an answer is identified by its content.
+ */
+export const getSignedAnswerId = ({ signature, by, answer, expiresAt }: ProposalResponse): string | undefined =>
+  signature !== undefined && getSignatureKind(signature) === 'passkey' ? `${by} ${answer} ${expiresAt}` : signature;
 
 /** A user's response to a proposal. */
 export interface ProposalResponse extends UserMessage {

@@ -38,6 +38,8 @@ export interface Notification {
   readonly text: string;
   /** The command that the recipient should run next. */
   readonly next: string;
+  /** The ticket's web page, or the overview if there is no ticket. Omitted if Medic serves no web page. */
+  readonly url?: string;
 }
 
 const KIND_LABELS: Readonly<Record<NotificationKind, string>> = {

@@ -1,7 +1,13 @@
 import { describe, expect, it } from '@jest/globals';
+import { defaultPayloadConverter } from '@temporalio/common';
 import fc from 'fast-check';
+import { createRedactingConverter } from '../../../app/client/redact-payloads.js';
 import type { Approval, ProposalResponse } from '../../../src/domain/approval/approval.js';
-import { describeRequiredApprovers, hasEnoughApprovers } from '../../../src/domain/approval/approval.js';
+import {
+  describeRequiredApprovers,
+  getSignedAnswerId,
+  hasEnoughApprovers,
+} from '../../../src/domain/approval/approval.js';
 import type { Inverse } from '../../../src/domain/approval/proposal.js';
 import { instant, proposalId } from '../../../src/domain/ids.js';
 import {
@@ -10,8 +16,10 @@ import {
   EMPTY_AUTHORITY,
   getApprovalRequirement,
 } from '../../../src/policy/authority.js';
+import { formatPasskeySignature, getPasskeyChallenge } from '../../../src/policy/passkey.js';
 import { AUTONOMY, getEffectiveAutonomy } from '../../../src/policy/policy-file.js';
 import { signMessage } from '../../../src/policy/signature.js';
+import { attestSlackMessage } from '../../../src/policy/slack-attestation.js';
 import {
   type ApprovalContext,
   hasEnoughApprovals,
@@ -20,6 +28,7 @@ import {
   validateApproval,
   validateSignedRequest,
 } from '../../../src/policy/validate-approval.js';
+import { createSoftwarePasskey } from '../../support/passkey.js';
 import { buildAuthority, createPersonWithKey, type PersonWithKey } from './people.js';
 
 const NOW = Date.parse('2026-01-02T03:00:00.000Z');
@@ -61,7 +70,7 @@ const buildApproval = (by: string, part: Partial<ProposalResponse> = {}): Approv
 });
 const by = ({ person, key }: PersonWithKey, part: Partial<ProposalResponse> = {}): Approval =>
   signMessage({ run: 'run-1', answer: buildApproval(person.name, part), key });
-const getResultCode = (weight: ReturnType<typeof validateApproval>) => (weight.ok ? 'counts' : weight.code);
+const getResultCode = (weight: Awaited<ReturnType<typeof validateApproval>>) => (weight.ok ? 'counts' : weight.code);
 
 describe('a request to amend a plan, lift a freeze or end maintenance', () => {
   const about: SignedRequestContext = {
@@ -93,13 +102,15 @@ describe('a request to amend a plan, lift a freeze or end maintenance', () => {
       signMessage({ ...about, answer: { by: 'ana', expiresAt: instant(NOW - 1) }, key: ANA.key }),
       'MEDIC_DECIDE_EXPIRED',
     ],
-  ])('%s', (_, request, expected) => {
-    expect(getResultCode(validateSignedRequest(about, request))).toBe(expected);
+  ])('%s', async (_, request, expected) => {
+    expect(getResultCode(await validateSignedRequest(about, request))).toBe(expected);
   });
 
-  it('is accepted with or without a signature when medic.yaml lists no people', () => {
+  it('is accepted with or without a signature when medic.yaml lists no people', async () => {
     for (const request of [buildMessage('ana'), signedBy(ANA)])
-      expect(getResultCode(validateSignedRequest({ ...about, authority: EMPTY_AUTHORITY }, request))).toBe('counts');
+      expect(getResultCode(await validateSignedRequest({ ...about, authority: EMPTY_AUTHORITY }, request))).toBe(
+        'counts',
+      );
   });
 });
 
@@ -166,22 +177,83 @@ describe('an answer to an approval request', () => {
       buildContext(),
       'MEDIC_DECIDE_FORGED',
     ],
-  ])('%s', (_, answer, on, code) => {
-    expect(getResultCode(validateApproval(on, answer))).toBe(code);
+  ])('%s', async (_, answer, on, code) => {
+    expect(getResultCode(await validateApproval(on, answer))).toBe(code);
   });
 
-  it('is rejected with a reason that names the requested action', () => {
+  it('is rejected with a reason that names the requested action', async () => {
     expect(
-      validateApproval(buildContext({ steps: [step('restore'), step('irreversible', null)] }), buildApproval('ana')),
+      await validateApproval(
+        buildContext({ steps: [step('restore'), step('irreversible', null)] }),
+        buildApproval('ana'),
+      ),
     ).toEqual({
       ok: false,
       code: 'MEDIC_DECIDE_UNSIGNED',
       reason:
         'environment prod requires a signed approval for start-store, a custom command on tikv: step 2 cannot be rolled back, so two people must approve',
     });
-    expect(validateApproval(buildContext(), by(OLE))).toMatchObject({
+    expect(await validateApproval(buildContext(), by(OLE))).toMatchObject({
       reason: 'ole has no role that can approve start-store on tikv',
     });
+  });
+});
+
+describe('an answer signed with a passkey', () => {
+  const [mine, other] = [createSoftwarePasskey(), createSoftwarePasskey()];
+  const authority = { ...TEAM, people: [{ name: 'ana', roles: ['oncall'], passkeys: [mine.passkey] }, EVA.person] };
+  const answer = buildApproval('ana');
+  const challenge = getPasskeyChallenge({ run: 'run-1', answer });
+  const withAssertion = (assertion, part = {}) => ({
+    ...answer,
+    ...part,
+    signature: formatPasskeySignature(assertion),
+  });
+  const valid = withAssertion(mine.assert(challenge));
+
+  it('counts, and survives the redaction of Temporal payloads', async () => {
+    const { payloadCodecs: [codec] = [] } = createRedactingConverter({ known: [] });
+    const [stored] = await codec.encode([defaultPayloadConverter.toPayload(valid)]);
+    const received = defaultPayloadConverter.fromPayload(stored);
+    expect(await validateApproval(buildContext({}, authority), received)).toEqual({ ok: true });
+  });
+
+  it.each([
+    ['for another run', withAssertion(mine.assert(getPasskeyChallenge({ run: 'run-2', answer })))],
+    ['whose note was changed', withAssertion(mine.assert(challenge), { note: 'changed' })],
+    ["under another person's name", withAssertion(mine.assert(challenge), { by: 'eva' })],
+    ['from an unlisted passkey', withAssertion({ ...other.assert(challenge), id: mine.passkey.id })],
+    ['on another site', withAssertion(mine.assert(challenge, { origin: 'https://medic.example.org' }))],
+    ['without user verification', withAssertion(mine.assert(challenge, { isVerified: false }))],
+    ['that is cut off', { ...valid, signature: valid.signature.slice(0, 80) }],
+  ])('is forged if it is one %s', async (_, forged) => {
+    expect(getResultCode(await validateApproval(buildContext({}, authority), forged))).toBe('MEDIC_DECIDE_FORGED');
+  });
+
+  it('is recognised as used even if its signature is encoded differently', () => {
+    expect(getSignedAnswerId(withAssertion(mine.assert(challenge)))).toBe(getSignedAnswerId(valid));
+  });
+});
+
+describe('an answer from Slack', () => {
+  const connector = createPersonWithKey('connector');
+  const people = [ANA, EVA, OLE].map(({ person }) => ({ ...person, slack: `U${person.name.toUpperCase()}` }));
+  const authority = { ...TEAM, people, slackKey: connector.person.key };
+  const attest = (name: string, { member = `U${name.toUpperCase()}`, key = connector.key } = {}) =>
+    attestSlackMessage({ run: 'run-1', answer: buildApproval(name) }, { member, key });
+  const irreversible = { steps: [step('irreversible')] };
+  const wider = { ...authority, roles: { lead: { ...TEAM.roles.lead, slack: ['irreversible'] } } };
+
+  it.each([
+    ['counts for a reversible step', attest('ana'), buildContext({}, authority), 'counts'],
+    ['needs a role for the subject', attest('ole'), buildContext({}, authority), 'MEDIC_DECIDE_NOT_ALLOWED'],
+    ['covers no irreversible step', attest('eva'), buildContext(irreversible, authority), 'MEDIC_DECIDE_NOT_ALLOWED'],
+    ['covers one if the role says so', attest('eva'), buildContext(irreversible, wider), 'counts'],
+    ['names its member', attest('eva', { member: 'UANA' }), buildContext({}, authority), 'MEDIC_DECIDE_FORGED'],
+    ["needs the connector's key", attest('ana', { key: ANA.key }), buildContext({}, authority), 'MEDIC_DECIDE_FORGED'],
+    ['needs a configured connector', attest('ana'), buildContext({}, { ...TEAM, people }), 'MEDIC_DECIDE_FORGED'],
+  ])('%s', async (_, answer, on, code) => {
+    expect(getResultCode(await validateApproval(on, answer))).toBe(code);
   });
 });
 
@@ -189,30 +261,32 @@ describe('approvals', () => {
   const final = buildContext({ steps: [step('irreversible')] });
   const doubtful = buildContext({ ruling: 'unproven' });
 
-  it('are needed from two different people for an irreversible or unproven step', () => {
+  it('are needed from two different people for an irreversible or unproven step', async () => {
     for (const on of [final, doubtful]) {
-      const twice = listValidApprovals(on, [by(EVA), by(EVA, { note: 'again' })]);
+      const twice = await listValidApprovals(on, [by(EVA), by(EVA, { note: 'again' })]);
       expect([twice.length, twice[0]?.note, hasEnoughApprovals(on, twice)]).toEqual([1, 'again', false]);
-      const both = listValidApprovals(on, [by(EVA), by(BEN)]);
+      const both = await listValidApprovals(on, [by(EVA), by(BEN)]);
       expect([both.length, hasEnoughApprovals(on, both)]).toEqual([2, true]);
-      expect(listValidApprovals(on, [by(EVA), buildApproval('ben'), by(ANA), by(OLE)])).toHaveLength(1);
+      expect(await listValidApprovals(on, [by(EVA), buildApproval('ben'), by(ANA), by(OLE)])).toHaveLength(1);
     }
   });
 
-  it('cannot authorize a step that is both unproven and irreversible', () => {
+  it('cannot authorize a step that is both unproven and irreversible', async () => {
     const both = { ruling: 'unproven', steps: [step('irreversible')] } as const;
     expect(getApprovalRequirement(TEAM, buildRequest(both))).toEqual({ people: 2, unsigned: false, who: [] });
-    expect(listValidApprovals(buildContext(both), [by(EVA), by(BEN)])).toEqual([]);
+    expect(await listValidApprovals(buildContext(both), [by(EVA), by(BEN)])).toEqual([]);
   });
 
-  it("lapse when they expire or the approver's key is removed", () => {
+  it("lapse when they expire or the approver's key is removed", async () => {
     const given = [by(EVA, { expiresAt: instant(NOW + 1_000) }), by(BEN)];
-    expect(listValidApprovals({ ...final, now: instant(NOW + 1_000) }, given).map((a) => a.by)).toEqual(['ben']);
+    expect((await listValidApprovals({ ...final, now: instant(NOW + 1_000) }, given)).map((a) => a.by)).toEqual([
+      'ben',
+    ]);
     const without = buildAuthority([ANA, BEN]);
-    expect(listValidApprovals({ ...final, authority: without }, given).map((a) => a.by)).toEqual(['ben']);
+    expect((await listValidApprovals({ ...final, authority: without }, given)).map((a) => a.by)).toEqual(['ben']);
   });
 
-  it('from one person never satisfy a two-person requirement, however they are varied or repeated', () => {
+  it('from one person never satisfy a two-person requirement, however they are varied or repeated', async () => {
     const one = fc.array(
       fc.oneof(
         fc.constant(by(EVA)),
@@ -223,9 +297,9 @@ describe('approvals', () => {
       ),
       { maxLength: 12 },
     );
-    fc.assert(
-      fc.property(one, fc.constantFrom(final, doubtful), (given, on) => {
-        expect(hasEnoughApprovals(on, listValidApprovals(on, given))).toBe(false);
+    await fc.assert(
+      fc.asyncProperty(one, fc.constantFrom(final, doubtful), async (given, on) => {
+        expect(hasEnoughApprovals(on, await listValidApprovals(on, given))).toBe(false);
       }),
     );
   });

@@ -1,0 +1,63 @@
+import { createHash } from 'node:crypto';
+import { buildTextToSign, PASSKEY_SIGNATURE_PREFIX } from '../domain/approval/approval.js';
+import type { SigningInput } from './signature.js';
+
+/** A person's WebAuthn credential, as listed in medic.yaml. */
+export interface Passkey {
+  /** The credential ID, in base64url. */
+  readonly id: string;
+  /** The COSE public key, in base64url. */
+  readonly key: string;
+  /** The web origin on which the passkey was enrolled, such as `https://medic.example.com`. */
+  readonly origin: string;
+}
+
+/** What an authenticator returns for a challenge. Every field is in base64url. */
+export interface PasskeyAssertion {
+  readonly id: string;
+  readonly authenticatorData: string;
+  readonly clientDataJSON: string;
+  readonly signature: string;
+}
+
+/** Returns the WebAuthn challenge for a message. It is a hash of the message, so an assertion approves nothing else. */
+export const getPasskeyChallenge = ({ purpose = 'decision', run, answer }: SigningInput): string =>
+  createHash('sha256')
+    .update(buildTextToSign(purpose, run, answer))
+    .digest('base64url');
+
+/** Encodes an assertion as the `signature` of a message. */
+export const formatPasskeySignature = ({
+  id,
+  authenticatorData,
+  clientDataJSON,
+  signature,
+}: PasskeyAssertion): string =>
+  // Hexadecimal, because the redaction of Temporal payloads could mistake base64 for a secret.
+  `${PASSKEY_SIGNATURE_PREFIX}${[id, authenticatorData, clientDataJSON, signature].map(toHex).join('/')}`;
+
+/** Checks whether one of the passkeys signed this exact message, after verifying its user. Never rejects. */
+export async function isSignedByPasskey(signing: SigningInput, passkeys: readonly Passkey[]): Promise<boolean> {
+  const parts = (signing.answer.signature ?? '').slice(PASSKEY_SIGNATURE_PREFIX.length).split('/');
+  const [id, authenticatorData = '', clientDataJSON = '', signature = ''] = parts.map(fromHex);
+  const passkey = passkeys.find((each) => each.id === id);
+  if (!passkey) return false;
+  // Imported lazily, because it takes half a second to load and most workers never see a passkey.
+  const { verifyAuthenticationResponse } = await import('@simplewebauthn/server');
+  const response = { authenticatorData, clientDataJSON, signature };
+  return verifyAuthenticationResponse({
+    response: { id: passkey.id, rawId: passkey.id, type: 'public-key', clientExtensionResults: {}, response },
+    expectedChallenge: getPasskeyChallenge(signing),
+    expectedOrigin: passkey.origin,
+    expectedRPID: new URL(passkey.origin).hostname,
+    // The counter is not tracked, because the same assertion is verified again before each step.
+    credential: { id: passkey.id, publicKey: new Uint8Array(Buffer.from(passkey.key, 'base64url')), counter: 0 },
+    requireUserVerification: true,
+  }).then(
+    ({ verified }) => verified,
+    () => false,
+  );
+}
+
+const toHex = (base64url: string): string => Buffer.from(base64url, 'base64url').toString('hex');
+const fromHex = (hex: string): string => Buffer.from(hex, 'hex').toString('base64url');

@@ -1,0 +1,41 @@
+import { createHash, generateKeyPairSync, randomBytes, sign } from 'node:crypto';
+import { isoCBOR } from '@simplewebauthn/server/helpers';
+import type { Passkey, PasskeyAssertion } from '../../src/policy/passkey.js';
+
+const USER_PRESENT = 0x01;
+const USER_VERIFIED = 0x04;
+
+const sha256 = (data: string | Buffer) => createHash('sha256').update(data).digest();
+
+/** Creates an ES256 passkey in software, for tests that need no browser. */
+export function createSoftwarePasskey(enrolledOn = 'https://medic.example.com') {
+  const { publicKey, privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
+  const { x = '', y = '' } = publicKey.export({ format: 'jwk' });
+  const toBytes = (text: string) => new Uint8Array(Buffer.from(text, 'base64url'));
+  // COSE: key type EC2, algorithm ES256, curve P-256, and the point.
+  const cose = new Map<number, number | Uint8Array>([
+    [1, 2],
+    [3, -7],
+    [-1, 1],
+    [-2, toBytes(x)],
+    [-3, toBytes(y)],
+  ]);
+  const passkey: Passkey = {
+    id: randomBytes(16).toString('base64url'),
+    key: Buffer.from(isoCBOR.encode(cose)).toString('base64url'),
+    origin: enrolledOn,
+  };
+
+  function assert(challenge: string, { origin = enrolledOn, isVerified = true } = {}): PasskeyAssertion {
+    const clientData = Buffer.from(JSON.stringify({ type: 'webauthn.get', challenge, origin }));
+    const flags = USER_PRESENT | (isVerified ? USER_VERIFIED : 0);
+    const data = Buffer.concat([sha256(new URL(origin).hostname), Buffer.from([flags, 0, 0, 0, 0])]);
+    return {
+      id: passkey.id,
+      authenticatorData: data.toString('base64url'),
+      clientDataJSON: clientData.toString('base64url'),
+      signature: sign('sha256', Buffer.concat([data, sha256(clientData)]), privateKey).toString('base64url'),
+    };
+  }
+  return { passkey, assert };
+}
