@@ -174,6 +174,15 @@ export interface Hint {
   readonly text: string;
 }
 
+/** Payload of the `retry` signal, which makes a ticket discard its evidence and investigate again. */
+export interface Retry {
+  readonly by: string;
+  /** What the sender changed. */
+  readonly text?: string;
+}
+
+export const MAX_RETRY_NOTE_LENGTH = 2_000;
+
 /** Payload of the `abort`, `close` and `take` signals. */
 export interface StopSignal {
   readonly by: string;
@@ -206,6 +215,7 @@ export const MESSAGES = {
   amend: 'amend',
   take: 'take',
   hint: 'hint',
+  retry: 'retry',
   abort: 'abort',
   close: 'close',
   sighting: 'sighting',
