@@ -1,0 +1,38 @@
+import type { Evidence } from '../../src/domain/diagnosis/evidence.js';
+import { MedicError } from '../../src/domain/errors.js';
+import type { TicketId } from '../../src/domain/ids.js';
+import type { EvidenceStore } from '../../src/evidence/store.js';
+import type { TicketRepository } from './ticket-repository.js';
+
+export interface EvidenceSources {
+  readonly tickets: Pick<TicketRepository, 'ticket'>;
+  readonly store: Pick<EvidenceStore, 'get'>;
+}
+
+export interface FullEvidence {
+  readonly evidence: Evidence;
+  /** The whole stored output. Secrets are masked, but it is untrusted and may contain control characters. */
+  readonly text: string;
+}
+
+/**
+ * Reads one piece of a ticket's evidence, whether the ticket is open or archived.
+ *
+ * @param evidenceId - For example `e12`, or just `12`.
+ * @throws MedicError `MEDIC_TICKET_UNKNOWN`, `MEDIC_EVIDENCE_MISSING` or `MEDIC_EVIDENCE_CORRUPT`
+ */
+export async function readFullEvidence(
+  { tickets, store }: EvidenceSources,
+  ticket: TicketId,
+  evidenceId: string,
+): Promise<FullEvidence> {
+  const id = /^\d+$/.test(evidenceId) ? `e${evidenceId}` : evidenceId;
+  const evidence = (await tickets.ticket(ticket)).evidence.find((each) => each.id === id);
+  if (!evidence)
+    throw new MedicError(
+      'MEDIC_EVIDENCE_MISSING',
+      `${ticket} has no evidence ${id}`,
+      `List its evidence with \`./medic evidence ${ticket}\`.`,
+    );
+  return { evidence, text: await store.get(evidence.sha256) };
+}
