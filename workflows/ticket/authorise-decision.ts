@@ -1,4 +1,4 @@
-import { getSignedAnswerId } from '../../src/domain/approval/approval.js';
+import { getSignatureKind, getSignedAnswerId } from '../../src/domain/approval/approval.js';
 import type { ErrorCode } from '../../src/domain/errors.js';
 import { escapeMarkdown } from '../../src/domain/text/markdown.js';
 import type { PendingProposal } from '../../src/domain/ticket/ticket.js';
@@ -88,7 +88,7 @@ function awaitMoreApprovals(
   const number = run.ticket.pending?.proposal.number ?? 0;
   const { answer, by, note } = decision;
   if (isNew)
-    run.recordEvent({ type: 'decided', proposal: number, answer, by, note, signed: isSigned(decision), count });
+    run.recordEvent({ type: 'decided', proposal: number, answer, by, note, ...describeSignature(decision), count });
   const progressText = `#${number} ${answer}: ${count.have} of ${count.need}, needs another approver`;
   answers.replies.set(
     decision,
@@ -134,13 +134,14 @@ function requestApprovalAgain(run: TicketRun, answers: DecisionState, reason: st
   return 'left';
 }
 
-const isSigned = ({ signature }: Decision): boolean => signature !== undefined;
+const describeSignature = ({ signature }: Decision) =>
+  signature === undefined ? { signed: false } : { signed: true, signedWith: getSignatureKind(signature) };
 
 /** Returns the timeline fields for a decision: whether it was signed, and the approval count including it. */
 export function getDecisionDetails(run: TicketRun, decision: Decision) {
   const { approvals = [], need } = run.ticket.pending ?? {};
   const count = need && decision.answer === 'approve' ? { have: approvals.length, need: need.people } : undefined;
-  return { signed: isSigned(decision), ...(count ? { count } : {}) };
+  return { ...describeSignature(decision), ...(count ? { count } : {}) };
 }
 
 /** Returns the names of everyone whose approval was accepted. */

@@ -307,6 +307,8 @@ function describeProposal({
   };
 }
 
+const SIGNATURE_LABELS = { key: 'signed', passkey: 'signed with a passkey', slack: 'attested by Slack' } as const;
+
 /** Formats a user's response to a proposal, such as `#2 approve by ana (signed, 1 of 2): go`. */
 function formatProposalResponse({
   proposal,
@@ -314,10 +316,11 @@ function formatProposalResponse({
   by,
   note,
   signed,
+  signedWith = 'key',
   count,
 }: Extract<TimelineEventData, { type: 'decided' }>): string {
   const qualifiers = [
-    ...(signed === undefined ? [] : [signed ? 'signed' : 'unsigned']),
+    ...(signed === undefined ? [] : [signed ? SIGNATURE_LABELS[signedWith] : 'unsigned']),
     ...(count && count.need > 1 ? [`${count.have} of ${count.need}`] : []),
   ];
   return `#${proposal} ${answer} by ${by}${qualifiers.length > 0 ? ` (${qualifiers.join(', ')})` : ''}${formatNoteSuffix(note)}`;

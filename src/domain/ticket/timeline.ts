@@ -1,4 +1,5 @@
 import type { AgentReport } from '../agents/agent-report.js';
+import type { SignatureKind } from '../approval/approval.js';
 import type { PolicyDecision, Proposal } from '../approval/proposal.js';
 import type { Cause } from '../diagnosis/cause.js';
 import type { Evidence } from '../diagnosis/evidence.js';
@@ -96,6 +97,8 @@ export type TimelineEventData =
       readonly note: string;
       /** True if the decision was signed. Missing in histories from before decisions were signed. */
       readonly signed?: boolean;
+      /** What signed the decision. Omitted if it is unsigned, or was archived by an older version. */
+      readonly signedWith?: SignatureKind;
       /** The approvals given and needed, if more than one is needed. */
       readonly count?: { readonly have: number; readonly need: number };
     }
