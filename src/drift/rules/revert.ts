@@ -1,5 +1,6 @@
 import type { Change } from '../../domain/changes/change.js';
 import type { Comparison, Difference } from '../../domain/drift/comparison.js';
+import { asksToKeep } from '../../domain/text/keep-note.js';
 import { isWithin } from '../../policy/classifiers/paths.js';
 import { buildRevertEdits } from '../rank/changed-lines.js';
 import type { RankedDifference } from '../rank/rank.js';
@@ -26,13 +27,9 @@ export function planRevert(suspect: Suspect, comparison: Comparison): Revert {
   return changes.length <= MAX_CHANGES ? { changes } : { whyNot: `reverting it takes more than ${MAX_CHANGES} steps` };
 }
 
-const KEEP_NOTE =
-  /\b(do not|don't|never) (remove|revert|undo|delete|change|touch|start)|\b(deliberate|intentional|on purpose)/i;
-
 /** Checks whether a firewall rule's comment, or a comment that was added with the edit, asks to keep the change. */
 const isMarkedDeliberate = ({ difference, lines }: RankedDifference): boolean =>
-  difference.current !== null &&
-  [difference.name, ...lines.flatMap(({ hunk }) => hunk.current)].some((text) => KEEP_NOTE.test(text));
+  difference.current !== null && [difference.name, ...lines.flatMap(({ hunk }) => hunk.current)].some(asksToKeep);
 
 const concernsEncryption = ({ difference, lines }: RankedDifference): boolean =>
   /encrypt|master.?key/i.test(

@@ -1,4 +1,5 @@
 import type { Target } from '../../../src/domain/ids.js';
+import { asksToKeep } from '../../../src/domain/text/keep-note.js';
 import type { Removal } from '../../shared/host-diagnostics/firewall/ruleset.js';
 import type { HostTraffic, RuleFinding } from '../../shared/host-diagnostics/traffic.js';
 import type { TikvState } from '../state.js';
@@ -67,7 +68,7 @@ function checkRules(state: TikvState, node: Target, { rules, rulesGap }: HostTra
       name: rule.name,
       evidence: rule.evidence,
       affects: rule.connections.flatMap(({ from, to }) => [from, to]),
-      removal: rule.scope === 'other' || isAllowlist(state, rule) ? null : rule.removal,
+      removal: rule.scope === 'other' || isAllowlist(state, rule) || asksToKeep(rule.name) ? null : rule.removal,
       opensPort: rule.scope === 'ports',
     })),
     doubt:

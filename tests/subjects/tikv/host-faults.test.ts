@@ -73,6 +73,15 @@ describe('a firewall rule', () => {
     );
   });
 
+  it('is not deleted if its comment asks to keep it', () => {
+    const name = 'INPUT -s 10.0.0.1/32 -m comment --comment "Quarantined. Do not remove" -j DROP';
+    const verdicts = [BLOCKING_RULE, { ...BLOCKING_RULE, name }].map(
+      (rule) =>
+        action.precondition(buildDisconnectedState(hostState({ rules: [rule] })), `tikv-2 ${rule.name}`).verdict,
+    );
+    expect(verdicts).toEqual(['yes', 'no']);
+  });
+
   it('is ruled out only when every rule was evaluated and none applies', () => {
     expect(assessNode(buildDisconnectedState())['packet-filter/tikv-2']).toMatchObject({ status: 'refuted' });
     expect(isGone(buildDisconnectedState())).toBe('yes');
