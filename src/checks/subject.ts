@@ -33,6 +33,7 @@ export function withChecks(
     checks: [...subject.checks, ...results.map((result) => ignoreStoppedNodes(buildHealthCheck(result), inner))],
     causes: [...inner.causes, ...results.map(buildCause)],
     httpClassifiers: [...inner.httpClassifiers, ...CHECK_CLASSIFIERS],
+    tools: [...(inner.tools ?? []), CHECKS_API],
     rules: withCheckRules(subject, new Set(results.map(({ id }) => id))),
     rulesVersion: `${inner.rulesVersion} ${RULES_VERSION}`,
     initialQueries: (violations, state) => [
