@@ -21,6 +21,8 @@ export interface LineChange {
   readonly offset: number;
   readonly healthy: readonly string[];
   readonly current: readonly string[];
+  /** Set if the hunk could not be split, so that this edit is all of it. */
+  readonly isWholeHunk?: true;
   readonly signals: readonly Signal[];
 }
 
@@ -81,7 +83,7 @@ function splitHunk(hunk: Hunk): readonly Part[] {
     isInNewSection = isSectionHeader(line) || (isInNewSection && paired < 0);
   }
   const isSplittable = listEffective(unpaired).length === 0 && !hunk.current.some(spansLines);
-  return isSplittable ? parts : [{ hunk, offset: 0, healthy: hunk.healthy, current: hunk.current }];
+  return isSplittable ? parts : [{ hunk, offset: 0, healthy: hunk.healthy, current: hunk.current, isWholeHunk: true }];
 }
 
 interface LineContext {
@@ -150,7 +152,7 @@ export function buildRevertEdits(changes: readonly LineChange[]): readonly TextE
 function narrowRevert(hunk: Hunk, changes: readonly LineChange[]): TextEdit | null {
   const { revert } = hunk;
   const own = changes.filter((change) => change.hunk === hunk).toSorted((a, b) => b.offset - a.offset);
-  if (!revert || own.some(({ healthy }) => healthy === hunk.healthy)) return revert ?? null;
+  if (!revert || own.some(({ isWholeHunk }) => isWholeHunk)) return revert ?? null;
   const lines = revert.old.split('\n');
   const start = lines.findIndex((_, at) => hunk.current.every((line, offset) => lines[at + offset] === line));
   if (start < 0) return null;

@@ -80,7 +80,7 @@ const MAX_PROBED_CHARS = 60;
 /** Chooses a line to probe if the repair leaves other edits in the file, which therefore keeps differing. */
 function chooseProbedLine([{ difference, lines }]: Suspect): string | undefined {
   const { healthy, current, hunks = [] } = difference;
-  const isWhole = hunks.every((hunk) => lines.some((change) => change.healthy === hunk.healthy));
+  const isWhole = hunks.every((hunk) => lines.some((change) => change.hunk === hunk && change.isWholeHunk));
   if (isWhole || healthy === null || current === null) return undefined;
   const changed = hunks.flatMap((hunk) => [...hunk.healthy, ...hunk.current]);
   // A line that has to return is a stricter test than one that has to go.
