@@ -6,13 +6,14 @@ import { ERRORS, type ErrorCode, MedicError } from '../../src/domain/errors.js';
 import { type TicketId, ticketWorkflowId } from '../../src/domain/ids.js';
 import { formatPolicyDecision } from '../../src/domain/render/proposal-lines.js';
 import { MESSAGES, type TicketStatus } from '../../workflows/contract.js';
-import { getShortExpiry, type SpeakerOptions, signUserMessage } from './answer.js';
+import { throwRefusal } from '../client/refusal.js';
+import { getPendingProposal, getShortExpiry, type ReviewedProposal } from '../client/ticket-messages.js';
+import { type SpeakerOptions, signUserMessage } from './answer.js';
 import { editText } from './editor.js';
 import { EXIT } from './exit-codes.js';
 import { formatCliCommand } from './format-command.js';
-import { decide, getPendingProposal, type ReviewedProposal } from './messages.js';
+import { decide } from './messages.js';
 import { createTerminalPrompter } from './prompter.js';
-import { throwRefusal } from './refusal.js';
 import type { Screen } from './screen.js';
 import { type LiveSession, withLiveSession } from './session.js';
 

@@ -3,6 +3,7 @@ import { MedicError } from '../../src/domain/errors.js';
 import { instant } from '../../src/domain/ids.js';
 import { signMessage } from '../../src/policy/signature.js';
 import type { Decision, TicketStatus } from '../../workflows/contract.js';
+import { getDecisionExpiry } from '../client/ticket-messages.js';
 import { getAuthorName } from './author.js';
 import { loadSigningIdentity } from './identity.js';
 
@@ -40,7 +41,7 @@ export const buildSignedDecision = (options: AnswerOptions, { pending, said, now
       ...said,
       proposal: pending.proposal.id,
       basisHash: pending.basisHash,
-      expiresAt: getDecisionExpiry(options, { pending, now }),
+      expiresAt: options.for === undefined ? getDecisionExpiry(pending, now) : instant(now + options.for),
     },
   });
 
@@ -67,31 +68,9 @@ export async function signUserMessage<S extends object>(
   return signMessage({ purpose, run, answer: { ...said, by: identity.name }, key: identity.key });
 }
 
-/** Returns a short expiry time, which is enough for a request that is handled immediately. */
-export const getShortExpiry = (now: number): string => instant(now + DEFAULT_VALIDITY_MS);
-
 const identityMismatchError = (by: string, name: string): MedicError =>
   new MedicError(
     'MEDIC_USAGE',
     `the signing key belongs to ${name}, so ${by} cannot sign with that key`,
     'Pass --unsigned, or omit --by.',
   );
-
-const DEFAULT_VALIDITY_MS = 15 * 60_000;
-/**
- * Maximum default validity of a decision. Slightly less than the maximum that Medic accepts, to allow for clock skew.
- */
-const MAX_VALIDITY_MS = 23 * 3_600_000;
-
-/**
- * Returns the expiry time of a decision. By default it is valid for as long as the proposal is pending, because a
- * second approver may be needed, and for at least 15 minutes.
- */
-function getDecisionExpiry(
-  { for: forMs }: AnswerOptions,
-  { pending, now }: Pick<DecisionInput, 'pending' | 'now'>,
-): string {
-  if (forMs !== undefined) return instant(now + forMs);
-  const waitsMs = Date.parse(pending.expiresAt ?? '') - now;
-  return instant(now + Math.min(MAX_VALIDITY_MS, Math.max(DEFAULT_VALIDITY_MS, waitsMs || 0)));
-}

@@ -15,15 +15,15 @@ import { MedicError } from '../../src/domain/errors.js';
 import { formatViolationName } from '../../src/domain/monitor/violation.js';
 import { formatAuthor } from '../../src/domain/render/proposal-lines.js';
 import { formatAge } from '../../src/domain/text/age.js';
-import { getDispatcherId, MESSAGES, QUERIES } from '../../workflows/contract.js';
 import { type NamedDispatcher, readDispatchers } from '../client/dispatcher-states.js';
-import { getShortExpiry, type SpeakerOptions, signUserMessage } from './answer.js';
+import { getSubjectControls } from '../client/subject-controls.js';
+import { getShortExpiry } from '../client/ticket-messages.js';
+import { type SpeakerOptions, signUserMessage } from './answer.js';
 import { getAuthorName } from './author.js';
 import { EXIT } from './exit-codes.js';
 import { formatCliCommand } from './format-command.js';
-import { throwRefusal, throwUnknownSubject } from './refusal.js';
 import { printJson, type Screen } from './screen.js';
-import { type LiveSession, withLiveSession } from './session.js';
+import { withLiveSession } from './session.js';
 import { printTable } from './table.js';
 
 interface CommonOptions extends SpeakerOptions {
@@ -41,11 +41,8 @@ export interface MaintenanceOptions extends CommonOptions {
 /** Implements `medic maintenance --target T|--all --for 2h --reason TEXT`. */
 export async function beginMaintenance(options: MaintenanceOptions, screen: Screen): Promise<number> {
   const request = toRequest(options);
-  return withLiveSession(options.home, async (session) => {
-    const window = await updateDispatcher<MaintenanceRequest>(session, options, {
-      name: MESSAGES.maintain,
-      message: request,
-    });
+  return withLiveSession(options.home, async ({ client }) => {
+    const window = await getSubjectControls(client, options.subject).beginMaintenance(request);
     screen.out(`${options.subject} ${window.id} on ${formatTarget(window)} until ${window.until}`);
     screen.err(
       'In this window, failing checks on the target are recorded, but no tickets are opened and no actions run. To end the window early:',
@@ -72,9 +69,9 @@ function toRequest({ target, all, for: time, reason, by }: MaintenanceOptions): 
 
 /** Implements `medic maintenance end ID`. */
 export const endMaintenance = (id: string, options: CommonOptions, screen: Screen): Promise<number> =>
-  withLiveSession(options.home, async (session) => {
-    const message = await buildWindowEnd(session, id, options);
-    const window = await updateDispatcher(session, options, { name: MESSAGES.endMaintenance, message });
+  withLiveSession(options.home, async ({ client }) => {
+    const controls = getSubjectControls(client, options.subject);
+    const window = await controls.endMaintenance(await buildWindowEnd(await controls.read(), id, options));
     const left = window.recorded.filter(({ isActive }) => isActive).length;
     screen.out(
       `${options.subject} ${id} has ended; ${left === 0 ? 'no checks are failing' : `${left} ${left === 1 ? 'check' : 'checks'} still failing, so tickets will be opened`}`,
@@ -86,35 +83,19 @@ export const endMaintenance = (id: string, options: CommonOptions, screen: Scree
  * Builds a request to end a maintenance window, signed for that specific window. The dispatcher rejects it if the
  * window is not open.
  */
-async function buildWindowEnd(
-  { client }: LiveSession,
+function buildWindowEnd(
+  dispatcher: DispatcherState,
   id: string,
   options: CommonOptions,
 ): Promise<EndMaintenanceRequest> {
-  const { subject } = options;
-  const dispatcher = await client.workflow
-    .getHandle(getDispatcherId(subject))
-    .query<DispatcherState>(QUERIES.desk)
-    .catch(throwUnknownSubject(subject));
   const window = getMaintenanceState(dispatcher).open.find((each) => each.id === id);
-  const run = window ? getWindowSigningId(subject, window) : '';
+  const run = window ? getWindowSigningId(options.subject, window) : '';
   return signUserMessage(options, {
     purpose: 'end of maintenance',
     run,
     said: { id, expiresAt: getShortExpiry(Date.now()) },
   });
 }
-
-const updateDispatcher = <T>(
-  { client }: LiveSession,
-  { subject }: CommonOptions,
-  { name, message }: { readonly name: string; readonly message: T },
-): Promise<MaintenanceWindow> =>
-  client.workflow
-    .getHandle(getDispatcherId(subject))
-    .executeUpdate<MaintenanceWindow, [T]>(name, { args: [message] })
-    .catch(throwRefusal)
-    .catch(throwUnknownSubject(subject));
 
 /**
  * Implements `medic maintenance list`. Lists the open maintenance windows first, then the past windows, then the

@@ -1,21 +1,20 @@
-import { type DispatcherState, getFreezeId, type Unfreeze } from '../../src/domain/dispatch/dispatcher.js';
+import { getFreezeId } from '../../src/domain/dispatch/dispatcher.js';
 import { MedicError } from '../../src/domain/errors.js';
-import { type TicketId, ticketWorkflowId } from '../../src/domain/ids.js';
-import { isClosed, type Phase } from '../../src/domain/ticket/phases.js';
-import { type Decision, getDispatcherId, MESSAGES, QUERIES, type TicketStatus } from '../../workflows/contract.js';
+import { type Decision, MESSAGES } from '../../workflows/contract.js';
+import { getSubjectControls } from '../client/subject-controls.js';
 import {
-  type AnswerOptions,
-  buildSignedDecision,
+  getPendingProposal,
   getShortExpiry,
-  type SpeakerOptions,
-  signUserMessage,
-} from './answer.js';
+  type ReviewedProposal,
+  sendDecision,
+  signalOpenTicket,
+} from '../client/ticket-messages.js';
+import { type AnswerOptions, buildSignedDecision, type SpeakerOptions, signUserMessage } from './answer.js';
 import { getAuthorName } from './author.js';
 import { EXIT } from './exit-codes.js';
 import { formatCliCommand } from './format-command.js';
-import { throwRefusal, throwUnknownSubject } from './refusal.js';
 import type { Screen } from './screen.js';
-import { type LiveSession, type Session, withLiveSession } from './session.js';
+import { withLiveSession } from './session.js';
 
 interface CommonOptions {
   readonly home: string;
@@ -61,41 +60,12 @@ const send = (
   screen: Screen,
   { name, message, said }: { name: string; message: unknown; said: string },
 ): Promise<number> =>
-  withLiveSession(home, async ({ book, client }) => {
-    const id = await book.resolve(text);
-    const { phase } = await book.status(id);
-    if (isClosed(phase as Phase)) throw new MedicError('MEDIC_TICKET_CLOSED', `${id} is closed (${phase})`);
-    await client.workflow.getHandle(ticketWorkflowId(id)).signal(name, message);
+  withLiveSession(home, async (session) => {
+    const id = await session.book.resolve(text);
+    await signalOpenTicket(session, id, { name, message });
     screen.out(`${id} ${said} sent`);
     return EXIT.ok;
   });
-
-/** Identifies the proposal and the supporting facts that the user saw on the decision card. */
-export interface ReviewedProposal {
-  readonly proposal: { readonly id: Decision['proposal'] };
-  readonly basisHash: string;
-}
-
-/**
- * Returns the pending proposal if it is still the one that the user saw.
- *
- * @throws MedicError `MEDIC_DECIDE_NOTHING_PENDING`, `MEDIC_DECIDE_STALE`
- */
-export async function getPendingProposal(
-  { book }: Session,
-  id: TicketId,
-  seen?: ReviewedProposal,
-): Promise<NonNullable<TicketStatus['pending']>> {
-  const { pending, phase } = await book.status(id);
-  if (isClosed(phase as Phase)) throw new MedicError('MEDIC_TICKET_CLOSED', `${id} is closed (${phase})`);
-  if (!pending) throw new MedicError('MEDIC_DECIDE_NOTHING_PENDING', `${id} has no pending proposal`);
-  const isSeen = !seen || (seen.proposal.id === pending.proposal.id && seen.basisHash === pending.basisHash);
-  if (isSeen) return pending;
-  throw new MedicError(
-    'MEDIC_DECIDE_STALE',
-    `${id} has changed: the pending proposal (#${pending.proposal.number}) or its facts differ from what you reviewed`,
-  );
-}
 
 /**
  * Implements `medic approve T --reason` and `medic deny T --reason`. Responds to the proposal in `seen`, or else to the
@@ -132,23 +102,13 @@ function printSigned(decision: Decision, screen: Screen): number {
   return EXIT.ok;
 }
 
-/** Sends a decision and returns the ticket's reply. Throws `MEDIC_DECIDE_*` if the ticket rejects it. */
-export const sendDecision = ({ client }: LiveSession, id: TicketId, decision: Decision): Promise<string> =>
-  client.workflow
-    .getHandle(ticketWorkflowId(id))
-    .executeUpdate<string, [Decision]>(MESSAGES.decide, { args: [decision] })
-    .catch(throwRefusal);
-
 /** Implements `medic freeze --reason`. No actions run on the subject while it is frozen. */
 export const freeze = (
   { home, subject, by, reason }: CommonOptions & { readonly subject: string; readonly reason: string },
   screen: Screen,
 ): Promise<number> =>
   withLiveSession(home, async ({ client }) => {
-    await client.workflow
-      .getHandle(getDispatcherId(subject))
-      .signal(MESSAGES.freeze, { by: getAuthorName(by), reason })
-      .catch(throwUnknownSubject(subject));
+    await getSubjectControls(client, subject).freeze({ by: getAuthorName(by), reason });
     screen.out(`${subject} frozen: Medic will run no actions on this service`);
     return EXIT.ok;
   });
@@ -159,8 +119,8 @@ export const unfreeze = (
   screen: Screen,
 ): Promise<number> =>
   withLiveSession(home, async ({ client }) => {
-    const dispatcher = client.workflow.getHandle(getDispatcherId(subject));
-    const { frozen } = await dispatcher.query<DispatcherState>(QUERIES.desk).catch(throwUnknownSubject(subject));
+    const controls = getSubjectControls(client, subject);
+    const { frozen } = await controls.read();
     if (frozen) {
       const expiry = { expiresAt: getShortExpiry(Date.now()) };
       const request = await signUserMessage(options, {
@@ -168,7 +128,7 @@ export const unfreeze = (
         run: getFreezeId(subject, frozen),
         said: expiry,
       });
-      await dispatcher.executeUpdate<string, [Unfreeze]>(MESSAGES.unfreeze, { args: [request] }).catch(throwRefusal);
+      await controls.unfreeze(request);
     }
     screen.out(`${subject} unfrozen: repairs are allowed again`);
     return EXIT.ok;

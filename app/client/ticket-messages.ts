@@ -1,0 +1,85 @@
+import type { Client } from '@temporalio/client';
+import { MedicError } from '../../src/domain/errors.js';
+import { instant, type TicketId, ticketWorkflowId } from '../../src/domain/ids.js';
+import { isClosed, type Phase } from '../../src/domain/ticket/phases.js';
+import { type Decision, MESSAGES, type TicketStatus } from '../../workflows/contract.js';
+import { throwRefusal } from './refusal.js';
+import type { TicketRepository } from './ticket-repository.js';
+
+interface TicketAccess {
+  readonly client: Client;
+  readonly book: Pick<TicketRepository, 'status'>;
+}
+
+type Pending = NonNullable<TicketStatus['pending']>;
+
+/** Identifies the proposal and the supporting facts that the user saw on the decision card. */
+export interface ReviewedProposal {
+  readonly proposal: { readonly id: Decision['proposal'] };
+  readonly basisHash: string;
+}
+
+async function readOpenStatus({ book }: Pick<TicketAccess, 'book'>, id: TicketId): Promise<TicketStatus> {
+  const status = await book.status(id);
+  if (isClosed(status.phase as Phase)) throw new MedicError('MEDIC_TICKET_CLOSED', `${id} is closed (${status.phase})`);
+  return status;
+}
+
+/** Sends a signal to a ticket. Throws `MEDIC_TICKET_UNKNOWN` or `MEDIC_TICKET_CLOSED`. */
+export async function signalOpenTicket(
+  access: TicketAccess,
+  id: TicketId,
+  { name, message }: { readonly name: string; readonly message: unknown },
+): Promise<void> {
+  await readOpenStatus(access, id);
+  await access.client.workflow.getHandle(ticketWorkflowId(id)).signal(name, message);
+}
+
+/**
+ * Returns the pending proposal if it is still the one that the user saw.
+ *
+ * @throws MedicError `MEDIC_TICKET_CLOSED`, `MEDIC_DECIDE_NOTHING_PENDING`, `MEDIC_DECIDE_STALE`
+ */
+export async function getPendingProposal(
+  access: Pick<TicketAccess, 'book'>,
+  id: TicketId,
+  seen?: ReviewedProposal,
+): Promise<Pending> {
+  const { pending } = await readOpenStatus(access, id);
+  if (!pending) throw new MedicError('MEDIC_DECIDE_NOTHING_PENDING', `${id} has no pending proposal`);
+  const isSeen = !seen || (seen.proposal.id === pending.proposal.id && seen.basisHash === pending.basisHash);
+  if (isSeen) return pending;
+  throw new MedicError(
+    'MEDIC_DECIDE_STALE',
+    `${id} has changed: the pending proposal (#${pending.proposal.number}) or its facts differ from what you reviewed`,
+  );
+}
+
+/** Sends a decision and returns the ticket's reply. Throws `MEDIC_DECIDE_*` if the ticket rejects it. */
+export const sendDecision = (
+  { client }: Pick<TicketAccess, 'client'>,
+  id: TicketId,
+  decision: Decision,
+): Promise<string> =>
+  client.workflow
+    .getHandle(ticketWorkflowId(id))
+    .executeUpdate<string, [Decision]>(MESSAGES.decide, { args: [decision] })
+    .catch(throwRefusal);
+
+const DEFAULT_VALIDITY_MS = 15 * 60_000;
+/**
+ * Maximum default validity of a decision. Slightly less than the maximum that Medic accepts, to allow for clock skew.
+ */
+const MAX_VALIDITY_MS = 23 * 3_600_000;
+
+/** Returns a short expiry time, which is enough for a request that is handled immediately. */
+export const getShortExpiry = (now: number): string => instant(now + DEFAULT_VALIDITY_MS);
+
+/**
+ * Returns the default expiry time of a decision. It is valid for as long as the proposal is pending, because a second
+ * approver may be needed, and for at least 15 minutes.
+ */
+export function getDecisionExpiry({ expiresAt }: Pick<Pending, 'expiresAt'>, now: number): string {
+  const waitsMs = Date.parse(expiresAt ?? '') - now;
+  return instant(now + Math.min(MAX_VALIDITY_MS, Math.max(DEFAULT_VALIDITY_MS, waitsMs || 0)));
+}
