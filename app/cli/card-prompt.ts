@@ -68,7 +68,7 @@ const isStaleOrRefusedPlan = (error: unknown): error is MedicError =>
 /** Handles one typed key. Returns an exit code, or `null` if no response was sent yet. */
 async function handleKey(typed: string, { view, actions, dialogue, screen }: CardPrompt): Promise<number | null> {
   const promptFor = (what: string) => promptForText(what, { dialogue, screen });
-  const [key = '', argument = ''] = typed.split(/\s+/, 2);
+  const [key = '', argument = ''] = typed.replace(/^e(?=\d)/, 'e ').split(/\s+/, 2);
   switch (key) {
     case 'a': {
       if (!(await confirmIrreversible(view, { dialogue, screen }))) return null;

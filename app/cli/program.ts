@@ -23,7 +23,7 @@ import { VERSION } from './version.js';
 
 /** The sections of `--help`, with everyday commands first. */
 const GROUPS: Readonly<Record<string, readonly string[]>> = {
-  'See what is happening:': ['status', 'tickets', 'show', 'watch', 'timeline', 'ask', 'review', 'diff'],
+  'See what is happening:': ['status', 'tickets', 'show', 'watch', 'timeline', 'evidence', 'ask', 'review', 'diff'],
   'Respond to a ticket:': ['decide', 'approve', 'deny', 'amend', 'patch', 'hint', 'take', 'abort', 'close', 'reset'],
   'Pause automation:': ['maintenance', 'freeze', 'unfreeze'],
   'Run Medic:': ['up', 'down', 'observe', 'worker', 'mcp', 'agent'],

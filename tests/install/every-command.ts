@@ -138,6 +138,7 @@ async function reviewTicket({ run, write }: Session, ticket: string): Promise<vo
   write('runbook.md', '# Restart a store\n\nStart its unit.\n');
   write('policy.yaml', readFileSync('policies/lab.yaml', 'utf8'));
   await run(`timeline ${ticket}`);
+  await run(`evidence ${ticket} e1`);
   await run(`replay ${ticket}`);
   await run('trust');
   await run(`export ${ticket} ticket.medic`);

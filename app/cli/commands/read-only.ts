@@ -10,7 +10,7 @@ import {
 import { reasonerOption } from './reasoner-option.js';
 
 /**
- * Registers `tickets`, `show`, `watch`, `timeline`, `replay`, `export` and `import`, which also work on the archive,
+ * Registers `tickets`, `show`, `watch`, `timeline`, `evidence`, `replay`, `export` and `import`, which also work on the archive,
  * plus `budget`, `ask`, `review`, `diff` and `mcp`.
  */
 export function addReadOnlyCommands(parent: ParentCommand, { screen, done }: CommandDeps): void {
@@ -51,6 +51,15 @@ export function addReadOnlyCommands(parent: ParentCommand, { screen, done }: Com
     .action(async (ticket, options) => {
       const { printTimeline } = await import('../timeline.js');
       done(await printTimeline(ticket, options, screen));
+    });
+  parent
+    .command('evidence <ticket> [id]')
+    .description("Print one piece of evidence in full, such as e12, or list a ticket's evidence")
+    .addOption(homeOption())
+    .addOption(jsonOption())
+    .action(async (ticket, id, options) => {
+      const { runEvidenceCommand } = await import('../evidence.js');
+      done(await runEvidenceCommand(ticket, { ...options, id }, screen));
     });
   parent
     .command('replay <ticket-or-file>')

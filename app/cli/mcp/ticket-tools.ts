@@ -4,6 +4,7 @@ import { MedicError } from '../../../src/domain/errors.js';
 import { createFileStore } from '../../../src/evidence/file-store.js';
 import { markUntrusted } from '../../../src/reasoner/claude/untrusted.js';
 import type { Decision } from '../../../workflows/contract.js';
+import { readFullEvidence } from '../../client/evidence.js';
 import { sendDecision } from '../../client/ticket-messages.js';
 import { runDecideCommand } from '../decide.js';
 import { EXIT } from '../exit-codes.js';
@@ -79,12 +80,9 @@ export const TICKET_TOOLS = [
 
 const showEvidence = (text: string, { id, home }: { readonly id: string; readonly home: string }, screen: Screen) =>
   withSession({ home, screen }, async ({ book }) => {
-    const ticket = await book.resolve(text);
-    const { evidence } = await book.ticket(ticket);
-    const found = evidence.find((one) => one.id === id);
-    if (!found) throw new MedicError('MEDIC_EVIDENCE_MISSING', `${ticket} has no evidence ${id}`);
-    const body = await createFileStore({ home: resolve(home) }).get(found.sha256);
-    screen.out(`${id} at ${found.at}: ${found.line}\n${markUntrusted(body, id)}`);
+    const sources = { tickets: book, store: createFileStore({ home: resolve(home) }) };
+    const { evidence, text: body } = await readFullEvidence(sources, await book.resolve(text), id);
+    screen.out(`${id} at ${evidence.at}: ${evidence.line}\n${markUntrusted(body, id)}`);
     return EXIT.ok;
   });
 

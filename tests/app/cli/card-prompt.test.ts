@@ -95,15 +95,18 @@ describe("the decision card's keys", () => {
     expect(err[0]).toBe('no input, so nothing was done');
   });
 
-  it('show evidence by number, and list the available evidence for an unknown number', async () => {
-    const { out, err } = await runPromptSession({ lines: ['e 2', 'e 9', 'q'] });
-    expect(out.slice(-3)).toEqual([
-      'e2 at 2026-01-02T03:04:05.000Z, 10 bytes, sha256 abababababab',
-      'tikv-0 exited 137, died',
-      'State: exited 137',
-    ]);
-    expect(err[0]).toBe('there is no evidence e9; available: e2 e3');
-  });
+  it.each(['e 2', 'e2', 'e e2'])(
+    'show evidence for `%s`, and list the available evidence for an unknown number',
+    async (typed) => {
+      const { out, err } = await runPromptSession({ lines: [typed, 'e 9', 'q'] });
+      expect(out.slice(-3)).toEqual([
+        'e2 at 2026-01-02T03:04:05.000Z, 10 bytes, sha256 abababababab',
+        'tikv-0 exited 137, died',
+        'State: exited 137',
+      ]);
+      expect(err[0]).toBe('there is no evidence e9; available: e2 e3');
+    },
+  );
 
   it('approve an irreversible step only with the full confirmation phrase', async () => {
     const { proposal } = CARD.status.pending;

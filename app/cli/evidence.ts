@@ -1,0 +1,53 @@
+import { resolve } from 'node:path';
+import type { Evidence } from '../../src/domain/diagnosis/evidence.js';
+import { describeCall } from '../../src/domain/diagnosis/query.js';
+import { createFileStore } from '../../src/evidence/file-store.js';
+import { type FullEvidence, readFullEvidence } from '../client/evidence.js';
+import { EXIT } from './exit-codes.js';
+import { printJson, type Screen } from './screen.js';
+import { withSession } from './session.js';
+import { printTable } from './table.js';
+
+export interface EvidenceOptions {
+  readonly home: string;
+  readonly json?: boolean;
+  /** The evidence to print, such as `e12` or `12`. If omitted, the ticket's evidence is listed. */
+  readonly id?: string;
+}
+
+/** Implements `medic evidence T [ID]`. */
+export const runEvidenceCommand = (text: string, { home, json, id }: EvidenceOptions, screen: Screen) =>
+  withSession({ home, screen }, async ({ book: tickets }) => {
+    const ticket = await tickets.resolve(text);
+    if (id === undefined) {
+      const { evidence } = await tickets.ticket(ticket);
+      if (json) printJson(screen, 'evidence-list', evidence);
+      else if (evidence.length === 0) screen.err(`${ticket} has no evidence yet`);
+      else printEvidenceList(evidence, screen);
+      return EXIT.ok;
+    }
+    const full = await readFullEvidence({ tickets, store: createFileStore({ home: resolve(home) }) }, ticket, id);
+    if (json) printJson(screen, 'evidence', { ticket, ...full.evidence, text: full.text });
+    else printEvidence(full, screen);
+    return EXIT.ok;
+  });
+
+/** Prints the stored output on stdout, so that it can be piped or saved for `whatif --set`, and the rest on stderr. */
+function printEvidence({ evidence, text }: FullEvidence, screen: Screen): void {
+  const { id, at, bytes, failure, line } = evidence;
+  screen.err(`${id} ${describeSource(evidence)}`);
+  screen.err(`at ${at}, ${bytes} bytes: ${failure ?? line}`);
+  if (text !== '') screen.out(text.replace(/\n$/, ''));
+}
+
+const printEvidenceList = (evidence: readonly Evidence[], screen: Screen): void =>
+  printTable(screen, {
+    heads: ['ID', 'TIME', 'QUERY', 'RESULT'],
+    rows: evidence.map((each) => [each.id, each.at, describeSource(each), each.failure ?? each.line]),
+    cut: ['QUERY'],
+  });
+
+function describeSource({ call, host }: Evidence): string {
+  if (call) return describeCall(call);
+  return host === 'picture' ? 'cluster state' : host;
+}
