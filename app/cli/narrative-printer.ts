@@ -17,6 +17,8 @@ export interface NarrativePrinterOptions {
   readonly start?: string;
   /** `brief` is for following a ticket live. `whole` includes all details. */
   readonly depth: 'brief' | 'whole';
+  /** Marks the start of each turn, which a `brief` timeline otherwise omits. */
+  readonly showsTurns?: boolean;
   /** If set, a terminal shows the commands available for this ticket whenever it needs a person. */
   readonly answerable?: { readonly id: TicketId; readonly home: string };
 }
@@ -28,7 +30,7 @@ export interface NarrativePrinterOptions {
  */
 export function createNarrativePrinter(
   screen: Screen,
-  { start, depth, answerable }: NarrativePrinterOptions,
+  { start, depth, showsTurns, answerable }: NarrativePrinterOptions,
 ): NarrativePrinter {
   let began = start;
   let row = { inRow: -1, needed: 0 };
@@ -59,6 +61,8 @@ export function createNarrativePrinter(
     print(event) {
       began ??= event.at;
       const right = screen.isTty ? formatTimeSinceStart(event.at, began) : '';
+      if (showsTurns && event.type === 'turn')
+        return printParagraph(screen, { tag: `turn ${event.turn}`, lines: ['begins'], at: event.at, right });
       if (depth === 'brief' && event.type === 'sampled') return printSample(event, right);
       if (depth === 'brief' && event.type === 'proof') return printVerification(event, right);
       // Skip the monitor's report that the violations cleared if a verification sample has already shown that all

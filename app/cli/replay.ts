@@ -22,7 +22,7 @@ export async function runReplayCommand(what: string, options: ReplayCommandOptio
     loadTicketRun(what, session, options.home),
   );
   const runtime = installQuietRuntime();
-  const printer = createNarrativePrinter(screen, { depth: 'brief' });
+  const printer = createNarrativePrinter(screen, { depth: 'brief', showsTurns: true });
   const events: TimelineEvent[] = [];
   const { until = Number.POSITIVE_INFINITY } = options;
   let isOver = false;

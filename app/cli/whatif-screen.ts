@@ -1,5 +1,7 @@
+import { formatCountWithNoun } from '../../src/domain/render/format-values.js';
 import { renderTimelineEvent } from '../../src/domain/render/narrative.js';
 import type { TimelineEvent } from '../../src/domain/ticket/timeline.js';
+import { WHAT_IF_AUTHOR } from '../replay/whatif/responder.js';
 import type { WhatIfResult } from '../replay/whatif/what-if.js';
 import { printNarrative } from './narrative-printer.js';
 import { formatTag, printLine, printParagraph } from './paragraph.js';
@@ -33,14 +35,19 @@ export function printWhatIf(screen: Screen, view: WhatIfView): void {
   printLine(screen, describeOutcome(view));
   for (const note of notes) screen.err(`note: ${note}`);
   if (usd > 0) screen.err(`model calls cost $${usd.toFixed(4)}`);
-  screen.err(
-    `${view.source} from turn ${view.at}: ${describeDivergence(view)}; the service was not queried, and no commands were run`,
-  );
+  screen.err(`${view.source} from turn ${view.at}: ${describeDivergence(view)}; ${describeServiceAccess(view)}`);
 }
+
+const describeServiceAccess = ({ liveQueries }: WhatIfResult): string =>
+  liveQueries === 0
+    ? 'the service was not queried, and no commands were run'
+    : `${formatCountWithNoun(liveQueries, 'query')} fetched live, and nothing was changed`;
 
 function describeDivergence({ divergence, end, now }: WhatIfResult): string {
   if (divergence) return 'diverges from the recording';
   if (end === 'stopped') return 'matched the recording until the replay stopped';
+  if (now.some((event) => event.type === 'hint' && event.by === WHAT_IF_AUTHOR))
+    return 'takes the same steps with the hint';
   return now.length > 0 ? 'takes the same steps, with different wording' : 'matches the recording';
 }
 

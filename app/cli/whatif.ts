@@ -5,6 +5,7 @@ import { loadAgent } from '../../src/config/agent.js';
 import { loadPolicy } from '../../src/config/policy.js';
 import { MedicError } from '../../src/domain/errors.js';
 import type { EvidenceId } from '../../src/domain/ids.js';
+import { maskSecrets } from '../../src/domain/text/clean.js';
 import { createArchive } from '../../src/evidence/archive.js';
 import { createOverlayStore } from '../../src/evidence/overlay-store.js';
 import { listEnvSecrets } from '../../src/evidence/own-secrets.js';
@@ -15,13 +16,16 @@ import { loadKnownRuns } from '../replay/whatif/known-runs.js';
 import { getLastReasonerName, type Recording, readRecording } from '../replay/whatif/recording.js';
 import { reevaluateProposal } from '../replay/whatif/reevaluate.js';
 import { createSandboxFactory } from '../replay/whatif/sandbox.js';
+import type { LiveQuery } from '../replay/whatif/unrecorded-query.js';
 import { runWhatIf, type WhatIfOptions, type WhatIfResult } from '../replay/whatif/what-if.js';
 import type { WorkerSettings } from '../worker/settings.js';
+import { resolveConfigFile } from './config-file.js';
 import { EXIT } from './exit-codes.js';
 import { once } from './once.js';
 import { checkReasoner } from './reasoner.js';
 import { getSessionOptions, loadTicketRun, type TicketRecord } from './record.js';
 import { createRerunReasoner } from './rerun-reasoner.js';
+import { resolveSubject } from './resolve-subject.js';
 import { printJson, type Screen } from './screen.js';
 import { type Session, withSession } from './session.js';
 import { printWhatIf } from './whatif-screen.js';
@@ -37,6 +41,10 @@ export interface WhatIfCommandOptions {
    */
   readonly reasoner?: WorkerSettings['reasoner'];
   readonly policy?: string;
+  readonly hint?: string;
+  /** Fetches the queries that were not recorded from the live service. */
+  readonly live?: boolean;
+  readonly config?: string;
   readonly json?: boolean;
 }
 
@@ -48,7 +56,8 @@ export interface Replacement {
 
 /**
  * Implements `medic whatif ID|FILE --at TURN`. Reruns a recorded ticket from a given turn with different inputs, and
- * reports where it diverges from the recording. Exits with 3 if it diverges. The subject is never queried or changed.
+ * reports where it diverges from the recording. Exits with 3 if it diverges. The subject is never changed, and is
+ * queried only with `--live`.
  */
 export async function runWhatIfCommand(what: string, options: WhatIfCommandOptions, screen: Screen): Promise<number> {
   if (options.reasoner) await checkReasoner(options.reasoner, { env: process.env, home: options.home });
@@ -57,7 +66,9 @@ export async function runWhatIfCommand(what: string, options: WhatIfCommandOptio
     const { answer, source } = await withSession(getSessionOptions(what, options, screen), async (session) => {
       const record = await loadTicketRun(what, session, options.home);
       const inputs = await buildWhatIfInputs(record, options, session);
-      return { answer: await runWhatIf({ ...inputs, sandboxes }), source: record.source };
+      const run = (queryLive?: LiveQuery) => runWhatIf({ ...inputs, sandboxes, queryLive });
+      const result = await (options.live ? withLiveQueries(inputs.recording, { options, screen }, run) : run());
+      return { answer: result, source: record.source };
     });
     if (options.json) printJson(screen, 'whatif', answer);
     else printWhatIf(screen, { ...answer, source, at: options.at });
@@ -65,6 +76,28 @@ export async function runWhatIfCommand(what: string, options: WhatIfCommandOptio
   } finally {
     await sandboxes.close();
   }
+}
+
+/** Opens the ticket's subject for queries, which pass the same read-only policy and redaction as a ticket's. */
+async function withLiveQueries<T>(
+  recording: Recording,
+  { options, screen }: { readonly options: WhatIfCommandOptions; readonly screen: Screen },
+  use: (queryLive: LiveQuery) => Promise<T>,
+): Promise<T> {
+  const { withInquiry } = await import('../ask/inquiry.js');
+  return withInquiry(
+    { home: options.home, configFile: resolveConfigFile(options.config), warn: screen.err },
+    (inquiry) => {
+      const subject = resolveSubject(inquiry, { subject: recording.input.filing.subject, text: '' });
+      const discover = once(() => inquiry.observeState(subject));
+      return use(async (call) => {
+        // A query can name a node only after the cluster's members have been discovered.
+        await discover();
+        const evidence = await inquiry.query(subject, call);
+        return { evidence, text: await inquiry.evidence.get(evidence.sha256) };
+      });
+    },
+  );
 }
 
 const hasDiverged = ({ divergence, end }: WhatIfResult): boolean => divergence !== null || end === 'stopped';
@@ -82,6 +115,7 @@ async function buildWhatIfInputs(
     evidence,
     turn: options.at,
     answer: options.answer,
+    hint: options.hint && maskSecrets(options.hint, { known: listEnvSecrets(process.env) }),
     bodies: await readReplacements(options.set),
     thinking: await chooseWhatIfReasoner(recording, { options, session, evidence }),
     rule: await buildPolicyOptions({ recording, isFile: record.isFile }, options),

@@ -1,14 +1,21 @@
 import { InvalidArgumentError, Option } from '@commander-js/extra-typings';
 import { type EvidenceId, evidenceId } from '../../../src/domain/ids.js';
 import type { Replacement } from '../whatif.js';
-import { type CommandDeps, homeOption, integerParser, jsonOption, type ParentCommand } from './options.js';
+import {
+  type CommandDeps,
+  configOption,
+  homeOption,
+  integerParser,
+  jsonOption,
+  type ParentCommand,
+} from './options.js';
 import { whatIfReasonerOption } from './reasoner-option.js';
 
 /** Registers `whatif` and `backtest`. */
 export function addWhatIfCommands(parent: ParentCommand, { screen, done }: CommandDeps): void {
   parent
     .command('whatif <ticket-or-file>')
-    .description('Replay a ticket from a given turn with different evidence, policy or model')
+    .description('Replay a ticket from a given turn with a hint, or different evidence, policy or model')
     .addOption(
       new Option('--at <turn>', 'Turn (investigation round) to start from')
         .argParser(integerParser(1, 10_000))
@@ -19,12 +26,15 @@ export function addWhatIfCommands(parent: ParentCommand, { screen, done }: Comma
         .argParser(addReplacement)
         .default([] as readonly Replacement[], 'none'),
     )
+    .addOption(new Option('--hint <text>', 'Give the reasoner this hint as the turn starts').argParser(parseHint))
+    .addOption(new Option('--live', 'Run the read-only queries that were not recorded on the live service'))
     .addOption(new Option('--approve', 'Approve every pending proposal').conflicts('deny'))
     .addOption(new Option('--deny', 'Deny every pending proposal').conflicts('approve'))
     .addOption(whatIfReasonerOption().conflicts('model'))
     .addOption(new Option('--model <name>', 'Same as `--reasoner claude:NAME`'))
     .addOption(new Option('--policy <file>', 'Policy file to use'))
     .addOption(homeOption())
+    .addOption(configOption())
     .addOption(jsonOption())
     .action(async (what, { approve, deny, model, ...options }) => {
       const { runWhatIfCommand } = await import('../whatif.js');
@@ -53,6 +63,13 @@ function addReplacement(text: string, before: readonly Replacement[]): readonly 
   if (!id || !file) throw new InvalidArgumentError('Expected an evidence ID and a file, such as `e12=answer.txt`.');
   const evidence: EvidenceId = evidenceId(Number(id.slice(1)));
   return [...before.filter((other) => other.evidence !== evidence), { evidence, file }];
+}
+
+const MAX_HINT_CHARACTERS = 2_000;
+
+function parseHint(text: string): string {
+  if (text.trim() !== '' && text.length <= MAX_HINT_CHARACTERS) return text;
+  throw new InvalidArgumentError(`Expected 1 to ${MAX_HINT_CHARACTERS} characters.`);
 }
 
 function parseDollars(text: string): number {

@@ -1,6 +1,6 @@
 import { MedicError } from '../../../src/domain/errors.js';
 import type { TimelineEvent } from '../../../src/domain/ticket/timeline.js';
-import type { Decision, TicketStatus } from '../../../workflows/contract.js';
+import type { Decision, Hint, TicketStatus } from '../../../workflows/contract.js';
 import { MESSAGES, QUERIES } from '../../../workflows/contract.js';
 import {
   type ActivityOutcome,
@@ -11,7 +11,7 @@ import {
   readActivityOutcome,
   type Task,
 } from './recorded-run.js';
-import type { ActivityRequest, ActivityResponder, Divergence } from './responder.js';
+import { type ActivityRequest, type ActivityResponder, type Divergence, WHAT_IF_AUTHOR } from './responder.js';
 import type { Job, Sandbox, SandboxFactory } from './sandbox.js';
 import {
   encodePayload,
@@ -31,6 +31,8 @@ export interface PlaybackOptions {
   readonly answers: ActivityResponder;
   /** The answer given to every pending proposal, or `null` to use the recorded answers. */
   readonly answer: Decision['answer'] | null;
+  /** A hint that arrives as `turn` starts. */
+  readonly hint?: string;
   readonly onEvent: (event: TimelineEvent) => void;
 }
 
@@ -79,6 +81,7 @@ class Playback {
   /** Number of the proposal that is awaiting approval. */
   private waiting: number | null = null;
   private isHandedOver = false;
+  private isHintSent = false;
   /**
    * True once the ticket has closed. Only bookkeeping activities run after that. One of them writes the history to the
    * archive, so the recorded history ends before they have all finished.
@@ -198,6 +201,7 @@ class Playback {
 
   private async buildTaskJobs(task: Task): Promise<Job[]> {
     const jobs: Job[] = task.patches.map((patchId) => ({ notifyHasPatch: { patchId } }));
+    jobs.push(...this.buildHintJobs());
     for (const event of task.wokenBy.filter(({ workflowExecutionSignaledEventAttributes: signal }) => signal)) {
       const signal = event.workflowExecutionSignaledEventAttributes;
       jobs.push(
@@ -208,6 +212,18 @@ class Playback {
       jobs.push(updateJob({ ...accepted, args: this.substituteAnswer(accepted.name, accepted.args) }));
     for (const event of task.wokenBy) jobs.push(...(await this.buildEventJobs(event)));
     return jobs;
+  }
+
+  /** Delivers the hint once, in the first task of the what-if turn. */
+  private buildHintJobs(): Job[] {
+    const { hint: text } = this.options;
+    if (text === undefined || this.isHintSent || !this.isLive()) return [];
+    this.isHintSent = true;
+    return [
+      // Without this patch, which older recordings lack, the hint would also withdraw the proposal that it leads to.
+      { notifyHasPatch: { patchId: 'hint-read-by-the-turn' } },
+      signalJob(MESSAGES.hint, [encodePayload({ by: WHAT_IF_AUTHOR, text } satisfies Hint)]),
+    ];
   }
 
   private async buildEventJobs(event: HistoryEvent): Promise<Job[]> {
@@ -388,7 +404,7 @@ const hasDecision = ({ updates, wokenBy }: Task): boolean =>
 
 const buildWhatIfDecision = (answer: Decision['answer']) => ({
   answer,
-  by: 'what-if',
+  by: WHAT_IF_AUTHOR,
   note: `what if it were ${ANSWER_LABELS[answer]}`,
 });
 

@@ -29,9 +29,16 @@ import {
 } from './recorded-activities.js';
 import type { ReevaluateRequest, ReevaluateResult } from './reevaluate.js';
 import type { ReplacedEvidence } from './replace-evidence.js';
-import type { ActivityReply, ActivityRequest, ActivityResponder, Divergence } from './responder.js';
+import {
+  type ActivityReply,
+  type ActivityRequest,
+  type ActivityResponder,
+  type Divergence,
+  WHAT_IF_AUTHOR,
+} from './responder.js';
 import { encodePayload } from './simulated-server.js';
 import { describeNextStep, hasSameNextStep, isSameReasonerResult, type TurnReasoner } from './turn-reasoner.js';
+import type { UnrecordedQuery } from './unrecorded-query.js';
 
 export interface ResponderDeps {
   readonly facts: readonly RecordedActivity[];
@@ -49,15 +56,17 @@ export interface ResponderDeps {
     readonly when: 'always' | 'unrecorded';
     reevaluate(ask: ReevaluateRequest): Promise<ReevaluateResult>;
   };
+  readonly answerUnrecorded: (query: UnrecordedQuery) => Promise<Evidence>;
   /** Receives notes for the user about how an activity's result was obtained. Each note is shown once. */
   readonly note: (words: string) => void;
 }
 
 /**
- * Creates a responder that supplies activity results from a ticket's recording, without contacting any subject or
- * executing anything. Query results and cluster states come from points in the recording where the same actions had
+ * Creates a responder that supplies activity results from a ticket's recording, without executing anything.
+ * Query results and cluster states come from points in the recording where the same actions had
  * been applied to the subject. Actions are described but not executed. Verification samples are the ones that followed
- * the same actions. If the recording has no match, the result is reported as missing.
+ * the same actions. If the recording has no match, a query goes to `answerUnrecorded`, and any other result is reported
+ * as missing.
  */
 export function createRecordedResponder(deps: ResponderDeps): ActivityResponder {
   const answers = new RecordedResponder(deps);
@@ -131,9 +140,7 @@ class RecordedResponder {
           ? this.findNearestResult(request)
           : { value: this.keepRecordedQueries(this.getReplacement(request) ?? recorded) };
       case 'look':
-        return recorded === undefined
-          ? this.findNearestResult(request)
-          : { value: this.getReplacement(request) ?? recorded };
+        return recorded === undefined ? this.query(request) : { value: this.getReplacement(request) ?? recorded };
       case 'act':
         return recorded === undefined ? this.act(request.input as ActionInput) : { value: recorded };
       case 'sample':
@@ -162,12 +169,22 @@ class RecordedResponder {
     }
   }
 
+  private async query(request: ActivityRequest): Promise<LookupResult> {
+    const found = this.findNearestResult(request);
+    if ('value' in found) return found;
+    const { id, call } = request.input as UnrecordedQuery;
+    return { value: await this.deps.answerUnrecorded({ id, call, at: request.at }) };
+  }
+
   private async think({ input, turn }: ActivityRequest, recorded: ReasonerResult | undefined): Promise<LookupResult> {
     const { digest } = input as Parameters<ReasonerActivities['think']>[0];
-    const isOther = digest.evidence.some(({ id }) => this.deps.replaced.has(id));
+    const hasHint = digest.hints.some(({ by }) => by === WHAT_IF_AUTHOR);
+    const isOther = hasHint || digest.evidence.some(({ id }) => this.deps.replaced.has(id));
     const turnResult = await this.deps.thinker.think(digest, isOther ? null : (recorded ?? null));
     if (!turnResult.thought) return { missing: turnResult.why };
     const { thought } = turnResult;
+    if (hasHint && thought.reasoner === 'rules')
+      this.deps.note('the rules cannot interpret a hint; pass `--reasoner claude` to see what a model does with it');
     if (!recorded) return { value: thought };
     if (isSameReasonerResult(recorded, thought)) return { value: recorded };
     if (hasSameNextStep(recorded, thought)) return { value: thought };
@@ -256,7 +273,7 @@ class RecordedResponder {
 
   /**
    * A cluster state comes with a list of initial queries to run. Removes the queries that have no recorded result from
-   * that list, because running one would stop the what-if run.
+   * that list, because running one would make the run diverge from the recording.
    */
   private keepRecordedQueries(state: unknown): unknown {
     const { firstLooks = [] } = state as StateObservation;

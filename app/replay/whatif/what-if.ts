@@ -9,8 +9,11 @@ import { replaceEvidence } from './replace-evidence.js';
 import type { ActivityResponder } from './responder.js';
 import type { SandboxFactory } from './sandbox.js';
 import { createTurnReasoner, type TurnReasonerOptions } from './turn-reasoner.js';
+import { answerUnrecordedQuery, type LiveQuery } from './unrecorded-query.js';
 
-export interface WhatIfOptions extends Pick<PlaybackOptions, 'turn' | 'answer'> {
+export interface WhatIfOptions extends Pick<PlaybackOptions, 'turn' | 'answer' | 'hint'> {
+  /** Fetches the queries that were not recorded. If omitted, their results are unknown. */
+  readonly queryLive?: LiveQuery;
   readonly sandboxes: SandboxFactory;
   readonly recording: Recording;
   /** The ticket's original timeline, or `null` if only its history is available. */
@@ -37,6 +40,8 @@ export interface WhatIfResult extends PlaybackResult {
   /** Notes for the user about how the what-if run obtained its activity results. */
   readonly notes: readonly string[];
   readonly usd: number;
+  /** Number of queries that were sent to the live service. */
+  readonly liveQueries: number;
 }
 
 /**
@@ -46,6 +51,8 @@ export interface WhatIfResult extends PlaybackResult {
 export async function runWhatIf(options: WhatIfOptions): Promise<WhatIfResult> {
   const { recording, turn, evidence } = options;
   const notes = new Set<string>();
+  const note = (text: string) => void notes.add(text);
+  let liveQueries = 0;
   const thinker = createTurnReasoner({ ...options.thinking, evidence, run: options.run });
   const { id: ticket } = recording.input.filing;
   const { times } = recording.input;
@@ -58,10 +65,14 @@ export async function runWhatIf(options: WhatIfOptions): Promise<WhatIfResult> {
     thinker,
     times,
     service,
-    note: (text) => notes.add(text),
+    note,
+    answerUnrecorded(query) {
+      if (options.queryLive) liveQueries += 1;
+      return answerUnrecordedQuery(query, { ...options, note });
+    },
   });
   const was = await playAndCollectEvents(options, { answers: UNCHANGED_RESPONDER, answer: null });
-  const is = await playAndCollectEvents(options, { answers, answer: options.answer });
+  const is = await playAndCollectEvents(options, { answers, answer: options.answer, hint: options.hint });
   if (was.end.divergence)
     notes.add(
       `the current code diverges from the recording in turn ${was.end.divergence.turn}, even without your what-if changes`,
@@ -72,6 +83,7 @@ export async function runWhatIf(options: WhatIfOptions): Promise<WhatIfResult> {
     ...is.end,
     notes: [...notes],
     usd: thinker.spent,
+    liveQueries,
   };
 }
 
@@ -87,7 +99,7 @@ function throwNotRecorded(name: string): never {
 
 async function playAndCollectEvents(
   { recording: { scripts }, turn, sandboxes }: WhatIfOptions,
-  answerOptions: Pick<PlaybackOptions, 'answers' | 'answer'>,
+  answerOptions: Pick<PlaybackOptions, 'answers' | 'answer' | 'hint'>,
 ) {
   const events: TimelineEvent[] = [];
   const end = await playRecording({

@@ -1,3 +1,4 @@
+import { isNotAvailable } from '../../../src/domain/diagnosis/evidence.js';
 import type { Call, ShellCall } from '../../../src/domain/diagnosis/query.js';
 import type { EvidenceId, Target } from '../../../src/domain/ids.js';
 import type { Facts } from '../../../src/subject/diagnosis-rule.js';
@@ -36,6 +37,7 @@ export function getStatusPortReport(facts: TikvFacts, node: Target): ReportedFac
   const answer = facts.getResponse(buildStatusPortQuery(node));
   if (!answer) return { value: null, id: null, why: 'the status port has not been checked yet' };
   const { id, exit, durationMs, failure } = answer.evidence;
+  if (isNotAvailable(failure)) return { value: null, id: null, why: 'the status port could not be checked' };
   const value: Reachability =
     exit === null ? parseReachability(failure ?? 'no response') : { kind: 'answers', status: exit, ms: durationMs };
   return { value, id, why: '' };

@@ -142,6 +142,7 @@ describe('medic as a process', () => {
     expect(code).toBe(0);
     expect(stdout).toContain('e2 lab$ labctl inspect tikv-0');
     expect(stdout).not.toMatch(/proposal|healthy/);
+    expect(stdout.match(/turn \d+ +begins/g)).toEqual(['turn 1    begins']);
   });
 
   it('exports a ticket to a single file that another home directory can import, read and replay', async () => {

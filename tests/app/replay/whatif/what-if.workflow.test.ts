@@ -10,8 +10,10 @@ import { runWhatIf, type WhatIfOptions } from '../../../../app/replay/whatif/wha
 import { loadAgent } from '../../../../src/config/agent.js';
 import { loadPolicy } from '../../../../src/config/policy.js';
 import type { NextStep } from '../../../../src/domain/diagnosis/next-step.js';
-import { evidenceId } from '../../../../src/domain/ids.js';
+import type { Call } from '../../../../src/domain/diagnosis/query.js';
+import { evidenceId, instant } from '../../../../src/domain/ids.js';
 import type { TimelineEvent } from '../../../../src/domain/ticket/timeline.js';
+import { describeEvidence } from '../../../../src/evidence/describe.js';
 import { createOverlayStore } from '../../../../src/evidence/overlay-store.js';
 import type { PolicyFile } from '../../../../src/policy/policy-file.js';
 import type { Reasoner } from '../../../../src/reasoner/reasoner.js';
@@ -175,16 +177,59 @@ describe('a what-if run with a different reasoner', () => {
     expect(stopped).toMatch(/^the ticket was handed off to a person/);
   });
 
-  it('stops at a query that was never recorded', async () => {
-    const call = { kind: 'shell', host: 'lab', command: 'labctl inspect tikv-3' } as const;
-    const reasoningOptions = {
-      canReuse: () => false,
-      reasoner: createFixedReasoner({ kind: 'look', why: 'hm', calls: [call] }),
-      tries: 1,
+  const unrecorded = { kind: 'shell', host: 'lab', command: 'labctl inspect tikv-3' } as const;
+  const askUnrecorded = {
+    canReuse: () => false,
+    reasoner: createFixedReasoner({ kind: 'look', why: 'hm', calls: [unrecorded] }),
+    tries: 1,
+  };
+  const listQueries = (events: readonly TimelineEvent[]) =>
+    events.flatMap((event) => (event.type === 'looked' ? event.evidence : []));
+
+  it('continues after a query that was never recorded, whose result is unknown', async () => {
+    const { stopped, now, liveQueries } = await run({ turn: 2, thinking: askUnrecorded });
+    expect(listQueries(now)[0]).toMatchObject({
+      call: unrecorded,
+      exit: null,
+      failure: expect.stringContaining('unknown'),
+    });
+    expect(now).toContainEqual(expect.objectContaining({ type: 'turn', turn: 3 }));
+    expect(stopped).toMatch(/^the ticket was handed off to a person/);
+    expect(liveQueries).toBe(0);
+  });
+
+  it('fetches only the unrecorded queries live, and stores their output for the reasoner', async () => {
+    const evidence = createOverlayStore({ bodies: record.bodies });
+    const fetched: Call[] = [];
+    const queryLive = async (call: Call) => {
+      fetched.push(call);
+      const seen = { id: evidenceId(1), at: instant(0), host: 'lab', call, exit: 0, durationMs: 1, body: 'running' };
+      return { evidence: await describeEvidence(seen, { store: createOverlayStore({}), known: [] }), text: seen.body };
     };
-    const { stopped, now } = await run({ turn: 2, thinking: reasoningOptions });
-    expect(stopped).toBe('turn 2 needs data that is not in the recording: lab$ labctl inspect tikv-3');
-    expect(types(now)).not.toContain('looked');
+    const { now, liveQueries } = await run({ turn: 2, thinking: askUnrecorded, evidence, queryLive });
+    const [first] = listQueries(now);
+    expect(first).toMatchObject({ id: 'e8', exit: 0 });
+    expect(await evidence.get(first?.sha256 ?? '')).toBe('running');
+    expect(fetched).toEqual(Array(liveQueries).fill(unrecorded));
+  });
+
+  it('gives the reasoner a hint from the chosen turn on, instead of reusing its recorded result', async () => {
+    const asked: unknown[] = [];
+    const fixed = createFixedReasoner({ kind: 'escalate', why: 'the operator said so' });
+    const reason: Reasoner['reason'] = (input, ...rest) => {
+      asked.push([input.turn, input.hints.map(({ text }) => text)]);
+      return fixed.reason(input, ...rest);
+    };
+    const thinking = { canReuse: () => true, reasoner: { ...fixed, reason }, tries: 1 };
+    const { divergence } = await run({ turn: 2, hint: 'leave it down', thinking });
+    expect(asked).toEqual([[2, ['leave it down']]]);
+    expect(divergence).toMatchObject({ turn: 2, what: 'the reasoner result' });
+  });
+
+  it('says that the rules cannot interpret a hint', async () => {
+    const { divergence, end, notes } = await run({ turn: 1, hint: 'leave it down' });
+    expect({ divergence, end }).toEqual({ divergence: null, end: 'closed' });
+    expect(notes).toEqual([expect.stringContaining('the rules cannot interpret a hint')]);
   });
 
   it('stops before making a paid model call that the user did not request', async () => {
