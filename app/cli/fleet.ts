@@ -12,6 +12,7 @@ import { describeChildEvent } from './child-events.js';
 import { createLinePrinter, printHeading } from './demo-lines.js';
 import { getConnectionDeps } from './discovery-options.js';
 import { formatCliCommand } from './format-command.js';
+import { printOpenedTickets } from './opened-tickets.js';
 import { describeReasoner } from './reasoner.js';
 import type { Screen } from './screen.js';
 import { stopOnSignals } from './stop-on-signals.js';
@@ -65,6 +66,7 @@ export async function runFleet(
     'next',
     `${formatCliCommand('tickets', options.home)} · Ctrl-C stops the processes that this command started; tickets are kept`,
   );
+  printOpenedTickets(options.home, screen);
   return new Promise<never>(() => {});
 }
 

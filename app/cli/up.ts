@@ -10,6 +10,7 @@ import { resolveValidatedConfig } from './config-file.js';
 import { createLinePrinter, printHeading } from './demo-lines.js';
 import { runFleet } from './fleet.js';
 import { formatCliCommand } from './format-command.js';
+import { printOpenedTickets } from './opened-tickets.js';
 import { checkReasoner, describeReasoner } from './reasoner.js';
 import type { Screen } from './screen.js';
 import { stopOnSignals } from './stop-on-signals.js';
@@ -72,5 +73,6 @@ export async function up(options: UpOptions, screen: Screen): Promise<number> {
     formatCliCommand(commandText, options.home),
   );
   printLine('next', [...next, 'Ctrl-C stops everything'].join(' · '));
+  printOpenedTickets(options.home, screen);
   return new Promise<never>(() => {});
 }
