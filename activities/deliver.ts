@@ -2,7 +2,7 @@ import { ApplicationFailure } from '@temporalio/common';
 import type { NotifyTarget } from '../src/config/notify.js';
 import type { Notification } from '../src/domain/ticket/notification.js';
 import { shouldOpenAlert, shouldPageAgain } from '../src/notify/pagerduty.js';
-import { postNotification } from '../src/notify/post.js';
+import { type Delivery, postNotification } from '../src/notify/post.js';
 import { buildNotifyRequest, type RequestOptions } from '../src/notify/request.js';
 import type { DeliverActivities } from '../workflows/activity-contract.js';
 import { getCancellationSignal } from './cancellation.js';
@@ -13,6 +13,8 @@ export interface DeliverDeps {
   readonly secret: RequestOptions['secret'];
   /** Checks whether the condition that a notification reports has since ended. */
   readonly isResolved: (notification: Notification) => Promise<boolean>;
+  /** Posts to a channel of the Slack app. Omitted if the worker started without a `slack` section. */
+  readonly deliverToSlack?: (notification: Notification, channel: string) => Promise<Delivery>;
   readonly now: () => number;
 }
 
@@ -47,10 +49,25 @@ async function sendPage(deps: DeliverDeps, target: NotifyTarget, notification: N
   return `${sent}, then resolved the alert because the condition has ended`;
 }
 
-async function send({ secret, now }: DeliverDeps, target: NotifyTarget, notification: Notification): Promise<string> {
-  const { name } = target;
+const NO_SLACK_APP: Delivery = {
+  outcome: 'again',
+  why: 'the `slack` section was added after this worker started; restart Medic',
+  afterMs: null,
+};
+
+async function attemptDelivery(
+  { secret, now, deliverToSlack }: DeliverDeps,
+  target: NotifyTarget,
+  notification: Notification,
+): Promise<Delivery> {
+  if (target.type === 'slack-app') return deliverToSlack?.(notification, target.channel) ?? NO_SLACK_APP;
   const request = await buildNotifyRequest({ target, notification, secret, now: now() });
-  const delivery = await postNotification({ request, withinMs: DELIVERY_TIMEOUT_MS, signal: getCancellationSignal() });
+  return postNotification({ request, withinMs: DELIVERY_TIMEOUT_MS, signal: getCancellationSignal() });
+}
+
+async function send(deps: DeliverDeps, target: NotifyTarget, notification: Notification): Promise<string> {
+  const { name } = target;
+  const delivery = await attemptDelivery(deps, target, notification);
   switch (delivery.outcome) {
     case 'delivered':
       return `delivered (HTTP ${delivery.status})`;

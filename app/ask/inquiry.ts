@@ -29,6 +29,7 @@ import { runInActivityContext } from '../replay/whatif/activity-context.js';
 import { buildSelfScope, createReadOnlyCheck } from '../worker/self-scope.js';
 import type { WorkerSettings } from '../worker/settings.js';
 import { readWorkerSettings } from '../worker/settings.js';
+import { protectSlackFiles } from '../worker/slack.js';
 import { openSubjectContexts } from '../worker/subject-contexts.js';
 
 export interface InquiryOptions {
@@ -81,7 +82,7 @@ export async function withInquiry<T>(
   useInquiry: (inquiry: Inquiry) => Promise<T>,
 ): Promise<T> {
   const { reasoner, budget } = options.thinking ?? RULES_REASONER_SETUP;
-  const settings = await loadSettings(options);
+  const settings = await protectSlackFiles(await loadSettings(options));
   const stateDir = await copyStateDir(settings);
   try {
     const evidence = createOverlayStore({});

@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
-import type { NotifyTarget } from '../../src/config/notify.js';
+import type { HttpTarget, NotifyTarget } from '../../src/config/notify.js';
 import { readSecret } from '../../src/config/secret-source.js';
+import type { SlackAppConfig } from '../../src/config/slack.js';
 import { formatErrorLine, MedicError } from '../../src/domain/errors.js';
 import { instant } from '../../src/domain/ids.js';
 import type { Notification } from '../../src/domain/ticket/notification.js';
@@ -28,8 +29,8 @@ const TIMEOUT_MS = 10_000;
 
 /** Implements `medic notify test`. Sends one notification to each target in medic.yaml and prints the responses. */
 export async function testNotify({ config, json }: NotifyOptions, screen: Screen): Promise<number> {
-  const { notify } = await loadMedicConfig(resolveConfigFile(config));
-  const tested = await Promise.all(notify.map(testTarget));
+  const { notify, slack } = await loadMedicConfig(resolveConfigFile(config));
+  const tested = await Promise.all(notify.map((target) => testTarget(target, slack)));
   if (json) printJson(screen, 'notify-test', tested);
   else if (tested.length === 0) screen.err('no notification targets: medic.yaml has no `notify` section');
   else
@@ -41,11 +42,20 @@ export async function testNotify({ config, json }: NotifyOptions, screen: Screen
   return tested.some(({ state }) => state === 'unreachable') ? EXIT.connection : EXIT.ok;
 }
 
-async function testTarget(target: NotifyTarget): Promise<NotifyTestResult> {
-  return { target: target.name, type: target.type, ...(await sendTestNotification(target)) };
+async function testTarget(target: NotifyTarget, app: SlackAppConfig | undefined): Promise<NotifyTestResult> {
+  const result = await (target.type === 'slack-app'
+    ? postTestMessage(app, target.channel)
+    : sendTestNotification(target));
+  return { target: target.name, type: target.type, ...result };
 }
 
-async function sendTestNotification(target: NotifyTarget): Promise<Pick<NotifyTestResult, 'state' | 'seen'>> {
+async function postTestMessage(app: SlackAppConfig | undefined, channel: string) {
+  if (!app) throw new Error('a valid medic.yaml with a slack-app target has a slack section');
+  const { checkChannel } = await import('../slack/check.js');
+  return checkChannel({ app, channel, env: process.env, notification: buildTestNotification(Date.now()) });
+}
+
+async function sendTestNotification(target: HttpTarget): Promise<Pick<NotifyTestResult, 'state' | 'seen'>> {
   try {
     const now = Date.now();
     const secret = (source: Parameters<typeof readSecret>[0]) => readSecret(source, process.env);

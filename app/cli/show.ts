@@ -4,6 +4,7 @@ import { listNextCommands } from '../../src/domain/render/next-commands.js';
 import { buildOverviewParts } from '../../src/domain/render/overview.js';
 import { formatAge } from '../../src/domain/text/age.js';
 import { isClosed } from '../../src/domain/ticket/phases.js';
+import { describeStatus } from '../../src/domain/ticket/status.js';
 import type { Ticket } from '../../src/domain/ticket/ticket.js';
 import type { TicketStatus } from '../../workflows/contract.js';
 import { allSettled } from '../client/all-settled.js';
@@ -12,7 +13,6 @@ import { fitToScreen } from './fit-to-screen.js';
 import { formatCliCommand } from './format-command.js';
 import { printJson, type Screen } from './screen.js';
 import { withSession } from './session.js';
-import { describeStatus } from './tickets.js';
 
 const GAP = '   ';
 

@@ -1,5 +1,6 @@
 import { getMaintenanceState } from '../../src/domain/dispatch/dispatcher.js';
 import { formatAge } from '../../src/domain/text/age.js';
+import { describeStatus } from '../../src/domain/ticket/status.js';
 import type { TicketRow } from '../../workflows/contract.js';
 import { allSettled } from '../client/all-settled.js';
 import { type NamedDispatcher, readDispatchersWithHolds } from '../client/dispatcher-states.js';
@@ -77,13 +78,6 @@ export const ticketTable = (tickets: readonly TicketRow[], now: number): Table =
     t.current ?? t.symptom,
   ]),
 });
-
-/** Describes a ticket's phase in terms of what it needs from the reader, such as `needs approval`. */
-export function describeStatus({ phase, taken }: Pick<TicketRow, 'phase' | 'taken'>): string {
-  if (phase === 'awaiting-approval') return 'needs approval';
-  if (phase === 'escalated') return taken ? 'taken over' : 'needs you';
-  return phase;
-}
 
 /** Builds the table for a pipe. Scripts read its columns by position, so they must not change. */
 export const pipedTicketTable = (tickets: readonly TicketRow[], now: number): Table => ({

@@ -11,6 +11,7 @@ import { listMeasurableDeploys } from '../../src/config/measured-deploys.js';
 import { checkUniqueNames } from '../../src/config/name.js';
 import { DEFAULT_PAGED_KINDS, type NotifyTarget, Target } from '../../src/config/notify.js';
 import { AUTHORITY, checkPeople, toAuthority } from '../../src/config/people.js';
+import { checkSlackApp, SlackApp, type SlackAppConfig } from '../../src/config/slack.js';
 import { Tools, type ToolsConfig } from '../../src/config/tools.js';
 import { checkEscalationTargets, toWaitsConfig, Waits, type WaitsConfig } from '../../src/config/waits.js';
 import { parseYaml, readConfigText } from '../../src/config/yaml-file.js';
@@ -33,6 +34,7 @@ export const buildMedicConfigSchema = () =>
     .strictObject({
       version: z.literal(1),
       notify: z.array(Target).default([]).superRefine(checkUniqueNames),
+      slack: SlackApp.optional(),
       waits: Waits.optional(),
       ...AUTHORITY,
       subjects: buildSubjectsSchema(),
@@ -44,11 +46,14 @@ export const buildMedicConfigSchema = () =>
       ...CHECK_FIELDS,
     })
     .describe('medic.yaml')
+    .superRefine(checkSlackApp)
     .superRefine(checkEscalationTargets)
     .superRefine(checkPeople);
 
 export interface MedicConfig {
   readonly notify: readonly NotifyTarget[];
+  /** The Slack app. If omitted, no answer from Slack counts. */
+  readonly slack?: SlackAppConfig;
   /** The approvers, and the autonomy level that determines what runs without approval. */
   readonly authority: Authority;
   readonly waits: WaitsConfig;
@@ -102,7 +107,8 @@ export function parseMedicConfig(text: YamlText, known: KnownNames = {}): MedicC
   const subjects = tools ? named.map((subject) => ({ ...subject, tools: { ...tools, ...subject.tools } })) : named;
   return {
     notify: notify.map((target) => ({ ...target, on: target.on ?? defaultNotificationKinds(target) })),
-    authority: toAuthority(rest),
+    authority: { ...toAuthority(rest), ...(value.slack && { slackKey: value.slack.key }) },
+    ...(value.slack && { slack: value.slack }),
     waits: toWaitsConfig(waits),
     subjects,
     ...(intake ? { intake } : {}),

@@ -59,6 +59,7 @@ import type { Outbox } from '../client/outbox.js';
 import { agentsFolder } from '../config/content.js';
 import { knownNames } from '../config/known-names.js';
 import { loadMedicConfig, type MedicConfig } from '../config/medic.js';
+import type { SlackConnector } from '../slack/connector.js';
 import type { SelfMonitor } from './self-monitor.js';
 import { buildSelfScope, createReadOnlyCheck } from './self-scope.js';
 import type { WorkerSettings } from './settings.js';
@@ -77,6 +78,7 @@ export interface ActivityDeps {
   readonly client: Client;
   readonly desk: DispatcherPort;
   readonly outbox: Outbox;
+  readonly slack: SlackConnector | null;
   readonly subjectContexts: SubjectContexts;
   /** Reasoners that explain agents' findings, keyed by agent name. */
   readonly agents: ReadonlyMap<string, Pick<SubjectContext, 'reasoner'>>;
@@ -184,6 +186,7 @@ export function createMainActivities(deps: ActivityDeps): MainActivities {
     ...createDeliverActivities({
       targets: async () => (await loadMedicConfig(settings.configFile)).notify,
       secret: (source) => readSecret(source, process.env),
+      deliverToSlack: deps.slack?.deliver,
       isResolved: async (notice) => (notice.ticket ? hasEnded(client, notice.ticket) : oversight.isResolved(notice)),
       now,
     }),

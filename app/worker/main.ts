@@ -8,7 +8,7 @@ import { listMeasurableDeploys } from '../../src/config/measured-deploys.js';
 import type { Coverage } from '../../src/domain/monitor/unknown-checks.js';
 import { createArchive } from '../../src/evidence/archive.js';
 import { createFileStore } from '../../src/evidence/file-store.js';
-import { getSharedStoreLocation } from '../../src/evidence/home.js';
+import { getSharedStoreLocation, openHomeStore } from '../../src/evidence/home.js';
 import { listEnvSecrets } from '../../src/evidence/own-secrets.js';
 import { describeSlowdown, isTooSlowFor, startSlowdownWatch } from '../../src/host/slowdown.js';
 import { findLastSettingChange } from '../../src/knowledge/setting-history.js';
@@ -43,10 +43,12 @@ import { serveLists } from './lists.js';
 import { createWatchLoadBalancer } from './load-balancer.js';
 import { createNarrativeSink } from './narrative-sink.js';
 import { assertHistoriesReplay } from './open-histories.js';
+import { recordOpenedTicket } from './opened-tickets.js';
 import { createFailureRedactor } from './redact-failures.js';
 import { createSelfMonitor } from './self-monitor.js';
 import { readWorkerSettings } from './settings.js';
 import { createSettingsTracker } from './settings-tracker.js';
+import { openSlack, protectSlackFiles } from './slack.js';
 import { getWorkflowCacheSize, watchHeartbeatMs, watchSlots } from './slots.js';
 import { saveAndThrowStartError } from './start-error.js';
 import { createStoreWatch } from './store-watch.js';
@@ -62,7 +64,7 @@ import { createEventCounter, createTicketCounter } from './ticket-metrics.js';
  */
 dieWithParent();
 const { values } = parseArgs({ options: { settings: { type: 'string' } } });
-const settings = await readWorkerSettings(values.settings ?? '');
+const settings = await protectSlackFiles(await readWorkerSettings(values.settings ?? ''));
 const now = Date.now;
 const secrets = listEnvSecrets(process.env);
 const log = createLog({ name: 'worker', level: getLogLevel(process.env), stream: process.stderr, known: secrets });
@@ -135,7 +137,17 @@ const settingsTracker = createSettingsTracker({
   getStateStore: (subject) => openJsonStore(settings.stateDir, `settings/${subject}.json`),
   describeLastChange: async (setting) => findLastSettingChange(await getKnowledgeFolder(), setting),
 });
+const slack = await openSlack({
+  getConfig,
+  client,
+  tickets: createTicketRepository({ client, archive }),
+  objects: openHomeStore(settings.stateDir),
+  env: process.env,
+  log,
+  now,
+});
 const activityDeps: ActivityDeps = {
+  slack,
   settings,
   client,
   outbox,
@@ -173,12 +185,17 @@ const common = {
   dataConverter: createRedactingConverter({ known: secrets }),
   interceptors: { activity: [createFailureRedactor({ known: secrets })] },
 };
+const countEvent = createEventCounter(metrics);
 const mainWorker = await Worker.create({
   ...common,
   taskQueue: main,
   workflowBundle: { codePath: bundlePath },
   activities: createMainActivities(activityDeps),
-  sinks: createNarrativeSink(createEventCounter(metrics), 'live'),
+  sinks: createNarrativeSink((ticket, event, began) => {
+    countEvent(ticket, event, began);
+    slack?.onTicketEvent(ticket, event);
+    void recordOpenedTicket(settings.stateDir, event);
+  }, 'live'),
   maxCachedWorkflows: getWorkflowCacheSize(subjectContexts.size),
   // With the default timeout, each workflow cached by a killed worker would wait 10 seconds before another worker took
   // it over.
@@ -243,6 +260,7 @@ const backgroundTasks = Promise.all(
 await running;
 stopped.abort();
 await backgroundTasks;
+await slack?.close();
 await intake?.close();
 await lists.close();
 await server.close();

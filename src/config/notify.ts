@@ -17,6 +17,16 @@ const Slack = z
   .strictObject({ name: Name, type: z.literal('slack'), address: SecretSource, on: Kinds.optional() })
   .describe('a Slack webhook');
 
+/** A channel in which the Slack app keeps one thread per ticket. */
+const SlackChannel = z
+  .strictObject({
+    name: Name,
+    type: z.literal('slack-app'),
+    channel: z.string().regex(/^[CG][A-Z0-9]{2,20}$/, { error: 'must be a Slack channel ID like `C012AB3CD`' }),
+    on: Kinds.optional(),
+  })
+  .describe('a Slack channel');
+
 const PAGERDUTY_EVENTS_URL = 'https://events.pagerduty.com/v2/enqueue';
 /** Default notification kinds for PagerDuty. Automatic repairs do not page anyone. */
 export const DEFAULT_PAGED_KINDS: readonly NotificationKind[] = [
@@ -38,10 +48,12 @@ const PagerDuty = z
   })
   .describe('a PagerDuty service');
 
-export const Target = z.discriminatedUnion('type', [Webhook, Slack, PagerDuty]);
+export const Target = z.discriminatedUnion('type', [Webhook, Slack, PagerDuty, SlackChannel]);
 
 /** A notification target and the kinds of notification that it receives. */
 export type NotifyTarget = WithNotificationKinds<z.infer<typeof Target>>;
+/** A target that receives each notification as one HTTP request. */
+export type HttpTarget = Exclude<NotifyTarget, { type: 'slack-app' }>;
 type WithNotificationKinds<T> = T extends unknown
   ? Omit<T, 'on'> & { readonly on: readonly NotificationKind[] }
   : never;

@@ -14,13 +14,19 @@ export function getNoProxyHosts({ no_proxy, NO_PROXY }: Env): string {
 
 let agent: EnvHttpProxyAgent | null = null;
 
+/** Returns the dispatcher for external services. It uses HTTPS_PROXY and HTTP_PROXY, except for loopback addresses. */
+export async function getProxyAgent(): Promise<EnvHttpProxyAgent> {
+  const { EnvHttpProxyAgent } = await import('undici');
+  agent ??= new EnvHttpProxyAgent({ noProxy: getNoProxyHosts(process.env) });
+  return agent;
+}
+
 /**
  * A `fetch` for external services that honours HTTPS_PROXY and HTTP_PROXY, which Node's built-in `fetch` ignores. Never
  * use it for monitored services, which have their own clients.
  */
 export const fetchExternal = (async (url: string | URL, init: RequestInit = {}) => {
   // Imported lazily, so that commands that make no external requests start faster.
-  const { EnvHttpProxyAgent, fetch } = await import('undici');
-  agent ??= new EnvHttpProxyAgent({ noProxy: getNoProxyHosts(process.env) });
-  return fetch(url, { ...init, dispatcher: agent });
+  const { fetch } = await import('undici');
+  return fetch(url, { ...init, dispatcher: await getProxyAgent() });
 }) as unknown as typeof fetch;

@@ -1,4 +1,4 @@
-import type { NotifyTarget } from '../config/notify.js';
+import type { HttpTarget } from '../config/notify.js';
 import { sanitizeForDisplay } from '../domain/text/clean.js';
 import type { Notification } from '../domain/ticket/notification.js';
 import { withCommandName } from '../util/command-name.js';
@@ -14,14 +14,14 @@ export interface NotifyRequest {
 }
 
 export interface RequestOptions {
-  readonly target: NotifyTarget;
+  readonly target: HttpTarget;
   readonly notification: Notification;
   readonly secret: (source: TargetSecretSource) => Promise<string>;
   /** Current time in epoch ms, for the signature. */
   readonly now: number;
 }
 
-type TargetSecretSource = Extract<NotifyTarget, { type: 'webhook' }>['secret'];
+type TargetSecretSource = Extract<HttpTarget, { type: 'webhook' }>['secret'];
 
 /** Builds a notification request in the format that the target expects. Propagates errors from `secret`. */
 export async function buildNotifyRequest({

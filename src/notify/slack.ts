@@ -5,11 +5,11 @@ const MAX_HEADER_CHARACTERS = 150;
 const MAX_SECTION_CHARACTERS = 3_000;
 
 /**
- * Builds the body for a Slack incoming webhook: a heading, the text and the next command to run. Text from logs or a
+ * Builds the body for a Slack incoming webhook: a heading, the text, the next command and a link. Text from logs or a
  * model is shown literally, because `plain_text` has no markup, mentions or links.
  */
 export function buildSlackBody(notification: Notification): string {
-  const { title, next, severity, event } = notification;
+  const { title, next, severity, event, url } = notification;
   const text = getTextAfterTitle(notification);
   return JSON.stringify({
     text: escapeSlackMarkup(title),
@@ -24,11 +24,14 @@ export function buildSlackBody(notification: Notification): string {
             type: 'mrkdwn',
             text: `severity ${severity} · \`${escapeSlackMarkup(next)}\` · event ${escapeSlackMarkup(event)}`,
           },
+          ...(url ? [{ type: 'mrkdwn', text: formatLink(url) }] : []),
         ],
       },
     ],
   });
 }
+
+const formatLink = (url: string): string => `<${escapeSlackMarkup(url).replaceAll('|', '%7C')}|Open in Medic>`;
 
 const toPlainTextObject = (text: string, characters: number) => ({
   type: 'plain_text',
@@ -37,11 +40,11 @@ const toPlainTextObject = (text: string, characters: number) => ({
 });
 
 /** Escapes the three characters that Slack uses for mentions and links, for fields where it does parse markup. */
-const escapeSlackMarkup = (text: string): string =>
+export const escapeSlackMarkup = (text: string): string =>
   text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
 
 /** Truncates text without splitting a surrogate pair. */
-function truncate(text: string, characters: number): string {
+export function truncate(text: string, characters: number): string {
   if (text.length <= characters) return text;
   return `${text.slice(0, characters - 1).replace(/[\uD800-\uDBFF]$/, '')}…`;
 }

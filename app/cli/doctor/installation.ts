@@ -3,7 +3,7 @@ import { statfs } from 'node:fs/promises';
 import { connect } from 'node:net';
 import { dirname, resolve } from 'node:path';
 import { loadModels } from '../../../src/config/models.js';
-import type { NotifyTarget } from '../../../src/config/notify.js';
+import type { HttpTarget } from '../../../src/config/notify.js';
 import { loadPrompt } from '../../../src/config/prompt.js';
 import { readSecret, type SecretSource } from '../../../src/config/secret-source.js';
 import { type Finding, fix, formatFindingError, ok, runDoctorCheck, unreachable } from '../../../src/domain/finding.js';
@@ -12,6 +12,7 @@ import { readTemporalEndpoint } from '../../client/temporal-env.js';
 import type { MedicConfig } from '../../config/medic.js';
 import { isTemporalResponding } from '../../instance/process/dev-server.js';
 import { type CheckScope, checkSecret } from './secrets.js';
+import { slackFindings } from './slack.js';
 
 /** Minimum free space for the evidence store, which keeps ticket evidence for years. */
 const MIN_FREE_BYTES = 1024 ** 3;
@@ -45,7 +46,10 @@ export async function installationFindings({
         : 'ANTHROPIC_API_KEY is not set, so Medic diagnoses with its built-in rules',
     ),
     ...(reach === 'files' ? [] : await temporalFindings(env)),
-    ...(await Promise.all(config.notify.map((target) => targetFinding(target, env, reach)))),
+    ...(await Promise.all(
+      config.notify.flatMap((target) => (target.type === 'slack-app' ? [] : targetFinding(target, env, reach))),
+    )),
+    ...(await slackFindings(config, env, reach)),
     ...(config.intake ? [await secretFinding('intake', config.intake.token, env, reach)] : []),
   ];
 }
@@ -80,7 +84,7 @@ const secretFinding = (name: string, source: SecretSource, env: Env, reach: Chec
     return `the token is in ${source.env ?? source.file}`;
   });
 
-async function targetFinding(target: NotifyTarget, env: Env, reach: CheckScope): Promise<Finding> {
+async function targetFinding(target: HttpTarget, env: Env, reach: CheckScope): Promise<Finding> {
   const name = `notify ${target.name}`;
   if (reach === 'files')
     return checkSecret(name, reach, async () => {
@@ -120,7 +124,7 @@ function probePort(host: string, port: number): Promise<string | null> {
  * Returns a notification target's address. Also reads its secret, even if the address does not need it, so that a
  * missing secret is detected.
  */
-async function resolveTargetAddress(target: NotifyTarget, env: Env): Promise<string> {
+async function resolveTargetAddress(target: HttpTarget, env: Env): Promise<string> {
   switch (target.type) {
     case 'slack':
       return readSecret(target.address, env);

@@ -28,3 +28,10 @@ export function getLeadingCause({ board }: Pick<Ticket, 'board'>): { cause: stri
   const first = getLeadingHypothesis(board);
   return first ? { cause: formatCause(first.cause), confidence: getConfidence(first) } : null;
 }
+
+/** Describes a ticket's phase in terms of what it needs from the reader, such as `needs approval`. */
+export function describeStatus({ phase, taken }: { readonly phase: string; readonly taken?: object }): string {
+  if (phase === 'awaiting-approval') return 'needs approval';
+  if (phase === 'escalated') return taken ? 'taken over' : 'needs you';
+  return phase;
+}

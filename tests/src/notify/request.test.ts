@@ -1,6 +1,6 @@
 import { createHmac } from 'node:crypto';
 import { describe, expect, it } from '@jest/globals';
-import type { NotifyTarget } from '../../../src/config/notify.js';
+import type { HttpTarget } from '../../../src/config/notify.js';
 import { instant, ticketId } from '../../../src/domain/ids.js';
 import {
   formatNotificationTitle,
@@ -26,9 +26,9 @@ const TARGETS = {
   webhook: { name: 'hook', type: 'webhook', url: 'https://hook.example.com/m', secret: { env: 'S' }, on },
   slack: { name: 'chat', type: 'slack', address: { env: 'S' }, on },
   pagerduty: { name: 'pager', type: 'pagerduty', routingKey: { env: 'S' }, url: 'https://pd.example.com', on },
-} satisfies Record<string, NotifyTarget>;
+} satisfies Record<string, HttpTarget>;
 
-const request = (target: NotifyTarget, notification = defaultNotification) =>
+const request = (target: HttpTarget, notification = defaultNotification) =>
   buildNotifyRequest({ target, notification, now: NOW, secret: async () => 'https://s3cret.example.com' });
 
 describe('a notification request', () => {
@@ -60,6 +60,11 @@ describe('a notification request', () => {
         },
       ],
     });
+  });
+
+  it("to Slack links to the ticket's page", async () => {
+    const { body } = await request(TARGETS.slack, { ...defaultNotification, url: 'https://medic.example.com/t/7' });
+    expect(JSON.parse(body).blocks.at(-1).elements[1].text).toBe('<https://medic.example.com/t/7|Open in Medic>');
   });
 
   it('to Slack stays within block size limits without splitting a character', async () => {

@@ -1,0 +1,88 @@
+import type { Client } from '@temporalio/client';
+import type { SlackAppConfig } from '../../src/config/slack.js';
+import { MedicError } from '../../src/domain/errors.js';
+import { ticketWorkflowId } from '../../src/domain/ids.js';
+import { isClosed } from '../../src/domain/ticket/phases.js';
+import { describeStatus } from '../../src/domain/ticket/status.js';
+import type { Ticket } from '../../src/domain/ticket/ticket.js';
+import type { Person } from '../../src/policy/authority.js';
+import { attestSlackMessage } from '../../src/policy/slack-attestation.js';
+import { type Decision, type Hint, MESSAGES } from '../../workflows/contract.js';
+import { getDecisionExpiry, sendDecision } from '../client/ticket-messages.js';
+import type { TicketRepository } from '../client/ticket-repository.js';
+import { readConnectorKey } from './identity.js';
+import type { Click, Incoming, Reply } from './incoming.js';
+import { buildTicketMessage, describeOversizedCard, getCardId, getOpenProposal } from './messages.js';
+
+export interface AnswerDeps {
+  readonly app: SlackAppConfig;
+  readonly people: readonly Person[];
+  readonly client: Client;
+  readonly tickets: Pick<TicketRepository, 'ticket'>;
+  readonly now: () => number;
+}
+
+const MAX_HINT_CHARACTERS = 2_000;
+
+/**
+ * Passes a click or a reply to its ticket.
+ *
+ * @returns What to tell the member, or `null` for a reply to a closed ticket, which people are free to discuss.
+ * @throws MedicError with the reason for a refusal.
+ */
+export async function answerTicket(incoming: Incoming, ticket: Ticket, deps: AnswerDeps): Promise<string | null> {
+  if (incoming.kind === 'reply' && isClosed(ticket.phase)) return null;
+  const person = deps.people.find(({ slack }) => slack === incoming.member);
+  if (!person)
+    throw new MedicError(
+      'MEDIC_DECIDE_UNKNOWN_PERSON',
+      `your Slack member ID, ${incoming.member}, is not listed under \`people\` in medic.yaml`,
+    );
+  const context = { ...deps, ticket, by: person.name };
+  return incoming.kind === 'reply' ? sendHint(incoming, context) : sendClick(incoming, context);
+}
+
+type AnswerContext = AnswerDeps & { readonly ticket: Ticket; readonly by: string };
+
+const NOTES = { approve: 'approved in Slack', deny: 'no reason was given in Slack' } as const;
+
+async function sendClick({ kind, card, member }: Click, context: AnswerContext): Promise<string> {
+  const { ticket, by, app, client, now } = context;
+  const pending = getOpenProposal(ticket);
+  if (!pending)
+    throw new MedicError(
+      'MEDIC_DECIDE_NOTHING_PENDING',
+      `this button is out of date, because ${ticket.id} is no longer waiting for approval (${describeStatus(ticket)})`,
+    );
+  if (card !== getCardId(pending))
+    throw new MedicError(
+      'MEDIC_DECIDE_STALE',
+      'this button is out of date, because the plan or its facts have changed. Read the updated message and answer again',
+    );
+  if (kind === 'approve' && !buildTicketMessage(ticket, undefined).full)
+    throw new MedicError('MEDIC_DECIDE_NOT_ALLOWED', describeOversizedCard(ticket));
+  const answer: Decision = {
+    proposal: pending.proposal.id,
+    basisHash: pending.basisHash,
+    answer: kind,
+    by,
+    note: NOTES[kind],
+    expiresAt: getDecisionExpiry(pending, now()),
+  };
+  const decision = attestSlackMessage({ run: pending.run, answer }, { member, key: await readConnectorKey(app) });
+  return `${ticket.id} ${await sendDecision({ client }, ticket.id, decision)}`;
+}
+
+async function sendHint({ text }: Reply, { ticket, by, client, tickets }: AnswerContext): Promise<string> {
+  if (text.length > MAX_HINT_CHARACTERS)
+    throw new MedicError(
+      'MEDIC_USAGE',
+      `a hint can have at most ${MAX_HINT_CHARACTERS} characters, and this reply has ${text.length}`,
+    );
+  const getLastHintTime = ({ hints }: Ticket) => hints.findLast((hint) => hint.by === by)?.at;
+  await client.workflow.getHandle(ticketWorkflowId(ticket.id)).signal<[Hint]>(MESSAGES.hint, { by, text });
+  // A signal has no reply, and the ticket drops hints from a sender who exceeds its rate limit.
+  if (getLastHintTime(await tickets.ticket(ticket.id)) === getLastHintTime(ticket))
+    throw new MedicError('MEDIC_USAGE', 'you have sent too many hints in the last minute. Wait, then reply again');
+  return `${ticket.id} received your reply as a hint.`;
+}

@@ -1,0 +1,54 @@
+import type { KnownBlock, RichTextBlock, RichTextElement } from '@slack/web-api';
+import type { Section } from '../../src/domain/render/card.js';
+import { escapeSlackMarkup, truncate } from '../../src/notify/slack.js';
+
+/*
+ * Untrusted text goes only into the `text` elements of rich text blocks. Slack shows those literally, without mentions,
+ * links, emoji or markup.
+ */
+
+export interface SlackMessage {
+  /** The text for push notifications and screen readers. */
+  readonly text: string;
+  readonly blocks: readonly KnownBlock[];
+}
+
+const MAX_BLOCKS = 50;
+/** Slack does not document this limit. Users of its SDK report `msg_blocks_too_long` from about 13,000 characters. */
+const MAX_BLOCKS_BYTES = 12_000;
+const MAX_SUMMARY_CHARACTERS = 200;
+
+export const fitsInSlack = ({ blocks }: SlackMessage): boolean =>
+  blocks.length <= MAX_BLOCKS && Buffer.byteLength(JSON.stringify(blocks)) <= MAX_BLOCKS_BYTES;
+
+export const buildSummary = (text: string): string => escapeSlackMarkup(truncate(text, MAX_SUMMARY_CHARACTERS));
+
+/** Arguments that stop Slack from finding mentions and links in a message's `text`. */
+export const LITERAL_TEXT = { parse: 'none', link_names: false } as const;
+
+type Part = RichTextBlock['elements'][number];
+
+/** Slack rejects an empty text element. */
+const toText = (text: string): RichTextElement => ({ type: 'text', text: text || ' ' });
+
+export const toParagraph = (text: string): Part => ({ type: 'rich_text_section', elements: [toText(text)] });
+
+export const toCode = (text: string): Part => ({
+  type: 'rich_text_preformatted',
+  elements: [{ type: 'text', text: text || ' ' }],
+});
+
+/** Links to an address from Medic's own configuration. */
+export const toLink = (url: string | undefined): Part[] =>
+  url ? [{ type: 'rich_text_section', elements: [{ type: 'link', url, text: 'Open in Medic' }] }] : [];
+
+export const toRichText = (parts: readonly Part[]): RichTextBlock => ({ type: 'rich_text', elements: [...parts] });
+
+/** Renders a section with its name in bold. A step is shown as code, so that commands and diffs keep their layout. */
+export function toSectionParts([name, lines]: Section): Part[] {
+  const label = name.trim().replace(/^./, (first) => first.toUpperCase());
+  const heading: RichTextElement = { type: 'text', text: `${label}  `, style: { bold: true } };
+  return /^Step \d/.test(label)
+    ? [{ type: 'rich_text_section', elements: [heading] }, toCode(lines.join('\n'))]
+    : [{ type: 'rich_text_section', elements: [heading, toText(lines.join('\n'))] }];
+}

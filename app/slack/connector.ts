@@ -1,0 +1,132 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Client } from '@temporalio/client';
+import type { Logger } from 'pino';
+import type { SlackAppConfig } from '../../src/config/slack.js';
+import { MedicError } from '../../src/domain/errors.js';
+import type { TicketId } from '../../src/domain/ids.js';
+import type { Notification } from '../../src/domain/ticket/notification.js';
+import type { TimelineEvent } from '../../src/domain/ticket/timeline.js';
+import type { Delivery } from '../../src/notify/post.js';
+import { withCommandName } from '../../src/util/command-name.js';
+import type { TicketRepository } from '../client/ticket-repository.js';
+import type { MedicConfig } from '../config/medic.js';
+import { answerTicket } from './answers.js';
+import { describeFailure, openWebClient } from './api.js';
+import { LITERAL_TEXT } from './blocks.js';
+import { type Incoming, parseIncoming } from './incoming.js';
+import { buildTextMessage } from './messages.js';
+import { createSlackRecords } from './records.js';
+import { createRefreshQueue } from './refresh-queue.js';
+import { keepConnected } from './socket.js';
+import { deliverToChannel, refreshThreads, type ThreadDeps } from './threads.js';
+
+export interface ConnectorOptions extends Omit<ThreadDeps, 'getApp' | 'tickets'> {
+  readonly getConfig: () => Promise<Pick<MedicConfig, 'slack' | 'authority'>>;
+  readonly client: Client;
+  readonly tickets: Pick<TicketRepository, 'ticket' | 'listRunning'>;
+  readonly log: Pick<Logger, 'info' | 'warn'>;
+  /**
+   * Pause before updating a message or reconnecting.
+   *
+   * @default 1_000
+   */
+  readonly pauseMs?: number;
+}
+
+/** Connects one worker to Slack. Each worker has its own connection, and Slack sends each payload to one of them. */
+export interface SlackConnector {
+  deliver(notification: Notification, channel: string): Promise<Delivery>;
+  /** Schedules an update of the ticket's messages, if the event changes what they show. */
+  onTicketEvent(ticket: TicketId, event: Pick<TimelineEvent, 'type'>): void;
+  close(): Promise<void>;
+}
+
+const SHOWN_EVENTS: readonly TimelineEvent['type'][] = ['moved', 'asked', 'decided', 'sighted', 'cleared', 'closed'];
+const MAX_RESPONSE_ATTEMPTS = 3;
+
+/** Starts connecting in the background, so that a Slack outage never delays or stops the worker. */
+export function startSlackConnector(options: ConnectorOptions): SlackConnector {
+  const { getConfig, tickets, env, log, pauseMs = 1_000 } = options;
+  const stopped = new AbortController();
+  const common = { pauseMs, signal: stopped.signal, warn: (message: string) => log.warn(message) };
+  const records = createSlackRecords(options.objects);
+  const getApp = async () => requireApp(await getConfig());
+  const deps: ThreadDeps = { ...options, getApp };
+  const updates = createRefreshQueue({ ...common, refresh: (id, isForced) => refreshThreads(id, isForced, deps) });
+  const handling = new Set<Promise<void>>();
+
+  function runInBackground(what: string, work: Promise<void>): void {
+    const running = work
+      .catch((error: unknown) => log.warn(`could not ${what}: ${describeFailure(error).why}`))
+      .finally(() => handling.delete(running));
+    handling.add(running);
+  }
+
+  async function handle(incoming: Incoming): Promise<void> {
+    const ticket = await records.findTicket(incoming.thread);
+    if (!ticket || !(await records.claimIncoming(incoming.id))) return;
+    const config = await getConfig();
+    const context = { ...options, app: requireApp(config), people: config.authority.people };
+    const response = await tickets
+      .ticket(ticket)
+      .then((state) => answerTicket(incoming, state, context))
+      .catch((error: unknown) => {
+        // The member may have clicked on a message that is out of date.
+        if (incoming.kind !== 'reply') updates.schedule(ticket, true);
+        return describeRefusal(error, ticket);
+      });
+    if (response === null) return;
+    log.info({ ticket, member: incoming.member, kind: incoming.kind }, `Slack: ${response}`);
+    await respond(incoming, response);
+  }
+
+  /** Sends a message that only the member sees, next to their click or reply. */
+  async function respond(incoming: Incoming, response: string, attempt = 1): Promise<void> {
+    const { member: user, thread, kind } = incoming;
+    const { text, blocks } = buildTextMessage(response);
+    const place = { channel: thread.channel, ...(kind === 'reply' && { thread_ts: thread.ts }) };
+    try {
+      const web = await openWebClient(await getApp(), env);
+      await web.chat.postEphemeral({ ...LITERAL_TEXT, ...place, user, text, blocks: [...blocks] });
+    } catch (error) {
+      const { afterMs } = describeFailure(error);
+      if (afterMs === null || attempt >= MAX_RESPONSE_ATTEMPTS) throw error;
+      await sleep(afterMs, undefined, { signal: stopped.signal });
+      await respond(incoming, response, attempt + 1);
+    }
+  }
+
+  /** Updates the messages of tickets that moved just before a worker stopped. */
+  async function catchUp(): Promise<void> {
+    for (const { ticket, phase } of await tickets.listRunning())
+      if ((await records.listThreads(ticket)).some(({ shown }) => shown?.phase !== phase)) updates.schedule(ticket);
+  }
+
+  function onPayload(payload: unknown): void {
+    const incoming = parseIncoming(payload);
+    if (incoming) runInBackground('respond in Slack', handle(incoming));
+  }
+
+  runInBackground('connect to Slack', keepConnected({ ...common, getApp, env, onPayload }));
+  runInBackground('update the messages in Slack', catchUp());
+  return {
+    deliver: (notification, channel) => deliverToChannel(notification, channel, deps),
+    onTicketEvent(ticket, { type }) {
+      if (SHOWN_EVENTS.includes(type)) updates.schedule(ticket);
+    },
+    async close() {
+      stopped.abort();
+      await Promise.all([...handling, updates.waitUntilIdle()]);
+    },
+  };
+}
+
+function requireApp({ slack }: Pick<MedicConfig, 'slack'>): SlackAppConfig {
+  if (!slack) throw new MedicError('MEDIC_CONFIG_INVALID', 'medic.yaml no longer has a `slack` section');
+  return slack;
+}
+
+const describeRefusal = (error: unknown, ticket: TicketId): string =>
+  error instanceof MedicError
+    ? withCommandName(`Not accepted: ${error.message} (${error.code})`)
+    : `${ticket} is not responding, so Medic cannot tell whether it received this. Check the ticket, then try again.`;

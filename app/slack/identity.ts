@@ -1,0 +1,19 @@
+import type { KeyObject } from 'node:crypto';
+import { readIdentity } from '../../src/config/identity.js';
+import type { SlackAppConfig } from '../../src/config/slack.js';
+import { MedicError } from '../../src/domain/errors.js';
+
+/**
+ * Reads the private key with which the connector attests answers.
+ *
+ * @throws MedicError `MEDIC_IDENTITY_UNREADABLE`, also if the key is not the one that medic.yaml names.
+ */
+export async function readConnectorKey({ identity: path, key }: SlackAppConfig): Promise<KeyObject> {
+  const identity = await readIdentity(path);
+  if (identity?.publicKey === key) return identity.key;
+  throw new MedicError(
+    'MEDIC_IDENTITY_UNREADABLE',
+    `${path}  ${identity ? 'its public key is not `slack.key` in medic.yaml' : 'no such file'}`,
+    "See docs/slack.md for how to create the connector's key.",
+  );
+}

@@ -1,0 +1,73 @@
+import * as z from 'zod';
+import type { MessageRef } from './records.js';
+
+/** Something that a Slack member did in a thread. */
+interface MemberAction {
+  /** The same for every delivery of this action. */
+  readonly id: string;
+  readonly member: string;
+  /** The first message of the thread. */
+  readonly thread: MessageRef;
+}
+
+export interface Click extends MemberAction {
+  readonly kind: 'approve' | 'deny';
+  /** The card that the button was shown with. See `getCardId`. */
+  readonly card: string;
+}
+
+export interface Reply extends MemberAction {
+  readonly kind: 'reply';
+  readonly text: string;
+}
+
+export type Incoming = Click | Reply;
+
+const Id = z.string().min(1).max(64);
+
+const BlockActions = z.object({
+  type: z.literal('block_actions'),
+  user: z.object({ id: Id }),
+  container: z.object({ type: z.literal('message'), channel_id: Id, message_ts: Id }),
+  actions: z.tuple([z.object({ action_id: z.enum(['approve', 'deny']), value: z.string(), action_ts: Id })]),
+});
+
+/** A new reply from a person. Edits, deletions and messages from apps, including this one, do not match. */
+const ThreadReply = z.object({
+  type: z.literal('event_callback'),
+  event: z.object({
+    type: z.literal('message'),
+    subtype: z.enum(['thread_broadcast', 'file_share']).optional(),
+    bot_id: z.null().optional(),
+    channel: Id,
+    user: Id,
+    ts: Id,
+    thread_ts: Id,
+    text: z.string().trim().min(1),
+  }),
+});
+
+/** Parses the payload of a Socket Mode envelope. Returns `null` for anything but a button click or a thread reply. */
+export function parseIncoming(payload: unknown): Incoming | null {
+  const click = BlockActions.safeParse(payload).data;
+  if (click) {
+    const [{ action_id: kind, value: card, action_ts }] = click.actions;
+    const { channel_id: channel, message_ts: ts } = click.container;
+    return { kind, card, id: `click ${click.user.id} ${action_ts}`, member: click.user.id, thread: { channel, ts } };
+  }
+  const event = ThreadReply.safeParse(payload).data?.event;
+  if (!event) return null;
+  const { channel, user: member, ts, thread_ts, text } = event;
+  const thread = { channel, ts: thread_ts };
+  return { kind: 'reply', id: `reply ${channel} ${ts}`, member, thread, text: decodeMarkup(text) };
+}
+
+/** Restores what the person typed. Slack wraps addresses in `<...>`, and escapes three characters. */
+const decodeMarkup = (text: string): string =>
+  text
+    .replace(/<([^<>|]*)(?:\|([^<>]*))?>/g, (_whole, target: string, label?: string) =>
+      label && !target.endsWith(label) ? `${label} (${target})` : label || target,
+    )
+    .replaceAll('&lt;', '<')
+    .replaceAll('&gt;', '>')
+    .replaceAll('&amp;', '&');

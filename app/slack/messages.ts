@@ -1,0 +1,149 @@
+import type { Button, KnownBlock } from '@slack/web-api';
+import { describeRequiredApprovers } from '../../src/domain/approval/approval.js';
+import {
+  buildPlanSections,
+  buildRationaleSections,
+  formatCardTitle,
+  type Section,
+} from '../../src/domain/render/card.js';
+import { formatUtcTime } from '../../src/domain/render/format-time.js';
+import { buildOverview } from '../../src/domain/render/overview.js';
+import { sanitizeForDisplay } from '../../src/domain/text/clean.js';
+import { getTextAfterTitle, type Notification } from '../../src/domain/ticket/notification.js';
+import { isClosed } from '../../src/domain/ticket/phases.js';
+import { describeStatus } from '../../src/domain/ticket/status.js';
+import type { PendingProposal, Ticket } from '../../src/domain/ticket/ticket.js';
+import { truncate } from '../../src/notify/slack.js';
+import { MEDIC, withCommandName } from '../../src/util/command-name.js';
+import {
+  buildSummary,
+  fitsInSlack,
+  type SlackMessage,
+  toCode,
+  toLink,
+  toParagraph,
+  toRichText,
+  toSectionParts,
+} from './blocks.js';
+
+/** The first message of a ticket's thread. */
+export interface TicketMessage {
+  /** The ticket in full, or `null` if it does not fit in Slack. Only this version can have an Approve button. */
+  readonly full: SlackMessage | null;
+  readonly short: SlackMessage;
+}
+
+/** A proposal that can be answered now. */
+export type OpenProposal = PendingProposal & { readonly run: string; readonly expiresAt: string };
+
+export function getOpenProposal({ phase, pending }: Ticket): OpenProposal | null {
+  if (phase !== 'awaiting-approval' || !pending?.expiresAt || !pending.run) return null;
+  return { ...pending, run: pending.run, expiresAt: pending.expiresAt };
+}
+
+/** Identifies the card that a button was shown with. */
+export const getCardId = ({ run, proposal, basisHash }: OpenProposal): string => `${run} ${proposal.id} ${basisHash}`;
+
+const MAX_SHORT_SECTIONS = 4;
+/** A character takes at most 3 bytes, so the short version of a message always fits. */
+const MAX_SHORT_SECTION_CHARACTERS = 600;
+const MAX_NOTIFICATION_CHARACTERS = 2_500;
+
+/** Renders a ticket: the whole decision card while it waits for approval, and otherwise its overview. */
+export function buildTicketMessage(ticket: Ticket, url: string | undefined): TicketMessage {
+  const open = getOpenProposal(ticket);
+  const sections = sanitizeForDisplay(open ? buildCardSections(ticket, open) : buildOverview(ticket));
+  const heading = `${ticket.id} · ${describeStatus(ticket).toUpperCase()} · ${ticket.severity}`;
+  const render = (shown: readonly Section[], buttons: readonly Button[]): SlackMessage => ({
+    text: buildSummary(`${heading}: ${sanitizeForDisplay(ticket.symptom)}`),
+    blocks: [
+      { type: 'header', text: { type: 'plain_text', text: heading, emoji: false } },
+      toRichText([...shown.flatMap(toSectionParts), ...toLink(url)]),
+      ...(buttons.length > 0 ? [{ type: 'actions' as const, elements: [...buttons] }] : []),
+      buildFooter(ticket),
+    ],
+  });
+  const full = render(sections, open ? [buildApproveButton(open), buildDenyButton(open)] : []);
+  const short = render([...shorten(sections), describeOmission(ticket)], open ? [buildDenyButton(open)] : []);
+  return { full: fitsInSlack(full) ? full : null, short };
+}
+
+function buildCardSections(ticket: Ticket, open: OpenProposal): readonly Section[] {
+  const { proposal, changes = [], need, approvals = [], expiresAt } = open;
+  const [, symptom, ...rationale] = buildRationaleSections({ ...ticket, proposal });
+  const given = approvals.map(({ by }) => `; approved by ${by}`).join('');
+  const sections: readonly Section[] = [
+    symptom,
+    ...buildOverview(ticket).filter(([name]) => name === 'Impact'),
+    ['plan', [formatCardTitle(proposal)]],
+    ['changed', changes],
+    ...rationale,
+    ...buildPlanSections(open),
+    ['approvers', need ? [`${describeRequiredApprovers(need)}${given}`] : []],
+    ['expires', [`${formatUtcTime(expiresAt)}. Without an answer, nothing runs.`]],
+  ];
+  return sections.filter(([, lines]) => lines.length > 0);
+}
+
+const shorten = (sections: readonly Section[]): readonly Section[] =>
+  sections
+    .slice(0, MAX_SHORT_SECTIONS)
+    .map(([name, lines]) => [name, [truncate(lines.join('\n'), MAX_SHORT_SECTION_CHARACTERS)]]);
+
+/** Says where to approve a plan that Slack cannot show. */
+export const describeOversizedCard = ({ id }: Ticket): string =>
+  `This plan is too long for Slack, so it cannot be approved here. Read it on the ticket's page, or run: ${MEDIC} decide ${id}`;
+
+const describeOmission = (ticket: Ticket): Section => [
+  'shortened',
+  [getOpenProposal(ticket) ? describeOversizedCard(ticket) : 'The rest of this ticket is too long for Slack.'],
+];
+
+const toLabel = (text: string) => ({ type: 'plain_text', text, emoji: false }) as const;
+
+function buildApproveButton(open: OpenProposal): Button {
+  const { number, steps } = open.proposal;
+  const isIrreversible = steps.some(({ inverse }) => inverse.kind === 'irreversible');
+  const confirm = {
+    title: toLabel(`Approve #${number}?`),
+    text: toLabel('This plan cannot be rolled back.'),
+    confirm: toLabel('Approve'),
+    deny: toLabel('Cancel'),
+  };
+  return {
+    type: 'button',
+    action_id: 'approve',
+    style: 'primary',
+    text: toLabel(`Approve #${number}`),
+    value: getCardId(open),
+    ...(isIrreversible && { confirm }),
+  };
+}
+
+const buildDenyButton = (open: OpenProposal): Button => ({
+  type: 'button',
+  action_id: 'deny',
+  style: 'danger',
+  text: toLabel(`Deny #${open.proposal.number}`),
+  value: getCardId(open),
+});
+
+function buildFooter(ticket: Ticket): KnownBlock {
+  const effect = getOpenProposal(ticket) ? ', and withdraws this plan' : '';
+  const replies = isClosed(ticket.phase) ? '' : `A reply in this thread goes to Medic as a hint${effect}. `;
+  return { type: 'context', elements: [toLabel(`${replies}Details: ${MEDIC} show ${ticket.id}`)] };
+}
+
+/** Renders a notification. For a ticket it is only the title, because the thread's first message has the details. */
+export function buildNotificationMessage(unsanitized: Notification): SlackMessage {
+  const notification = sanitizeForDisplay(unsanitized);
+  const { ticket, title, next, url } = notification;
+  const text = withCommandName(truncate(getTextAfterTitle(notification), MAX_NOTIFICATION_CHARACTERS));
+  const details = ticket ? [] : [...(text ? [toParagraph(text)] : []), toCode(withCommandName(next))];
+  return { text: buildSummary(title), blocks: [toRichText([toParagraph(title), ...details, ...toLink(url)])] };
+}
+
+export const buildTextMessage = (text: string): SlackMessage => {
+  const shown = truncate(sanitizeForDisplay(text), MAX_NOTIFICATION_CHARACTERS);
+  return { text: buildSummary(shown), blocks: [toRichText([toParagraph(shown)])] };
+};

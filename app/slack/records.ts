@@ -1,0 +1,57 @@
+import { createHash } from 'node:crypto';
+import type { TicketId } from '../../src/domain/ids.js';
+import type { ObjectStore } from '../../src/evidence/object-store.js';
+
+/** A message in Slack. `ts` is its ID within the channel. */
+export interface MessageRef {
+  readonly channel: string;
+  readonly ts: string;
+}
+
+/** A ticket's thread in one channel. */
+export interface Thread extends MessageRef {
+  readonly ticket: TicketId;
+  /** The ticket's web page. */
+  readonly url?: string;
+  /** What the first message showed after its last known update. */
+  readonly shown?: { readonly digest: string; readonly phase: string };
+}
+
+/** What the connector remembers. It is kept in the store that all workers share. */
+export interface SlackRecords {
+  listThreads(ticket: TicketId): Promise<Thread[]>;
+  saveThread(thread: Thread): Promise<void>;
+  /** Returns the ticket whose thread starts with this message, or `null` if there is none. */
+  findTicket(message: MessageRef): Promise<TicketId | null>;
+  /** Returns true for exactly one of the workers that receive the same click or reply, however often it arrives. */
+  claimIncoming(id: string): Promise<boolean>;
+}
+
+/** Returns a short hash that is safe as a file name and as a block ID. */
+export const getDigest = (value: unknown): string =>
+  createHash('sha256').update(JSON.stringify(value)).digest('hex').slice(0, 32);
+
+export async function readJson<T>(objects: ObjectStore, name: string): Promise<T | null> {
+  const content = await objects.read(name);
+  return content && JSON.parse(String(content));
+}
+
+export function createSlackRecords(objects: ObjectStore): SlackRecords {
+  const getThreadsFolder = (ticket: TicketId) => `slack/threads/${ticket}`;
+  const getOwnerName = ({ channel, ts }: MessageRef) => `slack/messages/${getDigest([channel, ts])}`;
+  return {
+    async listThreads(ticket) {
+      const folder = getThreadsFolder(ticket);
+      const names = (await objects.list(folder)).filter((name) => /^\w+\.json$/.test(name));
+      const threads = await Promise.all(names.map((name) => readJson<Thread>(objects, `${folder}/${name}`)));
+      return threads.filter((thread) => thread !== null);
+    },
+    async saveThread(thread) {
+      const owner = getOwnerName(thread);
+      if (!(await objects.has(owner))) await objects.write(owner, JSON.stringify(thread.ticket));
+      await objects.write(`${getThreadsFolder(thread.ticket)}/${thread.channel}.json`, JSON.stringify(thread));
+    },
+    findTicket: (message) => readJson<TicketId>(objects, getOwnerName(message)),
+    claimIncoming: (id) => objects.create(`slack/received/${getDigest(id)}`, id),
+  };
+}

@@ -1,0 +1,23 @@
+import { loadMedicConfig } from '../config/medic.js';
+import type { ConnectorOptions, SlackConnector } from '../slack/connector.js';
+import type { WorkerSettings } from './settings.js';
+
+/** Starts the Slack connector, or returns `null` without loading Slack's SDK if medic.yaml has no `slack` section. */
+export async function openSlack(options: ConnectorOptions): Promise<SlackConnector | null> {
+  if (!(await options.getConfig()).slack) return null;
+  const { startSlackConnector } = await import('../slack/connector.js');
+  return startSlackConnector(options);
+}
+
+/**
+ * Adds the connector's key and token files to the paths that no command may touch. Whoever reads the key can approve as
+ * any Slack member.
+ */
+export async function protectSlackFiles<S extends Pick<WorkerSettings, 'configFile' | 'ownPaths'>>(
+  settings: S,
+): Promise<S> {
+  // An invalid file is reported where the configuration is used.
+  const slack = (await loadMedicConfig(settings.configFile).catch(() => null))?.slack;
+  const files = [slack?.identity, slack?.botToken.file, slack?.appToken.file].filter((path) => path !== undefined);
+  return { ...settings, ownPaths: [...settings.ownPaths, ...files] };
+}

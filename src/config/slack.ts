@@ -1,0 +1,56 @@
+import * as z from 'zod';
+import { PUBLIC_KEY } from '../policy/signature.js';
+import { SecretSource } from './secret-source.js';
+
+const SLACK_API_URL = 'https://slack.com/api/';
+
+/** The Slack app that posts to the `slack-app` notification targets and receives answers from them. */
+export const SlackApp = z
+  .strictObject({
+    botToken: SecretSource,
+    appToken: SecretSource,
+    /** Path of the key file with which the connector attests answers. */
+    identity: z.string().min(1),
+    /** The public key of `identity`. */
+    key: z.string().regex(PUBLIC_KEY, { error: 'must be a public key as printed by `./medic identity show`' }),
+    apiUrl: z
+      .string()
+      .refine(isSafeForTokens, { error: 'must be an https URL like `https://slack.com/api/`' })
+      .default(SLACK_API_URL),
+  })
+  .describe('the Slack app');
+
+export type SlackAppConfig = z.infer<typeof SlackApp>;
+
+interface SlackSettings {
+  readonly slack?: SlackAppConfig | undefined;
+  readonly notify: readonly { readonly type: string }[];
+  readonly people: readonly { readonly key?: string | undefined }[];
+}
+
+/** Rejects a `slack-app` target without the app, and a connector key that could also sign as a person. */
+export function checkSlackApp({ slack, notify, people }: SlackSettings, context: z.RefinementCtx): void {
+  const target = notify.findIndex(({ type }) => type === 'slack-app');
+  if (!slack && target >= 0)
+    context.addIssue({
+      code: 'custom',
+      path: ['notify', target, 'type'],
+      message: 'must be accompanied by a top-level `slack` section',
+      input: 'slack-app',
+    });
+  if (slack && people.some(({ key }) => key === slack.key))
+    context.addIssue({
+      code: 'custom',
+      path: ['slack', 'key'],
+      message: "must be the connector's own key, which no one in `people` uses",
+      input: slack.key,
+    });
+}
+
+/** Accepts plain HTTP only on loopback, because every request carries a token. */
+function isSafeForTokens(text: string): boolean {
+  if (!URL.canParse(text)) return false;
+  const { protocol, hostname, username } = new URL(text);
+  const isLocal = ['localhost', '127.0.0.1', '[::1]'].includes(hostname);
+  return username === '' && (protocol === 'https:' || (protocol === 'http:' && isLocal));
+}

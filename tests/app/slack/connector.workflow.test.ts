@@ -1,0 +1,208 @@
+import { join } from 'node:path';
+import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { createTicketRepository } from '../../../app/client/ticket-repository.js';
+import { type SlackConnector, startSlackConnector } from '../../../app/slack/connector.js';
+import { createIdentity } from '../../../src/config/identity.js';
+import type { TicketId } from '../../../src/domain/ids.js';
+import { createArchive } from '../../../src/evidence/archive.js';
+import { openFolder } from '../../../src/evidence/folder.js';
+import { MESSAGES } from '../../../workflows/contract.js';
+import { ROLES } from '../../src/policy/people.js';
+import { CHANNEL, getShownText, listButtons, type MockElement, type MockMessage } from '../../support/slack.js';
+import { withTemporal } from '../../support/temporal.js';
+import { until } from '../../support/until.js';
+import { createLampHarness, type LampHarness } from '../../workflows/lamp-harness.js';
+import { ticketInput } from '../../workflows/ticket-double.js';
+import {
+  queryStatus,
+  queryTimeline,
+  type TicketHandle,
+  waitForApprovalRequest,
+  withTicket,
+} from '../../workflows/ticket-run.js';
+import { buildNotification, ENV, withMockSlack } from './fixtures.js';
+
+const temporal = withTemporal();
+const setup = withMockSlack();
+const PEOPLE = [
+  { name: 'ana', slack: 'U0ANA', roles: ['oncall'] },
+  { name: 'ben', slack: 'U0BEN', roles: ['lead'] },
+  { name: 'eva', slack: 'U0EVA', roles: ['lead'] },
+  { name: 'max', slack: 'U0MAX', roles: ['other'] },
+];
+
+let lamp: LampHarness;
+let connectors: SlackConnector[];
+let warnings: unknown[];
+beforeEach(() => {
+  lamp = createLampHarness();
+  lamp.authority = { people: PEOPLE, roles: ROLES, anonymous: null, autonomy: {}, slackKey: setup.app.key };
+  connectors = [];
+  warnings = [];
+});
+afterEach(async () => {
+  await Promise.all(connectors.map((connector) => connector.close()));
+  lamp.close();
+});
+
+async function connect(): Promise<SlackConnector> {
+  const { client } = temporal;
+  const connector = startSlackConnector({
+    getConfig: async () => ({ slack: setup.app, authority: lamp.authority }),
+    client,
+    tickets: createTicketRepository({ client, archive: createArchive({ home: setup.home }) }),
+    objects: openFolder(setup.home),
+    env: ENV,
+    log: { info: () => {}, warn: (message: unknown) => void warnings.push(message) },
+    now: Date.now,
+    pauseMs: 10,
+  });
+  connectors.push(connector);
+  await until('a connection', () => setup.slack.sockets.length === connectors.length || undefined);
+  return connector;
+}
+
+interface OpenThread {
+  readonly ticket: TicketHandle;
+  readonly id: TicketId;
+  readonly connector: SlackConnector;
+  readonly first: MockMessage;
+  readonly approve: MockElement | undefined;
+  readonly deny: MockElement | undefined;
+}
+
+/** Runs a ticket until it asks for approval, and posts its thread. */
+function withThread(work: (thread: OpenThread) => Promise<void>): Promise<void> {
+  const input = ticketInput();
+  return withTicket(temporal, { activities: lamp.activities, input }, async (ticket) => {
+    const { id } = input.filing;
+    await waitForApprovalRequest(ticket);
+    const connector = await connect();
+    await connector.deliver(buildNotification('needs-you', id), CHANNEL);
+    const [first] = setup.slack.messages;
+    if (!first) throw new Error('nothing was posted');
+    const [approve, deny] = listButtons(first);
+    await work({ ticket, id, connector, first, approve, deny });
+    await Promise.all(connectors.map((each) => each.close()));
+    await ticket.terminate().catch(() => undefined);
+  });
+}
+
+/** Sends a payload from Slack, and returns what the member is told. */
+async function send(payload: { readonly type: string }): Promise<string> {
+  const before = setup.slack.ephemerals.length;
+  const envelope = setup.slack.send(payload);
+  await until('the acknowledgement', () => setup.slack.acknowledged.includes(envelope) || undefined);
+  return until('a response', () => setup.slack.ephemerals[before]?.text, { seen: () => warnings });
+}
+
+const click = (member: string, first: MockMessage, button: Partial<MockElement> | undefined) =>
+  send(setup.slack.buildClick(member, first, button));
+const waitForText = (message: MockMessage, text: string) =>
+  until(text, () => getShownText(message).includes(text) || undefined, { seen: () => getShownText(message) });
+
+describe('the Approve button', () => {
+  it('runs the plan once, and only for a listed member with the role, on the card that is pending', () =>
+    withThread(async ({ ticket, id, first, approve, deny }) => {
+      expect(await click('U0ZOE', first, approve)).toContain('MEDIC_DECIDE_UNKNOWN_PERSON');
+      expect(await click('U0ZOE', first, deny)).toContain('MEDIC_DECIDE_UNKNOWN_PERSON');
+      expect(await click('U0MAX', first, approve)).toContain('MEDIC_DECIDE_NOT_ALLOWED');
+      const parts = approve?.value?.split(' ') ?? [];
+      for (const index of parts.keys()) {
+        const value = parts.with(index, 'other').join(' ');
+        expect(await click('U0ANA', first, { ...approve, value })).toContain('MEDIC_DECIDE_STALE');
+      }
+      const { app } = setup;
+      const identity = join(setup.home, 'forger.json');
+      setup.app = { ...app, identity, key: (await createIdentity({ path: identity, name: 'slack' })).publicKey };
+      expect(await click('U0ANA', first, approve)).toContain('MEDIC_DECIDE_FORGED');
+      setup.app = app;
+      expect(await queryStatus(ticket)).toMatchObject({ phase: 'awaiting-approval', pending: { approvals: [] } });
+      expect(lamp.commandCount()).toBe(0);
+
+      expect(await click('U0ANA', first, approve)).toBe(`${id} #1 approve: accepted`);
+      expect(await ticket.result()).toMatchObject({ phase: 'resolved' });
+      expect(await click('U0ANA', first, approve)).toContain('MEDIC_DECIDE_NOTHING_PENDING');
+      await waitForText(first, 'RESOLVED');
+      expect(listButtons(first)).toEqual([]);
+      expect((await queryTimeline(ticket)).filter(({ type }) => type === 'decided')).toMatchObject([
+        { by: 'ana', signed: true },
+      ]);
+      expect(lamp.commandCount()).toBe(1);
+    }));
+
+  it('needs a role that allows Slack, and two people, for an irreversible plan', () => {
+    lamp.inverse = { kind: 'irreversible', why: 'the bulb burns out' };
+    return withThread(async ({ ticket, id, connector, first, approve }) => {
+      expect(await click('U0BEN', first, approve)).toContain('ben may not use Slack');
+      const lead = { approve: ['irreversible'], slack: ['irreversible'], subjects: ['all'] };
+      lamp.authority = { ...lamp.authority, roles: { lead } };
+      expect(await click('U0BEN', first, approve)).toContain('1 of 2');
+      expect(await click('U0BEN', first, approve)).toContain('counts only once');
+      connector.onTicketEvent(id, { type: 'decided' });
+      await waitForText(first, 'approved by ben');
+      expect(lamp.commandCount()).toBe(0);
+      expect(await click('U0EVA', first, approve)).toContain('accepted');
+      expect(await ticket.result()).toMatchObject({ phase: 'resolved' });
+    });
+  });
+
+  it('is refused for a card that was too long to show, which can still be denied', () => {
+    lamp.inverse = { kind: 'none', why: 'long '.repeat(3_000) };
+    return withThread(async ({ first }) => {
+      const [deny, ...others] = listButtons(first);
+      expect([deny?.action_id, ...others]).toEqual(['deny']);
+      expect(await click('U0ANA', first, { ...deny, action_id: 'approve' })).toContain('too long for Slack');
+      expect(await click('U0ANA', first, deny)).toContain('#1 deny: accepted');
+      expect(lamp.commandCount()).toBe(0);
+    });
+  });
+});
+
+describe('a reply in the thread', () => {
+  it("becomes one hint if it is a listed member's, even if Slack delivers it to two workers", () =>
+    withThread(async ({ ticket, first, approve }) => {
+      const { slack } = setup;
+      await connect();
+      expect(await send(slack.buildReply('U0ZOE', first, 'restart everything'))).toContain('UNKNOWN_PERSON');
+      expect(await send(slack.buildReply('U0ANA', first, 'x'.repeat(2_001)))).toContain('at most 2000 characters');
+      slack.send(slack.buildReply('U0ANA', first, 'from an app', { bot_id: 'B0OTHER' }));
+      slack.send(slack.buildReply('U0ANA', first, 'an edit', { subtype: 'message_changed' }));
+      slack.send(slack.buildReply('U0ANA', { ts: '1.000001' }, 'in another thread'));
+      const reply = slack.buildReply('U0ANA', first, 'disk &gt; 90% on <http://kv.example.com|kv.example.com>');
+      slack.send(reply, slack.sockets[0]);
+      expect(await send(reply)).toContain('as a hint');
+      await until('a new card', async () => (await waitForApprovalRequest(ticket)).proposal.number > 1 || undefined);
+      expect(await click('U0ANA', first, approve)).toContain('MEDIC_DECIDE_STALE');
+      await waitForText(first, 'Approve #2');
+      expect((await queryTimeline(ticket)).filter(({ type }) => type === 'hint')).toMatchObject([
+        { by: 'ana', text: 'disk > 90% on kv.example.com' },
+      ]);
+      expect(slack.ephemerals.map(({ user }) => user)).toEqual(['U0ZOE', 'U0ANA', 'U0ANA', 'U0ANA']);
+      expect(lamp.commandCount()).toBe(0);
+    }));
+});
+
+describe('the connector', () => {
+  it('reconnects when Slack asks it to and after an outage, and removes the buttons when a ticket ends elsewhere', () =>
+    withThread(async ({ ticket, id, connector, first, approve }) => {
+      const { sockets } = setup.slack;
+      const replace = async (close: (socket: (typeof sockets)[number]) => void) => {
+        const [old] = sockets;
+        if (old) close(old);
+        await until('a new connection', () => (sockets.length === 1 && sockets[0] !== old) || undefined);
+      };
+      await replace((socket) => socket.send(JSON.stringify({ type: 'disconnect', reason: 'refresh_requested' })));
+      setup.slack.fail('apps.connections.open', 'lost', 'down', { error: 'invalid_auth' });
+      await replace((socket) => socket.terminate());
+      expect(warnings).toEqual([expect.stringContaining('until Medic can connect')]);
+      setup.slack.fail('chat.postEphemeral', 'rate-limit');
+      expect(await click('U0MAX', first, approve)).toContain('MEDIC_DECIDE_NOT_ALLOWED');
+
+      await ticket.signal(MESSAGES.abort, { by: 'ana', reason: 'enough' });
+      await ticket.result();
+      connector.onTicketEvent(id, { type: 'closed' });
+      await waitForText(first, 'ABORTED');
+      expect(listButtons(first)).toEqual([]);
+    }));
+});
