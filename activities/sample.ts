@@ -27,7 +27,16 @@ export function createSampleActivities({
   runProbe,
 }: SampleDeps): Pick<QueryActivities, 'sample'> {
   return {
-    async sample({ ticket, subject, cause, since, concern = ALL_TARGETS, probe, failingBeforePlan = [] }) {
+    async sample({
+      ticket,
+      subject,
+      cause,
+      since,
+      concern = ALL_TARGETS,
+      probe,
+      failingBeforePlan = [],
+      withoutRepair,
+    }) {
       const context = getSubjectContext(subjectContexts, getActionSubject({ ticket, subject }));
       const at = instant(now());
       const verified = { ...cause, since, targets: concern.targets };
@@ -36,7 +45,7 @@ export function createSampleActivities({
         probe && runProbe?.(ticket, probe.id, probe),
       ]);
       const all = listViolations(context.subject, state, at).filter((one) =>
-        isCountedAgainstRepair(context, concern, one),
+        withoutRepair ? isInTicketScope(concern, one) : isCountedAgainstRepair(context, concern, one),
       );
       const { broken, wanted } = excludeExpectedViolations(context, state, all);
       const unknown = listIncompleteChecks(context.subject, state).filter(({ unavailable }) => !unavailable);

@@ -135,6 +135,8 @@ export interface QueryActivities {
       readonly probe?: Probe & { readonly id: EvidenceId };
       /** Fingerprints of the violations that were present just before the repair that `probe` belongs to. */
       readonly failingBeforePlan?: readonly string[];
+      /** Set if no repair by Medic is being verified. Only the ticket's own violations count then. */
+      readonly withoutRepair?: true;
     },
   ): Promise<VerificationSample & { readonly probed?: Evidence }>;
   /**

@@ -56,6 +56,9 @@ export const getTaskQueues = (prefix: string) => ({ main: prefix, watch: `${pref
 /** Search attributes, all of type Keyword. */
 export const SEARCH_ATTRIBUTES = ['MedicPhase', 'MedicSubject', 'MedicSeverity', 'MedicCause', 'MedicTarget'] as const;
 
+/** An optional Keyword attribute that says why a ticket needs a person. Tickets set it only if the namespace has it. */
+export const NEEDS_ATTRIBUTE = 'MedicNeeds';
+
 // ---- workflow inputs ----
 
 export interface MonitorInput {
@@ -169,6 +172,9 @@ export interface Decision {
   readonly signature?: string;
 }
 
+/** Payload of the `approve` and `deny` messages, which are unsigned: the card code, alone or with a name and a note. */
+export type CardAnswer = string | { readonly code: string; readonly by?: string; readonly note?: string };
+
 export interface Hint {
   readonly by: string;
   readonly text: string;
@@ -180,8 +186,6 @@ export interface Retry {
   /** What the sender changed. */
   readonly text?: string;
 }
-
-export const MAX_RETRY_NOTE_LENGTH = 2_000;
 
 /** Payload of the `abort`, `close` and `take` signals. */
 export interface StopSignal {
@@ -212,6 +216,8 @@ export type TicketClosed = TicketClosure;
 
 export const MESSAGES = {
   decide: 'decide',
+  approve: 'approve',
+  deny: 'deny',
   amend: 'amend',
   take: 'take',
   hint: 'hint',
@@ -285,6 +291,12 @@ export interface TicketStatus {
    * operator.
    */
   readonly ahead?: readonly ScheduledWaitEvent[];
+  /** Set while the ticket is escalated and accepts a person's own plan. An `amend` update must name these values. */
+  readonly ownPlan?: { readonly proposal: ProposalId; readonly basisHash: string; readonly run: string };
+  /** Number of retries so far. Omitted if there were none. */
+  readonly retries?: number;
+  /** The person who fixed the service, if the ticket was resolved by hand. */
+  readonly fixedBy?: Ticket['fixedBy'];
   /** The operator who has taken over the ticket. */
   readonly taken?: Takeover;
   readonly violations: readonly Violation[];

@@ -4,7 +4,7 @@ import { sanitizeForDisplay } from '../src/domain/text/clean.js';
 import { escapeMarkdown } from '../src/domain/text/markdown.js';
 import { toOneLine } from '../src/domain/text/plain-text.js';
 import { openTicket } from '../src/domain/ticket/ticket.js';
-import { MEMO_KEYS, type TicketInput } from './contract.js';
+import { MEMO_KEYS, NEEDS_ATTRIBUTE, type TicketInput } from './contract.js';
 import { buildTicketRow } from './ticket-row.js';
 
 /** Search attributes, registered before any worker starts. */
@@ -14,6 +14,7 @@ export const ATTRIBUTES = {
   severity: defineSearchAttributeKey('MedicSeverity', SearchAttributeType.KEYWORD),
   cause: defineSearchAttributeKey('MedicCause', SearchAttributeType.KEYWORD),
   target: defineSearchAttributeKey('MedicTarget', SearchAttributeType.KEYWORD),
+  needs: defineSearchAttributeKey(NEEDS_ATTRIBUTE, SearchAttributeType.KEYWORD),
 };
 
 /**
@@ -28,6 +29,10 @@ const MAX_KEYWORD_CHARS = 200;
  */
 export const toSearchKeyword = (text: string): string => toOneLine(sanitizeForDisplay(text), MAX_KEYWORD_CHARS);
 
+/** A filtered workflow list in the Temporal UI, which fills in `{namespace}` itself. */
+const NEEDS_PERSON_PATH =
+  '/namespaces/{namespace}/workflows?query=ExecutionStatus%3D%22Running%22+AND+MedicPhase+IN+%28%22awaiting-approval%22,%22escalated%22%29';
+
 /** Returns the start options that describe a ticket in the Temporal UI and in lists before its workflow code runs. */
 export function buildTicketStartOptions({ filing, admission }: Pick<TicketInput, 'filing' | 'admission'>) {
   const first = findWorst(filing.violations);
@@ -35,9 +40,10 @@ export function buildTicketStartOptions({ filing, admission }: Pick<TicketInput,
   return {
     staticSummary: `${filing.id}: ${escapeMarkdown(first?.message ?? 'no violation')}`,
     staticDetails: [
-      `Opened ${filing.at} for **${escapeMarkdown(target ?? filing.subject)}**.`,
+      `Opened ${filing.at} for **${escapeMarkdown(target ?? filing.subject)}**. See also [all tickets that need a person](${NEEDS_PERSON_PATH}).`,
+      '',
       ...filing.violations.map((v) => `- ${escapeMarkdown(v.invariant)} (${v.severity}): ${escapeMarkdown(v.message)}`),
-      ...(filing.recurrenceOf ? [`This ticket is a recurrence of ${filing.recurrenceOf}.`] : []),
+      ...(filing.recurrenceOf ? ['', `This ticket is a recurrence of ${filing.recurrenceOf}.`] : []),
     ].join('\n'),
     memo: { [MEMO_KEYS.ticket]: buildTicketRow(openTicket(filing, admission)) },
     typedSearchAttributes: [

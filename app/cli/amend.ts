@@ -33,23 +33,24 @@ type Pending = NonNullable<TicketStatus['pending']>;
 /**
  * Implements `medic amend T`. Replaces the steps of the pending proposal, and the policy engine evaluates the new steps
  * from scratch. If policy refuses them, the command throws the policy error and the original plan is pending again.
+ * An escalated ticket has no pending proposal, so the steps become a new one.
  */
 export const amend = (text: string, options: AmendOptions, screen: Screen): Promise<number> =>
   withLiveSession(options.home, async (session) => {
     const id = await session.book.resolve(text);
-    const pending = await getPendingProposal(session, id, options.seen);
-    const plan = await readAmendedPlan(pending, options, screen);
+    const { target, replaced } = await findAmendmentTarget(session, id, options.seen);
+    const plan = await readAmendedPlan(replaced, options, screen);
     if (!plan) {
       screen.err('the plan is unchanged, so nothing was submitted');
       return EXIT.pending;
     }
-    const amended = await sendAmendment(session, id, await toAmendment(pending, plan, options));
+    const amended = await sendAmendment(session, id, await toAmendment(target, plan, options));
     if (amended.kind === 'overtaken') throw new MedicError('MEDIC_AMEND_OVERTAKEN', `${id} is ${amended.phase}`);
     const { number, ruling } = amended;
     if (amended.kind === 'refused')
       throw policyRefusalError(
         ruling,
-        `proposal #${number} ${formatPolicyDecision(ruling)}; proposal #${pending.proposal.number} is pending again`,
+        `proposal #${number} ${formatPolicyDecision(ruling)}; ${replaced ? `proposal #${replaced.number} is pending again` : `${id} still needs a person`}`,
       );
     screen.out(`${id} #${number} ${formatPolicyDecision(ruling)}`);
     if (ruling.kind !== 'needs-approval') return EXIT.ok;
@@ -64,13 +65,28 @@ export const amend = (text: string, options: AmendOptions, screen: Screen): Prom
     return EXIT.ok;
   });
 
+/** The values that bind an amendment to the ticket's current state. */
+type AmendmentTarget = NonNullable<TicketStatus['ownPlan']>;
+
+async function findAmendmentTarget(
+  session: LiveSession,
+  id: TicketId,
+  seen: ReviewedProposal | undefined,
+): Promise<{ readonly target: AmendmentTarget; readonly replaced: Pending['proposal'] | null }> {
+  const { ownPlan } = await session.book.status(id);
+  if (ownPlan && !seen) return { target: ownPlan, replaced: null };
+  const { proposal, basisHash, run } = await getPendingProposal(session, id, seen);
+  return { target: { proposal: proposal.id, basisHash, run }, replaced: proposal };
+}
+
 /** Reads the plan from a file or an editor. Returns `null` if it was left unchanged in the editor. */
 async function readAmendedPlan(
-  { proposal }: Pending,
+  proposal: Pending['proposal'] | null,
   { file }: AmendOptions,
   screen: Screen,
 ): Promise<PlanInput | null> {
   if (file !== undefined) return parsePlan({ path: file, text: (await readConfigText(file)).text });
+  if (!proposal) throw new MedicError('MEDIC_USAGE', 'amend requires --file, because there is no pending plan to edit');
   if (!createTerminalPrompter(screen))
     throw new MedicError('MEDIC_USAGE', 'amend requires --file when there is no terminal to open an editor in');
   return editPlan(proposal, (text) => editText({ name: `plan-${proposal.number}.yaml`, text, env: process.env }));
@@ -104,12 +120,12 @@ export async function editPlan(
 }
 
 async function toAmendment(
-  { proposal, basisHash, run }: Pending,
+  { proposal, basisHash, run }: AmendmentTarget,
   plan: PlanInput,
   options: AmendOptions,
 ): Promise<Amendment> {
   const said = {
-    proposal: proposal.id,
+    proposal,
     basisHash,
     note: options.reason,
     ...plan,

@@ -47,7 +47,7 @@ export async function endTicket(
   if (kind === 'take') {
     screen.err('Medic is now only monitoring this ticket. When you are done:');
     screen.err(
-      `  ${formatCliCommand(`hint ${ticket} TEXT`, home)}  hand the ticket back to Medic and say what you did`,
+      `  ${formatCliCommand(`retry ${ticket} NOTE`, home)}  hand the ticket back to Medic and say what you did`,
     );
     screen.err(`  ${formatCliCommand(`close ${ticket} --reason TEXT`, home)}  close the ticket`);
   }

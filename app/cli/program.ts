@@ -24,7 +24,19 @@ import { VERSION } from './version.js';
 /** The sections of `--help`, with everyday commands first. */
 const GROUPS: Readonly<Record<string, readonly string[]>> = {
   'See what is happening:': ['status', 'tickets', 'show', 'watch', 'timeline', 'evidence', 'ask', 'review', 'diff'],
-  'Respond to a ticket:': ['decide', 'approve', 'deny', 'amend', 'patch', 'hint', 'take', 'abort', 'close', 'reset'],
+  'Respond to a ticket:': [
+    'decide',
+    'approve',
+    'deny',
+    'amend',
+    'patch',
+    'hint',
+    'retry',
+    'take',
+    'abort',
+    'close',
+    'reset',
+  ],
   'Pause automation:': ['maintenance', 'freeze', 'unfreeze'],
   'Run Medic:': ['up', 'down', 'observe', 'worker', 'mcp', 'agent'],
   'Set up:': [

@@ -1,23 +1,26 @@
 import type { Client } from '@temporalio/client';
 import { MedicError } from '../../src/domain/errors.js';
 import { type TicketId, ticketWorkflowId } from '../../src/domain/ids.js';
-import { MAX_RETRY_NOTE_LENGTH, MESSAGES, type Retry } from '../../workflows/contract.js';
+import { getRetryRefusal } from '../../src/domain/ticket/retry.js';
+import { MESSAGES, QUERIES, type Retry, type TicketStatus } from '../../workflows/contract.js';
 import { isNotFound } from './open-run.js';
 
+const QUERY_TIMEOUT_MS = 8_000;
+
 /**
- * Asks an open ticket to discard its evidence and investigate again.
+ * Asks an open ticket to discard its evidence and investigate again. A signal has no reply, so the ticket's status is
+ * checked first.
  *
- * @throws MedicError `MEDIC_TICKET_CLOSED` if the ticket's workflow is not running, or `MEDIC_USAGE` if the note is too
- *   long.
+ * @throws MedicError `MEDIC_TICKET_CLOSED`, `MEDIC_RETRY_REFUSED`, or `MEDIC_USAGE` if the note is too long.
  */
 export async function sendRetry(client: Client, ticket: TicketId, { by, text }: Retry): Promise<void> {
-  if (text !== undefined && text.length > MAX_RETRY_NOTE_LENGTH)
-    throw new MedicError(
-      'MEDIC_USAGE',
-      `the note has ${text.length} characters, but the limit is ${MAX_RETRY_NOTE_LENGTH}`,
-    );
+  const handle = client.workflow.getHandle(ticketWorkflowId(ticket));
   try {
-    await client.workflow.getHandle(ticketWorkflowId(ticket)).signal(MESSAGES.retry, { by, ...(text && { text }) });
+    const deadline = Date.now() + QUERY_TIMEOUT_MS;
+    const status = await client.withDeadline(deadline, () => handle.query<TicketStatus>(QUERIES.status));
+    const refusal = getRetryRefusal(status, { by, text });
+    if (refusal) throw new MedicError(refusal.code, refusal.message);
+    await handle.signal(MESSAGES.retry, { by, ...(text && { text }) });
   } catch (error) {
     if (await isNotFound(error)) throw new MedicError('MEDIC_TICKET_CLOSED', `${ticket} is closed`);
     throw error;

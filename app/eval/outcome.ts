@@ -69,7 +69,8 @@ function listSymptoms(events: readonly TimelineEvent[]): readonly string[] {
   return broken.map(({ invariant, target }) => (target ? `${invariant}/${target}` : invariant));
 }
 
-function classifyTicketEnd({ phase, proof }: TicketStatus): OperatorClaim['end'] {
+function classifyTicketEnd({ phase, proof, fixedBy }: TicketStatus): OperatorClaim['end'] {
+  if (fixedBy) return 'handed-over';
   if (phase === 'resolved') return proof?.result === 'healthy' ? 'repaired' : 'open';
   if (phase === 'self-cleared' || phase === 'no-fault') return 'cleared';
   return WAITING_PHASES.includes(phase) ? 'handed-over' : 'open';

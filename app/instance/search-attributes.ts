@@ -2,7 +2,8 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { type Connection, isGrpcServiceError } from '@temporalio/client';
 import proto from '@temporalio/proto';
 import { MedicError } from '../../src/domain/errors.js';
-import { SEARCH_ATTRIBUTES } from '../../workflows/contract.js';
+import { NEEDS_ATTRIBUTE, SEARCH_ATTRIBUTES } from '../../workflows/contract.js';
+import { hasNeedsAttribute } from '../client/needs-attribute.js';
 
 const { IndexedValueType } = proto.temporal.api.enums.v1;
 const KEYWORD = IndexedValueType.INDEXED_VALUE_TYPE_KEYWORD;
@@ -26,6 +27,21 @@ export interface AttributeTarget {
  *   created.
  */
 export async function ensureSearchAttributes(target: AttributeTarget): Promise<void> {
+  await ensureRequiredAttributes(target);
+  await tryAddNeedsAttribute(target);
+}
+
+/** Tickets work without this attribute, so it is no error if the login may not add it or the namespace has no room. */
+async function tryAddNeedsAttribute({ connection, namespace }: AttributeTarget): Promise<void> {
+  if (await hasNeedsAttribute({ connection, namespace })) return;
+  await connection.operatorService
+    .addSearchAttributes({ namespace, searchAttributes: { [NEEDS_ATTRIBUTE]: KEYWORD } })
+    .catch((error: unknown) => {
+      if (!isGrpcServiceError(error)) throw error;
+    });
+}
+
+async function ensureRequiredAttributes(target: AttributeTarget): Promise<void> {
   const missing = await listMissingAttributes(target);
   if (missing.length === 0) return;
   const searchAttributes = Object.fromEntries(missing.map((name) => [name, KEYWORD]));

@@ -34,6 +34,7 @@ import { createHttpJournal } from '../../src/host/http-journal.js';
 import { createKnowledgeBase } from '../../src/knowledge/knowledge.js';
 import type { Subject } from '../../src/subject/protocol.js';
 import type { Metrics } from '../../src/telemetry/metrics.js';
+import { MEDIC } from '../../src/util/command-name.js';
 import { inferSubjectType } from '../../subjects/registry.js';
 import type {
   ActionActivities,
@@ -55,6 +56,7 @@ import type { DispatcherPort } from '../../workflows/contract.js';
 import { examineInThread } from '../agents/examine-in-thread.js';
 import { hasEnded } from '../client/has-ended.js';
 import { fetchHistoryText } from '../client/history.js';
+import { createNeedsAttributeCheck } from '../client/needs-attribute.js';
 import type { Outbox } from '../client/outbox.js';
 import { agentsFolder } from '../config/content.js';
 import { knownNames } from '../config/known-names.js';
@@ -131,6 +133,7 @@ export function createMainActivities(deps: ActivityDeps): MainActivities {
     getRefusalReason: createReadOnlyCheck(self),
     onQuery: () => metrics.recordQuery(),
   };
+  const hasNeedsAttribute = createNeedsAttributeCheck({ connection: client, namespace: client.options.namespace }, now);
   const journalDir = join(settings.home, 'journal');
   const httpJournal = createHttpJournal({ objects: openHomeStore(settings.home), now });
   return {
@@ -157,6 +160,7 @@ export function createMainActivities(deps: ActivityDeps): MainActivities {
           agent: agent.name,
           limits: agent.limits,
           promptInputs,
+          temporalUi: { command: MEDIC, hasNeedsAttribute: await hasNeedsAttribute() },
         };
       },
       getWaitTimeouts: async () => (await deps.getMedicConfig()).waits,

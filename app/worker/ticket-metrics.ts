@@ -12,10 +12,11 @@ export function createEventCounter(metrics: Metrics): NarrativeSinks['story']['e
     const took = (what: 'detect' | 'repair' | 'prove') =>
       metrics.recordDuration({ subject, what, ms: msBetween(began, event.at) });
     if (event.type === 'filed') took('detect');
-    if (event.type === 'moved') metrics.recordTransition({ subject, to: event.to });
+    if (event.type === 'moved')
+      metrics.recordTransition({ subject, to: event.why === 'fixedByHand' ? 'fixed-by-hand' : event.to });
     if (event.type === 'acted') metrics.recordAction(event.outcome);
     if (event.type === 'acted' && event.outcome === 'ok') took('repair');
-    if (event.type === 'proof' && event.result === 'healthy') took('prove');
+    if (event.type === 'proof' && event.result === 'healthy' && !event.withoutRepair) took('prove');
   };
 }
 

@@ -53,6 +53,10 @@ export const ERRORS = {
     what: 'The ticket is closed.',
     next: 'View the ticket with `./medic show`. If the problem recurs, Medic opens a new ticket.',
   },
+  MEDIC_RETRY_REFUSED: {
+    what: 'The ticket does not accept a retry.',
+    next: 'Check the ticket with `./medic show`, which lists the commands that apply to it.',
+  },
   MEDIC_SUBJECT_UNKNOWN: {
     what: 'There is no such subject (a cluster or service that Medic monitors).',
     next: 'Use a subject name from medic.yaml, or `tikv` for the lab.',

@@ -14,7 +14,8 @@ export interface UnsupportedClaim {
 /** Sections in which every statement counts as a causal claim. */
 const CAUSAL_SECTION = /^(root )?causes?$|^ruled out$/i;
 /** Sections that are exempt, because they list questions or events and explain nothing. */
-const EXEMPT_SECTION = /^(what nobody knows|unknowns?|open questions|follow-ups?|timeline|evidence|action items)$/i;
+const EXEMPT_SECTION =
+  /^(what nobody knows|unknowns?|open questions|follow-ups?|timeline|evidence|action items|notes from people)$/i;
 const CAUSAL_PHRASE =
   /\b(because|caus(?:e|ed|es|ing)|due to|led to|leads to|result(?:ed|s)? (?:in|from)|triggered|responsible for|the reason (?:is|was)|weil|verursacht\w*|wegen|aufgrund|à cause de|provoqué\w*|debido a|causad[oa]\w*)\b/i;
 const CITATION = /\be[1-9]\d*\b/g;

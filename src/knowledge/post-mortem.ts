@@ -9,6 +9,7 @@ import { describeCall } from '../domain/diagnosis/query.js';
 import { msBetween } from '../domain/ids.js';
 import { formatEvidenceLine, renderTimelineEvent } from '../domain/render/narrative.js';
 import { escapeMarkdown, formatInlineCode } from '../domain/text/markdown.js';
+import { describeManualFix } from '../domain/ticket/manual-fix.js';
 import { getIncidentStart, getTicketTarget, listAllViolations, type Ticket } from '../domain/ticket/ticket.js';
 import type { TimelineEvent } from '../domain/ticket/timeline.js';
 import { findUnsupportedClaims } from './claims.js';
@@ -44,6 +45,7 @@ export function draftPostMortem(ticket: Ticket, error?: string): PostMortemDraft
     ),
     ...formatSection('What nobody knows', listOpenQuestions(ticket, cause)),
     ...formatSection('What was done', listActions(ticket)),
+    ...formatNotes(ticket),
     ...formatSection('What was undone', listRollbacks(ticket)),
     ...formatSection('Timeline', formatTimeline(ticket)),
     ...formatSection(
@@ -83,9 +85,6 @@ function buildFrontMatter(
   { cause, body, error }: { readonly cause: Hypothesis | null; readonly body: string; readonly error?: string },
 ) {
   const named = cause && formatCause(cause.cause);
-  const repairs = new Set(
-    ticket.applied.flatMap(({ action, describe, isCheck }) => getPolicyActionName(action) ?? (isCheck ? [] : describe)),
-  );
   const contradicts = listContradictedIncidents(ticket, cause);
   return {
     title: ticket.symptom,
@@ -99,12 +98,21 @@ function buildFrontMatter(
     cause: named,
     ...(cause && { claim: cause.claim }),
     confirmed: cause?.status === 'confirmed' ? 'by the proof' : 'no',
-    cure: repairs.size > 0 ? [...repairs] : null,
+    cure: listCures(ticket),
     outcome: ticket.phase,
     ...(contradicts.length > 0 ? { contradicts } : {}),
     // Medic uses this field to detect later edits.
     drafted: `${named ?? '-'} ${hashDraft(body)}`,
   };
+}
+
+/** Lists what fixed the service. Steps that Medic ran before a manual fix or an unexplained recovery did not. */
+function listCures({ fixedBy, phase, applied }: Ticket): string[] | null {
+  if (fixedBy) return [describeManualFix(fixedBy)];
+  const repairs = new Set(
+    applied.flatMap(({ action, describe, isCheck }) => getPolicyActionName(action) ?? (isCheck ? [] : describe)),
+  );
+  return repairs.size > 0 && phase !== 'self-cleared' ? [...repairs] : null;
 }
 
 /**
@@ -169,9 +177,18 @@ function listOpenQuestions({ board, evidence }: Ticket, cause: Hypothesis | null
 }
 
 function listActions({ trail }: Ticket): string[] {
-  return trail.events.flatMap((event) =>
-    event.type === 'acted' ? [`${event.at} ${formatInlineCode(event.command)}: ${event.outcome}`] : [],
-  );
+  return trail.events.flatMap((event) => {
+    if (event.type === 'fixed') return `${event.at} fixed by hand by ${escapeMarkdown(event.by)}`;
+    return event.type === 'acted' ? `${event.at} ${formatInlineCode(event.command)}: ${event.outcome}` : [];
+  });
+}
+
+/** Quotes what people said they changed. Their notes cite no evidence, so they need a section that is exempt from that. */
+function formatNotes({ trail, fixedBy }: Ticket): string[] {
+  const notes = [...trail.events.filter((event) => event.type === 'retry'), ...(fixedBy ? [fixedBy] : [])]
+    .filter(({ note }) => note !== '')
+    .map(({ by, note }) => escapeMarkdown(`${by}: ${note}`));
+  return notes.length > 0 ? formatSection('Notes from people', [...new Set(notes)]) : [];
 }
 
 function listRollbacks({ trail }: Ticket): string[] {
@@ -183,7 +200,7 @@ function listRollbacks({ trail }: Ticket): string[] {
 /** Event types shown in the post-mortem's timeline. Samples, turns and reminders appear only in the ticket's report. */
 const SHOWN_EVENT_TYPES: readonly TimelineEvent['type'][] = [
   ...(['filed', 'recalled', 'sighted', 'cleared', 'proposed', 'asked', 'decided', 'amended', 'taken', 'hint'] as const),
-  ...(['acted', 'undid', 'proof', 'concluded', 'escalated', 'closed'] as const),
+  ...(['retry', 'planned', 'acted', 'undid', 'proof', 'fixed', 'concluded', 'escalated', 'closed'] as const),
 ];
 
 function formatTimeline({ trail }: Ticket): string[] {

@@ -43,6 +43,7 @@ interface Repair {
  */
 export async function draftPlaybook(ticket: Ticket, deps: DraftDeps): Promise<PlaybookDraft | null> {
   const past = ticket.proposals.findLast(({ end }) => end === 'ran');
+  if (ticket.fixedBy) return null;
   if (ticket.phase !== 'resolved' || !past?.probe || !past.changes || past.playbook !== undefined) return null;
   const { cause, probe, changes } = past;
   const state = ticket.evidence.findLast(({ call, host }) => call === null && host === 'picture');

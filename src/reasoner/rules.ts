@@ -15,6 +15,7 @@ import { assessCandidates, type Hypotheses, toHypothesisUpdates } from './rules/
 import { findMatchingRule } from './rules/matching.js';
 import { concludeIfHealthy, waitForClear } from './rules/no-violations.js';
 import { listCandidateQueries, planNextQueries } from './rules/queries.js';
+import { discountEarlierCrashes } from './rules/retry.js';
 
 /** The parts of a subject that the rule engine needs. */
 export type RuleSet<P> = Pick<Subject<P>, 'rules' | 'checks' | 'rulesVersion' | 'playbooks' | 'tools' | 'nodes'> &
@@ -85,7 +86,7 @@ async function runRules<P>({
     calls: [...listCandidateQueries(candidates), ...[affected ?? [], others].flat().map(buildDiffCall)],
     body: tools.body,
   });
-  const known = assessCandidates(candidates, facts);
+  const known = discountEarlierCrashes(assessCandidates(candidates, facts), digest);
   const compared = { ...nodes, digest, facts, playbooks: ruleSet.playbooks ?? [], actions: ruleSet.actions ?? [] };
   const hypotheses = addDifference(known, compared);
   const step = chooseNextStep({ ruleSet, digest, clusterState, target }, hypotheses);

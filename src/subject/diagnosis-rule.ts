@@ -6,7 +6,7 @@ import type { HypothesisStatus } from '../domain/diagnosis/hypothesis.js';
 import type { Conclusion } from '../domain/diagnosis/next-step.js';
 import type { Probe } from '../domain/diagnosis/probe.js';
 import type { Call } from '../domain/diagnosis/query.js';
-import type { EvidenceId, Target } from '../domain/ids.js';
+import type { EvidenceId, Instant, Target } from '../domain/ids.js';
 import type { Violation } from '../domain/monitor/violation.js';
 
 /**
@@ -78,6 +78,11 @@ export interface RepairPlan {
 }
 
 export interface Assessment {
+  /**
+   * For a supported crash loop, the time of the last crash if nothing is going to start the process again. After a
+   * later retry, the rules propose one more start.
+   */
+  readonly downSince?: Instant;
   readonly status: HypothesisStatus;
   /** Confidence in the cause, from 0 to 1. */
   readonly confidence: number;

@@ -46,7 +46,8 @@ export interface Metrics {
    * grows even if it is never sampled.
    */
   registerSubjects(subjects: Iterable<string>): void;
-  recordTransition(move: { readonly subject: string; readonly to: Phase }): void;
+  /** A ticket that a person fixed counts as `fixed-by-hand`, so that `resolved` counts only Medic's repairs. */
+  recordTransition(move: { readonly subject: string; readonly to: Phase | 'fixed-by-hand' }): void;
   recordPolicyDecision(kind: PolicyDecisionKind): void;
   recordQuery(): void;
   recordAction(outcome: ActionResultLabel): void;

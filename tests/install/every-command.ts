@@ -121,6 +121,7 @@ async function handleTicket({ run, read, start, waitForPhase, write }: Session):
   await run(`patch ${ticket}`, 'MEDIC_DECIDE_NOTHING_PENDING');
   await run(`deny ${ticket} --reason test`);
   await run(`hint ${ticket} killed`);
+  await run(`retry ${ticket} changed`);
   await run(`reset ${ticket} --turn 1 --hint again`);
   await waitForPhase('awaiting-approval');
   await run(`amend ${ticket} --file plan.yaml --reason test`);

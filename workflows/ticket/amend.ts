@@ -5,7 +5,9 @@ import type { PastProposal } from '../../src/domain/diagnosis/reasoner-input.js'
 import { proposalId } from '../../src/domain/ids.js';
 import type { PendingProposal } from '../../src/domain/ticket/ticket.js';
 import type { PolicyEvaluation } from '../activity-contract.js';
-import type { Inbox, PendingAmendment } from './messages.js';
+import type { PendingAmendment } from './amend-update.js';
+import type { Inbox } from './messages.js';
+import { createPendingProposal } from './pending.js';
 import type { TicketRun } from './run.js';
 
 /**
@@ -26,18 +28,7 @@ export function amendPending(run: TicketRun, { asked, signed }: PendingAmendment
   run.updateState({
     proposals: [...proposals, { ...past, ...(old.probe && { probe: old.probe }), ...(isTyped && { changes }) }],
     progress: resetIdleTurns(run.ticket.progress),
-    pending: {
-      proposal,
-      drafts: steps,
-      ruling: null,
-      basis: [],
-      basisHash: '',
-      rate: null,
-      expiresAt: null,
-      approvedBy: null,
-      rejudged: 0,
-      amends: clearApprovalRequest(pending),
-    },
+    pending: { ...createPendingProposal(proposal, steps), amends: clearApprovalRequest(pending) },
   });
   run.recordEvent({ type: 'amended', proposal: old.number, to: number, by, note, signed });
   run.transition('amended', `#${old.number} amended by ${by}: ${note}`);
@@ -52,7 +43,8 @@ const clearApprovalRequest = (pending: PendingProposal): PendingProposal => ({
 /**
  * Reports the policy decision on an amendment to the operator. An amendment that is forbidden or cannot be decided is
  * refused. The original plan then becomes pending again and is re-evaluated, with the refusal shown next to it. An
- * accepted amendment replaces the original plan.
+ * accepted amendment replaces the original plan. If a person's plan for an escalated ticket is refused, the ticket
+ * stays with that person.
  *
  * @returns Whether the amendment was refused.
  */
@@ -62,14 +54,16 @@ export function resolveAmendment(
   { judged, missing }: { readonly judged: PolicyEvaluation; readonly missing: readonly string[] },
 ): boolean {
   const { pending } = run.ticket;
-  if (!pending?.amends) return false;
+  if (!pending?.amends && !pending?.isNewOwnPlan) return false;
   const { proposal, amends } = pending;
   const policyDecision =
     missing.length > 0 ? { kind: 'forbidden' as const, reason: missing.join('; ') } : judged.ruling;
   const { number } = proposal;
   if (ACCEPTED_DECISIONS.includes(policyDecision.kind)) {
-    recordProposalEnd(run, amends.proposal.number, { end: 'amended', note: `by ${proposal.by}, as #${number}` });
-    run.updateState({ pending: { ...pending, amends: undefined } });
+    if (amends)
+      recordProposalEnd(run, amends.proposal.number, { end: 'amended', note: `by ${proposal.by}, as #${number}` });
+    else run.updateState({ brief: null, taken: undefined });
+    run.updateState({ pending: { ...pending, amends: undefined, isNewOwnPlan: undefined } });
     replyToAmendment(inbox, {
       kind: 'stands',
       number,
@@ -81,9 +75,8 @@ export function resolveAmendment(
   }
   const decisionText = `${policyDecision.kind}: ${policyDecision.reason}`;
   recordProposalEnd(run, number, { end: 'refused', note: decisionText });
-  run.updateState({
-    pending: { ...amends, changes: [`amendment #${number} by ${proposal.by} was refused (${decisionText})`] },
-  });
+  const changes = [`amendment #${number} by ${proposal.by} was refused (${decisionText})`];
+  run.updateState({ pending: amends ? { ...amends, changes } : null });
   replyToAmendment(inbox, { kind: 'refused', number, ruling: policyDecision });
   return true;
 }

@@ -9,15 +9,16 @@ import { bookkeepingActivities } from '../activity-options.js';
 import { amendPending } from './amend.js';
 import { authoriseAmendment } from './authorise-amendment.js';
 import { authoriseDecision, formatApprovers, getDecisionDetails } from './authorise-decision.js';
-import { canAutoClose } from './idle.js';
+import { canAutoClose, hasMessage } from './idle.js';
 import type { Inbox } from './messages.js';
 import { dropProposal, updateProposalRecord } from './pending.js';
+import { looksFixedByHand } from './recovery.js';
 import type { TicketRun } from './run.js';
 import { waitForPerson } from './wait-for-person.js';
 
 /**
  * Waits for an operator's decision, with reminders, until the proposal expires. A timeout never counts as approval. A
- * hint withdraws the proposal and wakes the reasoner.
+ * hint or a retry withdraws the proposal and wakes the reasoner.
  */
 export async function awaitApproval(run: TicketRun, inbox: Inbox): Promise<void> {
   const { pending } = run.ticket;
@@ -45,8 +46,7 @@ export async function awaitApproval(run: TicketRun, inbox: Inbox): Promise<void>
   await waitForPerson(run, {
     what: `a decision on #${number}`,
     expiresAt,
-    isWoken: () =>
-      hasResponse(inbox) || run.wish !== null || inbox.hinted || canAutoClose(run) || hasNewSymptoms(run.ticket),
+    isWoken: () => hasResponse(inbox) || hasMessage(run, inbox) || needsNoRepair(run) || hasNewSymptoms(run.ticket),
     shouldKeepWaiting: async () => {
       const had = countApprovals(run.ticket.pending);
       const end = inbox.amendment ? await authoriseAmendment(run, inbox) : await authoriseDecision(run, inbox);
@@ -61,8 +61,9 @@ export async function awaitApproval(run: TicketRun, inbox: Inbox): Promise<void>
     telling: { kind: 'needs-you', text: question },
   });
   run.updateState({ waitedMs: run.ticket.waitedMs + msBetween(started, run.now()) });
-  if (run.wish || hasLeft || (hasNewSymptoms(run.ticket) && !hasResponse(inbox))) return;
-  const isOpen = !hasResponse(inbox) && !inbox.hinted && !canAutoClose(run) && msBetween(run.now(), expiresAt) > 0;
+  const isSuperseded = hasNewSymptoms(run.ticket) || run.ticket.retryRequest !== undefined;
+  if (run.wish || hasLeft || (isSuperseded && !hasResponse(inbox))) return;
+  const isOpen = !hasResponse(inbox) && !inbox.hinted && !needsNoRepair(run) && msBetween(run.now(), expiresAt) > 0;
   // If the request is still open, the wait ended only because the workflow history is too long. An approval is valid
   // only in the workflow run that requested it, so the next run must ask again.
   if (isOpen)
@@ -91,6 +92,8 @@ async function notifyNextApprover(run: TicketRun, had: number): Promise<void> {
     `#${number} ${title}: approved by ${formatApprovers(run)} (${count}); needs another approver`,
   );
 }
+
+const needsNoRepair = (run: TicketRun): boolean => canAutoClose(run) || looksFixedByHand(run);
 
 const hasResponse = ({ decision, amendment }: Inbox): boolean => decision !== null || amendment !== null;
 
@@ -123,7 +126,7 @@ function handleResponse(run: TicketRun, inbox: Inbox): void {
   if (amendment) return amendPending(run, amendment);
   const why = inbox.hinted
     ? 'the proposal was withdrawn because an operator sent a hint'
-    : canAutoClose(run)
+    : needsNoRepair(run)
       ? 'all violations have cleared'
       : 'no decision was made in time';
   dropProposal(run, { end: 'expired', note: why });

@@ -1,8 +1,9 @@
+import { workflowInfo } from '@temporalio/workflow';
 import type { ErrorCode } from '../../src/domain/errors.js';
 import { escapeMarkdown } from '../../src/domain/text/markdown.js';
 import { authoriseActivities } from '../activity-options.js';
 import type { ApprovalWaitResult } from './authorise-decision.js';
-import { recordIgnoredDecision } from './decisions.js';
+import { recordIgnoredMessage } from './decisions.js';
 import type { Inbox } from './messages.js';
 import type { TicketRun } from './run.js';
 
@@ -12,20 +13,21 @@ import type { TicketRun } from './run.js';
 export async function authoriseAmendment(run: TicketRun, inbox: Inbox): Promise<Exclude<ApprovalWaitResult, 'left'>> {
   const { amendment } = inbox;
   const { pending } = run.ticket;
-  if (!amendment?.isWeighed || !pending || run.wish) return 'answered';
-  const { asked } = amendment;
+  if (!amendment?.isWeighed || !(pending || amendment.isOwnPlan) || run.wish) return 'answered';
+  const { asked, isOwnPlan } = amendment;
+  const signedRun = isOwnPlan ? workflowInfo().runId : (pending?.run ?? '');
   const authorisation = await authoriseActivities.authoriseRequest.executeWithOptions(
     { summary: `authorize amendment by ${escapeMarkdown(asked.by)}` },
-    [{ purpose: 'amendment', subject: run.ticket.subject, run: pending.run ?? '', request: asked }],
+    [{ purpose: 'amendment', subject: run.ticket.subject, run: signedRun, request: asked }],
   );
   if (authorisation.kind === 'counts') {
     amendment.signed = authorisation.signed;
     return 'answered';
   }
   const { code, reason } = authorisation;
-  recordIgnoredDecision(run, inbox, {
+  recordIgnoredMessage(run, inbox, {
     type: 'unauthorised',
-    proposal: pending.proposal.number,
+    proposal: pending?.proposal.number ?? run.ticket.proposals.length + 1,
     answer: 'amend',
     by: asked.by,
     code,

@@ -5,7 +5,7 @@ import type { PendingProposal } from '../../src/domain/ticket/ticket.js';
 import type { Authorisation } from '../activity-contract.js';
 import { authoriseActivities } from '../activity-options.js';
 import type { Decision } from '../contract.js';
-import { type DecisionState, formatAccepted, recordIgnoredDecision } from './decisions.js';
+import { type DecisionState, formatAccepted, recordIgnoredMessage } from './decisions.js';
 import type { TicketRun } from './run.js';
 
 /**
@@ -95,6 +95,7 @@ function awaitMoreApprovals(
     isNew ? progressText : `${progressText}; ${by} has already approved and counts only once`,
   );
   answers.decision = null;
+  run.publishRejection(undefined);
   run.publishStatus(`waiting for a second approver: #${number}`);
   return 'waiting';
 }
@@ -116,7 +117,7 @@ function rejectDecision(
   if (!decision) return 'waiting';
   const { answer, by } = decision;
   const proposal = run.ticket.pending?.proposal.number ?? 0;
-  recordIgnoredDecision(run, answers, { type: 'unauthorised', proposal, answer, by, code, reason });
+  recordIgnoredMessage(run, answers, { type: 'unauthorised', proposal, answer, by, code, reason });
   answers.replies.set(decision, { code: code as ErrorCode, message: reason });
   answers.decision = null;
   return 'waiting';

@@ -3,6 +3,7 @@ import { validateConclusion } from '../../src/domain/diagnosis/conclusion.js';
 import type { NextStep } from '../../src/domain/diagnosis/next-step.js';
 import { trackRejectedConclusion } from '../../src/domain/diagnosis/progress.js';
 import type { OtherTicket } from '../../src/domain/diagnosis/reasoner-input.js';
+import { listCurrentEvidence } from '../../src/domain/ticket/retry.js';
 import { getTicketTarget } from '../../src/domain/ticket/ticket.js';
 import type { StateObservation } from '../activity-contract.js';
 import type { TicketRun } from './run.js';
@@ -29,7 +30,7 @@ export function conclude(
   const validation = validateConclusion(step, {
     ticket: ticket.id,
     target: getTicketTarget(ticket),
-    evidence: ticket.evidence,
+    evidence: listCurrentEvidence(ticket),
     firstActAt: ticket.firstActAt,
     broken,
     unknown,

@@ -28,7 +28,7 @@ export const createDecisionState = (): DecisionState => ({
 });
 
 /** An incoming decision, with a staleness check that is repeated after each wait. */
-interface IncomingDecision {
+export interface IncomingDecision {
   readonly decision: Decision;
   readonly getStaleReason: () => Refusal | null;
 }
@@ -60,7 +60,7 @@ export function handleDecisionSignal(
   { decision, getStaleReason }: IncomingDecision,
 ): void {
   const why = getStaleReason() ?? (answers.decision ? BUSY : null);
-  if (why) return recordIgnoredDecision(run, answers, { type: 'stale', message: 'decide', reason: why.message });
+  if (why) return recordIgnoredMessage(run, answers, { type: 'stale', message: 'decide', reason: why.message });
   answers.isWeighed = patched('answers-are-weighed');
   answers.decision = decision;
 }
@@ -107,17 +107,44 @@ export const toApplicationFailure = ({ code, message }: Refusal): ApplicationFai
 const MAX_IGNORED_RECORDED = 10;
 
 /**
- * Records an ignored decision in the timeline. After the first ten, only the 100th, the 1,000th and so on are recorded,
+ * Records an ignored decision or other message in the timeline, and shows it in the Temporal UI.
+ * After the first ten, only the 100th, the 1,000th and so on are recorded,
  * with the total count.
  */
-export function recordIgnoredDecision(
+export function recordIgnoredMessage(
   run: TicketRun,
   answers: DecisionState,
   eventData: Extract<TimelineEventData, { type: 'stale' | 'unauthorised' }>,
 ): void {
+  const message = eventData.type === 'stale' ? eventData.message : eventData.answer;
+  run.publishRejection({ message, reason: eventData.reason });
   answers.ignored += 1;
   const { ignored } = answers;
   if (ignored <= MAX_IGNORED_RECORDED) run.recordEvent(eventData);
   else if (/^10+$/.test(String(ignored)))
     run.recordEvent({ ...eventData, reason: `${eventData.reason} (${ignored} decisions ignored so far)` });
+}
+
+/** Checks that a response names the pending proposal and its current facts. Returns the refusal if it does not. */
+export function checkProposalPending(
+  run: TicketRun,
+  decision: Pick<Decision, 'proposal' | 'basisHash'>,
+): Refusal | null {
+  const { pending, phase } = run.ticket;
+  if (!pending || phase !== 'awaiting-approval' || run.wish || run.ticket.retryRequest)
+    return {
+      code: 'MEDIC_DECIDE_NOTHING_PENDING',
+      message: `no proposal is awaiting approval (the ticket's phase is ${phase})`,
+    };
+  if (decision.proposal !== pending.proposal.id)
+    return {
+      code: 'MEDIC_DECIDE_STALE',
+      message: `proposal ${decision.proposal} is out of date; review the current proposal, ${pending.proposal.id}, and decide again`,
+    };
+  if (decision.basisHash !== pending.basisHash)
+    return {
+      code: 'MEDIC_DECIDE_STALE',
+      message: `the facts behind the proposal have changed (you sent hash ${decision.basisHash}, the current hash is ${pending.basisHash}); review the proposal and decide again`,
+    };
+  return null;
 }

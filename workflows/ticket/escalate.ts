@@ -1,5 +1,6 @@
 import { renderHandoffSummary } from '../../src/domain/render/report.js';
 import { escapeMarkdown } from '../../src/domain/text/markdown.js';
+import { findLastHandover } from '../../src/domain/ticket/manual-fix.js';
 import { bookkeepingActivities } from '../activity-options.js';
 import type { TicketRun } from './run.js';
 
@@ -14,4 +15,9 @@ export async function escalate(run: TicketRun, reason: string): Promise<void> {
   await bookkeepingActivities.notify.executeWithOptions({ summary: `notify a person: ${escapeMarkdown(reason)}` }, [
     { ticket: run.ticket.id, kind: 'escalated', text: brief, severity: run.ticket.severity },
   ]);
+}
+
+/** Resumes an interrupted escalation or takeover, with its original reason and without paging anyone again. */
+export function returnToPerson(run: TicketRun): void {
+  run.transition('escalated', findLastHandover(run.ticket)?.because ?? run.ticket.symptom);
 }

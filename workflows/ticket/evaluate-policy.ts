@@ -9,12 +9,13 @@ import { proposalId } from '../../src/domain/ids.js';
 import { buildRationaleSections } from '../../src/domain/render/card.js';
 import { escapeMarkdown } from '../../src/domain/text/markdown.js';
 import { listAppliedChanges } from '../../src/domain/ticket/rest-of-plan.js';
+import { listCurrentProposals } from '../../src/domain/ticket/retry.js';
 import type { PendingProposal } from '../../src/domain/ticket/ticket.js';
 import type { PolicyEvaluation } from '../activity-contract.js';
 import { selectPolicyActivities } from '../activity-options.js';
 import { checkActionLimit } from './action-limit.js';
 import { resolveAmendment } from './amend.js';
-import { escalate } from './escalate.js';
+import { escalate, returnToPerson } from './escalate.js';
 import type { Inbox } from './messages.js';
 import { dropProposal, updateProposalRecord } from './pending.js';
 import type { TicketRun } from './run.js';
@@ -51,7 +52,11 @@ export async function evaluateProposal(run: TicketRun, inbox: Inbox): Promise<vo
   if (first) run.recordEvent({ type: 'proposed', proposal: evaluation.proposal });
   const overLimit = findOverLimit(run, evaluation);
   const missing = [...listUpstreamObjections(run, evaluation, pending.drafts), ...overLimit];
-  if (resolveAmendment(run, inbox, { judged: evaluation, missing })) return recordPolicyDecision(run, evaluation);
+  if (resolveAmendment(run, inbox, { judged: evaluation, missing })) {
+    recordPolicyDecision(run, evaluation);
+    if (pending.isNewOwnPlan) returnToPerson(run);
+    return;
+  }
   if (overLimit.length > 0 && run.ticket.spent.acts >= run.ticket.limits.acts) {
     dropProposal(run, { end: 'not-run', note: overLimit.join() });
     return escalate(run, `#${pending.proposal.number} cannot run: ${overLimit.join()}`);
@@ -201,7 +206,7 @@ async function rejectProposal(run: TicketRun, message: string): Promise<void> {
   const number = run.ticket.pending?.proposal.number;
   dropProposal(run, { end: 'refused', note: message });
   run.recordObjection('proposal', `#${number} ${message}`);
-  const refused = run.ticket.proposals.filter((p) => p.end === 'refused' && p.by === undefined).length;
+  const refused = listCurrentProposals(run.ticket).filter((p) => p.end === 'refused' && p.by === undefined).length;
   if (refused >= MAX_REFUSALS)
     return escalate(run, `policy refused ${refused} proposals; the most recent refusal was ${message}`);
   run.transition('refused', message);

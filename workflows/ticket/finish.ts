@@ -1,3 +1,4 @@
+import { describeManualFix } from '../../src/domain/ticket/manual-fix.js';
 import { getTicketTarget, listAllViolations } from '../../src/domain/ticket/ticket.js';
 import { formatManualRollback } from '../../src/domain/ticket/undo.js';
 import { bookkeepingActivities } from '../activity-options.js';
@@ -11,7 +12,12 @@ import type { TicketRun } from './run.js';
 export async function finish(run: TicketRun): Promise<TicketResult> {
   const { ticket } = run;
   const stopRequest = run.wish;
-  run.recordEvent({ type: 'closed', phase: ticket.phase, by: stopRequest?.by ?? 'medic', note: buildClosingNote(run) });
+  run.recordEvent({
+    type: 'closed',
+    phase: ticket.phase,
+    by: stopRequest?.by ?? ticket.fixedBy?.by ?? 'medic',
+    note: buildClosingNote(run),
+  });
   run.publishStatus(`closed: ${ticket.phase}`);
   const closed: TicketClosed = {
     ticket: ticket.id,
@@ -28,9 +34,10 @@ export async function finish(run: TicketRun): Promise<TicketResult> {
   }
   const report = await archiveTicket(run);
   run.recordEvent({ type: 'archived', report });
+  const outcome = ticket.fixedBy ? `${ticket.phase}, ${describeManualFix(ticket.fixedBy)}` : ticket.phase;
   if (!ticket.errand?.askedBy)
     await bookkeepingActivities.notify.executeWithOptions({ summary: `closed: ${ticket.phase}` }, [
-      { ticket: ticket.id, kind: 'closed', text: ticket.phase, severity: ticket.severity },
+      { ticket: ticket.id, kind: 'closed', text: outcome, severity: ticket.severity },
     ]);
   return { ticket: ticket.id, phase: ticket.phase, proof: run.ticket.proof, report };
 }

@@ -1,17 +1,43 @@
-import { condition } from '@temporalio/workflow';
+import { condition, patched } from '@temporalio/workflow';
 import { hasIntermittentCause } from '../../src/domain/diagnosis/hypotheses.js';
+import { getManualWork, hasRecoveredUnattended } from '../../src/domain/ticket/manual-fix.js';
 import { hasNewSymptoms } from '../../src/domain/ticket/reopening.js';
 import { canVerifyAgain, verifyAgain } from './late-recovery.js';
 import type { Inbox } from './messages.js';
+import { looksFixedByHand, startRecoveryCheck } from './recovery.js';
 import type { TicketRun } from './run.js';
 import { waitForPerson } from './wait-for-person.js';
 
 /**
- * Checks whether the incident may have resolved itself: there are no violations, no action was taken, and no
- * intermittent cause is known.
+ * Checks whether the incident may have resolved itself: there are no violations, neither Medic nor a person
+ * worked on it, and no intermittent cause is known.
  */
-export const canAutoClose = ({ ticket }: TicketRun): boolean =>
-  ticket.violations.length === 0 && ticket.firstActAt === null && !hasIntermittentCause(ticket.board);
+export const canAutoClose = (run: TicketRun): boolean => {
+  const { violations, firstActAt, board } = run.ticket;
+  return (
+    violations.length === 0 &&
+    firstActAt === null &&
+    !hasIntermittentCause(board) &&
+    !getManualWork(run.ticket, run.now())
+  );
+};
+
+/** Checks whether a person has sent something that a waiting ticket must handle. */
+export const hasMessage = (run: TicketRun, inbox: Inbox): boolean =>
+  run.wish !== null || inbox.hinted || run.ticket.retryRequest !== undefined || inbox.amendment?.isOwnPlan === true;
+
+/**
+ * Starts to verify a recovery once it has lasted for the stability window. The wait gives a person time to finish their
+ * work and report it.
+ */
+export async function checkLastingRecovery(run: TicketRun, inbox: Inbox, isRecovered: () => boolean): Promise<void> {
+  if (await waitForStability(run, () => !isRecovered() || hasMessage(run, inbox))) startRecoveryCheck(run);
+}
+
+async function waitForStability(run: TicketRun, isDisturbed: () => boolean): Promise<boolean> {
+  run.publishStatus('all violations have cleared; waiting to confirm recovery');
+  return !(await condition(isDisturbed, run.times.stabilityMs, { summary: 'waiting to confirm recovery' }));
+}
 
 /**
  * Closes a ticket whose violations all cleared before any action started, provided that they stay clear for the
@@ -21,32 +47,40 @@ export const canAutoClose = ({ ticket }: TicketRun): boolean =>
  */
 export async function tryAutoClose(run: TicketRun, inbox: Inbox): Promise<boolean> {
   if (!canAutoClose(run)) return false;
-  const disturbed = () => !canAutoClose(run) || run.wish !== null || inbox.hinted;
-  run.publishStatus('all violations have cleared; waiting to confirm recovery');
-  const back = await condition(disturbed, run.times.stabilityMs, { summary: 'waiting to confirm recovery' });
-  if (back) return false;
-  run.transition(
-    'selfCleared',
-    `no violations for ${Math.round(run.times.stabilityMs / 1000)} s, and no action was taken`,
-  );
+  if (!(await waitForStability(run, () => !canAutoClose(run) || hasMessage(run, inbox)))) return false;
+  const explanation =
+    run.ticket.phase === 'escalated'
+      ? 'Medic took no action, and it is not known what fixed it'
+      : 'and no action was taken';
+  run.transition('selfCleared', `no violations for ${Math.round(run.times.stabilityMs / 1000)} s, ${explanation}`);
   return true;
 }
 
-/** Waits indefinitely on an escalated ticket for a hint, close, abort or recovery, and sends reminders. Holds no lease. */
+/** Waits indefinitely on an escalated ticket for a message or a recovery, and sends reminders. Holds no lease. */
 export async function waitWhileEscalated(run: TicketRun, inbox: Inbox, remind: () => Promise<void>): Promise<void> {
   const started = Date.now();
   const awaitsRecovery = canVerifyAgain(run);
   const hasRecovered = () => awaitsRecovery && run.ticket.violations.length === 0;
+  const verifiesAnyRecovery = run.ticket.firstActAt !== null && !run.ticket.errand && patched('recovery-is-verified');
+  const hasRecoveredAlone = () => verifiesAnyRecovery && !awaitsRecovery && hasRecoveredUnattended(run.ticket);
   await waitForPerson(run, {
     what: 'a person',
     expiresAt: null,
     isWoken: () =>
-      inbox.hinted || run.wish !== null || canAutoClose(run) || hasRecovered() || hasNewSymptoms(run.ticket),
+      hasMessage(run, inbox) ||
+      canAutoClose(run) ||
+      hasRecovered() ||
+      looksFixedByHand(run) ||
+      hasRecoveredAlone() ||
+      hasNewSymptoms(run.ticket),
     remind,
     telling: { kind: 'escalated', text: run.ticket.brief ?? run.ticket.symptom },
   });
   run.updateState({ waitedMs: run.ticket.waitedMs + (Date.now() - started) });
-  if (run.wish || (await tryAutoClose(run, inbox))) return;
+  if (run.wish || run.ticket.retryRequest || inbox.amendment?.isOwnPlan) return;
+  if (looksFixedByHand(run)) return startRecoveryCheck(run);
+  if (await tryAutoClose(run, inbox)) return;
+  if (!inbox.hinted && hasRecoveredAlone()) return checkLastingRecovery(run, inbox, hasRecoveredAlone);
   if (!inbox.hinted) return hasRecovered() ? verifyAgain(run) : undefined;
   inbox.hinted = false;
   run.updateState({ brief: null });

@@ -1,12 +1,15 @@
 import { patched } from '@temporalio/workflow';
+import { getManualWork } from '../../src/domain/ticket/manual-fix.js';
 import type { TicketRun } from './run.js';
 
 /**
  * Checks whether the last repair removed its cause, but the service had not recovered by the verification deadline. A
- * restarted store may need longer than that to catch up. Each repair is verified again at most once.
+ * restarted store may need longer than that to catch up. Each repair is verified again at most once, and not if a
+ * person has worked on the fault since.
  */
-export function canVerifyAgain({ ticket }: TicketRun): boolean {
-  const { proof, proposals, errand, reverifiedProposal } = ticket;
+export function canVerifyAgain(run: TicketRun): boolean {
+  if (getManualWork(run.ticket, run.now())) return false;
+  const { proof, proposals, errand, reverifiedProposal } = run.ticket;
   const repair = proposals.findLast(({ end }) => end === 'ran' || end === 'undone');
   if (errand || repair?.end !== 'ran' || repair.number === reverifiedProposal) return false;
   return proof?.result === 'unhealthy' && proof.causeGone === true && patched('late-recovery-is-verified');

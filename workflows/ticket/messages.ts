@@ -1,5 +1,5 @@
-import { condition, defineQuery, defineSignal, defineUpdate, patched, setHandler } from '@temporalio/workflow';
-import { type Amendment, type AmendmentResult, validateAmendment } from '../../src/domain/approval/amendment.js';
+import { defineQuery, defineSignal, defineUpdate, patched, setHandler } from '@temporalio/workflow';
+import type { Amendment, AmendmentResult } from '../../src/domain/approval/amendment.js';
 import type { Hypothesis } from '../../src/domain/diagnosis/hypothesis.js';
 import { resetIdleTurns } from '../../src/domain/diagnosis/progress.js';
 import { mergeViolations } from '../../src/domain/monitor/violation.js';
@@ -15,8 +15,10 @@ import {
   type TicketStatus,
   type ViolationUpdate,
 } from '../contract.js';
+import { handleAmendment, type PendingAmendment, refuseUnlessAmendable } from './amend-update.js';
+import { registerCardAnswers } from './card-answer.js';
 import {
-  BUSY,
+  checkProposalPending,
   createDecisionState,
   type DecisionState,
   handleDecisionSignal,
@@ -25,35 +27,20 @@ import {
   toApplicationFailure,
 } from './decisions.js';
 import { requestMerge } from './merge.js';
+import { requestRetry } from './retry.js';
 import type { StopRequest, TicketRun } from './run.js';
+import { registerSignal, rejectUnknownSignals } from './signals.js';
 import { buildTicketStatus } from './status.js';
 
 const decideUpdate = defineUpdate<string, [Decision]>(MESSAGES.decide);
 const decideSignal = defineSignal<[Decision]>(MESSAGES.decide);
 const amendUpdate = defineUpdate<AmendmentResult, [Amendment]>(MESSAGES.amend);
-const takeOverSignal = defineSignal<[StopSignal]>(MESSAGES.take);
-const hintSignal = defineSignal<[Hint]>(MESSAGES.hint);
-const abortSignal = defineSignal<[StopSignal]>(MESSAGES.abort);
-const closeSignal = defineSignal<[StopSignal]>(MESSAGES.close);
+const retrySignal = defineSignal<[unknown]>(MESSAGES.retry);
 const violationUpdateSignal = defineSignal<[ViolationUpdate]>(MESSAGES.sighting);
 const statusQuery = defineQuery<TicketStatus>(QUERIES.status);
 const hypothesesQuery = defineQuery<readonly Hypothesis[]>(QUERIES.board);
 const ticketQuery = defineQuery<Ticket>(QUERIES.ticket);
 const timelineQuery = defineQuery<readonly TimelineEvent[], [number?]>(QUERIES.trail);
-
-/** An amendment that is being evaluated. */
-export interface PendingAmendment {
-  readonly asked: Amendment;
-  /** `false` if an older version received the amendment. Those versions accepted amendments without validation. */
-  readonly isWeighed: boolean;
-  /**
-   * Whether the amendment was signed by the person it names. Omitted if it has not been validated yet or an older
-   * version received it.
-   */
-  signed?: boolean;
-  /** The policy engine's decision, or the reason why the amendment was not accepted. */
-  answer: AmendmentResult | Refusal | null;
-}
 
 /** Incoming responses to proposals, which the main loop consumes. */
 export interface Inbox extends DecisionState {
@@ -75,7 +62,8 @@ export function registerHandlers(run: TicketRun): Inbox {
   });
   setHandler(decideUpdate, (decision) => handleDecisionUpdate(run, inbox, arrived(decision)), {
     validator: (decision) => validateDecision(run, inbox, decision),
-    description: 'Approve or deny the pending proposal.',
+    description:
+      'Approve or deny the pending proposal with a complete answer, such as a signed one from `medic approve --print`.',
   });
   setHandler(decideSignal, (decision) => handleDecisionSignal(run, inbox, arrived(decision)), {
     description:
@@ -83,18 +71,11 @@ export function registerHandlers(run: TicketRun): Inbox {
   });
   setHandler(amendUpdate, (amendment) => handleAmendment(run, inbox, amendment), {
     validator: (amendment) => refuseUnlessAmendable(run, inbox, amendment),
-    description: 'Replace the steps of the pending proposal. Policy evaluates the new steps from scratch.',
+    description:
+      'Replace the steps of the pending proposal, or send a plan for an escalated ticket. Policy evaluates the new steps from scratch.',
   });
-  setHandler(hintSignal, (hint) => handleHint(run, inbox, hint), { description: 'Send a hint to the reasoner.' });
-  setHandler(abortSignal, (stopSignal) => handleAbort(run, stopSignal), {
-    description: 'Abort the ticket. A running step finishes first, unless `kill` is set.',
-  });
-  setHandler(closeSignal, (stopSignal) => setStopRequest(run, { kind: 'close', ...stopSignal }), {
-    description: 'Close the ticket once it is idle.',
-  });
-  setHandler(takeOverSignal, (stopSignal) => handleTakeOver(run, inbox, stopSignal), {
-    description: 'Hand the ticket to a person. A hint from the same person returns the ticket to Medic.',
-  });
+  registerCardAnswers(run, inbox, arrived);
+  registerInterventions(run, inbox);
   setHandler(violationUpdateSignal, (sighting) => handleViolationUpdate(run, sighting));
   setHandler(statusQuery, () => buildTicketStatus(run), {
     description: 'Current phase, leading hypothesis, and what the ticket is waiting for.',
@@ -104,7 +85,39 @@ export function registerHandlers(run: TicketRun): Inbox {
   setHandler(timelineQuery, (after = 0) => run.ticket.trail.events.filter((event) => event.seq > after), {
     description: 'Timeline events. Pass a sequence number to get only later events.',
   });
+  rejectUnknownSignals(run, inbox);
   return inbox;
+}
+
+function registerInterventions(run: TicketRun, inbox: Inbox): void {
+  const stop: StopSignal = { by: 'NAME', reason: 'TEXT' };
+  registerSignal<Hint>(run, inbox, {
+    name: MESSAGES.hint,
+    description: 'Send a hint to the reasoner.',
+    example: { by: 'NAME', text: 'TEXT' },
+    handle: (hint) => handleHint(run, inbox, hint),
+  });
+  setHandler(retrySignal, (retry) => requestRetry(run, inbox, retry), {
+    description: 'Fixed or changed something? Medic discards its evidence and looks again. The data is optional.',
+  });
+  registerSignal(run, inbox, {
+    name: MESSAGES.abort,
+    description: 'Abort the ticket. A running step finishes first, unless `kill` is set.',
+    example: stop,
+    handle: (stopSignal) => handleAbort(run, stopSignal),
+  });
+  registerSignal(run, inbox, {
+    name: MESSAGES.close,
+    description: 'Close the ticket once it is idle.',
+    example: stop,
+    handle: (stopSignal) => setStopRequest(run, { kind: 'close', ...stopSignal }),
+  });
+  registerSignal(run, inbox, {
+    name: MESSAGES.take,
+    description: 'Hand the ticket to a person. A hint or a retry from the same person returns it to Medic.',
+    example: stop,
+    handle: (stopSignal) => handleTakeOver(run, inbox, stopSignal),
+  });
 }
 
 /**
@@ -126,29 +139,8 @@ function checkDecisionStale(run: TicketRun, inbox: Inbox, decision: Decision): R
   return checkProposalPending(run, decision);
 }
 
-/** Checks that a response names the pending proposal and its current facts. Returns the refusal if it does not. */
-function checkProposalPending(run: TicketRun, decision: Pick<Decision, 'proposal' | 'basisHash'>): Refusal | null {
-  const { pending, phase } = run.ticket;
-  if (!pending || phase !== 'awaiting-approval' || run.wish)
-    return {
-      code: 'MEDIC_DECIDE_NOTHING_PENDING',
-      message: `no proposal is awaiting approval (the ticket's phase is ${phase})`,
-    };
-  if (decision.proposal !== pending.proposal.id)
-    return {
-      code: 'MEDIC_DECIDE_STALE',
-      message: `proposal ${decision.proposal} is out of date; review the current proposal, ${pending.proposal.id}, and decide again`,
-    };
-  if (decision.basisHash !== pending.basisHash)
-    return {
-      code: 'MEDIC_DECIDE_STALE',
-      message: `the facts behind the proposal have changed (you sent hash ${decision.basisHash}, the current hash is ${pending.basisHash}); review the proposal and decide again`,
-    };
-  return null;
-}
-
 const DECISION_SHAPE_ERROR =
-  'a decision must have the form {proposal, answer: approve|deny, by, note, basisHash}, plus expiresAt and signature if signed';
+  'a decision must have the form {proposal, answer: approve|deny, by, note, basisHash}, plus expiresAt and signature if signed; without a signature, it is easier to send `approve` or `deny` with the card code';
 
 const isDecision = (d: Decision | undefined | null): boolean =>
   typeof d === 'object' &&
@@ -156,29 +148,6 @@ const isDecision = (d: Decision | undefined | null): boolean =>
   [d.proposal, d.by, d.note, d.basisHash].every((part) => typeof part === 'string') &&
   [d.expiresAt, d.signature].every((part) => part === undefined || typeof part === 'string') &&
   (d.answer === 'approve' || d.answer === 'deny');
-
-function refuseUnlessAmendable(run: TicketRun, inbox: Inbox, amendment: Amendment): void {
-  const busy = inbox.decision ?? inbox.amendment;
-  const fault = validateAmendment(amendment) ?? (busy ? BUSY : checkProposalPending(run, amendment));
-  if (fault) throw toApplicationFailure(fault);
-}
-
-/**
- * Waits until the main loop has a policy decision, so that the operator learns immediately whether the amendment was
- * accepted.
- */
-async function handleAmendment(run: TicketRun, inbox: Inbox, amendment: Amendment): Promise<AmendmentResult> {
-  const pendingAmendment: PendingAmendment = {
-    asked: amendment,
-    isWeighed: patched('amendments-are-weighed'),
-    answer: null,
-  };
-  inbox.amendment = pendingAmendment;
-  const isProposalInProgress = () => run.ticket.phase === 'awaiting-approval' || run.ticket.phase === 'proposing';
-  await condition(() => pendingAmendment.answer !== null || !isProposalInProgress());
-  if (pendingAmendment.answer && 'code' in pendingAmendment.answer) throw toApplicationFailure(pendingAmendment.answer);
-  return pendingAmendment.answer ?? { kind: 'overtaken', phase: run.ticket.phase };
-}
 
 /** Maximum hints per minute from one sender. Further hints are dropped, so that a loop cannot fill the history. */
 const MAX_HINTS_PER_MINUTE = 5;
@@ -209,9 +178,10 @@ function handleAbort(run: TicketRun, stopSignal: StopSignal): void {
   setStopRequest(run, { ...stopSignal, kind: 'abort', kill: kills, ...(kills ? {} : { stopsPlan: true }) });
 }
 
-/** Records a takeover. An earlier hint must not count as handing the ticket back. */
+/** Records a takeover. An earlier hint or retry must not count as handing the ticket back. */
 function handleTakeOver(run: TicketRun, inbox: Inbox, { by, reason }: StopSignal): void {
   inbox.hinted = false;
+  run.updateState({ retryRequest: undefined });
   setStopRequest(run, { kind: 'take', stopsPlan: true, by, reason });
 }
 

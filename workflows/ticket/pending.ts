@@ -1,8 +1,22 @@
+import type { Proposal, StepDraft } from '../../src/domain/approval/proposal.js';
 import { resetIdleTurns, trackFailedProposal } from '../../src/domain/diagnosis/progress.js';
 import type { PastProposal } from '../../src/domain/diagnosis/reasoner-input.js';
 import { prependStepsRun } from '../../src/domain/ticket/rest-of-plan.js';
 import type { PendingProposal } from '../../src/domain/ticket/ticket.js';
 import type { TicketRun } from './run.js';
+
+/** Creates the state of a proposal that policy has not evaluated yet. */
+export const createPendingProposal = (proposal: Proposal, drafts: readonly StepDraft[]): PendingProposal => ({
+  proposal,
+  drafts,
+  ruling: null,
+  basis: [],
+  basisHash: '',
+  rate: null,
+  expiresAt: null,
+  approvedBy: null,
+  rejudged: 0,
+});
 
 /** Updates the pending proposal's entry in the list of past proposals. */
 export function updateProposalRecord(run: TicketRun, part: Partial<PastProposal>): void {

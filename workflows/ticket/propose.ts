@@ -6,9 +6,11 @@ import { trackFailedProposal } from '../../src/domain/diagnosis/progress.js';
 import type { PastProposal } from '../../src/domain/diagnosis/reasoner-input.js';
 import { hypothesisId, proposalId } from '../../src/domain/ids.js';
 import { escapeMarkdown } from '../../src/domain/text/markdown.js';
+import { listCurrentEvidence } from '../../src/domain/ticket/retry.js';
 import { catchActivityFailure, selectPolicyActivities } from '../activity-options.js';
 import { checkProbe } from './check-probe.js';
 import { listUpstreamObjections } from './evaluate-policy.js';
+import { createPendingProposal } from './pending.js';
 import type { TicketRun } from './run.js';
 
 /**
@@ -19,22 +21,13 @@ export async function draftProposal(run: TicketRun, draft: ProposalDraft): Promi
   run.transition('proposed', draft.title);
   const probed = draft.probe && (await checkProbe(run, draft.probe, draft.cause));
   const { ticket } = run;
-  const missing = [...listMissingJustification(draft, ticket), ...(probed?.objections ?? [])];
+  const grounds = { ...ticket, evidence: listCurrentEvidence(ticket) };
+  const missing = [...listMissingJustification(draft, grounds), ...(probed?.objections ?? [])];
   if (missing.length > 0) return returnDraft(run, draft, { missing, also: await listStepObjections(run, draft) });
   const proposal = { ...buildNumberedProposal(run, draft), ...(probed && { probeResult: probed.result }) };
   run.updateState({
     proposals: [...ticket.proposals, buildProposalRecord(proposal.number, draft)],
-    pending: {
-      proposal,
-      drafts: draft.steps,
-      ruling: null,
-      basis: [],
-      basisHash: '',
-      rate: null,
-      expiresAt: null,
-      approvedBy: null,
-      rejudged: 0,
-    },
+    pending: createPendingProposal(proposal, draft.steps),
   });
 }
 

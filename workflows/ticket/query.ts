@@ -51,7 +51,7 @@ const withoutExcerpt = (evidence: Evidence): Evidence => ({ ...evidence, head: '
  * of time can change the results and a ticket has a limited number of turns.
  */
 function isRepeatedQuery(run: TicketRun, calls: readonly Call[]): boolean {
-  const last = run.ticket.trail.events.findLast((event) => event.type === 'looked');
+  const last = run.ticket.trail.events.findLast(({ type }) => type === 'looked' || type === 'retry');
   if (last?.type !== 'looked') return false;
   const before = new Set(last.evidence.flatMap(({ call }) => (call ? [serializeCall(call)] : [])));
   return calls.every((call) => before.has(serializeCall(call)));

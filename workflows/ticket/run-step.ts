@@ -63,6 +63,7 @@ async function acquireLease(run: TicketRun, { permit, ref, step, undoes }: StepC
   const started = run.now();
   const action = step.action ?? 'call';
   const notifyOfNewSymptoms = createSymptomNotifier(run);
+  const isWithdrawn = () => run.ticket.retryRequest !== undefined && ref.step === 1 && !undoes;
   let lastReported = '';
   for (;;) {
     const answer = await bookkeepingActivities.gate.executeWithOptions(
@@ -91,10 +92,11 @@ async function acquireLease(run: TicketRun, { permit, ref, step, undoes }: StepC
     lastReported = answer.reason;
     run.publishStatus(`waiting for permission to run the next step: ${answer.reason}`);
     await notifyOfNewSymptoms(answer.why === 'held' ? 'filed' : 'escalated');
-    await condition(() => run.wish !== null, run.times.gateRetryMs, {
+    await condition(() => run.wish !== null || isWithdrawn(), run.times.gateRetryMs, {
       summary: `action lease not granted: ${escapeMarkdown(answer.reason)}`,
     });
     run.updateState({ waitedMs: run.ticket.waitedMs + run.times.gateRetryMs });
     if (run.wish) return { kind: 'not-run', reason: `${run.wish.kind} by ${run.wish.by}` };
+    if (isWithdrawn()) return { kind: 'not-run', reason: 'the plan was withdrawn because of a retry' };
   }
 }

@@ -6,16 +6,9 @@ import { addObjections, type Objection } from '../../src/domain/diagnosis/object
 import { getNoProgressWarning, type Progress } from '../../src/domain/diagnosis/progress.js';
 import { type EvidenceId, evidenceId, type Instant, instant, type TicketId } from '../../src/domain/ids.js';
 import type { Violation } from '../../src/domain/monitor/violation.js';
-import { buildOverview } from '../../src/domain/render/overview.js';
-import { formatSectionsAsMarkdown } from '../../src/domain/render/report.js';
-import { escapeMarkdown } from '../../src/domain/text/markdown.js';
+import { type DetailsContext, describeNeed, formatWorkflowDetails } from '../../src/domain/render/workflow-details.js';
 import { isClosed, nextPhase, type OpenPhase, type Transition } from '../../src/domain/ticket/phases.js';
-import {
-  getIncidentStart,
-  getTicketTarget,
-  type PendingProposal,
-  type Ticket,
-} from '../../src/domain/ticket/ticket.js';
+import { getIncidentStart, getTicketTarget, type Ticket, type TicketSettings } from '../../src/domain/ticket/ticket.js';
 import { appendTimelineEvent, type TimelineEventData } from '../../src/domain/ticket/timeline.js';
 import type { ScheduledWaitEvent } from '../../src/domain/ticket/waits.js';
 import type { StepRef } from '../activity-contract.js';
@@ -54,11 +47,13 @@ export class TicketRun {
   interrupt: () => void = () => {};
   private allotted: number;
   private awaiting = '';
+  private rejected: DetailsContext['rejected'];
   private readonly list = createMemoWriter(MEMO_KEYS.ticket);
 
   constructor(
     private state: Ticket,
     private readonly given: TicketTimes,
+    private readonly ui: TicketSettings['temporalUi'],
   ) {
     this.waitsOn = state.phase === 'escalated';
     // Continue from the highest evidence ID rather than the count, because the ID of a query that failed permanently is
@@ -107,6 +102,7 @@ export class TicketRun {
     const from = this.state.phase;
     const to = nextPhase(from, why);
     this.waitsOn = false;
+    this.rejected = undefined;
     this.state = { ...this.state, phase: to };
     this.recordEvent({ type: 'moved', from, to, why, because });
     this.publishStatus(because);
@@ -117,12 +113,14 @@ export class TicketRun {
     this.awaiting = awaiting;
     const belief = getLeadingHypothesis(this.state.board);
     const target = getTicketTarget(this.state);
+    const need = describeNeed(this.state);
     upsertSearchAttributes([
       { key: ATTRIBUTES.phase, value: this.state.phase },
       ...(belief ? [{ key: ATTRIBUTES.cause, value: toSearchKeyword(formatCause(belief.cause)) }] : []),
       ...(target ? [{ key: ATTRIBUTES.target, value: toSearchKeyword(target) }] : []),
+      ...(this.ui?.hasNeedsAttribute ? [{ key: ATTRIBUTES.needs, value: need && toSearchKeyword(need) }] : []),
     ]);
-    setCurrentDetails(formatTicketDetails(this.state, awaiting));
+    this.publishDetails();
     const row = buildTicketRow(this.state);
     // Write these fields only if the workflow history supports them. Each change to a field writes the memo again,
     // which would break the replay of histories recorded without that field.
@@ -133,6 +131,17 @@ export class TicketRun {
       ...(!isCurrentListed && { current: undefined }),
       ...(!isSeverityListed && { severity: undefined, taken: undefined }),
     });
+  }
+
+  /** Shows a rejected message in the Temporal UI until the phase changes. This adds nothing to the history. */
+  publishRejection(rejected: DetailsContext['rejected']): void {
+    this.rejected = rejected;
+    this.publishDetails();
+  }
+
+  private publishDetails(): void {
+    const { awaiting, rejected, ui } = this;
+    setCurrentDetails(formatWorkflowDetails(this.state, { awaiting, rejected, command: ui?.command ?? './medic' }));
   }
 
   /** Updates the Temporal UI and ticket lists after the symptoms changed. */
@@ -195,18 +204,3 @@ export class TicketRun {
     if (warning) this.rejectStep('repetition', warning);
   }
 }
-
-/**
- * Renders Markdown for the Temporal UI: a one-screen summary of the ticket, and the values that a `decide` update must
- * include.
- */
-function formatTicketDetails(ticket: Ticket, awaiting: string): string {
-  return [
-    `**${ticket.phase}** (${ticket.severity}): ${escapeMarkdown(awaiting)}`,
-    formatSectionsAsMarkdown(buildOverview(ticket).filter(([, [first]]) => first !== awaiting)).join('\n'),
-    ...(ticket.pending?.expiresAt ? [formatDecideInstructions(ticket.pending)] : []),
-  ].join('\n\n');
-}
-
-const formatDecideInstructions = ({ proposal, basisHash }: PendingProposal): string =>
-  `Update \`decide\`: proposal \`${proposal.id}\`, basisHash \`${basisHash}\``;

@@ -3,6 +3,7 @@ import { describeCurrentSymptom } from '../../src/domain/render/symptom-lines.js
 import { describeWaitReason } from '../../src/domain/render/wait-reason.js';
 import { buildCommonStatus } from '../../src/domain/ticket/status.js';
 import type { TicketStatus } from '../contract.js';
+import { getOwnPlanSlot } from './own-plan.js';
 import type { TicketRun } from './run.js';
 
 /** Builds the status for a row of `medic tickets` and the header of `medic show`. */
@@ -26,6 +27,7 @@ export function buildTicketStatus(run: TicketRun): TicketStatus {
       margin: ticket.pending.margin,
       changes: ticket.pending.changes,
     },
+    ownPlan: getOwnPlanSlot(ticket),
     ahead: run.ahead,
   };
 }

@@ -1,13 +1,17 @@
-import { condition } from '@temporalio/workflow';
+import { condition, patched } from '@temporalio/workflow';
 import { msBetween } from '../../src/domain/ids.js';
+import { formatRetryPrompt } from '../../src/domain/render/next-commands.js';
 import { renderHandoffSummary } from '../../src/domain/render/report.js';
 import { escapeMarkdown } from '../../src/domain/text/markdown.js';
+import { recordManualWork } from '../../src/domain/ticket/manual-fix.js';
 import { hasNewSymptoms } from '../../src/domain/ticket/reopening.js';
 import type { Takeover } from '../../src/domain/ticket/ticket.js';
 import { bookkeepingActivities } from '../activity-options.js';
+import { checkLastingRecovery, hasMessage } from './idle.js';
 import type { Inbox } from './messages.js';
 import { isHistoryTooLong } from './next-run.js';
 import { dropProposal } from './pending.js';
+import { looksFixedByHand } from './recovery.js';
 import { releaseTicketLease } from './remediate.js';
 import type { StopRequest, TicketRun } from './run.js';
 
@@ -19,6 +23,9 @@ export async function assignToPerson(run: TicketRun, { by, reason }: StopRequest
   if (run.wish?.kind === 'take') run.wish = null;
   const takeOverText = [`taken over by ${by}: ${reason}`, ...describeAppliedSteps(run)].join('; steps run so far: ');
   run.updateState({ taken: { by, reason, at: run.now() }, brief: renderHandoffSummary(run.ticket, takeOverText) });
+  const isFaulty = run.ticket.violations.length > 0 && !run.ticket.errand;
+  if (isFaulty && patched('manual-fixes-are-verified'))
+    run.updateState(recordManualWork(run.ticket, { by, note: reason, at: run.now() }));
   run.recordEvent({ type: 'taken', by, reason });
   run.transition('taken', takeOverText);
   await sendNotice(run, 'taken', takeOverText);
@@ -28,14 +35,13 @@ const describeAppliedSteps = ({ ticket }: TicketRun): string[] =>
   ticket.applied.length > 0 ? [ticket.applied.map(({ describe }) => describe).join(', ')] : [];
 
 /**
- * Waits indefinitely while an operator owns the ticket, and only reports violations that appear or clear. A hint from
- * the owner hands the ticket back. The ticket never closes automatically, because the owner knows best when the work is
- * done.
+ * Waits indefinitely while an operator owns the ticket, and only reports violations that appear or clear. A hint or a
+ * retry from the owner hands the ticket back. A lasting recovery is verified and recorded as the owner's fix.
  */
 export async function monitorWhileTaken(run: TicketRun, inbox: Inbox, { by }: Takeover): Promise<void> {
   const started = run.now();
   const isHealthy = () => run.ticket.violations.length === 0;
-  const over = () => inbox.hinted || run.wish !== null || hasNewSymptoms(run.ticket);
+  const over = () => hasMessage(run, inbox) || hasNewSymptoms(run.ticket) || looksFixedByHand(run);
   let wasHealthy = isHealthy();
   while (!over()) {
     const woken = () => over() || isHealthy() !== wasHealthy;
@@ -47,17 +53,21 @@ export async function monitorWhileTaken(run: TicketRun, inbox: Inbox, { by }: Ta
     if (isHistoryTooLong()) break;
   }
   run.updateState({ waitedMs: run.ticket.waitedMs + msBetween(started, run.now()) });
-  if (run.wish || !inbox.hinted) return;
+  if (run.wish || run.ticket.retryRequest || inbox.amendment?.isOwnPlan) return;
+  if (!inbox.hinted)
+    return looksFixedByHand(run) ? checkLastingRecovery(run, inbox, () => looksFixedByHand(run)) : undefined;
   inbox.hinted = false;
+  const note = run.ticket.hints.at(-1)?.text ?? '';
+  if (run.ticket.manualWork) run.updateState(recordManualWork(run.ticket, { by, note, at: run.now() }));
   run.updateState({ taken: undefined, brief: null });
-  run.transition('hinted', `handed back to Medic by ${by}: ${run.ticket.hints.at(-1)?.text ?? ''}`);
+  run.transition('hinted', `handed back to Medic by ${by}: ${note}`);
 }
 
 function describeTakenStatus({ ticket }: TicketRun, by: string): string {
   const { violations, id } = ticket;
   return violations.length > 0
     ? `assigned to ${by}; still failing: ${violations.map(({ message }) => message).join('; ')}`
-    : `assigned to ${by}, and all violations have cleared. Close the ticket with ./medic close ${id} --reason TEXT, or return it to Medic with ./medic hint ${id} TEXT`;
+    : `assigned to ${by}, and all violations have cleared. Close the ticket with ./medic close ${id} --reason TEXT. ${formatRetryPrompt(id)}`;
 }
 
 const sendNotice = (run: TicketRun, kind: 'taken' | 'reminder', text: string) =>

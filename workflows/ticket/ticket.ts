@@ -11,6 +11,7 @@ import { describeRecurrence } from '../../src/domain/diagnosis/memory.js';
 import { refreshHandoffSummary } from '../../src/domain/render/report.js';
 import { describeWaitReason } from '../../src/domain/render/wait-reason.js';
 import type { OpenPhase } from '../../src/domain/ticket/phases.js';
+import { isRetryDue } from '../../src/domain/ticket/retry.js';
 import { openTicket, resumeTicket } from '../../src/domain/ticket/ticket.js';
 import { bookkeepingActivities } from '../activity-options.js';
 import type { TicketInput, TicketResult } from '../contract.js';
@@ -25,8 +26,11 @@ import { merge } from './merge.js';
 import { type Inbox, registerHandlers } from './messages.js';
 import { mustReopen, reopen } from './new-symptoms.js';
 import { archiveBeforeNextRun, canContinueAsNew } from './next-run.js';
+import { proposeOwnPlan } from './own-plan.js';
 import { recallPastIncidents } from './recall.js';
+import { getRecoveryCheckOrigin, looksFixedByHand, startRecoveryCheck, verifyRecovery } from './recovery.js';
 import { releaseTicketLease, remediate } from './remediate.js';
+import { applyRetry } from './retry.js';
 import { type StopRequest, TicketRun } from './run.js';
 import { assignToPerson, monitorWhileTaken } from './take.js';
 import { runTurn } from './turn.js';
@@ -44,7 +48,7 @@ const STAGES: Record<OpenPhase, (run: TicketRun, inbox: Inbox) => Promise<void>>
   proposing: evaluateProposal,
   'awaiting-approval': awaitApproval,
   remediating: remediate,
-  verifying: verify,
+  verifying: (run) => (getRecoveryCheckOrigin(run) ? verifyRecovery(run) : verify(run)),
   undoing: undo,
   escalated: waitAfterHandover,
 };
@@ -52,7 +56,11 @@ const STAGES: Record<OpenPhase, (run: TicketRun, inbox: Inbox) => Promise<void>>
 /** Workflow for one incident, from opening the ticket to closing it. */
 export async function ticket(input: TicketInput): Promise<TicketResult> {
   const state = input.carried ? resumeTicket(input.carried.ticket) : openTicket(input.filing, input.admission);
-  const run = new TicketRun(input.errand ? { ...state, errand: input.errand } : state, input.times);
+  const run = new TicketRun(
+    input.errand ? { ...state, errand: input.errand } : state,
+    input.times,
+    input.admission.temporalUi,
+  );
   const stages = input.errand ? { ...STAGES, ...AGENT_RUN_STAGES } : STAGES;
   const inbox = registerHandlers(run);
   if (!input.carried) recordTicketOpened(run, input);
@@ -60,6 +68,7 @@ export async function ticket(input: TicketInput): Promise<TicketResult> {
   for (let phase = run.openPhase; phase; phase = run.openPhase) {
     if (shouldStopNow(run.wish, phase)) await handleStopRequest(run);
     else if (mustReopen(run.ticket)) await runStage(run, () => reopen(run, input.admission.limits));
+    else if (isRetryDue(run.ticket)) applyRetry(run, input.admission.limits);
     else await runStage(run, () => stages[phase](run, inbox));
     if (canContinueAsNew(run, inbox)) await continueInNewRun(run, inbox, input);
   }
@@ -151,13 +160,16 @@ async function dispatch(run: TicketRun, inbox: Inbox): Promise<void> {
 
 async function investigate(run: TicketRun, inbox: Inbox): Promise<void> {
   inbox.hinted = false;
+  if (looksFixedByHand(run)) return startRecoveryCheck(run);
   if (await tryAutoClose(run, inbox)) return;
-  if (!run.wish) await runTurn(run, inbox);
+  if (!run.wish && !run.ticket.retryRequest) await runTurn(run, inbox);
 }
 
 /** Handles the escalated phase. Waits for an operator to take the ticket, or for its owner to finish. */
 function waitAfterHandover(run: TicketRun, inbox: Inbox): Promise<void> {
   const { taken } = run.ticket;
+  const { amendment } = inbox;
+  if (amendment?.isOwnPlan && !amendment.isProposed) return proposeOwnPlan(run, inbox, amendment);
   return archiveWhileWaiting(run, () =>
     taken ? monitorWhileTaken(run, inbox, taken) : waitWhileEscalated(run, inbox, () => sendReminder(run)),
   );

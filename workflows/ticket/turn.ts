@@ -6,9 +6,12 @@ import { getStuckReason, trackClusterState } from '../../src/domain/diagnosis/pr
 import { type Call, serializeCall } from '../../src/domain/diagnosis/query.js';
 import type { OtherTicket, ReasonerInput } from '../../src/domain/diagnosis/reasoner-input.js';
 import { msBetween } from '../../src/domain/ids.js';
+import { isAlert } from '../../src/domain/monitor/violation.js';
 import { formatCountWithNoun } from '../../src/domain/render/format-values.js';
 import { describeReachedLimit, getRemainingLimits } from '../../src/domain/ticket/limits.js';
+import { mayBeFixedByHand } from '../../src/domain/ticket/manual-fix.js';
 import { markHandled } from '../../src/domain/ticket/reopening.js';
+import { listCurrentEvidence, listCurrentProposals } from '../../src/domain/ticket/retry.js';
 import { getExpectedCause } from '../../src/domain/ticket/ticket.js';
 import { getCheckScope, listTicketTargets } from '../../src/domain/ticket/ticket-scope.js';
 import type { StateObservation } from '../activity-contract.js';
@@ -24,6 +27,7 @@ import { canVerifyAgain, verifyAgain } from './late-recovery.js';
 import type { Inbox } from './messages.js';
 import { draftProposal } from './propose.js';
 import { runQueries } from './query.js';
+import { startRecoveryCheck } from './recovery.js';
 import type { TicketRun } from './run.js';
 import { runWaitStep } from './wait.js';
 
@@ -45,6 +49,7 @@ export async function runTurn(run: TicketRun, inbox: Inbox): Promise<void> {
   run.recordEvent({ type: 'turn', turn: number, run: seenBy });
   const observation = await observeState(run, { number, openedBy: seenBy });
   if (typeof observation === 'string') return escalate(run, `the cluster state could not be read: ${observation}`);
+  if (isHealthy(run, observation) && mayBeFixedByHand(run.ticket, run.now())) return startRecoveryCheck(run);
   if (observation.broken.length === 0 && canVerifyAgain(run)) return verifyAgain(run);
   if (patched('first-looks')) await runInitialQueries(run, observation.firstLooks ?? []);
   const seen: TurnObservation = { picture: observation, others };
@@ -56,6 +61,8 @@ export async function runTurn(run: TicketRun, inbox: Inbox): Promise<void> {
   const reasonerResult = await callReasoner(run, number, seen);
   if (typeof reasonerResult === 'string') return escalate(run, `the reasoner failed: ${reasonerResult}`);
   applyReasonerResult(run, reasonerResult);
+  // The step rests on evidence that the retry is about to discard.
+  if (run.ticket.retryRequest) return;
   await runNextStep(run, inbox, { step: reasonerResult.nextStep, seen });
 }
 
@@ -63,6 +70,10 @@ export async function runTurn(run: TicketRun, inbox: Inbox): Promise<void> {
  * The list of other open tickets for a turn that an older version started, since those versions did not report them.
  */
 const NO_OTHER_TICKETS: readonly OtherTicket[] = [];
+
+/** Checks a fresh cluster state, which shows a recovery sooner than the monitor does, but cannot show an alert's end. */
+const isHealthy = ({ ticket }: TicketRun, { broken, unknown }: StateObservation): boolean =>
+  broken.length + unknown.length === 0 && !ticket.violations.some(isAlert);
 
 export function updateSpentWallTime(run: TicketRun): void {
   const wallMs = msBetween(run.ticket.openedAt, run.now()) - run.ticket.waitedMs;
@@ -107,7 +118,8 @@ async function observeState(
  * reopening are stale and are fetched again.
  */
 async function runInitialQueries(run: TicketRun, calls: readonly Call[]): Promise<void> {
-  const { evidence, lastActAt, symptomLog } = run.ticket;
+  const { lastActAt, symptomLog } = run.ticket;
+  const evidence = listCurrentEvidence(run.ticket);
   const changes = [lastActAt, symptomLog?.reopenedAt].filter((at) => typeof at === 'string');
   const fresh = evidence.filter(({ at }) => changes.every((changedAt) => msBetween(changedAt, at) > 0));
   const queriedCalls = new Set(fresh.flatMap(({ call }) => (call ? [serializeCall(call)] : [])));
@@ -128,6 +140,7 @@ function buildReasonerInput(run: TicketRun, { picture, others }: TurnObservation
   const { ticket } = run;
   const seen = new Map([...ticket.violations, ...picture.broken].map((v) => [v.fingerprint, v]));
   const expects = getExpectedCause(ticket);
+  const { retry } = ticket;
   return {
     ticket: ticket.id,
     subject: ticket.subject,
@@ -137,14 +150,23 @@ function buildReasonerInput(run: TicketRun, { picture, others }: TurnObservation
     violations: [...seen.values()],
     cleared: ticket.cleared,
     ...(ticket.symptomLog?.reopenedAt && { reopenedAt: ticket.symptomLog.reopenedAt }),
+    ...(retry && {
+      retry: {
+        by: retry.by,
+        note: retry.note,
+        at: retry.at,
+        turns: retry.turns,
+        earlier: ticket.proposals.slice(0, retry.proposals),
+      },
+    }),
     picture: { evidence: picture.evidence.id, lines: picture.lines },
     expected: picture.expected,
     others,
     ...(ticket.memory && { memory: ticket.memory }),
     ...(expects !== null && { expects }),
     board: ticket.board,
-    evidence: ticket.evidence,
-    proposals: ticket.proposals,
+    evidence: listCurrentEvidence(ticket),
+    proposals: listCurrentProposals(ticket),
     refusals: ticket.objections?.map(({ words }) => words) ?? ticket.refusals,
     sentBack: ticket.refusals.length,
     hints: ticket.hints,
@@ -156,7 +178,7 @@ function buildReasonerInput(run: TicketRun, { picture, others }: TurnObservation
 
 export function applyReasonerResult(run: TicketRun, reasonerResult: ReasonerResult): void {
   const { ticket } = run;
-  const known = new Set(ticket.evidence.map((e) => e.id));
+  const known = new Set(listCurrentEvidence(ticket).map((e) => e.id));
   const { usage } = reasonerResult;
   const { board, refused } = updateHypotheses(ticket.board, reasonerResult.hypotheses, { turn: ticket.turn, known });
   run.updateState({

@@ -1,22 +1,15 @@
-import { condition, patched } from '@temporalio/workflow';
 import { formatCause } from '../../src/domain/diagnosis/cause.js';
 import type { Evidence } from '../../src/domain/diagnosis/evidence.js';
 import { confirmCause } from '../../src/domain/diagnosis/hypotheses.js';
 import type { PastProposal } from '../../src/domain/diagnosis/reasoner-input.js';
 import { msBetween } from '../../src/domain/ids.js';
 import { getCheckScope, listTicketTargets } from '../../src/domain/ticket/ticket-scope.js';
-import {
-  evaluateVerification,
-  listNewViolations,
-  type VerificationSample,
-  type VerificationState,
-} from '../../src/domain/ticket/verification.js';
+import { listNewViolations, type VerificationSample } from '../../src/domain/ticket/verification.js';
 import type { QueryActivities } from '../activity-contract.js';
 import { queryActivities } from '../activity-options.js';
 import { escalate } from './escalate.js';
-import { createSymptomNotifier } from './new-symptoms.js';
 import type { TicketRun } from './run.js';
-import { createVerificationClock } from './verification-clock.js';
+import { collectSamples, type SampledVerification } from './sampling.js';
 
 /**
  * Verifies a repair from repeated samples, without the reasoner. The ticket resolves only after the required number of
@@ -25,33 +18,20 @@ import { createVerificationClock } from './verification-clock.js';
  */
 export async function verify(run: TicketRun): Promise<void> {
   const started = run.ticket.lastActAt ?? run.now();
-  const samples: VerificationSample[] = [];
-  const clock = createVerificationClock(run);
-  const rule = { ...run.times.proof, letsRowEnd: patched('a-row-of-a-proof-ends') };
-  const notifyOfNewSymptoms = createSymptomNotifier(run);
-  let state: VerificationState = { result: 'open', inRow: 0, reason: 'no verification sample has been taken yet' };
   const probe = getProbeBeingVerified(run);
   let lastProbed: Evidence | undefined;
-  while (state.result === 'open' && !run.wish) {
-    const { probed, ...sample } = await clock.measure(MAX_SAMPLE_MS, () => takeSample(run, samples.length + 1, probe));
-    lastProbed = probed;
-    samples.push(sample);
-    state = evaluateVerification(samples, rule, clock.elapsedMs());
-    run.recordEvent({ type: 'sampled', sample, inRow: state.inRow, needed: run.times.proof.samples });
-    run.publishStatus(`verifying: ${state.inRow} of ${run.times.proof.samples} consecutive healthy samples`);
-    if (sample.healthy === 'no') await notifyOfNewSymptoms('filed');
-    if (state.result === 'open') await clock.measure(run.times.proof.sampleMs, () => waitForNextSample(run));
-  }
+  const verification = await collectSamples(run, {
+    // A person's plan need not address a cause for which Medic has a check.
+    isCauseOptional: getLastRepair(run)?.isOwnPlan,
+    async takeSample(number) {
+      const { probed, ...sample } = await takeSample(run, number, probe);
+      lastProbed = probed;
+      return sample;
+    },
+  });
   if (lastProbed) run.addEvidence('the probe, after the repair', [lastProbed]);
-  if (state.result !== 'open')
-    await applyVerificationResult(run, state, { samples, overMs: msBetween(started, run.now()) });
+  if (verification) await applyVerificationResult(run, verification, msBetween(started, run.now()));
 }
-
-/** Maximum duration of one sample while a worker is running. */
-const MAX_SAMPLE_MS = 20_000;
-
-const waitForNextSample = (run: TicketRun): Promise<boolean> =>
-  condition(() => run.wish !== null, run.times.proof.sampleMs, { summary: 'waiting for the next verification sample' });
 
 type SampleInput = Parameters<QueryActivities['sample']>[0];
 
@@ -94,12 +74,9 @@ function getCauseBeingVerified(run: TicketRun): { class: string; target: string 
 
 async function applyVerificationResult(
   run: TicketRun,
-  { result, reason }: VerificationState,
-  { samples, overMs }: { readonly samples: readonly VerificationSample[]; readonly overMs: number },
+  { result, reason, causeGone, samples }: SampledVerification,
+  overMs: number,
 ): Promise<void> {
-  if (result === 'open') return;
-  const gone = samples.at(-1)?.causeGone ?? 'unknown';
-  const causeGone = gone === 'unknown' ? gone : gone === 'yes';
   run.updateState({ proof: { result, causeGone, at: run.now() } });
   run.recordEvent({ type: 'proof', result, reason, overMs });
   if (result !== 'healthy') {
@@ -109,7 +86,7 @@ async function applyVerificationResult(
   }
   switch (result) {
     case 'healthy':
-      confirm(run, reason);
+      if (causeGone === true) confirm(run, reason);
       return run.transition('proven', reason);
     case 'unknown':
       return escalate(run, `the repair could not be verified: ${reason}`);

@@ -25,6 +25,7 @@ export async function waitWithinLimits(run: TicketRun, inbox: Inbox, { why, forM
   const until = addMs(run.now(), waitMs);
   run.recordEvent({ type: 'waited', why, until });
   run.publishStatus(`waiting until ${until}: ${why}`);
-  const isDisturbed = () => run.wish !== null || inbox.hinted || run.symptomChanges !== symptomChanges;
+  const isDisturbed = () =>
+    run.wish !== null || inbox.hinted || run.ticket.retryRequest !== undefined || run.symptomChanges !== symptomChanges;
   await condition(isDisturbed, waitMs, { summary: `waiting: ${escapeMarkdown(why)}` });
 }

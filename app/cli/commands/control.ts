@@ -46,6 +46,15 @@ export function addControlCommands(parent: ParentCommand, { screen, done }: Comm
       done(await hint(ticket, text, options, screen));
     });
   parent
+    .command('retry <ticket> [note]')
+    .description('Say that you changed or fixed something; Medic discards its evidence and looks again')
+    .addOption(byOption())
+    .addOption(homeOption())
+    .action(async (ticket, note, options) => {
+      const { retry } = await import('../retry.js');
+      done(await retry(ticket, { ...options, note }, screen));
+    });
+  parent
     .command('abort <ticket>')
     .description('Abort a ticket after the current step finishes')
     .requiredOption('--reason <text>', 'Reason to record')

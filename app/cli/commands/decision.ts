@@ -20,7 +20,7 @@ export function addDecisionCommands(parent: ParentCommand, { screen, done }: Com
     });
   parent
     .command('amend <ticket>')
-    .description('Replace the steps of the pending proposal; the new steps are checked against the policy')
+    .description('Replace the pending plan, or send a plan for an escalated ticket; policy checks the new steps')
     .option('--file <plan>', 'Plan in YAML or JSON (default: open the current plan in your editor)')
     .requiredOption('--reason <text>', 'Reason to record')
     .option('--approve', 'Also approve the amended plan, if it needs approval')

@@ -106,7 +106,8 @@ function classifyProposalOutcome(
     (event) => event.type === 'acted' && event.proposal === number && event.outcome === 'ok',
   );
   if (ran < 0) return 'open';
-  const verification = timeline.slice(ran).find((event) => event.type === 'proof');
-  if (verification?.type !== 'proof' || verification.result === 'unknown') return 'open';
+  const verification = timeline.slice(ran).find(({ type }) => type === 'proof' || type === 'retry');
+  // A recovery after a person's change says nothing about the action.
+  if (verification?.type !== 'proof' || verification.withoutRepair || verification.result === 'unknown') return 'open';
   return verification.result === 'healthy' ? 'right' : 'wrong';
 }

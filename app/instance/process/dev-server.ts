@@ -1,5 +1,5 @@
 import { compiledFile } from '../../../src/util/package-root.js';
-import { SEARCH_ATTRIBUTES } from '../../../workflows/contract.js';
+import { NEEDS_ATTRIBUTE, SEARCH_ATTRIBUTES } from '../../../workflows/contract.js';
 import { connectClient } from '../../client/connection.js';
 import type { ChildSpec } from './child.js';
 import { withoutSecrets } from './clean-env.js';
@@ -77,7 +77,7 @@ export function devServerArguments({
       ? []
       : ['--db-filename', dbFile, ...SQLITE_PRAGMAS.flatMap((pragma) => ['--sqlite-pragma', pragma])]),
     ...(namespace === undefined || namespace === 'default' ? [] : ['--namespace', namespace]),
-    ...SEARCH_ATTRIBUTES.flatMap((name) => ['--search-attribute', `${name}=Keyword`]),
+    ...[...SEARCH_ATTRIBUTES, NEEDS_ATTRIBUTE].flatMap((name) => ['--search-attribute', `${name}=Keyword`]),
     ...Object.entries(DYNAMIC_CONFIG).flatMap(([key, value]) => [
       '--dynamic-config-value',
       `${key}=${JSON.stringify(value)}`,

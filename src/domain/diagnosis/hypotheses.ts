@@ -143,3 +143,9 @@ export function getLeadingHypothesis(hypotheses: readonly Hypothesis[]): Hypothe
   );
   return first && first.status !== 'refuted' ? first : null;
 }
+
+/** Returns the leading hypothesis if evidence supports it, and otherwise `null`. */
+export function getSupportedHypothesis(hypotheses: readonly Hypothesis[]): Hypothesis | null {
+  const leading = getLeadingHypothesis(hypotheses);
+  return leading?.status === 'open' ? null : leading;
+}

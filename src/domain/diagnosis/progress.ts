@@ -1,11 +1,10 @@
 import type { ProposalDraft, StepDraft } from '../approval/proposal.js';
 import { toCanonicalJson } from '../canonical.js';
+import { shortHash } from '../text/short-hash.js';
 import { formatCause } from './cause.js';
 import type { Evidence } from './evidence.js';
 import type { NextStep } from './next-step.js';
 import { type Call, describeCall, serializeCall } from './query.js';
-
-const PRIME = 0x01000193;
 
 /**
  * State for detecting a ticket that is going in circles. Turns are compared by meaning, not by their exact bytes. It is
@@ -188,20 +187,3 @@ function sortQueryParameters(path: string): string {
   const parameters = query.split('&').filter((part) => part !== '');
   return parameters.length === 0 ? route : `${route}?${parameters.sort().join('&')}`;
 }
-
-/**
- * Returns a stable 16-digit hex hash, made of two FNV-1a sums with different seeds. Workflows cannot use a crypto
- * module. The hash only distinguishes texts and provides no security.
- */
-function shortHash(text: string): string {
-  let one = 0x811c9dc5;
-  let other = 0x01000193 ^ text.length;
-  for (let i = 0; i < text.length; i += 1) {
-    const unit = text.charCodeAt(i);
-    one = Math.imul(one ^ unit, PRIME);
-    other = Math.imul(other ^ unit, PRIME);
-  }
-  return toHex(one) + toHex(other);
-}
-
-const toHex = (sum: number): string => (sum >>> 0).toString(16).padStart(8, '0');

@@ -21,6 +21,18 @@ export interface ReasonerInput {
   readonly cleared: readonly { readonly violation: Violation; readonly at: Instant }[];
   /** When a new or worse symptom last reopened the ticket. Earlier query results are outdated. */
   readonly reopenedAt?: Instant;
+  /**
+   * Set after a person reported a change with `medic retry`. `evidence` and `proposals` then start at the retry, and
+   * `earlier` lists the proposals from before it.
+   */
+  readonly retry?: {
+    readonly by: string;
+    readonly note: string;
+    readonly at: Instant;
+    /** Number of turns before the retry. */
+    readonly turns: number;
+    readonly earlier: readonly PastProposal[];
+  };
   readonly picture: { readonly evidence: EvidenceId; readonly lines: readonly string[] };
   /**
    * Conditions that explain an apparent fault, such as a planned stop, which Medic's code found in this cluster state.
@@ -74,6 +86,8 @@ export interface PastProposal {
   readonly title: string;
   /** The user who wrote the proposal. Omitted if the reasoner did. */
   readonly by?: string;
+  /** Set if that user sent the plan for an escalated ticket, instead of amending a proposal. */
+  readonly isOwnPlan?: true;
   readonly cause: { readonly class: string; readonly target: string };
   readonly ruling: PolicyDecisionKind | null;
   readonly end: 'returned' | 'refused' | 'denied' | 'expired' | 'amended' | 'not-run' | 'ran' | 'undone' | null;

@@ -1,5 +1,5 @@
 import type { Target } from '../ids.js';
-import { fingerprint, type Severity, type Violation } from '../monitor/violation.js';
+import { ALERT_PREFIX, fingerprint, type Severity, type Violation } from '../monitor/violation.js';
 import type { AlertReport } from './alert.js';
 
 /**
@@ -118,7 +118,7 @@ function buildSummaryViolation(others: readonly Violation[]): Violation | null {
   const byFrequency = [...names].sort(([, a], [, b]) => b - a);
   const listed = byFrequency.slice(0, MAX_NAMES).map(([name, count]) => `${name.replace(/^alert:/, '')} (${count})`);
   const more = byFrequency.length > MAX_NAMES ? [`${byFrequency.length - MAX_NAMES} more alert names`] : [];
-  const checkName = `alert:${10 ** Math.floor(Math.log10(others.length))}-more`;
+  const checkName = `${ALERT_PREFIX}${10 ** Math.floor(Math.log10(others.length))}-more`;
   const subject = first.fingerprint.slice(0, first.fingerprint.indexOf(':'));
   return {
     invariant: checkName,

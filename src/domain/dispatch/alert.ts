@@ -1,5 +1,5 @@
 import type { Instant, Target } from '../ids.js';
-import { fingerprint, type Severity, type Violation } from '../monitor/violation.js';
+import { ALERT_PREFIX, fingerprint, type Severity, type Violation } from '../monitor/violation.js';
 import { isOwnAlert, OWN_ALERT_REASON } from './own-notification.js';
 
 /** One alert from an external monitoring system. */
@@ -141,7 +141,7 @@ function getReasonToIgnore(alert: Alert): string | null {
 export const getAlertName = ({ labels }: Alert): string => labels.alertname ?? 'unnamed';
 
 function toViolation(alert: Alert, subject: string, target: Target | null): Violation {
-  const checkName = `alert:${getAlertName(alert)}`;
+  const checkName = `${ALERT_PREFIX}${getAlertName(alert)}`;
   return {
     invariant: checkName,
     target,

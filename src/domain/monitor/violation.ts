@@ -19,6 +19,11 @@ export const isMoreSevere = (a: Severity, b: Severity): boolean => SEVERITIES.in
 export const sortBySeverity = (violations: readonly Violation[]): Violation[] =>
   [...violations].sort((a, b) => SEVERITIES.indexOf(a.severity) - SEVERITIES.indexOf(b.severity));
 
+export const ALERT_PREFIX = 'alert:';
+
+/** Checks whether a violation comes from an external alert, and not from one of Medic's health checks. */
+export const isAlert = ({ invariant }: Violation): boolean => invariant.startsWith(ALERT_PREFIX);
+
 export const findWorst = (violations: readonly Violation[]): Violation | undefined => sortBySeverity(violations)[0];
 
 /** Checks whether the diagnosis rules would investigate `symptom` before all of `others`. */

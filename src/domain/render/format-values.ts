@@ -19,3 +19,5 @@ export const formatMsAsSeconds = (ms: number): string => `${(ms / 1000).toFixed(
 /** Formats the seconds elapsed since `start`, such as `t+3.2`. */
 export const formatTimeSinceStart = (at: Instant, start: Instant): string =>
   `t+${(msBetween(start, at) / 1000).toFixed(1)}`;
+
+export const capitalise = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);

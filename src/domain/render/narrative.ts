@@ -6,6 +6,7 @@ import type { Evidence } from '../diagnosis/evidence.js';
 import { formatRecalledKnowledge } from '../diagnosis/memory.js';
 import { describeCall } from '../diagnosis/query.js';
 import { formatViolationName } from '../monitor/violation.js';
+import { describeManualFix } from '../ticket/manual-fix.js';
 import type { Transition } from '../ticket/phases.js';
 import type { TimelineEvent, TimelineEventData } from '../ticket/timeline.js';
 import type { VerificationSample } from '../ticket/verification.js';
@@ -118,6 +119,23 @@ function describeEventData(event: TimelineEventData): PartialParagraph {
         tag: 'amended',
         lines: [`#${event.proposal} by ${formatAuthor(event)}, as #${event.to}${formatNoteSuffix(event.note)}`],
       };
+    case 'planned':
+      return {
+        tag: 'own plan',
+        lines: [`#${event.proposal} by ${formatAuthor(event)}${formatNoteSuffix(event.note)}`],
+      };
+    case 'retry':
+      return {
+        tag: 'retry',
+        lines: [
+          `by ${event.by}${formatNoteSuffix(event.note)}`,
+          ...(event.lastEvidence
+            ? [`the hypotheses and the evidence up to ${event.lastEvidence} are no longer used`]
+            : []),
+        ],
+      };
+    case 'fixed':
+      return { tag: 'manual', lines: [describeManualFix(event)] };
     case 'taken':
       return { tag: 'taken', lines: [`by ${event.by}: ${event.reason}; Medic keeps monitoring but takes no action`] };
     case 'told':
@@ -190,6 +208,8 @@ const UNEXPLAINED_TRANSITIONS: ReadonlySet<Transition> = new Set([
   'notRun',
   'notBetter',
   'recovered',
+  'recoveredWithoutRepair',
+  'recoveryProven',
   'ineffective',
   'worse',
   'interrupted',

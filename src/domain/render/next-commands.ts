@@ -7,16 +7,29 @@ export interface NextCommand {
   readonly what: string;
 }
 
+export const formatRetryPrompt = (id: Ticket['id']): string => `Fixed it yourself? ./medic retry ${id}`;
+
 /** Returns the commands that currently apply to a ticket, most likely first. */
-export function listNextCommands({ id, phase, taken }: Pick<Ticket, 'id' | 'phase' | 'taken'>): readonly NextCommand[] {
+export function listNextCommands({
+  id,
+  phase,
+  taken,
+  errand,
+}: Pick<Ticket, 'id' | 'phase' | 'taken' | 'errand'>): readonly NextCommand[] {
   const timeline = { words: `timeline ${id}`, what: 'show the full history' };
-  const hint = { words: `hint ${id} TEXT`, what: 'add what you know or did, and let Medic continue' };
+  const hint = { words: `hint ${id} TEXT`, what: 'add what you know, and let Medic continue' };
+  const retry = errand
+    ? []
+    : [{ words: `retry ${id}`, what: 'say that you fixed or changed something; Medic looks again' }];
+  const plan = errand ? [] : [{ words: `amend ${id} --file PLAN --reason TEXT`, what: 'submit your own plan' }];
   const close = { words: `close ${id} --reason TEXT`, what: 'close the ticket' };
   if (isClosed(phase)) return [timeline];
-  if (taken) return [hint, close, timeline];
+  if (taken) return [...retry, hint, close, timeline];
   if (phase === 'escalated')
     return [
+      ...retry,
       hint,
+      ...plan,
       { words: `take ${id} --reason TEXT`, what: 'take over the ticket; Medic keeps monitoring' },
       close,
       timeline,

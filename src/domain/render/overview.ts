@@ -11,12 +11,15 @@ import { describeProbeGoal } from '../diagnosis/probe.js';
 import { isAboutRisk } from '../dispatch/cause-groups.js';
 import { CLUSTER, type Instant } from '../ids.js';
 import { formatViolationName, sortBySeverity } from '../monitor/violation.js';
+import { describeManualFix } from '../ticket/manual-fix.js';
 import { isClosed } from '../ticket/phases.js';
+import { listCurrentEvidence } from '../ticket/retry.js';
 import { getTicketTarget, type PendingProposal, type Ticket } from '../ticket/ticket.js';
 import type { Section } from './card.js';
 import { formatUtcTime } from './format-time.js';
-import { dots, formatCountWithNoun, formatTicketUsage } from './format-values.js';
+import { capitalise, dots, formatCountWithNoun, formatTicketUsage } from './format-values.js';
 import { formatEvidenceLine } from './narrative.js';
+import { formatRetryPrompt } from './next-commands.js';
 import { describeRollback, formatAuthor, formatPolicyDecision } from './proposal-lines.js';
 import { listSymptoms, withAge } from './symptom-lines.js';
 
@@ -44,6 +47,8 @@ export function buildOverviewParts(ticket: Ticket, now?: Instant) {
     response: dropEmpty([
       ['Merged', ticket.duplicateOf ? [`into ${ticket.duplicateOf}, which now has these symptoms`] : []],
       ['Tried', keepLastLines(formatPastProposals(ticket))],
+      ['Retry', formatRetry(ticket)],
+      ['Fix', ticket.fixedBy ? [describeManualFix(ticket.fixedBy)] : []],
       ...buildPlan(ticket),
       ['Verify', formatVerification(ticket)],
       ...buildRequest(ticket, now),
@@ -70,8 +75,6 @@ const buildAgentFindings = ({ report, explained = '' }: Ticket): readonly Sectio
   ...(report ? formatReportSections(report) : []).map(([name, lines]): Section => [capitalise(name), lines]),
   ['Explained', explained === '' ? [] : explained.split('\n')],
 ];
-
-const capitalise = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
 
 /** Returns the width of the column of section names, including the space after it. */
 export const getLabelWidth = (sections: readonly Section[]): number =>
@@ -122,7 +125,9 @@ const isUnchecked = (h: Hypothesis): boolean => h.status === 'open' && h.for.len
 const formatCauseConfidence = (h: Hypothesis): string => `${formatCause(h.cause)} (${getConfidence(h).toFixed(2)})`;
 
 /** Returns the evidence for the leading hypothesis, or else the latest queries. */
-function selectEvidence({ board, evidence: all, symptomLog }: Ticket): readonly Evidence[] {
+function selectEvidence(ticket: Ticket): readonly Evidence[] {
+  const { board, symptomLog, phase } = ticket;
+  const all = isClosed(phase) ? ticket.evidence : listCurrentEvidence(ticket);
   const queries = all.filter(({ call, at }) => call !== null && at >= (symptomLog?.reopenedAt ?? ''));
   const cited = queries.filter(({ id }) => getLeadingHypothesis(board)?.for.includes(id));
   return cited.length > 0 ? cited : queries;
@@ -159,6 +164,9 @@ const formatPastProposals = ({ proposals }: Ticket): readonly string[] =>
   proposals
     .filter(({ end }) => end !== null)
     .map((p) => `#${p.number} ${p.title} (${formatCause(p.cause)}): ${p.end}${p.note ? `, ${p.note}` : ''}`);
+
+const formatRetry = ({ retry, fixedBy }: Ticket): readonly string[] =>
+  retry && !fixedBy ? [`by ${retry.by}${retry.note === '' ? '' : `: ${retry.note}`}`] : [];
 
 function buildPlan({ pending, phase, violations }: Ticket): readonly Section[] {
   if (!pending) return [];
@@ -202,16 +210,19 @@ function buildRequest(ticket: Ticket, now?: Instant): readonly Section[] {
 }
 
 function describeNextAction(ticket: Ticket): string {
-  const { taken, errand, violations } = ticket;
-  if (taken) return `Medic only monitors until ${taken.by} gives it a hint or closes the ticket.`;
-  if (errand?.unrouted) return 'Handle this yourself, then close the ticket.';
+  const { id, taken, errand, violations } = ticket;
+  if (errand?.unrouted && !taken) return 'Handle this yourself, then close the ticket.';
+  if (errand && taken) return `Medic only monitors until ${taken.by} gives it a hint or closes the ticket.`;
   if (errand) return 'Fix the problem yourself, or give Medic a hint so that it tries again.';
+  const retry = formatRetryPrompt(id);
+  if (taken) return `Medic only monitors until the service recovers or ${taken.by} hands the ticket back. ${retry}`;
+  if (violations.length === 0) return `The failing checks have recovered. ${retry}`;
   if (isAboutRisk(violations))
-    return 'Remove the risk. If it is intended, close the ticket: Medic then opens a new ticket only if the check passes and later fails again.';
-  if (listAdvice(ticket).length > 0) return 'Follow the advice, or give Medic a hint so that it tries again.';
+    return `Remove the risk. If it is intended, close the ticket: Medic then opens a new ticket only if the check passes and later fails again. ${retry}`;
+  if (listAdvice(ticket).length > 0) return `Follow the advice, or give Medic a hint. ${retry}`;
   const target = getTicketTarget(ticket);
   const place = target === null || target === CLUSTER ? ticket.subject : target;
-  return `Check the logs of ${place}, and any changes to it, from just before the first symptom. Then fix the problem, or give Medic a hint so that it tries again.`;
+  return `Check the logs of ${place}, and any changes to it, from just before the first symptom. ${retry}`;
 }
 
 function buildApprovalRequest({ ruling, need, approvals = [] }: PendingProposal, now?: Instant): readonly Section[] {

@@ -7,7 +7,7 @@ import type { Section } from './card.js';
 import { formatMsAsSeconds } from './format-values.js';
 import { formatHypotheses } from './hypothesis-lines.js';
 import { formatEvidenceLine, renderTimelineEvent } from './narrative.js';
-import { listNextCommands } from './next-commands.js';
+import { formatRetryPrompt, listNextCommands } from './next-commands.js';
 import { buildOverview, formatSectionsAsText } from './overview.js';
 
 /**
@@ -22,7 +22,8 @@ export function renderHandoffSummary(ticket: Ticket, reason: string): string {
     `${ticket.id} needs a person: ${reason}`,
     '',
     ...formatSectionsAsText([
-      ...buildOverview(ticket),
+      ...buildOverview(ticket).filter(([name]) => name !== 'Next'),
+      ['Next', ticket.errand ? [] : [formatRetryPrompt(ticket.id)]],
       ['Left', [formatRemainingLimits(ticket)]],
       ['Commands', nextCommands],
     ]),

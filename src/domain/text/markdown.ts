@@ -16,6 +16,12 @@ export function formatInlineCode(text: string): string {
   return `${fence}${pad}${text.replace(/\s+/g, ' ')}${pad}${fence}`;
 }
 
+/** Formats text as a code block, which keeps every character and line break. */
+export function formatCodeBlock(text: string): string {
+  const fence = getCodeFence(text).padEnd(3, '`');
+  return `${fence}\n${text}\n${fence}`;
+}
+
 /** Returns a backtick fence longer than any run of backticks in the text. */
 function getCodeFence(text: string): string {
   const runs = text.match(/`+/g) ?? [];

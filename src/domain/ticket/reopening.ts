@@ -127,7 +127,7 @@ export function markHandled(ticket: Ticket, symptoms: readonly Violation[]): Sym
  * @param allowance - The limits that the ticket was opened with.
  */
 export function discardDiagnosis(ticket: Ticket, at: Instant, allowance: Limits): Partial<Ticket> {
-  const { limits, spent, violations, brokenBefore } = ticket;
+  const { violations, brokenBefore } = ticket;
   const log = markHandled(ticket, violations);
   const symptoms = getNewSymptoms(ticket);
   const headline = findWorst([...symptoms, ...violations]);
@@ -141,11 +141,14 @@ export function discardDiagnosis(ticket: Ticket, at: Instant, allowance: Limits)
     objections: [],
     progress: INITIAL_PROGRESS,
     brokenBefore: [...new Set([...brokenBefore, ...symptoms.map(({ fingerprint }) => fingerprint)])],
-    limits: {
-      ...limits,
-      turns: spent.turns + allowance.turns,
-      looks: spent.looks + allowance.looks,
-      wallMs: msBetween(ticket.openedAt, at) - ticket.waitedMs + allowance.wallMs,
-    },
+    limits: renewLimits(ticket, at, allowance),
   };
 }
+
+/** Returns the ticket's limits with a full allowance of turns, queries and time left. */
+export const renewLimits = ({ limits, spent, openedAt, waitedMs }: Ticket, at: Instant, allowance: Limits): Limits => ({
+  ...limits,
+  turns: spent.turns + allowance.turns,
+  looks: spent.looks + allowance.looks,
+  wallMs: msBetween(openedAt, at) - waitedMs + allowance.wallMs,
+});

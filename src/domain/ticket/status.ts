@@ -15,6 +15,8 @@ export function buildCommonStatus(ticket: Ticket) {
     openedAt: ticket.openedAt,
     belief: getLeadingCause(ticket),
     taken: ticket.taken,
+    ...(ticket.retry && { retries: ticket.retry.count }),
+    ...(ticket.fixedBy && { fixedBy: ticket.fixedBy }),
     violations: ticket.violations,
     spent: ticket.spent,
     proof: ticket.proof,

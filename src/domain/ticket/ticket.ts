@@ -18,7 +18,9 @@ import type { Instant, ProposalId, TicketId } from '../ids.js';
 import { findWorst, type Severity, type Violation } from '../monitor/violation.js';
 import type { Limits, TicketUsage } from './limits.js';
 import { ZERO_USAGE } from './limits.js';
+import type { ManualWork } from './manual-fix.js';
 import type { Phase } from './phases.js';
+import type { AppliedRetry, RetryRequest } from './retry.js';
 import { EMPTY_TIMELINE, type Timeline } from './timeline.js';
 import type { VerificationResult, VerificationRule } from './verification.js';
 
@@ -96,6 +98,14 @@ export interface Ticket {
   } | null;
   /** The number of the last proposal that was verified a second time, because the service recovered late. */
   readonly reverifiedProposal?: number;
+  readonly retryRequest?: RetryRequest;
+  readonly retry?: AppliedRetry;
+  /** The latest sign that a person is working on the fault. */
+  readonly manualWork?: ManualWork;
+  /** Identifies, by its time, the last recovery that had no repair by Medic and failed its verification. */
+  readonly failedRecovery?: Instant;
+  /** Set if the ticket was resolved by a person's work and not by Medic's repair. */
+  readonly fixedBy?: ManualWork;
   readonly brief: string | null;
   /** The user who took over the ticket. Omitted while Medic owns it. */
   readonly taken?: Takeover;
@@ -193,6 +203,8 @@ export interface PendingProposal {
   readonly changes?: readonly string[];
   /** The original plan that this proposal amends. It is kept until policy has evaluated the amendment. */
   readonly amends?: PendingProposal;
+  /** Set on a person's plan for an escalated ticket until policy has evaluated it. */
+  readonly isNewOwnPlan?: true;
 }
 
 /** The data that the dispatcher provides when it opens a ticket. */
@@ -220,6 +232,13 @@ export interface TicketSettings {
   readonly causes: readonly string[];
   /** The deployment-specific parts of the model's prompt. Missing in tickets from older versions. */
   readonly promptInputs?: PromptInputs;
+  /** What the Temporal UI can be told. Missing in tickets from older versions. */
+  readonly temporalUi?: {
+    /** The command that runs Medic, such as `medic`. */
+    readonly command: string;
+    /** True if the namespace has the search attribute that says why a ticket needs a person. */
+    readonly hasNeedsAttribute: boolean;
+  };
 }
 
 /** The parts of a model's prompt that depend on the deployment. Replays of the ticket build their prompt from them. */

@@ -121,6 +121,18 @@ export type TimelineEventData =
       /** True if the amendment was signed. Missing in histories from before amendments were signed. */
       readonly signed?: boolean;
     }
+  /** A user sent their own plan for an escalated ticket, which became a proposal. */
+  | {
+      readonly type: 'planned';
+      readonly proposal: number;
+      readonly by: string;
+      readonly note: string;
+      readonly signed?: boolean;
+    }
+  /** A user asked Medic to look again. The evidence up to `lastEvidence` is no longer used. */
+  | { readonly type: 'retry'; readonly by: string; readonly note: string; readonly lastEvidence: EvidenceId | null }
+  /** Verification confirmed that the service recovered after this user's work. */
+  | { readonly type: 'fixed'; readonly by: string; readonly note: string }
   /** A user took over the ticket. Medic only monitors, and neither proposes nor acts. */
   | { readonly type: 'taken'; readonly by: string; readonly reason: string }
   /** More people were notified, because there was no response for too long. */
@@ -146,7 +158,14 @@ export type TimelineEventData =
       readonly cause: Cause;
       readonly evidence: readonly EvidenceId[];
     }
-  | { readonly type: 'proof'; readonly result: VerificationResult; readonly reason: string; readonly overMs: number }
+  | {
+      readonly type: 'proof';
+      readonly result: VerificationResult;
+      readonly reason: string;
+      readonly overMs: number;
+      /** Set if the verification was of a manual fix or another recovery, and not of a repair by Medic. */
+      readonly withoutRepair?: true;
+    }
   /** A rollback of a completed step was performed or attempted. */
   | {
       readonly type: 'undid';

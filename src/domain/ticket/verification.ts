@@ -42,6 +42,10 @@ export interface VerificationRule {
    * Lets a healthy streak that is in progress at the deadline run until it succeeds or fails. Missing in older tickets.
    */
   readonly letsRowEnd?: boolean;
+  /** Accepts healthy samples in which the cause cannot be checked. A cause that is still present always counts. */
+  readonly isCauseOptional?: boolean;
+  /** Ends at the first failing health check, instead of waiting until the deadline for the service to recover. */
+  readonly endsAtFirstFailure?: boolean;
 }
 
 export type VerificationResult = 'healthy' | 'unhealthy' | 'unknown';
@@ -64,7 +68,7 @@ export function evaluateVerification(
   rule: VerificationRule,
   elapsedMs: number,
 ): VerificationState {
-  const row = getHealthyStreak(samples);
+  const row = getHealthyStreak(samples, rule);
   const first = row[0];
   const last = row.at(-1);
   const spanMs = first && last ? msBetween(first.at, last.at) + rule.sampleMs : 0;
@@ -72,10 +76,11 @@ export function evaluateVerification(
     return {
       result: 'healthy',
       inRow: row.length,
-      reason: `${row.length} of ${rule.samples} samples healthy; cause is gone`,
+      reason: `${row.length} of ${rule.samples} samples healthy; ${last?.causeGone === 'unknown' ? 'the cause could not be checked' : 'cause is gone'}`,
     };
   const latest = samples.at(-1);
   const reason = latest?.reason ?? 'no health sample has been taken yet';
+  if (rule.endsAtFirstFailure && latest?.healthy === 'no') return { result: 'unhealthy', inRow: 0, reason };
   const shouldContinue =
     rule.letsRowEnd === true && row.length > 0 && elapsedMs < MAX_DEADLINE_FACTOR * rule.deadlineMs;
   if (elapsedMs < rule.deadlineMs || shouldContinue) return { result: 'open', inRow: row.length, reason };
@@ -88,9 +93,14 @@ export function evaluateVerification(
  */
 const MAX_DEADLINE_FACTOR = 2;
 
-function getHealthyStreak(samples: readonly VerificationSample[]): readonly VerificationSample[] {
+function getHealthyStreak(
+  samples: readonly VerificationSample[],
+  { isCauseOptional }: VerificationRule,
+): readonly VerificationSample[] {
   const timelySamples = samples.filter(({ late }) => !late);
-  const lastBad = timelySamples.findLastIndex((sample) => sample.healthy !== 'yes' || sample.causeGone !== 'yes');
+  const lastBad = timelySamples.findLastIndex(
+    ({ healthy, causeGone }) => healthy !== 'yes' || (isCauseOptional ? causeGone === 'no' : causeGone !== 'yes'),
+  );
   return timelySamples.slice(lastBad + 1);
 }
 

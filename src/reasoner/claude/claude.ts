@@ -2,7 +2,7 @@ import type Anthropic from '@anthropic-ai/sdk';
 import type { MessageParam } from '@anthropic-ai/sdk/resources/messages';
 import type { BudgetPort, Settlement } from '../../domain/budget/reservation.js';
 import type { ReasonerResult } from '../../domain/diagnosis/next-step.js';
-import type { ReasonerInput } from '../../domain/diagnosis/reasoner-input.js';
+import type { PastProposal, ReasonerInput } from '../../domain/diagnosis/reasoner-input.js';
 import type { EvidenceStore } from '../../evidence/store.js';
 import { StaleThinking } from '../model-failure.js';
 import type { Reasoner, ReasonerTools } from '../reasoner.js';
@@ -164,14 +164,17 @@ function runTurnExchange(deps: ClaudeDeps, { digest, tools, prompt, turns, openi
 }
 
 function redactReasonerInput(reasonerInput: ReasonerInput, mask: (text: string) => string): ReasonerInput {
+  const { retry } = reasonerInput;
+  const redactProposal = (past: PastProposal): PastProposal => ({
+    ...past,
+    note: mask(past.note),
+    ...(past.verification && { verification: mask(past.verification) }),
+  });
   return {
     ...reasonerInput,
     hints: reasonerInput.hints.map((hint) => ({ ...hint, text: mask(hint.text) })),
     refusals: reasonerInput.refusals.map(mask),
-    proposals: reasonerInput.proposals.map((past) => ({
-      ...past,
-      note: mask(past.note),
-      ...(past.verification && { verification: mask(past.verification) }),
-    })),
+    proposals: reasonerInput.proposals.map(redactProposal),
+    ...(retry && { retry: { ...retry, note: mask(retry.note), earlier: retry.earlier.map(redactProposal) } }),
   };
 }

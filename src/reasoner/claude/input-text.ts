@@ -34,6 +34,7 @@ export function renderReasonerInput(reasonerInput: ReasonerInput, { detail, seen
   return [
     `TURN ${reasonerInput.turn} of ticket ${reasonerInput.ticket}, subject ${reasonerInput.subject}, environment ${reasonerInput.environment}, ${reasonerInput.at}`,
     reasonerInput.reopenedAt === undefined ? '' : `REOPENED at ${reasonerInput.reopenedAt} ${REOPENED_NOTE}`,
+    ...formatRetry(reasonerInput),
     formatSection('VIOLATED NOW', formatViolations(reasonerInput)),
     formatSection(
       'CLEARED',
@@ -75,6 +76,16 @@ const formatViolations = ({ violations: list }: ReasonerInput): string[] =>
 
 const REOPENED_NOTE =
   'for a new or worse symptom. Earlier hypotheses were discarded, and earlier evidence may be outdated.';
+
+function formatRetry({ retry }: ReasonerInput): string[] {
+  if (!retry) return [];
+  const { at, by, note, earlier } = retry;
+  return [
+    `RETRY at ${at}: ${by} changed something and asks you to look again${note === '' ? '' : `: ${note}`}`,
+    'Earlier evidence and hypotheses were discarded. Log lines and exits from before the retry do not show whether the change worked.',
+    formatSection('PROPOSALS BEFORE THE RETRY, which may be proposed again', earlier.map(formatProposal)),
+  ];
+}
 
 const KNOWLEDGE_HEADING =
   'REMEMBERED from runbooks, post-mortems and earlier tickets. These notes are not evidence: first run a query that could refute them. If an earlier repair did not last, find a different one';

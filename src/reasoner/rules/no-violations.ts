@@ -67,6 +67,7 @@ function isReceding<P>({ digest, checks, picture }: RecoveryInput<P>): boolean {
   const about = new Set(digest.violations.map(({ invariant }) => invariant));
   const found = checks.filter(({ name }) => about.has(name)).map((healthCheck) => healthCheck.check(picture));
   return (
-    digest.turn <= MAX_RECEDING_TURNS && found.some((check) => isFullyEvaluated(check) && check.broken.length === 0)
+    digest.turn - (digest.retry?.turns ?? 0) <= MAX_RECEDING_TURNS &&
+    found.some((check) => isFullyEvaluated(check) && check.broken.length === 0)
   );
 }

@@ -7,7 +7,7 @@ import {
   assessUnreachable,
   type NodeFacts,
 } from '../../shared/processes/assess.js';
-import { describeCrashLoop } from '../../shared/processes/crash-loop.js';
+import { describeCrashLoop, withDownSince } from '../../shared/processes/crash-loop.js';
 import { LABCTL } from '../../shared/processes/labctl.js';
 import { getReportedLog, getReportedStatus } from '../../shared/processes/reported.js';
 import { describeProcessStatus } from '../../shared/processes/status.js';
@@ -74,7 +74,10 @@ function assessCrashLoop(facts: LimiterFacts, node: Target): Assessment {
   if (crash === null) return refuted(message, { against: [host.id] });
   const log = getReportedLog(facts, LABCTL, getProcessCommands(node).log);
   const last = log.value?.lines.at(-1)?.slice(0, 200) ?? log.why;
-  return supported(0.95, `${message}, ${crash}; last log line: ${last}`, { for: [host.id, log.id] });
+  return withDownSince(
+    supported(0.95, `${message}, ${crash}; last log line: ${last}`, { for: [host.id, log.id] }),
+    host.value,
+  );
 }
 
 const buildStartRepair = (node: Target): RepairPlan => ({

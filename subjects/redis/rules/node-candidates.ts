@@ -9,7 +9,7 @@ import {
   assessUnreachable,
   buildPlannedStopOutcome,
 } from '../../shared/processes/assess.js';
-import { describeCrashLoop } from '../../shared/processes/crash-loop.js';
+import { describeCrashLoop, withDownSince } from '../../shared/processes/crash-loop.js';
 import { describeProcessStatus } from '../../shared/processes/status.js';
 import { open, refuted, supported, tooEarly, undecided } from '../../shared/verdicts/assessment.js';
 import type { CauseName } from '../causes.js';
@@ -147,10 +147,17 @@ function assessCrashLoop(facts: RedisFacts, node: Target): Assessment {
   const crash = describeCrashLoop(host.value, host.value.starts ?? 1 + (log.value?.restarts ?? 0));
   if (crash === null) return refuted(message, { against: [host.id] });
   const fatal = citeFatalError(facts, node);
-  if (fatal) return supported(0.95, `${message}, ${crash}; ${fatal.text}`, { for: [host.id, fatal.id] });
-  return supported(0.95, `${message}, ${crash}; last log line: ${log.value?.lines.at(-1)?.slice(0, 200) ?? log.why}`, {
-    for: [host.id, log.id],
-  });
+  if (fatal)
+    return withDownSince(
+      supported(0.95, `${message}, ${crash}; ${fatal.text}`, { for: [host.id, fatal.id] }),
+      host.value,
+    );
+  return withDownSince(
+    supported(0.95, `${message}, ${crash}; last log line: ${log.value?.lines.at(-1)?.slice(0, 200) ?? log.why}`, {
+      for: [host.id, log.id],
+    }),
+    host.value,
+  );
 }
 
 function assessAccess({ state, stateId }: RedisFacts, node: Target): Assessment {

@@ -3,7 +3,7 @@ import { type EvidenceId, msBetween } from '../../../src/domain/ids.js';
 import type { Assessment, Facts } from '../../../src/subject/diagnosis-rule.js';
 import { parseVolumes } from '../../shared/host-diagnostics/volume.js';
 import type { NodeFacts } from '../../shared/processes/assess.js';
-import { describeCrashLoop } from '../../shared/processes/crash-loop.js';
+import { describeCrashLoop, withDownSince } from '../../shared/processes/crash-loop.js';
 import { splitNonEmptyLines } from '../../shared/processes/manager.js';
 import { describeProcessStatus, type ProcessStatus } from '../../shared/processes/status.js';
 import { open, refuted, supported } from '../../shared/verdicts/assessment.js';
@@ -45,7 +45,7 @@ export function assessCrashLoop(facts: Facts<ServiceState>, node: ServiceNode, n
   const failing = describeFailingStarts(node, nodeFacts);
   if (failing === null)
     return refuted(`the host shows ${node.name} ${describeProcessStatus(host.value)}`, { against: [host.id] });
-  return addClues(supported(0.95, failing, { for: [host.id] }), facts, node);
+  return withDownSince(addClues(supported(0.95, failing, { for: [host.id] }), facts, node), host.value);
 }
 
 /** Extends a supported assessment with evidence from the node's logs and disks about why it exited. */

@@ -1,4 +1,5 @@
 import { formatPreciseAge } from '../../../src/domain/text/age.js';
+import type { Assessment } from '../../../src/subject/diagnosis-rule.js';
 import type { ProcessStatus } from './status.js';
 
 /**
@@ -33,5 +34,9 @@ export function describeRepeatedExit(status: ProcessStatus, starts: number): str
   const isSoon = livedMs <= (hasExitedByItself(status) ? EARLY_EXIT_MS : EARLY_KILL_MS);
   return isSoon ? `started ${starts} times and crashed again ${formatPreciseAge(livedMs)} after the last start` : null;
 }
+
+/** Adds the time of the last crash to a crash loop's assessment, if the process has stayed down since. */
+export const withDownSince = (assessment: Assessment, { state, finishedAt, startsAgain }: ProcessStatus): Assessment =>
+  state === 'exited' && finishedAt !== null && !startsAgain ? { ...assessment, downSince: finishedAt } : assessment;
 
 const hasExitedByItself = ({ signal }: ProcessStatus): boolean => signal === null || CRASH_SIGNALS.includes(signal);

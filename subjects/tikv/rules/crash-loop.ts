@@ -1,7 +1,7 @@
 import { citeFatalError } from '../../../src/domain/drift/recorded.js';
 import type { Target } from '../../../src/domain/ids.js';
 import type { Assessment, CandidateCause } from '../../../src/subject/diagnosis-rule.js';
-import { describeCrashLoop } from '../../shared/processes/crash-loop.js';
+import { describeCrashLoop, withDownSince } from '../../shared/processes/crash-loop.js';
 import type { ReportedFact } from '../../shared/processes/reported.js';
 import { describeProcessStatus } from '../../shared/processes/status.js';
 import { open, refuted, supported } from '../../shared/verdicts/assessment.js';
@@ -50,10 +50,14 @@ function assessCrashLoop(facts: TikvFacts, node: Target): Assessment {
   const crash = describeCrashLoop(host.value, starts);
   if (crash === null) return refuted(`${message}, started ${formatOccurrences(starts)}`, { against: [host.id] });
   const fatal = citeFatalError(facts, node);
-  if (fatal) return supported(0.95, `${message}, ${crash}; ${fatal.text}`, { for: [host.id, fatal.id] });
+  if (fatal)
+    return withDownSince(
+      supported(0.95, `${message}, ${crash}; ${fatal.text}`, { for: [host.id, fatal.id] }),
+      host.value,
+    );
   const log = findLastLogError(facts, node);
   const logText = log.value === null ? log.why : `last error in the log: ${log.value}`;
-  return supported(0.95, `${message}, ${crash}; ${logText}`, { for: [host.id, log.id] });
+  return withDownSince(supported(0.95, `${message}, ${crash}; ${logText}`, { for: [host.id, log.id] }), host.value);
 }
 
 const formatOccurrences = (times: number): string => (times === 1 ? 'once' : `${times} times`);

@@ -47,7 +47,7 @@ describe('the phase table', () => {
   it('reaches resolved only from verifying', () => {
     expect(
       moves.filter((move) => TRANSITIONS[move].to === 'resolved').flatMap((move) => [...TRANSITIONS[move].from]),
-    ).toEqual(['verifying']);
+    ).toEqual(['verifying', 'verifying']);
   });
 
   it('never lets a user close a ticket while a command may be running', () => {

@@ -1,0 +1,24 @@
+import { sendRetry } from '../client/retry.js';
+import { getAuthorName } from './author.js';
+import { EXIT } from './exit-codes.js';
+import { formatCliCommand } from './format-command.js';
+import type { Screen } from './screen.js';
+import { withLiveSession } from './session.js';
+
+interface RetryOptions {
+  readonly home: string;
+  readonly by?: string;
+  readonly note?: string;
+}
+
+/** Implements `medic retry T [NOTE]`. */
+export const retry = (ticket: string, { home, by, note }: RetryOptions, screen: Screen): Promise<number> =>
+  withLiveSession(home, async ({ book, client }) => {
+    const id = await book.resolve(ticket);
+    // An unknown ticket must not be reported as closed.
+    await book.status(id);
+    await sendRetry(client, id, { by: getAuthorName(by), text: note });
+    screen.out(`${id} retry sent`);
+    screen.err(`Medic discards its evidence and looks again. Follow it with ${formatCliCommand(`watch ${id}`, home)}`);
+    return EXIT.ok;
+  });

@@ -1,0 +1,126 @@
+import { describeRequiredApprovers } from '../approval/approval.js';
+import { getCardCode } from '../approval/card-code.js';
+import type { Step } from '../approval/proposal.js';
+import { describeStep } from '../changes/describe-step.js';
+import { escapeMarkdown, formatCodeBlock, formatInlineCode } from '../text/markdown.js';
+import { findLastHandover } from '../ticket/manual-fix.js';
+import { isClosed } from '../ticket/phases.js';
+import type { PendingProposal, Ticket } from '../ticket/ticket.js';
+import type { Section } from './card.js';
+import { capitalise } from './format-values.js';
+import { listNextCommands } from './next-commands.js';
+import { buildOverview } from './overview.js';
+
+/*
+ * Renders a ticket for the Temporal UI. Outside code, the UI's Markdown renderer turns `--` into a dash and straight
+ * quotes into curly ones, and it joins lines that are not separate list items or paragraphs.
+ */
+
+/** The name recorded for a message that does not say who sent it. */
+export const UNNAMED_SENDER = 'temporal-ui';
+
+export interface DetailsContext {
+  /** What the ticket is doing or waiting for. */
+  readonly awaiting: string;
+  /** The command that runs Medic. */
+  readonly command: string;
+  /** The last message that the ticket rejected in its current phase. */
+  readonly rejected?: { readonly message: string; readonly reason: string };
+}
+
+/** Renders the workflow's current details. They start with the message to send, if the ticket needs a person. */
+export function formatWorkflowDetails(ticket: Ticket, { awaiting, command, rejected }: DetailsContext): string {
+  const { phase, severity, pending } = ticket;
+  const instructions = formatInstructions(ticket, command);
+  const advice = instructions.length > 0 ? 'Follow the instructions below.' : 'The ticket needs no answer now.';
+  const sections = buildOverview(ticket)
+    .filter(([name, [first]]) => first !== awaiting && !/^ +(Step \d+|Then)$/.test(name))
+    .map(([name, lines]): Section => [name.trim(), lines.map((line) => line.replaceAll('./medic ', `${command} `))]);
+  const planAt = pending ? sections.findIndex(([name]) => name === `Plan #${pending.proposal.number}`) + 1 : 0;
+  const commands = isClosed(phase) ? [] : listNextCommands(ticket);
+  return [
+    ...(rejected
+      ? [`> **Rejected:** ${formatInlineCode(rejected.message)}: ${formatProse(rejected.reason)}. ${advice}`]
+      : []),
+    ...instructions,
+    `**${phase}** (${severity}): ${formatProse(awaiting)}`,
+    formatSections(sections.slice(0, planAt)),
+    ...(pending?.proposal.steps ?? []).flatMap(formatStep),
+    formatSections(sections.slice(planAt)),
+    ...commands.flatMap(({ words, what }) => [`${capitalise(what)}:`, formatCodeBlock(`${command} ${words}`)]),
+  ]
+    .filter((part) => part !== '')
+    .join('\n\n');
+}
+
+/** Says why the ticket needs a person, in one line for the workflow list. Returns `null` if it needs none. */
+export function describeNeed(ticket: Ticket): string | null {
+  const { phase, pending } = ticket;
+  if (phase === 'awaiting-approval' && pending) return `approve #${pending.proposal.number}: ${pending.proposal.title}`;
+  return phase === 'escalated' ? (findLastHandover(ticket)?.because ?? ticket.symptom) : null;
+}
+
+function formatInstructions(ticket: Ticket, command: string): string[] {
+  const { id, phase, pending, errand, taken } = ticket;
+  if (phase === 'awaiting-approval' && pending?.expiresAt) return formatApprovalInstructions(id, pending, command);
+  if (phase !== 'escalated' || errand) return [];
+  return [
+    '**Fixed it yourself?** Choose More Actions, Send a Signal, `retry`, and paste this as the data:',
+    formatCodeBlock(JSON.stringify({ by: taken?.by ?? UNNAMED_SENDER, text: '' })),
+    'Put your name in `by` and what you changed in `text`, if you want them in the record.',
+  ];
+}
+
+function formatApprovalInstructions(id: string, pending: PendingProposal, command: string): string[] {
+  const { proposal, need } = pending;
+  const plan = `#${proposal.number} (${formatProse(proposal.title)})`;
+  const code = formatCodeBlock(JSON.stringify(getCardCode(pending)));
+  if (!need || need.unsigned)
+    return [
+      `**To approve** ${plan}, choose More Actions, Send an Update, \`approve\`, and paste this as the data:`,
+      code,
+      'To deny it, send the same data to `deny`.',
+    ];
+  return [
+    `**Approving** ${plan} needs a signature from ${formatProse(describeRequiredApprovers(need))}. Use Medic's web page, or run:`,
+    formatCodeBlock(`${command} approve ${id} --reason TEXT`),
+    'With `--print`, that command prints a signed answer instead. Anyone can paste it as the data of the update `decide`.',
+    '**To deny** the plan, choose More Actions, Send an Update, `deny`, and paste this as the data:',
+    code,
+  ];
+}
+
+/** Formats a step with its command on lines of its own, so that it can be copied without the host's prompt. */
+function formatStep(step: Step, index: number): string[] {
+  const { call, change } = step;
+  const isCommand = call.kind === 'shell' && !change?.site;
+  return [
+    `**Step ${index + 1}**${isCommand ? ` on ${formatProse(call.host)}` : ''}:`,
+    formatCodeBlock([isCommand ? call.command : describeStep(step), ...(change?.diff ?? [])].join('\n')),
+  ];
+}
+
+function formatSections(sections: readonly Section[]): string {
+  return sections
+    .flatMap(([name, lines]) => {
+      const formatted = lines.map(name === 'Evidence' ? formatInlineCode : formatProse);
+      return formatted.length === 1
+        ? [`- **${name}** ${formatted[0]}`]
+        : [`- **${name}**`, ...formatted.map((line) => `    - ${line}`)];
+    })
+    .join('\n');
+}
+
+/** Matches code in backticks, quoted text, and words that the renderer would change, such as `--tail` or `1/2`. */
+const LITERAL_TEXT = /(`[^`]+`|(?<!\S)"[^"]*"|(?<!\S)'[^']*'|(?<![^\s`])[^\s`]*(?:--|\.\.\.|\d\/\d|"|:\/\/)[^\s`]*)/;
+
+/** Escapes a line of text, and formats as code whatever must stay unchanged. */
+const formatProse = (text: string): string =>
+  text
+    .split(LITERAL_TEXT)
+    // Two code spans need a space between them, or their backticks would merge.
+    .map((part, index, { length }) => {
+      if (index % 2 === 1) return formatInlineCode(part.replace(/^`([^`]+)`$/, '$1'));
+      return part === '' && index > 0 && index < length - 1 ? ' ' : escapeMarkdown(part);
+    })
+    .join('');

@@ -1,0 +1,67 @@
+import { getSupportedHypothesis, hasIntermittentCause } from '../diagnosis/hypotheses.js';
+import type { Hypothesis } from '../diagnosis/hypothesis.js';
+import { type Instant, msBetween } from '../ids.js';
+import type { Ticket } from './ticket.js';
+import type { TimelineEvent } from './timeline.js';
+import { formatManualRollback } from './undo.js';
+
+/** A person's work on the fault: they took over the ticket, or reported a change with `medic retry`. */
+export interface ManualWork {
+  readonly by: string;
+  readonly note: string;
+  readonly at: Instant;
+}
+
+/** A recovery that comes later than this after a reported change is not attributed to that change. */
+const MAX_RECOVERY_DELAY_MS = 3_600_000;
+
+/** Returns the work to which a recovery would be attributed now, or `null` if there is none or Medic acted after it. */
+export function getManualWork({ manualWork, lastActAt, taken }: Ticket, now: Instant): ManualWork | null {
+  if (!manualWork || (lastActAt !== null && lastActAt > manualWork.at)) return null;
+  return taken || msBetween(manualWork.at, now) <= MAX_RECOVERY_DELAY_MS ? manualWork : null;
+}
+
+/** Records a person's work. Without a new note, the same person's earlier note is kept. */
+export const recordManualWork = (ticket: Ticket, work: ManualWork): Partial<Ticket> => {
+  const earlier = getManualWork(ticket, work.at);
+  return {
+    failedRecovery: undefined,
+    manualWork: { ...work, note: work.note === '' && earlier?.by === work.by ? earlier.note : work.note },
+  };
+};
+
+/** Returns the time at which a check last recovered, or an empty string if none has. */
+export const getLastRecovery = ({ cleared }: Ticket): Instant => cleared.at(-1)?.at ?? '';
+
+/**
+ * Checks whether a person's work may have fixed the service. After a failed verification, it takes another report from
+ * a person or another recovered check.
+ */
+export const mayBeFixedByHand = (ticket: Ticket, now: Instant): boolean =>
+  getManualWork(ticket, now) !== null && getLastRecovery(ticket) !== ticket.failedRecovery;
+
+/**
+ * Checks whether the service recovered after Medic had acted and then escalated the ticket, although nobody reported a
+ * fix. A ticket with steps that a person may have to roll back does not qualify, because it still needs that person.
+ */
+export function hasRecoveredUnattended(ticket: Ticket): boolean {
+  const { firstActAt, violations, board, applied, taken, failedRecovery } = ticket;
+  if (firstActAt === null || violations.length > 0 || taken || hasIntermittentCause(board)) return false;
+  const recoveredAt = getLastRecovery(ticket);
+  const escalatedAt = findLastHandover(ticket)?.at ?? '';
+  return recoveredAt > escalatedAt && recoveredAt !== failedRecovery && formatManualRollback(applied) === '';
+}
+
+/** Returns the transition that last gave the ticket to a person. */
+export const findLastHandover = ({ trail }: Ticket) =>
+  trail.events.findLast(
+    (event): event is TimelineEvent & { type: 'moved' } => event.type === 'moved' && event.to === 'escalated',
+  );
+
+/** Returns the hypotheses that best describe the incident: the current ones, or else those that a retry discarded. */
+export const getLastDiagnosis = ({ board, retry }: Ticket): readonly Hypothesis[] =>
+  !retry || getSupportedHypothesis(board) || retry.discardedBoard.length === 0 ? board : retry.discardedBoard;
+
+/** Describes a manual fix, such as `fixed by hand by ana: corrected the config`. */
+export const describeManualFix = ({ by, note }: Pick<ManualWork, 'by' | 'note'>): string =>
+  `fixed by hand by ${by}${note === '' ? '' : `: ${note}`}`;

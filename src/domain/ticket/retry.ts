@@ -1,0 +1,117 @@
+import type { Evidence } from '../diagnosis/evidence.js';
+import { getSupportedHypothesis } from '../diagnosis/hypotheses.js';
+import type { Hypothesis } from '../diagnosis/hypothesis.js';
+import { INITIAL_PROGRESS } from '../diagnosis/progress.js';
+import type { PastProposal } from '../diagnosis/reasoner-input.js';
+import type { ErrorCode } from '../errors.js';
+import type { Instant, TicketId } from '../ids.js';
+import type { Limits } from './limits.js';
+import { isClosed, type Phase } from './phases.js';
+import { renewLimits } from './reopening.js';
+import type { Ticket } from './ticket.js';
+
+/** A `medic retry` that the ticket has received but not acted on yet. */
+export interface RetryRequest {
+  readonly by: string;
+  readonly note: string;
+  /** The ticket's phase when the request arrived. */
+  readonly during: Phase;
+}
+
+/** The latest retry. It divides the ticket's record into what was discarded and what is current. */
+export interface AppliedRetry {
+  readonly by: string;
+  readonly note: string;
+  readonly at: Instant;
+  /** Number of retries on this ticket, including this one. */
+  readonly count: number;
+  /** Number of turns, evidence items and proposals that the ticket had before the retry. */
+  readonly turns: number;
+  readonly evidence: number;
+  readonly proposals: number;
+  /** The last hypotheses that named a cause. They describe the incident if the service turns out to be fixed. */
+  readonly discardedBoard: readonly Hypothesis[];
+}
+
+/** Each retry adds an investigation to the ticket's state, whose size Temporal limits. */
+const MAX_RETRIES = 10;
+const MAX_NOTE_LENGTH = 2_000;
+
+interface RetryContext {
+  readonly ticket: TicketId;
+  readonly phase: string;
+  readonly taken?: { readonly by: string };
+  readonly retries?: number;
+  readonly isErrand?: true;
+}
+
+/** Returns the reason to refuse a retry, or `null` if the ticket accepts it. */
+export function getRetryRefusal(
+  { ticket, phase, taken, retries = 0, isErrand }: RetryContext,
+  { by, text = '' }: { readonly by: string; readonly text?: string },
+): { readonly code: ErrorCode; readonly message: string } | null {
+  const refuse = (message: string) => ({ code: 'MEDIC_RETRY_REFUSED', message }) as const;
+  if (isClosed(phase as Phase)) return { code: 'MEDIC_TICKET_CLOSED', message: `${ticket} is closed (${phase})` };
+  if (text.length > MAX_NOTE_LENGTH)
+    return { code: 'MEDIC_USAGE', message: `the note has ${text.length} characters; the limit is ${MAX_NOTE_LENGTH}` };
+  if (isErrand) return refuse(`${ticket} is an agent run, whose input does not change; send a hint instead`);
+  if (taken && taken.by !== by)
+    return refuse(`only ${taken.by}, who took over ${ticket}, can hand it back; take it over yourself first`);
+  return retries < MAX_RETRIES
+    ? null
+    : refuse(`${ticket} has reached its limit of ${MAX_RETRIES} retries; send a hint or a plan, or close the ticket`);
+}
+
+/**
+ * Checks whether a retry is waiting and the current phase may be abandoned for it. A rollback always finishes. A plan
+ * that was still running when the retry arrived is verified first, so that it can be rolled back if it did harm.
+ */
+export function isRetryDue({ retryRequest, phase }: Ticket): boolean {
+  if (!retryRequest || phase === 'filed' || phase === 'undoing') return false;
+  return phase !== 'verifying' || retryRequest.during !== 'remediating';
+}
+
+/** Returns the evidence that a reasoner may rely on, which is everything collected since the last retry. */
+export const listCurrentEvidence = ({ evidence, retry }: Pick<Ticket, 'evidence' | 'retry'>): readonly Evidence[] =>
+  retry ? evidence.slice(retry.evidence) : evidence;
+
+/** Returns the proposals since the last retry. Earlier ones do not prevent the same repair from being proposed again. */
+export const listCurrentProposals = ({ proposals, retry }: Ticket): readonly PastProposal[] =>
+  retry ? proposals.slice(retry.proposals) : proposals;
+
+/**
+ * Discards what the ticket has concluded so far, including a model's conversation, which quotes the old evidence.
+ *
+ * @param allowance - The limits that the ticket was opened with.
+ */
+export function startOver(
+  ticket: Ticket,
+  { by, note, at }: Pick<AppliedRetry, 'by' | 'note' | 'at'>,
+  allowance: Limits,
+): Partial<Ticket> {
+  const { retry, board, turn, evidence, proposals, brokenBefore, violations } = ticket;
+  return {
+    retryRequest: undefined,
+    retry: {
+      by,
+      note,
+      at,
+      count: (retry?.count ?? 0) + 1,
+      turns: turn,
+      evidence: evidence.length,
+      proposals: proposals.length,
+      discardedBoard: getSupportedHypothesis(board) ? board : (retry?.discardedBoard ?? []),
+    },
+    board: [],
+    transcript: null,
+    proof: null,
+    brief: null,
+    taken: undefined,
+    refusals: [],
+    objections: [],
+    progress: INITIAL_PROGRESS,
+    // What the person's change broke must not be blamed on the next repair.
+    brokenBefore: [...new Set([...brokenBefore, ...violations.map(({ fingerprint }) => fingerprint)])],
+    limits: renewLimits(ticket, at, allowance),
+  };
+}

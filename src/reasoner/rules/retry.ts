@@ -1,0 +1,37 @@
+import type { ReasonerInput } from '../../domain/diagnosis/reasoner-input.js';
+import { msBetween } from '../../domain/ids.js';
+import { hasActed } from './has-acted.js';
+import type { Hypotheses, ScoredCause } from './hypotheses.js';
+
+/**
+ * Stops blaming a crash loop if the last crash happened before a person reported a change. Only another start can show
+ * whether the change fixed it, so the process counts as merely dead.
+ */
+export function discountEarlierCrashes<P>(hypotheses: Hypotheses<P>, input: ReasonerInput): Hypotheses<P> {
+  const { retry } = input;
+  if (!retry || hasActed(input)) return hypotheses;
+  const loop = hypotheses.find(({ assessment: { downSince } }) => downSince && msBetween(downSince, retry.at) > 0);
+  const dead = hypotheses.find(
+    ({ suspect: { cause, repair } }) =>
+      repair && cause.class === 'process-dead' && cause.target === loop?.suspect.cause.target,
+  );
+  if (!loop || !dead) return hypotheses;
+  const { target } = loop.suspect.cause;
+  const reassess = ({ suspect }: ScoredCause<P>, part: Partial<ScoredCause<P>['assessment']>) => ({
+    suspect,
+    assessment: { ...loop.assessment, ...part },
+  });
+  return hypotheses.map((one) => {
+    if (one === dead)
+      return reassess(one, {
+        confidence: 0.8,
+        because: `${target} is down, and has not been started since ${retry.by} reported a change`,
+      });
+    if (one !== loop) return one;
+    return reassess(one, {
+      status: 'open',
+      confidence: 0.2,
+      because: `the last crash was before the change, so only another start can show whether ${target} still crashes`,
+    });
+  });
+}

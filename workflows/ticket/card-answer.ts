@@ -1,0 +1,93 @@
+import { ApplicationFailure, defineSignal, defineUpdate, patched, setHandler } from '@temporalio/workflow';
+import { getCardCode } from '../../src/domain/approval/card-code.js';
+import { UNNAMED_SENDER } from '../../src/domain/render/workflow-details.js';
+import { type CardAnswer, type Decision, MESSAGES } from '../contract.js';
+import {
+  type DecisionState,
+  handleDecisionSignal,
+  handleDecisionUpdate,
+  type IncomingDecision,
+  type Refusal,
+  recordIgnoredMessage,
+  toApplicationFailure,
+} from './decisions.js';
+import type { TicketRun } from './run.js';
+
+const WHERE_TO_LOOK = 'read the Current Details on the User Metadata tab';
+const MAX_TEXT_LENGTH = 2_000;
+
+/**
+ * Registers `approve` and `deny`, which are short forms of an unsigned `decide` for the Temporal UI. The updates have
+ * no validator, because a validator cannot show its refusal in the workflow's details.
+ *
+ * @param toIncoming - Adds the staleness check that every decision gets.
+ */
+export function registerCardAnswers(
+  run: TicketRun,
+  answers: DecisionState,
+  toIncoming: (decision: Decision) => IncomingDecision,
+): void {
+  for (const answer of [MESSAGES.approve, MESSAGES.deny]) {
+    const description = `Unsigned: ${answer} the pending plan. The data is the card code from the User Metadata tab.`;
+    const read = (data: unknown): Decision | Refusal => {
+      const result = toDecision(run, answer, data);
+      if ('code' in result)
+        recordIgnoredMessage(run, answers, { type: 'stale', message: answer, reason: result.message });
+      return result;
+    };
+    const handleSignal = (data: CardAnswer) => {
+      const decision = read(data);
+      // Earlier versions ignored a signal with this name.
+      if (!('code' in decision) && patched('card-codes')) handleDecisionSignal(run, answers, toIncoming(decision));
+    };
+    const handleUpdate = async (data: CardAnswer) => {
+      const decision = read(data);
+      if ('code' in decision) throw toApplicationFailure(decision);
+      try {
+        return await handleDecisionUpdate(run, answers, toIncoming(decision));
+      } catch (error) {
+        throw addAdvice(error);
+      }
+    };
+    setHandler(defineSignal<[CardAnswer]>(answer), handleSignal, { description });
+    setHandler(defineUpdate<string, [CardAnswer]>(answer), handleUpdate, { description });
+  }
+}
+
+function toDecision({ ticket }: TicketRun, answer: Decision['answer'], data: unknown): Decision | Refusal {
+  const { pending, phase } = ticket;
+  const fields: Partial<Record<string, unknown>> = typeof data === 'object' && data !== null ? data : { code: data };
+  const { code, by = UNNAMED_SENDER, note = '' } = fields;
+  if (!pending || phase !== 'awaiting-approval')
+    return {
+      code: 'MEDIC_DECIDE_NOTHING_PENDING',
+      message: `no plan is waiting for approval, because the ticket is ${phase}; ${WHERE_TO_LOOK}`,
+    };
+  if (!isShortText(code) || !isShortText(by) || !isShortText(note))
+    return {
+      code: 'MEDIC_DECIDE_SHAPE',
+      message: `the data must be the card code in double quotes, or {code, by, note} with at most ${MAX_TEXT_LENGTH} characters each; ${WHERE_TO_LOOK}`,
+    };
+  if (code.trim() !== getCardCode(pending))
+    return {
+      code: 'MEDIC_DECIDE_STALE',
+      message: `that is not the code of the current card; ${WHERE_TO_LOOK} again, and copy the code from there`,
+    };
+  return { proposal: pending.proposal.id, basisHash: pending.basisHash, answer, by, note };
+}
+
+const isShortText = (value: unknown): value is string => typeof value === 'string' && value.length <= MAX_TEXT_LENGTH;
+
+/** The Temporal UI shows only a failure's message, so the message must say what to do. */
+function addAdvice(error: unknown): unknown {
+  if (!(error instanceof ApplicationFailure)) return error;
+  const advice =
+    error.type === 'MEDIC_DECIDE_UNSIGNED'
+      ? "approve on Medic's web page or with `medic approve`, or paste a signed answer into the update `decide`"
+      : WHERE_TO_LOOK;
+  return ApplicationFailure.create({
+    type: error.type ?? undefined,
+    message: `${error.message}; ${advice}`,
+    nonRetryable: true,
+  });
+}

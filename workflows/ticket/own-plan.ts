@@ -1,0 +1,68 @@
+import { uuid4, workflowInfo } from '@temporalio/workflow';
+import { type Amendment, describeAmendment } from '../../src/domain/approval/amendment.js';
+import { getSupportedHypothesis } from '../../src/domain/diagnosis/hypotheses.js';
+import { resetIdleTurns } from '../../src/domain/diagnosis/progress.js';
+import { hypothesisId, proposalId } from '../../src/domain/ids.js';
+import { getTicketTarget, type Ticket } from '../../src/domain/ticket/ticket.js';
+import type { TicketStatus } from '../contract.js';
+import type { PendingAmendment } from './amend-update.js';
+import { authoriseAmendment } from './authorise-amendment.js';
+import type { Refusal } from './decisions.js';
+import type { Inbox } from './messages.js';
+import { createPendingProposal } from './pending.js';
+import type { TicketRun } from './run.js';
+
+/**
+ * Returns the values that a person's own plan must name, or `undefined` if the ticket does not accept one. They change
+ * with every proposal, so a signed plan can be submitted only once.
+ */
+export const getOwnPlanSlot = ({ phase, errand, proposals }: Ticket): TicketStatus['ownPlan'] =>
+  phase === 'escalated' && !errand
+    ? { proposal: proposalId('none'), basisHash: `proposal-${proposals.length + 1}`, run: workflowInfo().runId }
+    : undefined;
+
+/** Returns the reason that an escalated ticket cannot take this plan now, or `null` if it can. */
+export function checkOwnPlan({ ticket, wish }: TicketRun, { proposal, basisHash, by }: Amendment): Refusal | null {
+  const slot = getOwnPlanSlot(ticket);
+  if (wish || ticket.retryRequest || proposal !== slot?.proposal || basisHash !== slot.basisHash)
+    return { code: 'MEDIC_DECIDE_STALE', message: 'the ticket has changed; check it and send the plan again' };
+  if (!ticket.taken || ticket.taken.by === by) return null;
+  return {
+    code: 'MEDIC_DECIDE_NOT_ALLOWED',
+    message: `only ${ticket.taken.by}, who took over ${ticket.id}, can send a plan; take it over yourself first`,
+  };
+}
+
+/** Turns a person's plan for an escalated ticket into a proposal, if that person may send one. */
+export async function proposeOwnPlan(run: TicketRun, inbox: Inbox, amendment: PendingAmendment): Promise<void> {
+  if ((await authoriseAmendment(run, inbox)) === 'waiting') return;
+  const refusal = checkOwnPlan(run, amendment.asked);
+  if (refusal) {
+    amendment.answer = refusal;
+    inbox.amendment = null;
+    return;
+  }
+  const { asked, signed } = amendment;
+  const { by, note, steps } = asked;
+  const { board, proposals, turn, progress, subject } = run.ticket;
+  const diagnosis = getSupportedHypothesis(board);
+  const cause = diagnosis?.cause ?? {
+    class: 'other',
+    target: getTicketTarget(run.ticket) ?? steps[0]?.target ?? subject,
+  };
+  const number = proposals.length + 1;
+  const text = describeAmendment(asked);
+  const grounds = { hypothesis: diagnosis?.id ?? hypothesisId(0), cause, evidence: diagnosis?.for ?? [] };
+  const proposal = { id: proposalId(uuid4()), number, at: run.now(), turn, ...text, ...grounds, by, signed, steps: [] };
+  amendment.isProposed = true;
+  run.updateState({
+    proposals: [
+      ...proposals,
+      { number, title: text.title, by, cause, ruling: null, end: null, note: '', isOwnPlan: true },
+    ],
+    pending: { ...createPendingProposal(proposal, steps), isNewOwnPlan: true },
+    progress: resetIdleTurns(progress),
+  });
+  run.recordEvent({ type: 'planned', proposal: number, by, note, signed });
+  run.transition('planned', `#${number} was sent by ${by}: ${note}`);
+}

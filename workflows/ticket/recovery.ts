@@ -1,0 +1,81 @@
+import { getSupportedHypothesis } from '../../src/domain/diagnosis/hypotheses.js';
+import { msBetween } from '../../src/domain/ids.js';
+import {
+  describeManualFix,
+  getLastDiagnosis,
+  getLastRecovery,
+  getManualWork,
+  mayBeFixedByHand,
+} from '../../src/domain/ticket/manual-fix.js';
+import { getTicketTarget } from '../../src/domain/ticket/ticket.js';
+import { getCheckScope, listTicketTargets } from '../../src/domain/ticket/ticket-scope.js';
+import { queryActivities } from '../activity-options.js';
+import { escalate, returnToPerson } from './escalate.js';
+import type { TicketRun } from './run.js';
+import { collectSamples, type SampledVerification } from './sampling.js';
+
+/** Checks whether all violations have cleared after a person worked on the fault. */
+export const looksFixedByHand = (run: TicketRun): boolean =>
+  run.ticket.violations.length === 0 && mayBeFixedByHand(run.ticket, run.now());
+
+/** Starts the verification of a recovery that no repair by Medic explains. */
+export function startRecoveryCheck(run: TicketRun): void {
+  const work = getManualWork(run.ticket, run.now());
+  run.transition(
+    'recoveredWithoutRepair',
+    work ? `the failing checks pass after the work of ${work.by}` : 'the failing checks pass again',
+  );
+}
+
+/** Returns the phase from which the current verification started, or `null` if it verifies a repair by Medic. */
+export function getRecoveryCheckOrigin({ ticket }: TicketRun): string | null {
+  const moved = ticket.trail.events.findLast(({ type }) => type === 'moved');
+  return moved?.type === 'moved' && moved.why === 'recoveredWithoutRepair' ? moved.from : null;
+}
+
+/**
+ * Verifies a recovery from repeated samples, and closes the ticket without crediting a repair by Medic. Nothing is
+ * rolled back if it fails: the ticket goes back to what it was doing.
+ */
+export async function verifyRecovery(run: TicketRun): Promise<void> {
+  const started = run.now();
+  const work = getManualWork(run.ticket, started);
+  const recoveredAt = getLastRecovery(run.ticket);
+  const board = getLastDiagnosis(run.ticket);
+  const { id: ticket, subject } = run.ticket;
+  const cause = getSupportedHypothesis(board)?.cause ?? {
+    class: 'other',
+    target: getTicketTarget(run.ticket) ?? subject,
+  };
+  const concern = { targets: listTicketTargets(run.ticket), before: [], ...getCheckScope(run.ticket) };
+  const verification = await collectSamples(run, {
+    isCauseOptional: true,
+    endsAtFirstFailure: true,
+    takeSample: (number) =>
+      queryActivities.sample.executeWithOptions({ summary: `recovery sample ${number}` }, [
+        { ticket, cause, since: started, concern, withoutRepair: true },
+      ]),
+  });
+  if (!verification) return;
+  const { result, reason, causeGone } = verification;
+  run.recordEvent({ type: 'proof', result, reason, overMs: msBetween(started, run.now()), withoutRepair: true });
+  if (result !== 'healthy') {
+    run.updateState({ failedRecovery: recoveredAt });
+    return handleRelapse(run, verification);
+  }
+  run.updateState({ proof: { result, causeGone, at: run.now() }, board, brief: null, taken: undefined });
+  if (!work)
+    return run.transition(
+      'recoveryProven',
+      'the service recovered after the escalation, and it is not known what fixed it',
+    );
+  run.updateState({ fixedBy: work });
+  run.recordEvent({ type: 'fixed', by: work.by, note: work.note });
+  run.transition('fixedByHand', describeManualFix(work));
+}
+
+async function handleRelapse(run: TicketRun, { reason, samples }: SampledVerification): Promise<void> {
+  if (getRecoveryCheckOrigin(run) === 'escalated') return returnToPerson(run);
+  if (samples.at(-1)?.healthy === 'no') return run.transition('notBetter', reason);
+  await escalate(run, `the recovery could not be verified: ${reason}`);
+}

@@ -1,0 +1,46 @@
+import { patched, upsertSearchAttributes } from '@temporalio/workflow';
+import { UNNAMED_SENDER } from '../../src/domain/render/workflow-details.js';
+import type { Limits } from '../../src/domain/ticket/limits.js';
+import { recordManualWork } from '../../src/domain/ticket/manual-fix.js';
+import { getRetryRefusal, startOver } from '../../src/domain/ticket/retry.js';
+import { buildCommonStatus } from '../../src/domain/ticket/status.js';
+import type { Retry } from '../contract.js';
+import { ATTRIBUTES } from '../ticket-start.js';
+import { type DecisionState, recordIgnoredMessage } from './decisions.js';
+import { dropProposal } from './pending.js';
+import type { TicketRun } from './run.js';
+
+/** Records a retry for the main loop. Retries that arrive before the loop acts on them count as one. */
+export function requestRetry(run: TicketRun, answers: DecisionState, data: unknown): void {
+  // Earlier versions ignored a signal with this name.
+  if (!patched('retry-starts-over')) return;
+  const reject = (reason: string) => recordIgnoredMessage(run, answers, { type: 'stale', message: 'retry', reason });
+  const fields: Partial<Record<keyof Retry, unknown>> = typeof data === 'object' ? { ...data } : { text: data };
+  const { by = UNNAMED_SENDER, text = '' } = fields;
+  if (typeof by !== 'string' || typeof text !== 'string')
+    return reject('the data must be empty, or have the form `{"by":"NAME","text":"TEXT"}`');
+  const owner = run.wish?.kind === 'take' ? run.wish : run.ticket.taken;
+  const refusal = getRetryRefusal({ ...buildCommonStatus(run.ticket), taken: owner }, { by, text });
+  if (refusal) return reject(refusal.message);
+  const { retryRequest, phase } = run.ticket;
+  run.updateState({ retryRequest: { by, note: text || (retryRequest?.note ?? ''), during: phase } });
+}
+
+/** Withdraws the pending proposal, discards the evidence and the diagnosis, and starts a new investigation. */
+export function applyRetry(run: TicketRun, allowance: Limits): void {
+  const { retryRequest, pending } = run.ticket;
+  if (!retryRequest) return;
+  const { by, note } = retryRequest;
+  const work = { by, note, at: run.now() };
+  const withdrawal = { end: 'expired', note: `the proposal was withdrawn because of a retry by ${by}` } as const;
+  if (pending) dropProposal(run, withdrawal);
+  // An amendment that policy has not accepted yet still holds the plan that it was to replace.
+  if (pending?.amends) {
+    run.updateState({ pending: pending.amends });
+    dropProposal(run, withdrawal);
+  }
+  run.recordEvent({ type: 'retry', by, note, lastEvidence: run.ticket.evidence.at(-1)?.id ?? null });
+  run.updateState({ ...recordManualWork(run.ticket, work), ...startOver(run.ticket, work, allowance) });
+  upsertSearchAttributes([{ key: ATTRIBUTES.cause, value: null }]);
+  run.transition('retried', `${by} asked Medic to look again`);
+}

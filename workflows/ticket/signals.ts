@@ -1,0 +1,44 @@
+import { defineSignal, patched, setDefaultSignalHandler, setHandler } from '@temporalio/workflow';
+import { type DecisionState, recordIgnoredMessage } from './decisions.js';
+import type { TicketRun } from './run.js';
+
+interface SignalDefinition<T> {
+  readonly name: string;
+  /** The Temporal UI shows this text, followed by the example, in its list of signals. */
+  readonly description: string;
+  /** Valid data. Each of its fields is required, and must be a string. */
+  readonly example: T;
+  readonly handle: (data: T) => void;
+}
+
+/**
+ * Registers a signal that people may write by hand. Malformed data is rejected and reported, because an exception in a
+ * signal handler would block the workflow forever.
+ */
+export function registerSignal<T extends object>(
+  run: TicketRun,
+  answers: DecisionState,
+  { name, description, example, handle }: SignalDefinition<T>,
+): void {
+  const exampleText = JSON.stringify(example);
+  const handleSignal = (data: T) => {
+    const isValid = Object.keys(example).every((field) => typeof Reflect.get(Object(data), field) === 'string');
+    if (isValid || !patched('malformed-signals-are-rejected')) return handle(data);
+    const reason = `the data must have the form \`${exampleText}\`; send the signal again`;
+    recordIgnoredMessage(run, answers, { type: 'stale', message: name, reason });
+  };
+  setHandler(defineSignal<[T]>(name), handleSignal, { description: `${description} Data: ${exampleText}` });
+}
+
+const MAX_NAME_LENGTH = 60;
+
+/** Reports signals with an unknown name. Call it last, because it receives every signal that has no handler yet. */
+export function rejectUnknownSignals(run: TicketRun, answers: DecisionState): void {
+  setDefaultSignalHandler((name) =>
+    recordIgnoredMessage(run, answers, {
+      type: 'stale',
+      message: name.slice(0, MAX_NAME_LENGTH),
+      reason: 'a ticket has no signal with this name; choose one from the list',
+    }),
+  );
+}
