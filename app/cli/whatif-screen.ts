@@ -1,7 +1,6 @@
 import { formatCountWithNoun } from '../../src/domain/render/format-values.js';
 import { renderTimelineEvent } from '../../src/domain/render/narrative.js';
 import type { TimelineEvent } from '../../src/domain/ticket/timeline.js';
-import { WHAT_IF_AUTHOR } from '../replay/whatif/responder.js';
 import type { WhatIfResult } from '../replay/whatif/what-if.js';
 import { printNarrative } from './narrative-printer.js';
 import { formatTag, printLine, printParagraph } from './paragraph.js';
@@ -46,8 +45,6 @@ const describeServiceAccess = ({ liveQueries }: WhatIfResult): string =>
 function describeDivergence({ divergence, end, now }: WhatIfResult): string {
   if (divergence) return 'diverges from the recording';
   if (end === 'stopped') return 'matched the recording until the replay stopped';
-  if (now.some((event) => event.type === 'hint' && event.by === WHAT_IF_AUTHOR))
-    return 'takes the same steps with the hint';
   return now.length > 0 ? 'takes the same steps, with different wording' : 'matches the recording';
 }
 

@@ -1,6 +1,8 @@
 import { randomUUID } from 'node:crypto';
+import { setMaxListeners } from 'node:events';
 import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
+import { getSubjectContext } from '../../activities/subject-context.js';
 import { loadAgent } from '../../src/config/agent.js';
 import { loadPolicy } from '../../src/config/policy.js';
 import { MedicError } from '../../src/domain/errors.js';
@@ -89,7 +91,11 @@ async function withLiveQueries<T>(
     { home: options.home, configFile: resolveConfigFile(options.config), warn: screen.err },
     (inquiry) => {
       const subject = resolveSubject(inquiry, { subject: recording.input.filing.subject, text: '' });
-      const discover = once(() => inquiry.observeState(subject));
+      const { observer } = getSubjectContext(inquiry.subjectContexts, subject);
+      const { signal } = new AbortController();
+      // One observation attaches about a dozen requests to its signal, which Node would report as a leak.
+      setMaxListeners(0, signal);
+      const discover = once(() => observer.observe('placement', signal));
       return use(async (call) => {
         // A query can name a node only after the cluster's members have been discovered.
         await discover();

@@ -303,7 +303,7 @@ class Playback {
       recorded: `${decision.answer} by ${decision.by}`,
       now: answer,
     };
-    return [encodePayload({ ...decision, ...buildWhatIfDecision(answer) }) as T];
+    return [encodePayload({ ...decision, signature: undefined, ...buildWhatIfDecision(answer) }) as T];
   }
 
   /** Records a divergence if the pending proposal was never answered in the recording but the what-if answers it. */

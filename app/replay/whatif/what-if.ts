@@ -6,7 +6,7 @@ import { type PlaybackOptions, type PlaybackResult, playRecording } from './play
 import { createRecordedResponder, type ResponderDeps } from './recorded-responder.js';
 import { getServiceType, type Recording } from './recording.js';
 import { replaceEvidence } from './replace-evidence.js';
-import type { ActivityResponder } from './responder.js';
+import { type ActivityResponder, WHAT_IF_AUTHOR } from './responder.js';
 import type { SandboxFactory } from './sandbox.js';
 import { createTurnReasoner, type TurnReasonerOptions } from './turn-reasoner.js';
 import { answerUnrecordedQuery, type LiveQuery } from './unrecorded-query.js';
@@ -112,15 +112,22 @@ async function playAndCollectEvents(
   return { events, end };
 }
 
-/** Checks whether an event describes the incident itself. Events that only say where files were written do not. */
-const isNarrativeEvent = ({ type }: TimelineEvent): boolean => type !== 'archived' && type !== 'drafted';
+/**
+ * Checks whether an event describes the incident itself. Events that only say where files were written do not, and
+ * neither does the what-if run's own hint.
+ */
+const isNarrativeEvent = (event: TimelineEvent): boolean =>
+  event.type === 'hint' ? event.by !== WHAT_IF_AUTHOR : event.type !== 'archived' && event.type !== 'drafted';
+
+/** Serialises an event without its sequence number, which an added hint shifts. */
+const toComparable = (event: TimelineEvent | undefined): string => toCanonicalJson({ ...event, seq: 0 });
 
 function splitAtDivergence(was: readonly TimelineEvent[], is: readonly TimelineEvent[], turn: number) {
   const from = Math.max(
     0,
     was.findIndex((event) => event.type === 'turn' && event.turn === turn),
   );
-  const differs = is.findIndex((event, i) => toCanonicalJson(event) !== toCanonicalJson(was[i] ?? null));
+  const differs = is.findIndex((event, i) => toComparable(event) !== toComparable(was[i]));
   const end = differs === -1 ? Math.min(is.length, was.length) : differs;
   return { common: is.slice(from, end), recorded: was.slice(Math.max(from, end)), now: is.slice(Math.max(from, end)) };
 }

@@ -3,15 +3,19 @@ import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from '@jest/globals';
 import { runWhatIfCommand, type WhatIfCommandOptions } from '../../../app/cli/whatif.js';
 import { workflowBundlePath } from '../../../app/replay/replay.js';
+import { readRecording } from '../../../app/replay/whatif/recording.js';
 import { createSandboxFactory } from '../../../app/replay/whatif/sandbox.js';
-import { instant, ticketId } from '../../../src/domain/ids.js';
+import type { WhatIfResult } from '../../../app/replay/whatif/what-if.js';
+import { evidenceId, instant, ticketId } from '../../../src/domain/ids.js';
 import { createArchive } from '../../../src/evidence/archive.js';
 import { packBundle } from '../../../src/evidence/bundle.js';
 import { createFileStore } from '../../../src/evidence/file-store.js';
 import { packageRoot } from '../../../src/util/package-root.js';
 import { withHome } from '../../src/evidence/home.js';
-import { buildKilledStoreRecord, type KilledStoreRecord } from '../../support/killed-record.js';
+import { buildKilledStatus, healthy, REFUSED, withStore } from '../../subjects/tikv/states.js';
+import { buildKilledStoreRecord, type KilledStoreRecord, serializeStateAt } from '../../support/killed-record.js';
 import { buildArchivedTicket } from '../../support/killed-store.js';
+import { withRecordedPds } from '../../support/recorded-pd.js';
 import { createMockScreen } from './mock-screen.js';
 
 let record: KilledStoreRecord;
@@ -111,6 +115,53 @@ describe('medic whatif', () => {
         message: expect.stringContaining('only the archive of'),
       });
     }));
+});
+
+describe('medic whatif with queries that were not recorded', () => {
+  const startPd = withRecordedPds();
+
+  /** Replaces the cluster state with one that makes the rules ask PD a question that the ticket never asked. */
+  const runWithOtherStoreDown = (live: boolean) =>
+    withHome(async (home) => {
+      await storeTicket(home);
+      const pd = await startPd();
+      const [config, file] = [join(home, 'medic.yaml'), join(home, 'state.json')];
+      const subject = {
+        name: 'tikv',
+        type: 'tikv',
+        environment: 'test',
+        autonomy: 'observe',
+        pd: { endpoints: [pd.members[0]?.clientUrl] },
+      };
+      await writeFile(config, JSON.stringify({ version: 1, subjects: [subject] }));
+      const at = readRecording(record).facts.findLast(({ name }) => name === 'lookAtPicture')?.askedAt ?? 0;
+      const state = withStore(healthy(), 'tikv-1', { reach: REFUSED, witness: buildKilledStatus() });
+      await writeFile(file, serializeStateAt(state, at));
+      const set = [{ evidence: evidenceId(7), file }];
+      const { out } = await asked(home, 'tikv/1', { at: 2, set, live, config, json: true });
+      const result: WhatIfResult = JSON.parse(out.join('\n')).value;
+      const queries = result.now.flatMap((event) => (event.type === 'looked' ? event.evidence : []));
+      return { result, queries, requests: pd.requestCount() };
+    });
+
+  it('leaves the service alone, and cites no unknown result for or against a cause', async () => {
+    const { result, queries, requests } = await runWithOtherStoreDown(false);
+    const unknown = queries.filter(({ failure }) => failure?.includes('not recorded'));
+    expect(unknown.map(({ call }) => call)).toContainEqual(expect.objectContaining({ api: 'pd' }));
+    const hypotheses = result.now.flatMap((event) => (event.type === 'thought' ? event.board : []));
+    const cited = hypotheses.flatMap((each) => [...each.for, ...each.against]);
+    expect(unknown.filter(({ id }) => cited.includes(id))).toEqual([]);
+    expect(requests).toBe(0);
+  });
+
+  it('fetches them from the service with --live', async () => {
+    const { result, queries } = await runWithOtherStoreDown(true);
+    expect(result.liveQueries).toBeGreaterThan(0);
+    const live = queries.filter(({ at }) => Date.parse(at) > performance.timeOrigin);
+    expect(live).toContainEqual(
+      expect.objectContaining({ exit: expect.any(Number), call: expect.objectContaining({ api: 'pd' }) }),
+    );
+  });
 });
 
 describe('a ticket exported by an older version', () => {

@@ -45,12 +45,15 @@ afterEach(async () => {
   lamp.close();
 });
 
+const openTickets = () =>
+  createTicketRepository({ client: temporal.client, archive: createArchive({ home: setup.home }) });
+
 async function connect(): Promise<SlackConnector> {
   const { client } = temporal;
   const connector = startSlackConnector({
     getConfig: async () => ({ slack: setup.app, authority: lamp.authority }),
     client,
-    tickets: createTicketRepository({ client, archive: createArchive({ home: setup.home }) }),
+    tickets: openTickets(),
     objects: openFolder(setup.home),
     env: ENV,
     log: { info: () => {}, warn: (message: unknown) => void warnings.push(message) },
@@ -184,8 +187,8 @@ describe('a reply in the thread', () => {
 });
 
 describe('the connector', () => {
-  it('reconnects when Slack asks it to and after an outage, and removes the buttons when a ticket ends elsewhere', () =>
-    withThread(async ({ ticket, id, connector, first, approve }) => {
+  it('reconnects when Slack asks it to and after an outage, and follows a ticket that is answered elsewhere', () =>
+    withThread(async ({ ticket, id, first, approve }) => {
       const { sockets } = setup.slack;
       const replace = async (close: (socket: (typeof sockets)[number]) => void) => {
         const [old] = sockets;
@@ -199,9 +202,15 @@ describe('the connector', () => {
       setup.slack.fail('chat.postEphemeral', 'rate-limit');
       expect(await click('U0MAX', first, approve)).toContain('MEDIC_DECIDE_NOT_ALLOWED');
 
+      await connectors.pop()?.close();
+      await ticket.signal(MESSAGES.take, { by: 'ana', reason: 'mine' });
+      const tickets = openTickets();
+      await until('the takeover', async () => (await tickets.listRunning()).find((row) => row.ticket === id)?.taken);
+      const restarted = await connect();
+      await waitForText(first, 'TAKEN OVER');
       await ticket.signal(MESSAGES.abort, { by: 'ana', reason: 'enough' });
       await ticket.result();
-      connector.onTicketEvent(id, { type: 'closed' });
+      restarted.onTicketEvent(id, { type: 'closed' });
       await waitForText(first, 'ABORTED');
       expect(listButtons(first)).toEqual([]);
     }));

@@ -129,6 +129,14 @@ describe('an update of the first message', () => {
     expect(getShownText(getFirst())).toContain('RESOLVED');
   });
 
+  it('does not hold up replies if someone deleted the message', async () => {
+    await deliver('filed');
+    setup.slack.messages.length = 0;
+    ticket = RESOLVED_TICKET;
+    expect(await deliver('closed')).toMatchObject({ outcome: 'delivered' });
+    expect(setup.slack.messages).toMatchObject([{ text: 'tikv/7 closed' }]);
+  });
+
   it('merges a burst of changes, and is retried after a failure', async () => {
     await deliver('filed');
     const before = countCalls('chat.update');

@@ -227,8 +227,8 @@ describe('a what-if run with a different reasoner', () => {
   });
 
   it('says that the rules cannot interpret a hint', async () => {
-    const { divergence, end, notes } = await run({ turn: 1, hint: 'leave it down' });
-    expect({ divergence, end }).toEqual({ divergence: null, end: 'closed' });
+    const { divergence, end, now, notes } = await run({ turn: 1, hint: 'leave it down' });
+    expect({ divergence, end, now }).toEqual({ divergence: null, end: 'closed', now: [] });
     expect(notes).toEqual([expect.stringContaining('the rules cannot interpret a hint')]);
   });
 

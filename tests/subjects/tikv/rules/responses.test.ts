@@ -1,0 +1,20 @@
+import { describe, expect, it } from '@jest/globals';
+import { NOT_AVAILABLE } from '../../../../src/domain/diagnosis/evidence.js';
+import { evidenceId } from '../../../../src/domain/ids.js';
+import { getStatusPortReport, type TikvFacts } from '../../../../subjects/tikv/rules/responses.js';
+import { evidence } from '../../../workflows/ticket-double.js';
+
+function report(failure: string) {
+  const getResponse: TikvFacts['getResponse'] = () => ({
+    evidence: evidence(evidenceId(4), { exit: null, failure }),
+    body: '',
+  });
+  return getStatusPortReport({ getResponse } as TikvFacts, 'tikv-0');
+}
+
+describe("the report on a store's status port", () => {
+  it('is unknown, not broken, if the query could not be made', () => {
+    expect(report('connection refused')).toMatchObject({ id: 'e4', value: { kind: 'refused' } });
+    expect(report(`${NOT_AVAILABLE}this query was not recorded`)).toMatchObject({ id: null, value: null });
+  });
+});
