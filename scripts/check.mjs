@@ -16,6 +16,7 @@ const CHECKS = {
   'biome: format and lint': createToolCheck('@biomejs/biome', 'biome', ['check', '--error-on-warnings', '.']),
   'eslint: type-aware rules': createToolCheck('eslint', 'eslint', ['--max-warnings', '0', '.']),
   'tsc: types': createToolCheck('typescript-7', 'tsc', ['-p', 'tsconfig.json']),
+  'tsc: types of the browser scripts': createToolCheck('typescript-7', 'tsc', ['-p', 'app/web/assets']),
   'dependency-cruiser: import rules': checkBoundaries,
   'knip: dead code and dependencies': createToolCheck('knip', 'knip', ['--no-progress']),
 };

@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import { ticketWorkflowId } from '../../src/domain/ids.js';
 import { formatCountWithNoun, formatMsAsSeconds } from '../../src/domain/render/format-values.js';
 import type { RunningMedic } from '../instance/bring-up.js';
+import { getPageUrl } from '../web/links.js';
 import { type DemoSummary, hasDemoPassed } from './demo-summary.js';
 import { formatCliCommand } from './format-command.js';
 import { printParagraph } from './paragraph.js';
@@ -36,13 +37,13 @@ export interface DemoResult {
   readonly summary: DemoSummary;
   /** The handoff summary, or `null` if the ticket was not escalated. */
   readonly brief: string | null;
-  readonly running: Pick<RunningMedic, 'home' | 'uiUrl' | 'metricsUrl'>;
+  readonly running: Pick<RunningMedic, 'home' | 'uiUrl' | 'webUrl' | 'metricsUrl'>;
   /** The home directory as the user typed it. */
   readonly home: string;
 }
 
 /**
- * Prints the demo's verdict, statistics and next steps. Links to the Temporal UI and the metrics are shown only on a
+ * Prints the demo's verdict, statistics and next steps. Links to the web page, the Temporal UI and the metrics are shown only on a
  * terminal, where the demo keeps running.
  */
 export function printDemoResult({ summary, brief, running, home }: DemoResult, screen: Screen): void {
@@ -55,6 +56,7 @@ export function printDemoResult({ summary, brief, running, home }: DemoResult, s
   if (ticket) printLine('report', join(running.home, 'tickets', `${ticket.replace('/', '-')}.md`));
   if (ticket) printLine('read', formatCliCommand(`timeline ${ticket}`, home));
   if (!screen.isTty) return;
+  if (running.webUrl) printLine('web', getPageUrl(running.webUrl, ticket));
   if (ticket) {
     const workflow = encodeURIComponent(ticketWorkflowId(ticket));
     printLine('workflow', `${running.uiUrl}/namespaces/default/workflows/${workflow}`);

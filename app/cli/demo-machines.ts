@@ -1,5 +1,6 @@
 import { resolve } from 'node:path';
 import type { LabSubjectType } from '../../chaos/lab-type.js';
+import { DEFAULT_WEB_CONFIG } from '../../src/config/web.js';
 import { MedicError } from '../../src/domain/errors.js';
 import { formatMsAsSeconds } from '../../src/domain/render/format-values.js';
 import { loadMedicConfig } from '../config/medic.js';
@@ -12,7 +13,7 @@ import { machinesDir } from './lab-dir.js';
 import { loadMachinesType, type MachinesCliOptions, startMachines } from './lab-machines.js';
 
 /** The parts of a running Medic that a demo needs, for any kind of lab. */
-export type RunningDemo = Pick<RunningMedic, 'home' | 'client' | 'labDir' | 'uiUrl' | 'metricsUrl' | 'stop'>;
+export type RunningDemo = Pick<RunningMedic, 'home' | 'client' | 'labDir' | 'uiUrl' | 'webUrl' | 'metricsUrl' | 'stop'>;
 
 export interface MachineDemoOptions extends MachinesCliOptions {
   readonly reasoner: WorkerSettings['reasoner'];
@@ -58,6 +59,7 @@ export async function startMachineDemo(
       profile,
       reasoner: options.reasoner,
       subjects: (await loadMedicConfig(configFile)).subjects.map((subject) => ({ ...subject, ...own })),
+      web: DEFAULT_WEB_CONFIG,
       ports: { temporal: options.temporalPort, ui: options.uiPort, metrics: options.metricsPort },
       report: (event) => printLine('process', describeChildEvent(event)),
     });

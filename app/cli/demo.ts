@@ -5,6 +5,7 @@ import { openChaosJournal } from '../../chaos/journal.js';
 import { getLabType, LAB_TYPES } from '../../chaos/labs.js';
 import { type ExpectedOutcome, TYPED_CHANGES } from '../../chaos/protocol.js';
 import { injectFault } from '../../chaos/run.js';
+import { DEFAULT_WEB_CONFIG } from '../../src/config/web.js';
 import { ticketWorkflowId } from '../../src/domain/ids.js';
 import type { ProfileName } from '../../src/domain/profile.js';
 import { formatMsAsSeconds } from '../../src/domain/render/format-values.js';
@@ -78,6 +79,7 @@ export async function demo(
   const signals = stopOnSignals(screen, () => running && stopDemo(running, screen));
   try {
     running = await withOverloadHint(startDemo(options, createLinePrinter(screen)));
+    if (running.webUrl) createLinePrinter(screen)('web', running.webUrl);
     warnWhenBusy(running, createLinePrinter(screen));
     const ended = await withOverloadHint(runFault(options, running, screen));
     printDemoResult({ ...ended, running, home: options.home }, screen);
@@ -129,6 +131,7 @@ async function startDemo(options: DemoOptions, printLine: LinePrinter): Promise<
     shape: { stores: options.stores, ...fault.wants },
     reasoner: options.reasoner,
     ...(options.knowledge !== undefined && { knowledgeDir: resolve(options.knowledge) }),
+    web: DEFAULT_WEB_CONFIG,
     ports: { temporal: options.temporalPort, ui: options.uiPort, metrics: options.metricsPort },
     report: (event) => printLine('process', describeChildEvent(event)),
   });

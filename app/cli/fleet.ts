@@ -4,6 +4,7 @@ import { formatMsAsSeconds } from '../../src/domain/render/format-values.js';
 import { getSubjectType } from '../../subjects/registry.js';
 import { allSettled } from '../client/all-settled.js';
 import { readTemporalEndpoint } from '../client/temporal-env.js';
+import { loadWebConfig } from '../config/medic.js';
 import type { FleetSubject } from '../config/subject.js';
 import { bringUpFleet, type FleetOptions, type RunningFleet } from '../instance/bring-up-fleet.js';
 import type { WorkerSettings } from '../worker/settings.js';
@@ -50,6 +51,7 @@ export async function runFleet(
     ...options,
     configFile,
     intake,
+    web: await loadWebConfig(configFile ?? null),
     subjects,
     temporal: readTemporalEndpoint(process.env),
     ports: { temporal: options.temporalPort, ui: options.uiPort, metrics: options.metricsPort },
@@ -62,6 +64,7 @@ export async function runFleet(
     `temporal ${running.address}${ui} · metrics ${running.metricsUrl}`,
     formatMsAsSeconds(performance.now() - began),
   );
+  if (running.webUrl) printLine('web', running.webUrl);
   printLine(
     'next',
     `${formatCliCommand('tickets', options.home)} · Ctrl-C stops the processes that this command started; tickets are kept`,

@@ -18,6 +18,7 @@ import { addPolicyCommands } from './commands/policy.js';
 import { addPromptCommands } from './commands/prompts.js';
 import { addReadOnlyCommands } from './commands/read-only.js';
 import { addSchemaCommand } from './commands/schema.js';
+import { addWebCommands } from './commands/web.js';
 import { addWhatIfCommands } from './commands/whatif.js';
 import { VERSION } from './version.js';
 
@@ -43,6 +44,8 @@ const GROUPS: Readonly<Record<string, readonly string[]>> = {
     'init',
     'doctor',
     'identity',
+    'passkey',
+    'token',
     'notify',
     'policy',
     'check',
@@ -105,6 +108,7 @@ export function createProgram(deps: CommandDeps): Command {
   addDecisionCommands(program, deps);
   addControlCommands(program, deps);
   addIdentityCommands(program, deps);
+  addWebCommands(program, deps);
   addMaintenanceCommands(program, deps);
   addLabCommands(program, deps);
   addChaosCommands(program, deps);

@@ -1,3 +1,4 @@
+import { createArchive } from '../../src/evidence/archive.js';
 import { resetTicket } from '../client/reset.js';
 import { getAuthorName } from './author.js';
 import { EXIT } from './exit-codes.js';
@@ -17,7 +18,8 @@ export const reset = (text: string, { home, turn, hint, by }: ResetOptions, scre
   withLiveSession(home, async ({ book, client }) => {
     const id = await book.resolve(text);
     const status = await book.status(id);
-    await resetTicket({ client, status, turn, hint: { by: getAuthorName(by), text: hint } });
+    const archive = createArchive({ home });
+    await resetTicket({ client, archive, status, turn, hint: { by: getAuthorName(by), text: hint } });
     screen.out(`${id} restarts from turn ${turn} with the current cluster state; earlier approvals no longer apply`);
     screen.err(formatCliCommand(`watch ${id}`, home));
     return EXIT.ok;

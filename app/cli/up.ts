@@ -1,7 +1,7 @@
 import { getLabType } from '../../chaos/labs.js';
 import type { ProfileName } from '../../src/domain/profile.js';
 import { formatMsAsSeconds } from '../../src/domain/render/format-values.js';
-import { loadMedicConfig } from '../config/medic.js';
+import { loadMedicConfig, loadWebConfig } from '../config/medic.js';
 import { bringUp, type RunningMedic } from '../instance/bring-up.js';
 import type { WorkerSettings } from '../worker/settings.js';
 import { chooseTimingProfile, warnWhenBusy, withOverloadHint } from './busy.js';
@@ -58,6 +58,7 @@ export async function up(options: UpOptions, screen: Screen): Promise<number> {
     reasoner: options.reasoner,
     configFile,
     intake,
+    web: await loadWebConfig(configFile),
     ports: { temporal: options.temporalPort, ui: options.uiPort, metrics: options.metricsPort },
     onUnhealthyLab: (problems) => printLine('lab', `unhealthy, starting anyway: ${problems.join('; ')}`),
     report: (event) => printLine('process', describeChildEvent(event)),
@@ -68,6 +69,7 @@ export async function up(options: UpOptions, screen: Screen): Promise<number> {
     `temporal ${running.address} · ui ${running.uiUrl} · lab (${kind.describe(running.labDir).kind}) · metrics ${running.metricsUrl}`,
     formatMsAsSeconds(performance.now() - began),
   );
+  if (running.webUrl) printLine('web', running.webUrl);
   warnWhenBusy(running, printLine);
   const next = ['tickets', `chaos inject ${kind.faults[0]?.name}`].map((commandText) =>
     formatCliCommand(commandText, options.home),

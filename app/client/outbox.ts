@@ -7,11 +7,14 @@ import {
 } from '../../src/domain/ticket/notification.js';
 import type { NoticeInput } from '../../workflows/activity-contract.js';
 import { getNoticeId, WORKFLOWS } from '../../workflows/contract.js';
+import { getPageUrl } from '../web/links.js';
 
 export interface OutboxOptions {
   readonly client: Client;
   readonly taskQueue: string;
   readonly targets: () => Promise<readonly NotifyTarget[]>;
+  /** Origin of the web page that notifications link to. If omitted, they have no link. */
+  readonly webUrl?: string;
 }
 
 /** Queues notifications. Each target is notified by its own workflow, which outlives this process. */
@@ -24,7 +27,7 @@ export interface Outbox {
   enqueue(notification: Omit<Notification, 'title' | 'next'> & { readonly to?: readonly string[] }): Promise<void>;
 }
 
-export function createOutbox({ client, taskQueue, targets }: OutboxOptions): Outbox {
+export function createOutbox({ client, taskQueue, targets, webUrl }: OutboxOptions): Outbox {
   async function start(input: NoticeInput): Promise<void> {
     const { notification, target } = input;
     try {
@@ -42,7 +45,12 @@ export function createOutbox({ client, taskQueue, targets }: OutboxOptions): Out
 
   return {
     async enqueue({ to, ...told }) {
-      const notification = { ...told, title: formatNotificationTitle(told), next: getSuggestedCommand(told) };
+      const notification = {
+        ...told,
+        title: formatNotificationTitle(told),
+        next: getSuggestedCommand(told),
+        ...(webUrl && { url: getPageUrl(webUrl, told.ticket) }),
+      };
       const listening = (await targets()).filter(({ name, on }) => (to ? to.includes(name) : on.includes(told.kind)));
       await Promise.all(listening.map(({ name }) => start({ notification, target: name })));
     },

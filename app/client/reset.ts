@@ -5,6 +5,7 @@ import proto from '@temporalio/proto';
 import { MedicError } from '../../src/domain/errors.js';
 import { getTicketSubject, ticketWorkflowId } from '../../src/domain/ids.js';
 import { isClosed, type Phase } from '../../src/domain/ticket/phases.js';
+import type { Archive } from '../../src/evidence/archive.js';
 import {
   getDispatcherId,
   type Hint,
@@ -13,6 +14,7 @@ import {
   type TicketStatus,
 } from '../../workflows/contract.js';
 import { getPreviousRunId, type History } from './history.js';
+import { snapshotOpenRun } from './run-snapshot.js';
 
 const { RESET_REAPPLY_EXCLUDE_TYPE_UPDATE: UPDATES, RESET_REAPPLY_EXCLUDE_TYPE_SIGNAL: SIGNALS } =
   proto.temporal.api.enums.v1.ResetReapplyExcludeType;
@@ -26,6 +28,8 @@ export interface ResetRequest {
   /** The turn to redo, starting from its observation of the cluster state. */
   readonly turn: number;
   readonly hint: Hint;
+  /** Receives the run that the reset ends, so that its answers and commands stay in the audit export. */
+  readonly archive?: Pick<Archive, 'saveEarlierRun'>;
 }
 
 /**
@@ -37,11 +41,13 @@ export interface ResetRequest {
  * @throws MedicError `MEDIC_RESET_ACTING` while the ticket is running a repair or rollback, or `MEDIC_RESET_TURN` if
  *   there is no such turn.
  */
-export async function resetTicket({ client, status, turn, hint }: ResetRequest): Promise<string> {
+export async function resetTicket({ client, status, turn, hint, archive }: ResetRequest): Promise<string> {
   const { ticket, phase } = status;
   if (ACTION_PHASES.includes(phase)) throw new MedicError('MEDIC_RESET_ACTING', `${ticket} is ${phase}`);
   const workflowId = ticketWorkflowId(ticket);
   const point = await findResetPoint(client, workflowId, turn);
+  const replaced = archive && (await snapshotOpenRun(client, ticket));
+  if (replaced) await archive.saveEarlierRun(replaced);
   const wasClosed = isClosed(phase as Phase) || point.isEarlier;
   if (!wasClosed) await client.workflow.getHandle(workflowId).signal(MESSAGES.hint, hint);
   const { runId } = await client.workflowService.resetWorkflowExecution({

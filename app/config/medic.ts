@@ -14,6 +14,7 @@ import { AUTHORITY, checkPeople, toAuthority } from '../../src/config/people.js'
 import { checkSlackApp, SlackApp, type SlackAppConfig } from '../../src/config/slack.js';
 import { Tools, type ToolsConfig } from '../../src/config/tools.js';
 import { checkEscalationTargets, toWaitsConfig, Waits, type WaitsConfig } from '../../src/config/waits.js';
+import { DEFAULT_WEB_CONFIG, Web, type WebConfig } from '../../src/config/web.js';
 import { parseYaml, readConfigText } from '../../src/config/yaml-file.js';
 import type { YamlText } from '../../src/config/yaml-source.js';
 import type { DeployRule } from '../../src/domain/agents/deploy-rule.js';
@@ -42,6 +43,7 @@ export const buildMedicConfigSchema = () =>
       knowledge: KnowledgeConfigSchema,
       tools: Tools.optional(),
       deploys: Deploys,
+      web: Web,
       // Top-level `sources` and `checks`. They apply to the lab, which is monitored if there are no subjects.
       ...CHECK_FIELDS,
     })
@@ -70,6 +72,8 @@ export interface MedicConfig {
   readonly tools?: ToolsConfig;
   /** Objectives for verifying deploys. If omitted, there are none. */
   readonly deploys?: readonly DeployRule[];
+  /** Settings of the web page and the HTTP API. If omitted, the defaults apply. */
+  readonly web?: WebConfig;
   /** Warnings about settings that were accepted but should be rewritten or removed. */
   readonly warnings?: readonly string[];
 }
@@ -89,6 +93,10 @@ export async function loadMedicConfig(path: string | null, known: KnownNames = {
   await loadConfigModules(text);
   return parseMedicConfig(text, known);
 }
+
+/** Loads the settings of the web page, which is served unless medic.yaml turns it off. */
+export const loadWebConfig = async (path: string | null): Promise<WebConfig> =>
+  (await loadMedicConfig(path)).web ?? DEFAULT_WEB_CONFIG;
 
 /**
  * Parses the text of a medic.yaml. File paths are resolved relative to the folder of `path`. Throws `MEDIC_CONFIG_*`.
@@ -115,6 +123,7 @@ export function parseMedicConfig(text: YamlText, known: KnownNames = {}): MedicC
     ...(knowledge ? { knowledge } : {}),
     ...(tools ? { tools } : {}),
     ...(deploys ? { deploys } : {}),
+    ...(value.web ? { web: value.web } : {}),
     ...(warnings.length > 0 ? { warnings } : {}),
   };
 }

@@ -13,6 +13,7 @@ import { ensureSearchAttributes } from './search-attributes.js';
 import { assertHomeNotShared } from './shared-home.js';
 import { NAMESPACE, type Ports, startTemporal } from './start-temporal.js';
 import { buildWorkerSettings, startWorker, TASK_QUEUE } from './start-worker.js';
+import { claimWebSettings } from './web-settings.js';
 
 export interface FleetOptions extends InstanceOptions {
   readonly subjects: readonly FleetSubject[];
@@ -39,6 +40,8 @@ export interface RunningFleet {
   readonly address: string;
   /** `null` for an external Temporal cluster, whose UI address Medic does not know. */
   readonly uiUrl: string | null;
+  /** Omitted if there is no web page. */
+  readonly webUrl?: string;
   readonly metricsUrl: string;
   /** Stops all processes that this instance started, beginning with the worker. */
   readonly stop: () => Promise<void>;
@@ -61,6 +64,8 @@ async function startAll(options: FleetOptions, instanceHandle: InstanceHandle): 
     stage,
     metrics,
   });
+  const uiUrl = ui === null ? null : `http://127.0.0.1:${ui}`;
+  const web = await claimWebSettings(options.web, { home: instance.home, port }, uiUrl);
   await startWorker(supervisor, {
     stage,
     settings: buildWorkerSettings(options, {
@@ -70,15 +75,16 @@ async function startAll(options: FleetOptions, instanceHandle: InstanceHandle): 
       labDir: null,
       subjects: [...options.subjects],
       metricsPort: metrics,
+      web,
     }),
     env: options.workerEnv,
   });
-  const uiUrl = ui === null ? null : `http://127.0.0.1:${ui}`;
   instance.publish({
     ...temporal,
     taskQueuePrefix: TASK_QUEUE,
     ...(uiUrl === null ? {} : { uiUrl }),
     ...(options.labDir === undefined ? {} : { labDir: options.labDir }),
+    webUrl: web?.url,
     ports: { metrics },
     processes: supervisor.processes(),
   });
@@ -87,6 +93,7 @@ async function startAll(options: FleetOptions, instanceHandle: InstanceHandle): 
     client: connected.client,
     address: temporal.address,
     uiUrl,
+    webUrl: web?.url,
     metricsUrl: `http://127.0.0.1:${metrics}/metrics`,
     stop: async () => {
       await connected.connection.close();

@@ -18,6 +18,7 @@ import type { Supervisor } from './process/supervisor.js';
 import { assertHomeNotShared } from './shared-home.js';
 import { NAMESPACE, startTemporal } from './start-temporal.js';
 import { buildWorkerSettings, startWorker, TASK_QUEUE } from './start-worker.js';
+import { claimWebSettings } from './web-settings.js';
 
 export interface BringUpOptions extends InstanceOptions {
   readonly stage: Stage;
@@ -41,6 +42,8 @@ export interface RunningMedic {
   readonly lab: Lab;
   readonly labDir: string;
   readonly uiUrl: string;
+  /** Omitted if there is no web page. */
+  readonly webUrl?: string;
   readonly address: string;
   readonly metricsUrl: string;
   readonly processes: () => Record<string, number>;
@@ -78,6 +81,8 @@ async function startAll(
     ui: await port('--ui-port', 8233, options.ports.ui),
     metrics: await port('--metrics-port', 9464, options.ports.metrics),
   };
+  const uiUrl = `http://127.0.0.1:${ports.ui}`;
+  const web = await claimWebSettings(options.web, { home: instance.home, port }, uiUrl);
   // Prepare the folder only after the lock and ports are claimed, so that a failure to claim them leaves the previous
   // demo's data intact.
   const stage = prepareStage(instance.home, options.stage);
@@ -97,15 +102,16 @@ async function startAll(
       labDir,
       subjects: [],
       metricsPort: ports.metrics,
+      web,
     }),
     env: options.workerEnv,
   });
-  const uiUrl = `http://127.0.0.1:${ports.ui}`;
   instance.publish({
     address,
     namespace: NAMESPACE,
     taskQueuePrefix: TASK_QUEUE,
     uiUrl,
+    webUrl: web?.url,
     labDir,
     ports,
     processes: supervisor.processes(),
@@ -116,6 +122,7 @@ async function startAll(
     lab,
     labDir,
     uiUrl,
+    webUrl: web?.url,
     address,
     metricsUrl: `http://127.0.0.1:${ports.metrics}/metrics`,
     processes: supervisor.processes,

@@ -1,6 +1,7 @@
 import { mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { DEFAULT_INTAKE_PORT, type IntakeConfig } from '../../src/config/intake.js';
+import type { WebConfig } from '../../src/config/web.js';
 import { MedicError } from '../../src/domain/errors.js';
 import type { ProfileName } from '../../src/domain/profile.js';
 import type { ContentFiles } from '../config/content.js';
@@ -24,6 +25,8 @@ export interface InstanceOptions {
   readonly configFile?: string | null;
   /** Configuration of the alert intake. If omitted, no alerts are received. */
   readonly intake?: IntakeConfig;
+  /** Configuration of the web page. If omitted, there is no page. */
+  readonly web?: WebConfig;
   /**
    * Directory of runbooks and post-mortems, if medic.yaml does not set one. Defaults to `knowledge/` beside the
    * Temporal database.

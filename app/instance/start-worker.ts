@@ -30,9 +30,10 @@ export function buildWorkerSettings(
     readonly labDir: string | null;
     readonly subjects: WorkerSettings['subjects'];
     readonly metricsPort: number;
+    readonly web?: WorkerSettings['web'];
   },
 ): WorkerSettings {
-  const { home, stage, temporal, labDir, subjects, metricsPort } = where;
+  const { home, stage, temporal, labDir, subjects, metricsPort, web } = where;
   return {
     home,
     stateDir: stage,
@@ -48,6 +49,7 @@ export function buildWorkerSettings(
     intake: options.intake ?? null,
     knowledgeDir: options.knowledgeDir ?? join(stage, 'knowledge'),
     metricsPort,
+    web,
     ownPaths: listOwnPaths(home, options.configFile, subjects),
     waits: { ...DEFAULT_WAITS, ...options.waits },
   };

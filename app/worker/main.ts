@@ -98,7 +98,12 @@ const { subjectContexts, close: closeRooms } = await openSubjectContexts(setting
 }).catch(failStartup);
 metrics.registerSubjects(subjectContexts.keys());
 const getConfig = createConfigReloader({ file: settings.configFile, warn: (why) => log.error(why) });
-const outbox = createOutbox({ client, taskQueue: main, targets: async () => (await getConfig()).notify });
+const outbox = createOutbox({
+  client,
+  taskQueue: main,
+  targets: async () => (await getConfig()).notify,
+  webUrl: settings.web?.url,
+});
 const sharedStoreLocation = getSharedStoreLocation(settings.home);
 /** Checks that the shared store accepts writes. `undefined` if this is the only worker. */
 const store =
@@ -203,6 +208,25 @@ const mainWorker = await Worker.create({
   shutdownGraceTime: SHUTDOWN_GRACE_MS,
   shutdownForceTime: SHUTDOWN_GRACE_MS + 10_000,
 });
+// Imported lazily, so that a worker without a page does not load the web framework.
+const web =
+  settings.web &&
+  (await (
+    await import('../web/server.js')
+  )
+    .startWeb({
+      home: settings.home,
+      configFile: settings.configFile,
+      settings: settings.web,
+      client,
+      archive,
+      evidence,
+      subjectContexts,
+      secrets,
+      now,
+      warn: (why) => log.warn(why),
+    })
+    .catch(failStartup));
 const heartbeatMs = watchHeartbeatMs(subjectContexts.size);
 const coverage = new Map<string, Coverage>();
 const watchWorker = await Worker.create({
@@ -210,7 +234,10 @@ const watchWorker = await Worker.create({
   ...watchSlots(subjectContexts.size),
   maxHeartbeatThrottleInterval: 0.6 * heartbeatMs,
   taskQueue: watch,
-  activities: createWatchQueueActivities(activityDeps, coverage),
+  activities: createWatchQueueActivities(
+    { ...activityDeps, subjectContexts: web?.subjectContexts ?? subjectContexts },
+    coverage,
+  ),
 });
 const lists = await serveLists(settings.home, {
   running: createTicketRepository({ client, archive }).listRunning,
@@ -262,6 +289,7 @@ stopped.abort();
 await backgroundTasks;
 await slack?.close();
 await intake?.close();
+await web?.close();
 await lists.close();
 await server.close();
 stopPump();

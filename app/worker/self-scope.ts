@@ -10,9 +10,10 @@ export const buildSelfScope = ({
   ownPaths,
   address,
   metricsPort,
-}: Pick<WorkerSettings, 'ownPaths' | 'address' | 'metricsPort'>): SelfScope => ({
+  web,
+}: Pick<WorkerSettings, 'ownPaths' | 'address' | 'metricsPort' | 'web'>): SelfScope => ({
   paths: [...ownPaths, `/${JOURNAL_DIR}`],
-  endpoints: [address, `127.0.0.1:${metricsPort}`],
+  endpoints: [address, `127.0.0.1:${metricsPort}`, ...(web ? [`${web.listen.host}:${web.listen.port}`] : [])],
   programs: ['medic', 'temporal', 'labd'],
   pids: [process.pid, process.ppid],
 });

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import * as z from 'zod';
 import { IntakeConfigSchema } from '../../src/config/intake.js';
+import { WebSettingsSchema } from '../../src/config/web.js';
 import { MedicError } from '../../src/domain/errors.js';
 import { buildSubjectsSchema } from '../config/subject.js';
 import { loadSubjectModules } from '../config/subject-modules.js';
@@ -33,6 +34,8 @@ const buildSettingsSchema = () =>
      * in the file does not stop a worker.
      */
     intake: IntakeConfigSchema.nullable(),
+    /** Settings of the web page. Omitted if there is no page. */
+    web: WebSettingsSchema.optional(),
     profile: z.enum(['real', 'fast']),
     reasoner: z.discriminatedUnion('kind', [
       z.strictObject({ kind: z.literal('rules') }),

@@ -5,7 +5,7 @@ export const DEFAULT_INTAKE_PORT = 9465;
 
 const LISTEN_ERROR = 'must be an address and a port like `127.0.0.1:9465`';
 
-const Listen = z.string({ error: LISTEN_ERROR }).transform((text, context) => {
+export const Listen = z.string({ error: LISTEN_ERROR }).transform((text, context) => {
   const [, host, digits] = /^([A-Za-z0-9._-]+|\[[0-9a-fA-F:]+\]):(\d{1,5})$/.exec(text) ?? [];
   const port = Number(digits);
   if (host !== undefined && port >= 1 && port <= 65_535) return { host: host.replace(/^\[|\]$/g, ''), port };

@@ -359,6 +359,31 @@ export const ERRORS = {
     what: 'A notification receiver is currently unreachable.',
     next: 'No action needed: delivery is retried for a day. Run `./medic notify test` to see what is wrong.',
   },
+  MEDIC_WEB_REQUEST: { what: 'A request to the HTTP API is invalid.', next: 'Correct it; see docs/web.md.' },
+  MEDIC_WEB_NOT_FOUND: { what: 'The web page has no such address.', next: 'Check the address.' },
+  MEDIC_WEB_LOGIN: {
+    what: 'A web request has no valid login or API token.',
+    next: 'Log in, or send a token from `./medic token create`.',
+  },
+  MEDIC_WEB_SCOPE: {
+    what: 'The API token does not allow this request.',
+    next: 'Create a token with that scope, using `./medic token create`.',
+  },
+  MEDIC_WEB_HOST: {
+    what: 'A web request used an unknown host name.',
+    next: 'Open the address that Medic printed, or set `web.url` in medic.yaml.',
+  },
+  MEDIC_WEB_ORIGIN: {
+    what: 'A web request came from another site.',
+    next: 'Open the address that Medic printed, or set `web.url` in medic.yaml.',
+  },
+  MEDIC_WEB_TOO_LARGE: { what: 'The body of a web request is too large.', next: 'Send a shorter text.' },
+  MEDIC_WEB_RATE: { what: 'A caller has sent too many web requests.', next: 'Wait a minute, then try again.' },
+  MEDIC_WEB_ENROLMENT: {
+    what: 'A passkey could not be enrolled.',
+    next: 'Get a new link with `./medic passkey enrol NAME`.',
+  },
+  MEDIC_WEB_FAILED: { what: 'A web request failed unexpectedly.', next: "See the worker's log for the cause." },
   MEDIC_DIFF_UNAVAILABLE: {
     what: 'A node cannot be compared.',
     next: "Check the node's name with `./medic status`, and the access to its host with `./medic doctor`.",

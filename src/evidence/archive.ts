@@ -56,6 +56,10 @@ export interface Archive {
   saveEarlierRun(archived: ArchivedTicket): Promise<void>;
   /** Returns `null` if the ticket was never archived. Throws `MEDIC_ARCHIVE_UNREADABLE`. */
   load(id: TicketId): Promise<ArchivedTicket | null>;
+  /** Like `load`, but does not decompress the history. */
+  loadSummary(id: TicketId): Promise<ArchivedSummary | null>;
+  /** Reads every archived run of every ticket, a few at a time. Throws `MEDIC_ARCHIVE_UNREADABLE`. */
+  readAllRuns(): AsyncIterable<ArchivedSummary>;
   /**
    * Returns the history of one run of a ticket, which may since have continued in other runs. Returns `null` if it is
    * not archived.
@@ -149,6 +153,21 @@ export function createArchive({ home }: { readonly home: string }): Archive {
       const name = getRecordName(id);
       const record = await readRecord(objects, name);
       return record && { ...toSummary(record), history: await decompressHistory(objects.getLocation(name), record) };
+    },
+
+    async loadSummary(id) {
+      const record = parseTicketId(id) && (await readRecord(objects, getRecordName(id)));
+      return record && toSummary(record);
+    },
+
+    async *readAllRuns() {
+      const current = (await allIds()).map(getRecordName);
+      const earlier = (await objects.list(EARLIER_RUNS_FOLDER)).filter((name) => name.endsWith('.json'));
+      const names = [...current, ...earlier.map((name) => `${EARLIER_RUNS_FOLDER}/${name}`)];
+      for (let start = 0; start < names.length; start += MAX_CONCURRENT_READS) {
+        const batch = names.slice(start, start + MAX_CONCURRENT_READS).map((name) => readRecord(objects, name));
+        for (const record of await Promise.all(batch)) if (record) yield toSummary(record);
+      }
     },
 
     getRunHistory,

@@ -32,7 +32,7 @@ export const shouldOpenAlert = ({ kind, over }: Notification): boolean =>
  * and each problem with Medic itself also get one alert each.
  */
 export function buildPagerDutyBody(notification: Notification, routingKey: string): string {
-  const { kind, ticket, at, severity, title, text, next, event, about, over } = notification;
+  const { kind, ticket, at, severity, title, text, next, event, about, over, url } = notification;
   const common = {
     routing_key: routingKey,
     dedup_key: `medic/${ticket ?? about ?? (kind === 'budget' ? kind : event)}`,
@@ -42,6 +42,7 @@ export function buildPagerDutyBody(notification: Notification, routingKey: strin
   return JSON.stringify({
     ...common,
     event_action: 'trigger',
+    ...(url && { links: [{ href: url, text: ticket ? `Open ${ticket} in Medic` : 'Open Medic' }] }),
     payload: {
       summary: `${PAGE_MARKER} ${title}`.slice(0, MAX_SUMMARY_CHARACTERS),
       source: 'medic',

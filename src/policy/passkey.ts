@@ -42,12 +42,20 @@ export async function isSignedByPasskey(signing: SigningInput, passkeys: readonl
   const [id, authenticatorData = '', clientDataJSON = '', signature = ''] = parts.map(fromHex);
   const passkey = passkeys.find((each) => each.id === id);
   if (!passkey) return false;
+  const response = { authenticatorData, clientDataJSON, signature };
+  return isValidAssertion(response, { passkey, challenge: getPasskeyChallenge(signing) });
+}
+
+/** Checks whether a passkey signed a challenge on its own origin, after verifying its user. Never rejects. */
+export async function isValidAssertion(
+  response: Omit<PasskeyAssertion, 'id'>,
+  { passkey, challenge }: { readonly passkey: Passkey; readonly challenge: string },
+): Promise<boolean> {
   // Imported lazily, because it takes half a second to load and most workers never see a passkey.
   const { verifyAuthenticationResponse } = await import('@simplewebauthn/server');
-  const response = { authenticatorData, clientDataJSON, signature };
   return verifyAuthenticationResponse({
     response: { id: passkey.id, rawId: passkey.id, type: 'public-key', clientExtensionResults: {}, response },
-    expectedChallenge: getPasskeyChallenge(signing),
+    expectedChallenge: challenge,
     expectedOrigin: passkey.origin,
     expectedRPID: new URL(passkey.origin).hostname,
     // The counter is not tracked, because the same assertion is verified again before each step.

@@ -12,6 +12,8 @@ export interface InstanceInfo {
   readonly taskQueuePrefix: string;
   /** Base URL for links to the Temporal web UI. Omitted when headless. */
   readonly uiUrl?: string;
+  /** Origin of the web page. Omitted if there is no page. */
+  readonly webUrl?: string;
   /** Directory of the monitored lab. Omitted if the subject is not a lab. */
   readonly labDir?: string;
   /** Ports by purpose. */

@@ -1,0 +1,190 @@
+import * as z from 'zod';
+
+/** The schemas that the OpenAPI file lists by name. */
+export const NAMED_SCHEMAS = z.registry<{ id: string }>();
+
+export function named<S extends z.ZodType>(id: string, schema: S): S {
+  NAMED_SCHEMAS.add(schema, { id });
+  return schema;
+}
+
+const Time = z.string().meta({ format: 'date-time' });
+const Lines = z.array(z.string());
+
+export const ErrorBody = named(
+  'Error',
+  z.object({
+    error: z.object({
+      code: z.string().describe('A stable code from docs/errors.md.'),
+      message: z.string(),
+      next: z.string().describe('What to do next.'),
+    }),
+  }),
+);
+
+export const Reply = named('Reply', z.object({ message: z.string() }));
+
+const TicketSummary = named(
+  'TicketSummary',
+  z.object({
+    ticket: z.string(),
+    phase: z.string(),
+    status: z.string().describe('The phase in terms of what it needs from a person, such as `needs approval`.'),
+    severity: z.string().nullable(),
+    summary: z.string(),
+    openedAt: Time,
+  }),
+);
+
+export const OpenTickets = named(
+  'OpenTickets',
+  z.object({
+    asOf: Time.describe('With many open tickets, the list can be up to a minute old.'),
+    tickets: z.array(TicketSummary).describe('Tickets that need a person come first, and then the most severe.'),
+  }),
+);
+
+export const ArchivePage = named(
+  'ArchivePage',
+  z.object({ total: z.number(), page: z.number(), pages: z.number(), tickets: z.array(TicketSummary) }),
+);
+
+const Section = named('Section', z.object({ name: z.string(), lines: Lines }));
+
+const Card = named(
+  'Card',
+  z
+    .object({
+      proposal: z.string(),
+      basisHash: z.string(),
+      number: z.number(),
+      title: z.string(),
+      plan: z.array(Section).describe('The steps with their diffs and rollbacks, the effect and the risk.'),
+      rationale: z.array(Section),
+      changes: Lines.describe('What changed since a person last saw this plan.'),
+      isIrreversible: z.boolean(),
+      expiresAt: Time.nullable(),
+      approvers: z.object({ people: z.number(), unsigned: z.boolean(), who: Lines }).nullable(),
+      approvedBy: Lines,
+    })
+    .describe('The plan that awaits approval. An answer must repeat its `proposal` and `basisHash`.'),
+);
+
+const Plot = named(
+  'Plot',
+  z.object({
+    from: Time,
+    to: Time,
+    actions: z.array(Time).describe('When a repair step ran.'),
+    checks: z.array(
+      z.object({
+        name: z.string(),
+        spans: z
+          .array(z.object({ from: Time, to: Time, state: z.enum(['passing', 'failing']) }))
+          .describe('What was observed. Any other time is unknown.'),
+      }),
+    ),
+  }),
+);
+
+const TimelineEntry = named(
+  'TimelineEntry',
+  z.object({ seq: z.number(), at: Time, type: z.string(), tag: z.string(), lines: Lines, details: Lines }),
+);
+
+export const Timeline = named('Timeline', z.object({ events: z.array(TimelineEntry) }));
+
+const EvidenceSummary = z.object({ id: z.string(), at: Time, line: z.string(), bytes: z.number() });
+
+export const FullEvidence = named(
+  'Evidence',
+  EvidenceSummary.extend({
+    sha256: z.string(),
+    text: z.string().describe('Untrusted output, with secrets masked and control characters escaped.'),
+  }),
+);
+
+export const TicketDetail = named(
+  'Ticket',
+  TicketSummary.extend({
+    isClosed: z.boolean(),
+    isAgentRun: z.boolean().describe('True if an agent examines a file or an event, so that there is no cluster.'),
+    waitsFor: z.string(),
+    sections: z.array(Section).describe('Symptom, impact, cause and so on, as in `medic show`.'),
+    card: Card.nullable(),
+    verification: z.enum(['healthy', 'unhealthy', 'unknown']).nullable(),
+    evidence: z.array(EvidenceSummary),
+    plot: Plot.nullable(),
+    cost: z.object({
+      usd: z.number(),
+      tokens: z.number(),
+      turns: z.number(),
+      queries: z.number(),
+      actions: z.number(),
+    }),
+    turns: z.array(z.number()),
+    workflowUrl: z.string().nullable().describe("The ticket's workflow in the Temporal UI, if its address is known."),
+    events: z.array(TimelineEntry),
+  }),
+);
+
+export const Turn = named(
+  'Turn',
+  z.object({ ticket: z.string(), turn: z.number(), turns: z.array(z.number()), events: z.array(TimelineEntry) }),
+);
+
+const SubjectHealth = z.object({
+  state: z.enum(['healthy', 'failing', 'unknown']),
+  sampledAt: Time.nullable().describe('The latest sample that this worker took.'),
+  summary: Lines,
+  failing: Lines,
+  unknownChecks: Lines,
+  passingChecks: z.number(),
+});
+
+export const Subject = named(
+  'Subject',
+  SubjectHealth.extend({
+    name: z.string(),
+    openTickets: z.number(),
+    frozen: z.object({ by: z.string(), reason: z.string(), at: Time }).nullable(),
+    maintenance: z.array(
+      z.object({ id: z.string(), target: z.string().nullable(), until: Time, by: z.string(), reason: z.string() }),
+    ),
+  }),
+);
+
+export const Subjects = named('Subjects', z.object({ subjects: z.array(Subject) }));
+
+const AuditEntry = named(
+  'AuditEntry',
+  z.object({
+    at: Time,
+    ticket: z.string(),
+    event: z.enum(['approved', 'denied', 'rejected', 'ran', 'not-run', 'rollback']),
+    proposal: z.number().nullable(),
+    title: z.string(),
+    by: z.string().describe('Who answered. For a command, who approved it, or `policy`.'),
+    signature: z.string().describe('`key`, `passkey`, `slack` or `none`, for each person in `by`.'),
+    commands: Lines,
+    outcome: z.string(),
+    note: z.string(),
+    basisHash: z.string(),
+  }),
+);
+
+export const Audit = named('Audit', z.object({ from: Time, to: Time, entries: z.array(AuditEntry) }));
+
+export type ArchivePage = z.infer<typeof ArchivePage>;
+export type AuditEntry = z.infer<typeof AuditEntry>;
+export type Card = z.infer<typeof Card>;
+export type FullEvidence = z.infer<typeof FullEvidence>;
+export type OpenTickets = z.infer<typeof OpenTickets>;
+export type Plot = z.infer<typeof Plot>;
+export type Section = z.infer<typeof Section>;
+export type Subject = z.infer<typeof Subject>;
+export type SubjectHealth = z.infer<typeof SubjectHealth>;
+export type TicketDetail = z.infer<typeof TicketDetail>;
+export type TicketSummary = z.infer<typeof TicketSummary>;
+export type TimelineEntry = z.infer<typeof TimelineEntry>;
+export type Turn = z.infer<typeof Turn>;

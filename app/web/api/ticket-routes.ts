@@ -1,0 +1,127 @@
+import * as z from 'zod';
+import { proposalId } from '../../../src/domain/ids.js';
+import { maskSecrets } from '../../../src/domain/text/clean.js';
+import { MESSAGES } from '../../../workflows/contract.js';
+import { resetTicket } from '../../client/reset.js';
+import { sendRetry } from '../../client/retry.js';
+import { getDecisionExpiry, getPendingProposal, sendDecision, signalOpenTicket } from '../../client/ticket-messages.js';
+import { defineRoute, getTicketParam, type Route, TICKET_PATH } from './route.js';
+import { Reply } from './schemas.js';
+import { buildChallenge, Challenge, getAuthorship, SIGNATURE_FIELDS, Signer } from './signing.js';
+
+export const MAX_TEXT_LENGTH = 2_000;
+export const Text = z.string().trim().min(1).max(MAX_TEXT_LENGTH);
+
+const respond = { method: 'post', scope: 'respond', output: Reply } as const;
+
+const ANSWER_FIELDS = {
+  answer: z.enum(['approve', 'deny']),
+  proposal: z.string().max(100).describe('From the card that was shown.'),
+  basisHash: z.string().max(100).describe('From the card that was shown.'),
+  note: z.string().max(MAX_TEXT_LENGTH).default(''),
+};
+
+export const TICKET_ROUTES: readonly Route[] = [
+  defineRoute(
+    {
+      ...respond,
+      id: 'prepareDecision',
+      path: `${TICKET_PATH}/decision/challenge`,
+      summary: 'Get the passkey challenge for an answer',
+      input: z.strictObject({ ...ANSWER_FIELDS, by: Signer }),
+      output: Challenge,
+    },
+    async ({ c, deps, input }) => {
+      const seen = { proposal: { id: proposalId(input.proposal) }, basisHash: input.basisHash };
+      const pending = await getPendingProposal(deps, getTicketParam(c), seen);
+      // Secrets are masked on the way to Temporal, which would break a signature over the original note.
+      const note = maskSecrets(input.note, { known: deps.secrets });
+      const answer = { ...input, note, expiresAt: getDecisionExpiry(pending, deps.now()) };
+      return buildChallenge(deps, { run: pending.run, answer });
+    },
+  ),
+  defineRoute(
+    {
+      ...respond,
+      id: 'decide',
+      path: `${TICKET_PATH}/decision`,
+      summary: 'Approve or deny the pending plan',
+      input: z.strictObject({ ...ANSWER_FIELDS, ...SIGNATURE_FIELDS }),
+    },
+    async ({ c, deps, input, caller }) => {
+      const id = getTicketParam(c);
+      const { answer, note, basisHash } = input;
+      const proposal = proposalId(input.proposal);
+      const decision = { answer, note, proposal, basisHash, ...getAuthorship(input, caller) };
+      await getPendingProposal(deps, id, { proposal: { id: proposal }, basisHash });
+      return { message: await sendDecision(deps, id, decision) };
+    },
+  ),
+  defineRoute(
+    {
+      ...respond,
+      id: 'hint',
+      path: `${TICKET_PATH}/hint`,
+      summary: 'Give Medic a hint, which withdraws a pending plan',
+      input: z.strictObject({ text: Text }),
+    },
+    async ({ c, deps, input, caller }) => {
+      await signalOpenTicket(deps, getTicketParam(c), { name: MESSAGES.hint, message: { by: caller.name, ...input } });
+      return { message: 'Hint sent.' };
+    },
+  ),
+  defineRoute(
+    {
+      ...respond,
+      id: 'takeOver',
+      path: `${TICKET_PATH}/take`,
+      summary: 'Take over the ticket, so that Medic only monitors',
+      input: z.strictObject({ reason: Text }),
+    },
+    async ({ c, deps, input, caller }) => {
+      await signalOpenTicket(deps, getTicketParam(c), { name: MESSAGES.take, message: { by: caller.name, ...input } });
+      return { message: 'You have taken over. Send a hint to hand the ticket back.' };
+    },
+  ),
+  defineRoute(
+    {
+      ...respond,
+      id: 'close',
+      path: `${TICKET_PATH}/close`,
+      summary: 'Close the ticket without a verified repair',
+      input: z.strictObject({ reason: Text }),
+    },
+    async ({ c, deps, input, caller }) => {
+      await signalOpenTicket(deps, getTicketParam(c), { name: MESSAGES.close, message: { by: caller.name, ...input } });
+      return { message: 'The ticket closes as soon as no command is running.' };
+    },
+  ),
+  defineRoute(
+    {
+      ...respond,
+      id: 'retry',
+      path: `${TICKET_PATH}/retry`,
+      summary: 'Discard the evidence and investigate again',
+      input: z.strictObject({ text: z.string().max(MAX_TEXT_LENGTH).optional() }),
+    },
+    async ({ c, deps, input, caller }) => {
+      await sendRetry(deps.client, getTicketParam(c), { by: caller.name, ...input });
+      return { message: 'Retry sent.' };
+    },
+  ),
+  defineRoute(
+    {
+      ...respond,
+      id: 'restart',
+      path: `${TICKET_PATH}/restart`,
+      summary: 'Restart the investigation from a turn, with the current cluster state',
+      input: z.strictObject({ turn: z.number().int().min(1), hint: Text }),
+    },
+    async ({ c, deps, input: { turn, hint }, caller }) => {
+      const status = await deps.book.status(getTicketParam(c));
+      const { client, archive } = deps;
+      await resetTicket({ client, archive, status, turn, hint: { by: caller.name, text: hint } });
+      return { message: `Restarted from turn ${turn}. Earlier approvals no longer apply.` };
+    },
+  ),
+];

@@ -1,0 +1,56 @@
+import { Hono } from 'hono';
+import { MedicError } from '../../src/domain/errors.js';
+import { sanitizeForDisplay } from '../../src/domain/text/clean.js';
+import { withCommandName } from '../../src/util/command-name.js';
+import { buildOpenApi, ROUTES } from './api/openapi.js';
+import { API_PREFIX } from './api/route.js';
+import { addAssets } from './assets.js';
+import { identifyCaller } from './auth/callers.js';
+import { createSessions } from './auth/sessions.js';
+import type { WebContext, WebDeps, WebEnv } from './deps.js';
+import { getHttpStatus, toPublicError } from './errors.js';
+import { addSecurityHeaders, checkHost, checkOrigin, limitBody, limitRate } from './guards.js';
+import { renderErrorPage, renderLoginPage } from './pages/access.js';
+import { addPages } from './pages/routes.js';
+
+/** Creates the web page and its API. The guards run in the order in which they are listed. */
+export async function createWebApp(deps: WebDeps): Promise<Hono<WebEnv>> {
+  const { settings } = deps;
+  const sessions = createSessions(deps);
+  const app = new Hono<WebEnv>();
+  app.use(addSecurityHeaders(), checkHost(settings), checkOrigin(settings));
+  await addAssets(app);
+  app.use(forbidCaching, await identifyCaller(deps, sessions), limitRate(settings), limitBody());
+  for (const route of ROUTES)
+    app.on(route.method, `${API_PREFIX}${route.path}`, (c) => route.respond(c, { ...deps, sessions }));
+  let openApi: object | undefined;
+  app.get(`${API_PREFIX}/openapi.json`, (c) => {
+    openApi ??= buildOpenApi();
+    return c.json(openApi);
+  });
+  addPages(app, deps);
+  app.notFound((c) => respondWithError(c, deps, new MedicError('MEDIC_WEB_NOT_FOUND', 'there is no such page')));
+  app.onError((error, c) => respondWithError(c, deps, error));
+  return app;
+}
+
+function forbidCaching(c: WebContext, next: () => Promise<void>): Promise<void> {
+  c.header('cache-control', 'no-store');
+  return next();
+}
+
+async function respondWithError(c: WebContext, deps: WebDeps, thrown: Error): Promise<Response> {
+  const failure = await toPublicError(thrown, deps.warn);
+  const status = getHttpStatus(failure);
+  // A failure of Medic's own may quote its files, which strangers must not see.
+  const isHidden = status >= 500 && !c.get('caller');
+  if (isHidden) deps.warn(`a web request failed: ${failure.code} ${failure.message}`);
+  const message = isHidden ? "the request failed; see the worker's log" : failure.message;
+  const error = sanitizeForDisplay(
+    { code: failure.code, message: withCommandName(message), next: withCommandName(failure.next) },
+    { known: deps.secrets },
+  );
+  if (c.req.path.startsWith('/api/')) return c.json({ error }, status);
+  const canLogIn = failure.code === 'MEDIC_WEB_LOGIN' && deps.settings.auth === 'passkey';
+  return c.html(canLogIn ? renderLoginPage({ isAutomatic: true }) : renderErrorPage(error), status);
+}

@@ -1,0 +1,119 @@
+import pLimit from 'p-limit';
+import { MedicError } from '../../src/domain/errors.js';
+import type { Instant } from '../../src/domain/ids.js';
+import type { TimelineEvent } from '../../src/domain/ticket/timeline.js';
+import type { AuditEntry } from './api/schemas.js';
+import type { WebDeps } from './deps.js';
+
+export const MAX_AUDIT_ENTRIES = 100_000;
+const MAX_CONCURRENT_QUERIES = 8;
+
+/** A period that includes `from` and excludes `to`. */
+export interface Period {
+  readonly from: Instant;
+  readonly to: Instant;
+}
+
+/**
+ * Lists who answered which proposal, and what ran, oldest first. It reads the open tickets and every archived run,
+ * including those that a reset replaced.
+ */
+export async function exportAudit(
+  { book, archive }: Pick<WebDeps, 'book' | 'archive'>,
+  { from, to }: Period,
+): Promise<AuditEntry[]> {
+  // The runs of one ticket share the events from before a reset.
+  const entries = new Map<string, AuditEntry>();
+  function collect(ticket: string, events: readonly TimelineEvent[]): void {
+    for (const event of events) {
+      const entry = event.at >= from && event.at < to ? toEntry(ticket, event, events) : null;
+      if (entry) entries.set(`${ticket} ${event.seq} ${event.at}`, entry);
+    }
+    if (entries.size > MAX_AUDIT_ENTRIES)
+      throw new MedicError('MEDIC_WEB_REQUEST', `the period has over ${MAX_AUDIT_ENTRIES} entries`, 'Shorten it.');
+  }
+  // Open tickets are read first, so that one that closes meanwhile is found in the archive.
+  const running = (await book.listRunning()).filter(({ openedAt }) => openedAt < to);
+  await pLimit(MAX_CONCURRENT_QUERIES).map(running, async ({ ticket }) => collect(ticket, await book.timeline(ticket)));
+  for await (const { ticket, trail } of archive.readAllRuns()) collect(ticket.id, trail);
+  return [...entries.values()].sort((a, b) => a.at.localeCompare(b.at));
+}
+
+type Details = Pick<AuditEntry, 'event' | 'proposal'> & Partial<AuditEntry>;
+
+function toEntry(ticket: string, event: TimelineEvent, events: readonly TimelineEvent[]): AuditEntry | null {
+  const details = describeEvent(event);
+  if (!details) return null;
+  const { proposal } = details;
+  const earlier = events.filter(({ seq }) => seq <= event.seq);
+  const plan = earlier.findLast((each) => each.type === 'proposed' && each.proposal.number === proposal);
+  const ruled = earlier.findLast((each) => each.type === 'ruled' && each.proposal === proposal);
+  const ruling = ruled?.type === 'ruled' ? ruled : undefined;
+  const approvers = earlier.flatMap((each) =>
+    each.type === 'decided' && each.answer === 'approve' && each.proposal === proposal && each.seq > (ruled?.seq ?? 0)
+      ? [each]
+      : [],
+  );
+  const isPreApproved = ruling?.ruling.kind === 'pre-approved' || ruling?.ruling.kind === 'read';
+  return {
+    at: event.at,
+    ticket,
+    event: details.event,
+    proposal,
+    title: plan?.type === 'proposed' ? plan.proposal.title : '',
+    by: details.by ?? (approvers.map(({ by }) => by).join(' and ') || (isPreApproved ? 'policy' : 'unknown')),
+    signature: details.signature ?? approvers.map(describeSignature).join(' and '),
+    commands: details.commands ?? ruling?.steps.flatMap(({ commands }) => commands) ?? [],
+    outcome: details.outcome ?? '',
+    note: details.note ?? '',
+    basisHash: ruling?.basisHash ?? '',
+  };
+}
+
+function describeEvent(event: TimelineEvent): Details | null {
+  switch (event.type) {
+    case 'decided': {
+      const { proposal, by, note, answer } = event;
+      const name = answer === 'approve' ? 'approved' : 'denied';
+      return { event: name, proposal, by, note, signature: describeSignature(event) };
+    }
+    case 'unauthorised': {
+      const { proposal, by, code, reason } = event;
+      return { event: 'rejected', proposal, by, signature: '', outcome: code, note: reason };
+    }
+    case 'acted': {
+      const { proposal, command, outcome, reason } = event;
+      return { event: outcome === 'refused' ? 'not-run' : 'ran', proposal, commands: [command], outcome, note: reason };
+    }
+    case 'undid':
+      return { event: 'rollback', proposal: event.proposal ?? null, commands: [event.command], outcome: event.outcome };
+    default:
+      return null;
+  }
+}
+
+/** Before the kind of signature was recorded, only key files could sign. */
+const describeSignature = ({ signed, signedWith }: Extract<TimelineEvent, { type: 'decided' }>): string =>
+  signedWith ?? (signed ? 'key' : 'none');
+
+const COLUMNS = [
+  'at',
+  'ticket',
+  'event',
+  'proposal',
+  'title',
+  'by',
+  'signature',
+  'commands',
+  'outcome',
+  'note',
+  'basisHash',
+] as const satisfies readonly (keyof AuditEntry)[];
+
+/** Formats entries as CSV. A cell that a spreadsheet would evaluate as a formula is prefixed with an apostrophe. */
+export async function formatAuditCsv(entries: readonly AuditEntry[]): Promise<string> {
+  const { default: papa } = await import('papaparse');
+  const rows = entries.map((entry) => ({ ...entry, commands: entry.commands.join('\n') }));
+  const data = [[...COLUMNS], ...rows.map((row) => COLUMNS.map((column) => row[column]))];
+  return `${papa.unparse(data, { quotes: true, escapeFormulae: /^(\s*[=+\-@]|[\t\r\n])/ })}\r\n`;
+}

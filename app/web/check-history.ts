@@ -1,0 +1,119 @@
+import type { CheckResult } from '../../src/domain/monitor/violation.js';
+import type { ObjectStore } from '../../src/evidence/object-store.js';
+
+/** Consecutive samples in which a check had the same result. Times are in epoch ms. A time in no span is unknown. */
+export interface CheckSpan {
+  readonly from: number;
+  readonly to: number;
+  /** The failing targets, with `null` for a failure of the whole cluster. */
+  readonly failing: readonly (string | null)[];
+  /** The targets that had no result. */
+  readonly unknown: readonly string[];
+}
+
+/** Spans by check name, oldest first. */
+export type CheckSpans = Readonly<Record<string, readonly CheckSpan[]>>;
+
+/** A bounded record of what the monitor saw, for the plot on a ticket's page. */
+export interface CheckHistory {
+  record(subject: string, sample: { at: number; sampleMs: number; results: readonly CheckResult[] }): void;
+  read(subject: string): Promise<CheckSpans>;
+  /** Stores the history of subjects on which a check failed recently, so that it outlives this process. */
+  save(): Promise<void>;
+}
+
+export const MAX_SPANS_PER_CHECK = 200;
+/** A result that names more targets is recorded as unknown. */
+const MAX_TARGETS = 50;
+/** A longer pause between samples, counted in sample intervals, is a gap in the record. */
+const MAX_PAUSE_SAMPLES = 3;
+/** Time after a failure for which a subject's history is still saved, so that it includes the recovery. */
+const SAVE_AFTER_FAILURE_MS = 5 * 60_000;
+
+interface Recording {
+  readonly spans: Map<string, CheckSpan[]>;
+  /** The checks that had a result in the latest sample. */
+  known: ReadonlySet<string>;
+  failedAt: number;
+  isUnsaved: boolean;
+}
+
+export function createCheckHistory(objects: ObjectStore): CheckHistory {
+  const recordings = new Map<string, Recording>();
+  const getObjectName = (subject: string) => `web/checks/${subject}.json`;
+
+  async function read(subject: string): Promise<CheckSpans> {
+    const merged = new Map(Object.entries(await readStored(objects, getObjectName(subject))));
+    for (const [check, recent] of recordings.get(subject)?.spans ?? []) {
+      const starts = new Set(recent.map(({ from }) => from));
+      const others = (merged.get(check) ?? []).filter(({ from }) => !starts.has(from));
+      merged.set(check, [...others, ...recent].sort((a, b) => a.from - b.from).slice(-MAX_SPANS_PER_CHECK));
+    }
+    return Object.fromEntries(merged);
+  }
+
+  return {
+    read,
+    record(subject, { at, sampleMs, results }) {
+      const recording: Recording = recordings.get(subject) ?? {
+        spans: new Map(),
+        known: new Set(),
+        failedAt: Number.NEGATIVE_INFINITY,
+        isUnsaved: false,
+      };
+      recordings.set(subject, recording);
+      const known = results.filter(isRecordable);
+      for (const result of known) {
+        const spans = recording.spans.get(result.invariant) ?? [];
+        const isContinuous =
+          recording.known.has(result.invariant) && at - (spans.at(-1)?.to ?? 0) <= MAX_PAUSE_SAMPLES * sampleMs;
+        appendSpan(spans, toSpan(result, at), isContinuous);
+        recording.spans.set(result.invariant, spans);
+      }
+      recording.known = new Set(known.map(({ invariant }) => invariant));
+      if (known.some(({ broken }) => broken.length > 0)) recording.failedAt = at;
+      recording.isUnsaved ||= at - recording.failedAt < SAVE_AFTER_FAILURE_MS;
+    },
+    async save() {
+      for (const [subject, recording] of recordings) {
+        if (!recording.isUnsaved) continue;
+        recording.isUnsaved = false;
+        await objects.write(getObjectName(subject), JSON.stringify(await read(subject)));
+      }
+    },
+  };
+}
+
+async function readStored(objects: ObjectStore, name: string): Promise<CheckSpans> {
+  const stored = await objects.read(name);
+  try {
+    return JSON.parse(stored?.toString() ?? '{}') as CheckSpans;
+  } catch {
+    return {};
+  }
+}
+
+const listUnknownTargets = ({ unjudged = [], pending = [], waiting = [] }: CheckResult) => [
+  ...unjudged,
+  ...pending,
+  ...waiting,
+];
+
+const isRecordable = (result: CheckResult): boolean =>
+  result.known && result.broken.length + listUnknownTargets(result).length <= MAX_TARGETS;
+
+const toSpan = (result: CheckResult, at: number): CheckSpan => ({
+  from: at,
+  to: at,
+  failing: result.broken.map(({ target }) => target),
+  unknown: listUnknownTargets(result),
+});
+
+/** Extends the last span up to a sample that follows it directly, and starts a new span if the result differs. */
+function appendSpan(spans: CheckSpan[], next: CheckSpan, isContinuous: boolean): void {
+  const last = spans.at(-1);
+  const describe = ({ failing, unknown }: CheckSpan) => JSON.stringify([failing, unknown]);
+  if (last && isContinuous) spans[spans.length - 1] = { ...last, to: next.to };
+  if (!last || !isContinuous || describe(last) !== describe(next)) spans.push(next);
+  if (spans.length > MAX_SPANS_PER_CHECK) spans.shift();
+}

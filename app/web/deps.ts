@@ -1,0 +1,53 @@
+import type { Client } from '@temporalio/client';
+import type { Context } from 'hono';
+import type { ApiToken, TokenScope, WebSettings } from '../../src/config/web.js';
+import type { Archive } from '../../src/evidence/archive.js';
+import type { ObjectStore } from '../../src/evidence/object-store.js';
+import type { EvidenceStore } from '../../src/evidence/store.js';
+import type { Person } from '../../src/policy/authority.js';
+import type { TicketRepository } from '../client/ticket-repository.js';
+import type { CheckHistory } from './check-history.js';
+import type { OverviewCache } from './overview-cache.js';
+import type { SubjectStates } from './subject-states.js';
+
+/** The people and tokens in medic.yaml. */
+export interface AccessList {
+  readonly people: readonly Person[];
+  readonly tokens: readonly ApiToken[];
+}
+
+/** Everything that the pages and the API use. */
+export interface WebDeps {
+  readonly settings: WebSettings;
+  readonly client: Client;
+  readonly book: TicketRepository;
+  readonly archive: Archive;
+  readonly evidence: EvidenceStore;
+  /** The store that all workers share. */
+  readonly objects: ObjectStore;
+  readonly overview: OverviewCache;
+  readonly subjects: SubjectStates;
+  readonly history: CheckHistory;
+  /** Throws `MEDIC_CONFIG_*` while medic.yaml is invalid. */
+  readonly readAccess: () => Promise<AccessList>;
+  /** Values to mask in everything that is shown. */
+  readonly secrets: readonly string[];
+  readonly warn: (message: string) => void;
+  readonly now: () => number;
+}
+
+/** The sender of a request. A `local` caller reached a loopback page that has no login. */
+export interface Caller {
+  readonly kind: 'local' | 'passkey' | 'oidc' | 'token';
+  /** The name that is recorded on the caller's unsigned messages. */
+  readonly name: string;
+  readonly scopes: readonly TokenScope[];
+}
+
+export interface WebEnv {
+  /** `address` is the peer's IP address. */
+  readonly Bindings: { readonly address: string };
+  readonly Variables: { readonly caller: Caller | null };
+}
+
+export type WebContext = Context<WebEnv>;

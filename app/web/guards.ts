@@ -1,0 +1,112 @@
+import { BlockList, isIP } from 'node:net';
+import type { MiddlewareHandler } from 'hono';
+import { bodyLimit } from 'hono/body-limit';
+import { secureHeaders } from 'hono/secure-headers';
+import { RateLimiterMemory } from 'rate-limiter-flexible';
+import type { WebSettings } from '../../src/config/web.js';
+import { MedicError } from '../../src/domain/errors.js';
+import type { WebContext, WebEnv } from './deps.js';
+
+type Guard = MiddlewareHandler<WebEnv>;
+
+export const MAX_BODY_BYTES = 32 * 1024;
+
+/** Requests per minute. `public` applies to each address that has not logged in, and the others to each caller. */
+export const RATE_LIMITS = { read: 600, write: 60, public: 60 } as const;
+
+const isRead = (c: WebContext): boolean => c.req.method === 'GET' || c.req.method === 'HEAD';
+
+export const addSecurityHeaders = (): Guard =>
+  secureHeaders({
+    contentSecurityPolicy: {
+      defaultSrc: ["'none'"],
+      scriptSrc: ["'self'"],
+      styleSrc: ["'self'"],
+      imgSrc: ["'self'"],
+      connectSrc: ["'self'"],
+      formAction: ["'self'"],
+      baseUri: ["'none'"],
+      frameAncestors: ["'none'"],
+    },
+    xFrameOptions: 'DENY',
+    referrerPolicy: 'same-origin',
+    // The proxy that terminates TLS decides this for its domain.
+    strictTransportSecurity: false,
+  });
+
+/**
+ * Refuses unknown host names, which stops DNS rebinding. A browser that opens a local page by IP address is sent to
+ * `localhost`, because passkeys need a host name.
+ */
+export function checkHost({ url, listen }: WebSettings): Guard {
+  const { host: publicHost, hostname } = new URL(url);
+  const localHosts = ['localhost', '127.0.0.1', '[::1]'].map((name) => `${name}:${listen.port}`);
+  return async (c, next) => {
+    const { host, pathname, search } = new URL(c.req.url);
+    if (host === publicHost) return next();
+    if (!localHosts.includes(host)) throw new MedicError('MEDIC_WEB_HOST', 'Medic is not served under this host name');
+    const isPage = isRead(c) && !pathname.startsWith('/api/');
+    return isPage && hostname === 'localhost' ? c.redirect(`${url}${pathname}${search}`) : next();
+  };
+}
+
+/**
+ * Refuses writes from other sites (CSRF). Browsers name the origin of each write, and cannot send JSON to another
+ * origin without a CORS permission, which is never given.
+ */
+export const checkOrigin =
+  ({ url }: WebSettings): Guard =>
+  async (c, next) => {
+    if (isRead(c)) return next();
+    const { origin = url, 'sec-fetch-site': site = 'same-origin', 'content-type': type = '' } = c.req.header();
+    if (origin !== url || site !== 'same-origin')
+      throw new MedicError('MEDIC_WEB_ORIGIN', 'the request came from another site');
+    if (!/^application\/json\s*(;|$)/i.test(type))
+      throw new MedicError('MEDIC_WEB_REQUEST', 'the Content-Type must be application/json');
+    return next();
+  };
+
+export const limitBody = (): Guard =>
+  bodyLimit({
+    maxSize: MAX_BODY_BYTES,
+    onError: () => {
+      throw new MedicError('MEDIC_WEB_TOO_LARGE', `the request body is larger than ${MAX_BODY_BYTES} bytes`);
+    },
+  });
+
+/** Limits requests. Callers are counted separately from strangers, so that a flood of logins cannot lock them out. */
+export function limitRate({ proxies }: WebSettings): Guard {
+  const createLimiter = (points: number) => new RateLimiterMemory({ points, duration: 60 });
+  const limiters = {
+    read: createLimiter(RATE_LIMITS.read),
+    write: createLimiter(RATE_LIMITS.write),
+    public: createLimiter(RATE_LIMITS.public),
+  };
+  const getAddress = createAddressReader(proxies);
+  return async (c, next) => {
+    const caller = c.get('caller');
+    const kind = caller ? (isRead(c) ? 'read' : 'write') : 'public';
+    await limiters[kind]
+      .consume(caller ? `${caller.kind} ${caller.name}` : getAddress(c))
+      .catch(({ msBeforeNext }: { msBeforeNext: number }) => {
+        c.header('retry-after', String(Math.ceil(msBeforeNext / 1000)));
+        throw new MedicError('MEDIC_WEB_RATE', `more than ${RATE_LIMITS[kind]} requests in a minute`);
+      });
+    return next();
+  };
+}
+
+/** Returns a function that finds the client's address. `X-Forwarded-For` is believed only from the listed proxies. */
+function createAddressReader(proxies: readonly string[]): (c: WebContext) => string {
+  const getFamily = (address: string) => (isIP(address) === 6 ? 'ipv6' : 'ipv4');
+  const trusted = new BlockList();
+  for (const [address = '', bits] of proxies.map((range) => range.split('/'))) {
+    if (bits === undefined) trusted.addAddress(address, getFamily(address));
+    else trusted.addSubnet(address, Number(bits), getFamily(address));
+  }
+  return (c) => {
+    const forwarded = (c.req.header('x-forwarded-for') ?? '').split(',').map((hop) => hop.trim());
+    const hops = [...forwarded.filter((hop) => isIP(hop) !== 0), c.env.address];
+    return hops.findLast((hop) => !trusted.check(hop, getFamily(hop))) ?? c.env.address;
+  };
+}

@@ -1,0 +1,10 @@
+import type { TicketId } from '../../src/domain/ids.js';
+
+/** Returns the path of a ticket's page. Ticket IDs contain no characters that need escaping. */
+export const getTicketPath = (ticket: TicketId | string): string => `/tickets/${ticket}`;
+
+export const getSubjectPath = (subject: string): string => `/subjects/${subject}`;
+
+/** Returns the address of a ticket's page, or of the overview if there is no ticket. */
+export const getPageUrl = (origin: string, ticket: TicketId | null): string =>
+  `${origin}${ticket === null ? '/' : getTicketPath(ticket)}`;

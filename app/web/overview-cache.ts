@@ -1,0 +1,57 @@
+import type { TicketRow } from '../../workflows/contract.js';
+import type { NamedDispatcher } from '../client/dispatcher-states.js';
+
+/** The open tickets, and the dispatchers of the subjects that are frozen or under maintenance. */
+export interface OverviewLists {
+  readonly tickets: readonly TicketRow[];
+  readonly dispatchers: readonly NamedDispatcher[];
+}
+
+export interface OverviewSnapshot extends OverviewLists {
+  /** When the lists were requested, in epoch ms. */
+  readonly at: number;
+}
+
+/**
+ * Keeps the overview fast when there are hundreds of open tickets. If Temporal was slow to list them, the previous lists
+ * are returned, with their age, while new ones are fetched.
+ */
+export interface OverviewCache {
+  read(): Promise<OverviewSnapshot>;
+  refresh(): Promise<OverviewSnapshot>;
+}
+
+/** Lists that took no longer than this to fetch are fetched again for each request. */
+const QUICK_MS = 50;
+const MIN_REFRESH_INTERVAL_MS = 2_000;
+/** Older lists are never shown. The request then waits for new ones, and fails if Temporal is not responding. */
+export const MAX_OVERVIEW_AGE_MS = 60_000;
+
+export function createOverviewCache(fetchLists: () => Promise<OverviewLists>, now: () => number): OverviewCache {
+  let latest: { readonly snapshot: OverviewSnapshot; readonly tookMs: number } | undefined;
+  let running: Promise<OverviewSnapshot> | undefined;
+
+  async function fetchSnapshot(): Promise<OverviewSnapshot> {
+    const at = now();
+    const snapshot = { ...(await fetchLists()), at };
+    latest = { snapshot, tookMs: now() - at };
+    return snapshot;
+  }
+
+  function refresh(): Promise<OverviewSnapshot> {
+    running ??= fetchSnapshot().finally(() => {
+      running = undefined;
+    });
+    return running;
+  }
+
+  return {
+    refresh,
+    async read() {
+      if (!latest || latest.tookMs <= QUICK_MS || now() - latest.snapshot.at > MAX_OVERVIEW_AGE_MS) return refresh();
+      const { snapshot, tookMs } = latest;
+      if (now() - snapshot.at - tookMs > MIN_REFRESH_INTERVAL_MS) refresh().catch(() => undefined);
+      return snapshot;
+    },
+  };
+}

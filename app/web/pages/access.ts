@@ -1,0 +1,38 @@
+import { html } from 'hono/html';
+import { MEDIC } from '../../../src/util/command-name.js';
+import { type Html, renderPage } from './layout.js';
+
+/** Renders the login. In place of another page, it asks for the passkey at once, and then loads that page. */
+export const renderLoginPage = ({ isAutomatic }: { readonly isAutomatic: boolean }): Html =>
+  renderPage(
+    { title: 'Log in' },
+    html`<div class="narrow">
+<h1>Log in</h1>
+<form data-flow="login" ${isAutomatic ? 'data-automatic' : html`data-then="/"`}>
+<button class="primary">Log in with a passkey</button>
+</form>
+<p class="muted">No passkey yet? Ask an administrator to run <code>${MEDIC} passkey enrol NAME</code> and send you the link.</p>
+</div>`,
+  );
+
+export const renderEnrolmentPage = (): Html =>
+  renderPage(
+    { title: 'Enrol a passkey' },
+    html`<div class="narrow">
+<h1>Enrol a passkey</h1>
+<p>A passkey signs your approvals. Create it on the device on which you will answer tickets. This link works once.</p>
+<form data-flow="enrol"><button class="primary">Create a passkey</button></form>
+<p id="enrolled" hidden><a href="/">Go to the tickets</a></p>
+</div>`,
+  );
+
+export const renderErrorPage = ({ code, message, next }: Record<'code' | 'message' | 'next', string>): Html =>
+  renderPage(
+    { title: 'Error' },
+    html`<div class="narrow">
+<h1>This page cannot be shown</h1>
+<p class="sentence">${message}.</p>
+<p>${next.split('`').map((part, index) => (index % 2 === 1 ? html`<code>${part}</code>` : part))}</p>
+<p class="muted"><code>${code}</code></p>
+</div>`,
+  );

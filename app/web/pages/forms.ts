@@ -1,0 +1,31 @@
+import { html } from 'hono/html';
+import { MEDIC } from '../../../src/util/command-name.js';
+import { MAX_TEXT_LENGTH } from '../api/ticket-routes.js';
+import type { Html, Viewer } from './layout.js';
+
+interface TextAction {
+  readonly api: string;
+  readonly name: string;
+  /** What the action does, shown as the label of its text field. */
+  readonly label: string;
+  readonly field: string;
+  readonly isOptional?: true;
+}
+
+/** Renders an action that opens to show one text field. */
+export const renderTextAction = ({ api, name, label, field, isOptional }: TextAction): Html => html`
+<details class="action"><summary>${name}</summary>
+<form data-api="${api}">
+<label>${label}<textarea name="${field}" rows="2" maxlength="${MAX_TEXT_LENGTH}" ${!isOptional && 'required'}></textarea></label>
+<button>${name}</button>
+</form>
+</details>`;
+
+/** Renders the field that names the signer. Without a login, the person chooses their name, which the browser remembers. */
+export function renderSignerField({ signers }: Viewer): Html {
+  if (signers.length <= 1) return html`<input type="hidden" name="by" value="${signers[0]}">`;
+  return html`<label>Sign as<select name="by">${signers.map((name) => html`<option>${name}</option>`)}</select></label>`;
+}
+
+export const renderEnrolmentHelp = (): Html =>
+  html`<p class="muted">This needs a signature, and no one has a passkey for this page. Run <code>${MEDIC} passkey enrol NAME</code>, or use the command line.</p>`;

@@ -1,0 +1,113 @@
+import { html } from 'hono/html';
+import { getTicketSubject, type TicketId } from '../../../src/domain/ids.js';
+import { formatCountWithNoun } from '../../../src/domain/render/format-values.js';
+import { formatAge } from '../../../src/domain/text/age.js';
+import type { Card, TicketDetail } from '../api/schemas.js';
+import { MAX_TEXT_LENGTH } from '../api/ticket-routes.js';
+import { getSubjectPath, getTicketPath } from '../links.js';
+import { renderEnrolmentHelp, renderSignerField, renderTextAction } from './forms.js';
+import { formatTimeSince, type Html, renderBadge, renderPage, type Viewer } from './layout.js';
+import { renderPlot } from './plot.js';
+import { type EvidenceLinks, renderSections, renderTimeline } from './sections.js';
+
+export const getEvidenceLinks = ({ ticket, evidence }: TicketDetail): EvidenceLinks => ({
+  ticket,
+  ids: new Set(evidence.map(({ id }) => id)),
+});
+
+export function renderTicketPage(detail: TicketDetail, viewer: Viewer): Html {
+  const { ticket, status, sections, card, plot, events, isClosed } = detail;
+  const path = getTicketPath(ticket);
+  const links = getEvidenceLinks(detail);
+  const poll = `${path}/timeline?after=${events.at(-1)?.seq ?? 0}`;
+  return renderPage(
+    { title: `${ticket} ${status}`, viewer, poll },
+    html`<div id="heading" data-live>${renderHeading(detail, viewer)}</div>
+<div class="columns ticket">
+<div>
+<div id="summary" data-live>${renderSections(sections, links)}</div>
+<div id="card" data-live data-card="${card && `${card.proposal} ${card.basisHash}`}" data-key="${card && `${card.proposal} ${card.basisHash} ${card.approvedBy.length}`}">${card && renderCard(card, links, viewer)}</div>
+<div id="actions" data-live data-key="${String(isClosed)}">${!isClosed && renderActions(path)}</div>
+</div>
+<div>
+<div id="plot" data-live>${plot && html`<h2>Checks before and after</h2>${renderPlot(plot)}`}</div>
+<div id="evidence" data-live>${renderEvidenceList(detail)}</div>
+<div id="timeline" data-live><h2>Timeline <span class="muted">UTC</span></h2>${renderTurnLinks(detail)}${renderTimeline(events, { links, hasDetails: false })}</div>
+</div>
+</div>`,
+  );
+}
+
+function renderHeading(detail: TicketDetail, { now }: Viewer): Html {
+  const { ticket, status, severity, summary, openedAt, card, cost, workflowUrl, phase, waitsFor, isAgentRun } = detail;
+  const subject = getTicketSubject(ticket as TicketId);
+  const isVerified = phase === 'resolved' && detail.verification === 'healthy';
+  return html`<p class="meta"><strong class="id">${ticket}</strong> ${renderBadge(status)}
+<span class="severity ${severity}">${severity}</span>
+<span>opened ${formatTimeSince(openedAt, now)} ago</span>
+${card?.expiresAt && html`<span>expires in ${formatAge(Date.parse(card.expiresAt) - now)}</span>`}
+${['remediating', 'undoing', 'investigating'].includes(phase) && html`<span>waiting for ${waitsFor}</span>`}</p>
+<h1>${summary}</h1>
+<p class="meta"><span>Cost ${cost.usd.toFixed(2)} USD · ${formatCountWithNoun(cost.turns, 'turn')} · ${formatCountWithNoun(cost.queries, 'query')} · ${formatCountWithNoun(cost.actions, 'action')}</span>
+${!isAgentRun && html`<a href="${getSubjectPath(subject)}">Cluster ${subject}</a>`}
+${workflowUrl && html`<a href="${workflowUrl}">Workflow in Temporal</a>`}</p>
+${isVerified && html`<p class="notice good">Repair verified: the checks pass and the cause is gone.</p>`}`;
+}
+
+function renderCard(card: Card, links: EvidenceLinks, viewer: Viewer): Html {
+  const { number, title, plan, rationale, changes, approvedBy, approvers } = card;
+  return html`<section class="card" aria-labelledby="plan">
+<h2 id="plan">Plan #${number}: ${title}</h2>
+${renderSections([...(changes.length > 0 ? [{ name: 'changed', lines: changes }] : []), ...plan])}
+<details><summary>Why Medic proposes this</summary>${renderSections(rationale, links)}</details>
+${approvedBy.length > 0 && html`<p class="notice">Approved by ${approvedBy.join(' and ')}: ${approvedBy.length} of ${approvers?.people ?? 1}.</p>`}
+${renderAnswerForm(card, links.ticket, viewer)}
+</section>`;
+}
+
+function renderAnswerForm(card: Card, ticket: string, viewer: Viewer): Html {
+  const { proposal, basisHash, approvers, isIrreversible } = card;
+  const isUnsignedEnough = approvers?.unsigned ?? true;
+  // A person who has logged in with a passkey always signs, so that the audit log proves who approved.
+  const isSigned = !isUnsignedEnough || viewer.caller.kind === 'passkey';
+  const canApprove = !isSigned || viewer.signers.length > 0;
+  return html`<form data-api="${getTicketPath(ticket)}/decision">
+<input type="hidden" name="proposal" value="${proposal}"><input type="hidden" name="basisHash" value="${basisHash}">
+<label>Note (optional; Medic reads the reason for a denial)<textarea name="note" rows="1" maxlength="${MAX_TEXT_LENGTH}"></textarea></label>
+${isSigned && canApprove && renderSignerField(viewer)}
+${isIrreversible && html`<label class="check"><input type="checkbox" required>I understand that this plan cannot be rolled back.</label>`}
+${!canApprove && renderEnrolmentHelp()}
+<div class="row">
+${canApprove && html`<button class="primary" name="answer" value="approve" ${isSigned && 'data-signed'}>${isSigned ? 'Approve with passkey' : 'Approve'}</button>`}
+<button name="answer" value="deny" formnovalidate>Deny</button>
+</div>
+</form>`;
+}
+
+const ACTIONS = [
+  { api: 'hint', name: 'Hint', field: 'text', label: 'What should Medic know? This withdraws a pending plan.' },
+  {
+    api: 'retry',
+    name: 'Retry',
+    field: 'text',
+    label: 'What did you change? (optional) Medic discards its evidence and looks again.',
+    isOptional: true,
+  },
+  { api: 'take', name: 'Take over', field: 'reason', label: 'Reason. Medic only monitors until you send a hint.' },
+  { api: 'close', name: 'Close', field: 'reason', label: 'Reason. The ticket ends without a verified repair.' },
+] as const;
+
+const renderActions = (path: string): Html =>
+  html`<h2>Intervene</h2>${ACTIONS.map((action) => renderTextAction({ ...action, api: `${path}/${action.api}` }))}`;
+
+const renderEvidenceList = ({ ticket, evidence }: TicketDetail): Html =>
+  html`${
+    evidence.length > 0 &&
+    html`<h2>Evidence</h2><ul class="evidence">${evidence.map(
+      ({ id, line }) =>
+        html`<li><a class="id" href="${getTicketPath(ticket)}/evidence/${id}">${id}</a><span>${line}</span></li>`,
+    )}</ul>`
+  }`;
+
+const renderTurnLinks = ({ ticket, turns }: TicketDetail): Html =>
+  html`<p class="meta">${turns.map((turn) => html`<a href="${getTicketPath(ticket)}/turns/${turn}">Turn ${turn}</a> `)}</p>`;

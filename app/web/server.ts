@@ -1,0 +1,101 @@
+import { stat } from 'node:fs/promises';
+import { createServer } from 'node:http';
+import { getRequestListener } from '@hono/node-server';
+import type { SubjectContext, SubjectContexts } from '../../activities/subject-context.js';
+import { openHomeStore } from '../../src/evidence/home.js';
+import { listen } from '../../src/telemetry/listen.js';
+import { readDispatchersWithHolds } from '../client/dispatcher-states.js';
+import { createTicketRepository } from '../client/ticket-repository.js';
+import { loadMedicConfig } from '../config/medic.js';
+import { createWebApp } from './app.js';
+import { createCheckHistory } from './check-history.js';
+import type { AccessList, WebDeps } from './deps.js';
+import { createOverviewCache, MAX_OVERVIEW_AGE_MS } from './overview-cache.js';
+import { createSubjectStates } from './subject-states.js';
+
+export interface WebOptions
+  extends Pick<WebDeps, 'settings' | 'client' | 'archive' | 'evidence' | 'secrets' | 'warn' | 'now'> {
+  readonly home: string;
+  readonly configFile: string | null;
+  readonly subjectContexts: SubjectContexts;
+}
+
+export interface RunningWeb {
+  /** The subject contexts that the monitor must use, so that the page receives its samples. */
+  readonly subjectContexts: SubjectContexts;
+  close(): Promise<void>;
+}
+
+const LIST_TIMEOUT_MS = 10_000;
+/** Time in which a client must send its whole request. */
+const REQUEST_TIMEOUT_MS = 15_000;
+
+/** Serves the web page and the API from a worker. Throws `MEDIC_PORT_TAKEN`. */
+export async function startWeb({ home, configFile, subjectContexts, ...given }: WebOptions): Promise<RunningWeb> {
+  const { settings, client, archive, warn, now } = given;
+  const objects = openHomeStore(home);
+  const book = createTicketRepository({ client, archive });
+  const fetchLists = async () => {
+    const [tickets, dispatchers] = await Promise.all([book.listOpen(), readDispatchersWithHolds(client)]);
+    return { tickets, dispatchers };
+  };
+  const deps: WebDeps = {
+    ...given,
+    objects,
+    book,
+    overview: createOverviewCache(() => client.withDeadline(Date.now() + LIST_TIMEOUT_MS, fetchLists), now),
+    subjects: createSubjectStates([...subjectContexts.keys()].sort()),
+    history: createCheckHistory(objects),
+    readAccess: createAccessReader(configFile),
+  };
+  const app = await createWebApp(deps);
+  const server = createServer(
+    { requestTimeout: REQUEST_TIMEOUT_MS, headersTimeout: REQUEST_TIMEOUT_MS, connectionsCheckingInterval: 5_000 },
+    (incoming, outgoing) => void respond(incoming, outgoing),
+  );
+  const respond = getRequestListener(
+    (request, { incoming }) => app.fetch(request, { address: incoming.socket.remoteAddress ?? '' }),
+    // By default, the adapter replaces the global Request and Response, which the worker's HTTP clients use.
+    { overrideGlobalObjects: false },
+  );
+  const listening = await listen(server, { ...settings.listen, words: `port ${settings.listen.port} of the web page` });
+  const saveHistory = () => deps.history.save().catch((error) => warn(`the check history was not saved: ${error}`));
+  const upkeep = setInterval(() => {
+    void saveHistory();
+    // A request that needs the lists reports the failure.
+    deps.overview.refresh().catch(() => undefined);
+  }, MAX_OVERVIEW_AGE_MS / 2);
+  return {
+    subjectContexts: new Map([...subjectContexts].map(([name, context]) => [name, recordSamples(context, deps)])),
+    async close() {
+      clearInterval(upkeep);
+      await Promise.all([listening.close(), saveHistory()]);
+    },
+  };
+}
+
+function recordSamples(context: SubjectContext, { subjects, history, now }: WebDeps): SubjectContext {
+  const { subject, watch } = context;
+  return {
+    ...context,
+    onSample(state, results) {
+      context.onSample?.(state, results);
+      const sample = { at: now(), sampleMs: watch.sampleMs, results };
+      subjects.record(subject.name, { ...sample, summarise: () => subject.summary(state) });
+      history.record(subject.name, sample);
+    },
+  };
+}
+
+/** Returns a function that reads the current people and tokens. It parses medic.yaml again whenever the file changes. */
+export function createAccessReader(file: string | null): () => Promise<AccessList> {
+  let cached: { readonly version: string; readonly access: AccessList } | undefined;
+  return async () => {
+    const info = file === null ? null : await stat(file, { bigint: true }).catch(() => null);
+    const version = `${info?.ino} ${info?.size} ${info?.ctimeNs}`;
+    if (cached?.version === version) return cached.access;
+    const { authority, web } = await loadMedicConfig(file);
+    cached = { version, access: { people: authority.people, tokens: web?.tokens ?? [] } };
+    return cached.access;
+  };
+}

@@ -1,0 +1,52 @@
+import { instant } from '../../src/domain/ids.js';
+import { type CheckResult, isFullyEvaluated } from '../../src/domain/monitor/violation.js';
+import type { SubjectHealth } from './api/schemas.js';
+
+/** One sample of the monitor. `summarise` runs only when a page needs it. */
+interface Sample {
+  readonly at: number;
+  readonly sampleMs: number;
+  readonly results: readonly CheckResult[];
+  readonly summarise: () => readonly string[];
+}
+
+/** The latest sample of each subject that this worker monitors. */
+export interface SubjectStates {
+  readonly names: readonly string[];
+  record(subject: string, sample: Sample): void;
+  describe(subject: string, now: number): SubjectHealth;
+}
+
+/** A sample that is older than this many sample intervals says nothing about the present. */
+const MAX_AGE_SAMPLES = 12;
+const MAX_LISTED_FAILURES = 20;
+
+export function createSubjectStates(names: readonly string[]): SubjectStates {
+  const latest = new Map<string, Sample>();
+  return {
+    names,
+    record: (subject, sample) => void latest.set(subject, sample),
+    describe(subject, now) {
+      const sample = latest.get(subject);
+      const sampledAt = sample ? instant(sample.at) : null;
+      if (!sample || now - sample.at > MAX_AGE_SAMPLES * sample.sampleMs)
+        return { state: 'unknown', sampledAt, summary: [], failing: [], unknownChecks: [], passingChecks: 0 };
+      const { results, summarise } = sample;
+      const failures = results.flatMap(({ broken }) => broken).filter(({ severity }) => severity !== 'info');
+      const quiet = results.filter(({ broken }) => broken.length === 0);
+      const unknownChecks = quiet
+        .filter((result) => !isFullyEvaluated(result) && !result.unavailable)
+        .map(({ invariant }) => invariant);
+      const passingChecks = quiet.filter(isFullyEvaluated).length;
+      const isHealthy = passingChecks > 0 && unknownChecks.length === 0;
+      return {
+        state: failures.length > 0 ? 'failing' : isHealthy ? 'healthy' : 'unknown',
+        sampledAt,
+        summary: [...summarise()],
+        failing: failures.slice(0, MAX_LISTED_FAILURES).map(({ message }) => message),
+        unknownChecks,
+        passingChecks,
+      };
+    },
+  };
+}

@@ -1,0 +1,120 @@
+import type { Evidence } from '../../src/domain/diagnosis/evidence.js';
+import { MedicError } from '../../src/domain/errors.js';
+import { instant, type TicketId, ticketWorkflowId } from '../../src/domain/ids.js';
+import {
+  buildPlanSections,
+  buildRationaleSections,
+  formatCardTitle,
+  type Section as RenderedSection,
+} from '../../src/domain/render/card.js';
+import { formatEvidenceLine, renderTimelineEvent } from '../../src/domain/render/narrative.js';
+import { buildOverviewParts } from '../../src/domain/render/overview.js';
+import { describeCurrentSymptom } from '../../src/domain/render/symptom-lines.js';
+import { describeWaitReason } from '../../src/domain/render/wait-reason.js';
+import { sanitizeForDisplay } from '../../src/domain/text/clean.js';
+import { escapeControls } from '../../src/domain/text/plain-text.js';
+import { isClosed } from '../../src/domain/ticket/phases.js';
+import type { Ticket } from '../../src/domain/ticket/ticket.js';
+import type { TimelineEvent } from '../../src/domain/ticket/timeline.js';
+import { readFullEvidence } from '../client/evidence.js';
+import type { Card, FullEvidence, Section, TicketDetail, TimelineEntry, Turn } from './api/schemas.js';
+import type { WebDeps } from './deps.js';
+import { toTicketSummary } from './list-views.js';
+import { buildPlot } from './plot.js';
+
+/* One ticket, as both the API and the pages show it. */
+
+/** Reads a ticket. Everything comes from one snapshot of it, so the card is the one that its `basisHash` identifies. */
+export async function readTicket(deps: WebDeps, id: TicketId): Promise<TicketDetail> {
+  const ticket = await deps.book.ticket(id);
+  const now = deps.now();
+  const card = buildCard(ticket);
+  const { problem, diagnosis, response } = buildOverviewParts(ticket, instant(now));
+  // The card shows the whole plan, so the overview's shortened version would only repeat it.
+  const isPlan = ([name]: RenderedSection) => name.startsWith('Plan #') || name.startsWith(' ');
+  const { usd, tokens, turns, looks, acts } = ticket.spent;
+  const detail = {
+    ...toTicketSummary({ ...ticket, ticket: id, current: describeCurrentSymptom(ticket) }),
+    isClosed: isClosed(ticket.phase),
+    isAgentRun: ticket.errand !== undefined,
+    waitsFor: describeWaitReason(ticket),
+    sections: toSections([...problem, ...diagnosis, ...response.filter((section) => !card || !isPlan(section))]),
+    card,
+    verification: ticket.proof?.result ?? null,
+    evidence: ticket.evidence.map(toEvidenceSummary),
+    plot: buildPlot(ticket, await deps.history.read(ticket.subject), now),
+    turns: listTurns(ticket.trail.events),
+    workflowUrl: getWorkflowUrl(deps, id),
+    events: ticket.trail.events.map(toTimelineEntry),
+  };
+  return {
+    ...sanitizeForDisplay(detail, { known: deps.secrets }),
+    cost: { usd, tokens, turns, queries: looks, actions: acts },
+  };
+}
+
+/** Builds the decision card from the same sections that the terminal prints and that the approval's hash covers. */
+function buildCard(ticket: Ticket): Card | null {
+  const { pending, phase } = ticket;
+  if (!pending || phase !== 'awaiting-approval') return null;
+  const { proposal, basisHash, expiresAt, need, approvals = [], changes = [] } = pending;
+  const [, ...rationale] = buildRationaleSections({ ...ticket, proposal });
+  return {
+    proposal: proposal.id,
+    basisHash,
+    number: proposal.number,
+    title: formatCardTitle(proposal).replace(/^PROPOSAL #\d+\s+/, ''),
+    plan: toSections(buildPlanSections(pending)),
+    rationale: toSections(rationale),
+    changes: [...changes],
+    isIrreversible: proposal.steps.some(({ inverse }) => inverse.kind === 'irreversible'),
+    expiresAt,
+    approvers: need ? { ...need, who: [...need.who] } : null,
+    approvedBy: approvals.map(({ by }) => by),
+  };
+}
+
+const toSections = (sections: readonly RenderedSection[]): Section[] =>
+  sections.map(([name, lines]) => ({ name: name.trim(), lines: [...lines] }));
+
+function getWorkflowUrl({ settings: { temporalUi }, client }: WebDeps, id: TicketId): string | null {
+  if (temporalUi === undefined) return null;
+  const [namespace, workflow] = [client.options.namespace, ticketWorkflowId(id)].map(encodeURIComponent);
+  return `${temporalUi}/namespaces/${namespace}/workflows/${workflow}`;
+}
+
+function toTimelineEntry(event: TimelineEvent): TimelineEntry {
+  const { tag, lines, details } = renderTimelineEvent(event);
+  return { seq: event.seq, at: event.at, type: event.type, tag, lines: [...lines], details: [...details] };
+}
+
+export const readTimeline = async (deps: WebDeps, id: TicketId, after: number): Promise<TimelineEntry[]> =>
+  sanitizeForDisplay((await deps.book.timeline(id, after)).map(toTimelineEntry), { known: deps.secrets });
+
+const listTurns = (events: readonly TimelineEvent[]): number[] => [
+  ...new Set(events.flatMap((event) => (event.type === 'turn' ? [event.turn] : []))),
+];
+
+/** Reads the events from the start of one turn to the start of the next. Throws `MEDIC_RESET_TURN`. */
+export async function readTurn(deps: WebDeps, id: TicketId, turn: number): Promise<Turn> {
+  const all = await deps.book.timeline(id);
+  const start = all.findIndex((event) => event.type === 'turn' && event.turn === turn);
+  if (start < 0) throw new MedicError('MEDIC_RESET_TURN', `${id} has no such turn`);
+  const end = all.findIndex((event) => event.type === 'turn' && event.turn > turn);
+  const events = all.slice(start + 1, end < 0 ? undefined : end).map(toTimelineEntry);
+  return { ticket: id, turn, turns: listTurns(all), events: sanitizeForDisplay(events, { known: deps.secrets }) };
+}
+
+const toEvidenceSummary = (evidence: Evidence) => ({
+  id: evidence.id,
+  at: evidence.at,
+  line: formatEvidenceLine(evidence).slice(evidence.id.length + 1),
+  bytes: evidence.bytes,
+});
+
+export async function readEvidence(deps: WebDeps, id: TicketId, evidenceId: string): Promise<FullEvidence> {
+  const sources = { tickets: deps.book, store: deps.evidence };
+  const { evidence, text } = await readFullEvidence(sources, id, evidenceId.slice(0, 20));
+  const summary = sanitizeForDisplay(toEvidenceSummary(evidence), { known: deps.secrets });
+  return { ...summary, sha256: evidence.sha256, text: escapeControls(text) };
+}

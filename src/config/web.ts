@@ -1,0 +1,105 @@
+import { isIP } from 'node:net';
+import * as z from 'zod';
+import { isBaseUrl, isSecureUrl } from './address.js';
+import { Listen } from './intake.js';
+import { checkUniqueNames, shortNameSchema } from './name.js';
+
+/** `read` shows tickets and clusters, `respond` sends answers and other messages, and `audit` exports the audit log. */
+export const TOKEN_SCOPES = ['read', 'respond', 'audit'] as const;
+export type TokenScope = (typeof TOKEN_SCOPES)[number];
+
+const SecureUrl = z.string().refine((text) => URL.canParse(text) && isSecureUrl(text), {
+  error: 'must be an https:// URL',
+});
+
+const Oidc = z
+  .strictObject({
+    issuer: z.string().min(1),
+    audience: z.string().min(1),
+    jwks: SecureUrl,
+    header: z
+      .string()
+      .regex(/^[\w-]+$/, { error: 'must be the name of an HTTP header' })
+      .default('authorization'),
+    claim: z.string().min(1).default('email'),
+  })
+  .describe('the OIDC settings');
+
+const Token = z
+  .strictObject({
+    name: shortNameSchema('dashboard'),
+    sha256: z.string().regex(/^[0-9a-f]{64}$/, { error: 'must be a hash written by `./medic token create`' }),
+    scopes: z.array(z.enum(TOKEN_SCOPES)).min(1),
+    expires: z.iso.datetime({ error: 'must be a time like `2030-01-31T12:00:00Z`' }).optional(),
+  })
+  .describe('an API token');
+
+/** Passkeys need a host name, and a secure context. */
+function isPublicUrl(text: string): boolean {
+  if (!isBaseUrl(text)) return false;
+  const { protocol, hostname, pathname } = new URL(text);
+  const isNamed = !hostname.startsWith('[') && isIP(hostname) === 0;
+  return pathname === '/' && isNamed && (protocol === 'https:' || hostname === 'localhost');
+}
+
+function isAddressRange(text: string): boolean {
+  const [, address = '', bits = '0'] = /^([^/]+)(?:\/(\d{1,3}))?$/.exec(text) ?? [];
+  return isIP(address) !== 0 && Number(bits) <= (isIP(address) === 4 ? 32 : 128);
+}
+
+const WebSection = z.strictObject({
+  enabled: z.boolean().default(true),
+  listen: Listen.optional(),
+  url: z
+    .string()
+    .refine(isPublicUrl, { error: 'must be an https:// URL with a host name and no path, or `http://localhost:PORT`' })
+    .optional(),
+  auth: z.enum(['none', 'passkey', 'oidc']).default('none'),
+  oidc: Oidc.optional(),
+  proxies: z
+    .array(z.string().refine(isAddressRange, { error: 'must be an address or a range like `10.0.0.0/24`' }))
+    .default([]),
+  temporalUi: z.string().refine(isBaseUrl, { error: 'must be an http:// or https:// URL' }).optional(),
+  tokens: z.array(Token).max(100).default([]).superRefine(checkUniqueNames),
+});
+
+export type WebConfig = z.infer<typeof WebSection>;
+export type OidcConfig = z.infer<typeof Oidc>;
+export type ApiToken = z.infer<typeof Token>;
+
+/** The `web` section of medic.yaml. */
+export const Web = WebSection.describe('the web section').superRefine(checkExposure).optional();
+
+/** The settings without a `web` section: a page on loopback, with no login. */
+export const DEFAULT_WEB_CONFIG: WebConfig = { enabled: true, auth: 'none', proxies: [], tokens: [] };
+
+const LOOPBACK = /^(localhost|127(\.\d+){3}|::1)$/;
+
+/** Rejects a page that other machines could reach without logging in, whether directly or through a proxy. */
+function checkExposure({ enabled, listen, url, auth, oidc }: WebConfig, context: z.RefinementCtx): void {
+  if (!enabled) return;
+  const reject = (key: string, input: unknown, message: string) =>
+    context.addIssue({ code: 'custom', path: [key], message, input });
+  const needsLogin = 'can be reached from other machines, so `web.auth` must be `passkey` or `oidc`';
+  const isListenOpen = listen !== undefined && !LOOPBACK.test(listen.host);
+  const isUrlOpen = url !== undefined && URL.canParse(url) && new URL(url).hostname !== 'localhost';
+  if (auth === 'none' && isListenOpen) reject('listen', listen.host, needsLogin);
+  else if (auth === 'none' && isUrlOpen) reject('url', url, needsLogin);
+  else if (isListenOpen && url === undefined)
+    reject(
+      'listen',
+      listen.host,
+      'is not a loopback address, so `web.url` must be set to the address that people open',
+    );
+  if (auth === 'oidc' && !oidc) reject('auth', auth, 'needs the `web.oidc` settings');
+  if (auth !== 'oidc' && oidc) reject('oidc', oidc.issuer, 'applies only with `web.auth: oidc`');
+}
+
+/** The settings of a worker's web server, once its port is known. Tokens are read from medic.yaml for each request. */
+export const WebSettingsSchema = WebSection.pick({ auth: true, oidc: true, proxies: true, temporalUi: true }).extend({
+  listen: z.strictObject({ host: z.string(), port: z.number() }),
+  /** The origin that people open, without a trailing slash. */
+  url: z.string(),
+});
+
+export type WebSettings = z.infer<typeof WebSettingsSchema>;
