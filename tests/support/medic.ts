@@ -63,6 +63,8 @@ export interface TestMedicOptions {
   readonly reasoner?: BringUpOptions['reasoner'];
   /** Returns variables to add to this process's environment. Called when the worker starts. */
   readonly workerEnv?: () => NodeJS.ProcessEnv;
+  /** Returns further options. Called when Medic starts. */
+  readonly settings?: () => Pick<BringUpOptions, 'configFile' | 'web'>;
 }
 
 export function withMedic(options: TestMedicOptions = {}): TestMedic {
@@ -92,6 +94,7 @@ export function withMedic(options: TestMedicOptions = {}): TestMedic {
       ports: {},
       waits: { gateRetryMs: 500 },
       report: (event) => events.push(event),
+      ...options.settings?.(),
     });
   }, 180_000);
   afterAll(async () => {

@@ -1,0 +1,203 @@
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, afterEach, beforeAll, expect, it } from '@jest/globals';
+import type { Browser, Page } from 'playwright-core';
+import { enrolPasskey } from '../../app/cli/passkey.js';
+import { waitForSnapshots } from '../../app/eval/gates.js';
+import { LAB_TYPES } from '../../chaos/labs.js';
+import { DEFAULT_WEB_CONFIG } from '../../src/config/web.js';
+import type { TicketId } from '../../src/domain/ids.js';
+import type { Notification } from '../../src/domain/ticket/notification.js';
+import { createMockScreen } from '../app/cli/mock-screen.js';
+import { describeWithBrowser, expectAccessible, launchBrowser, openPhone, type Phone } from '../support/browser.js';
+import { withMedic } from '../support/medic.js';
+import { type Receiver, startReceiver } from '../support/receiver.js';
+import { until } from '../support/until.js';
+
+const TIMEOUT_MS = 300_000;
+
+const buildConfig = (webhook: string) => `version: 1
+people:
+  - name: ana # on call this week
+    roles: [oncall]
+roles:
+  oncall: { approve: [reversible], subjects: [all] }
+anonymous: { approve: [] }
+autonomy: { tikv: ask }
+notify:
+  - { name: hook, type: webhook, url: "${webhook}", secret: { env: HOOK_SECRET }, on: [needs-you] }
+`;
+
+describeWithBrowser('the web page in Chromium', () => {
+  let folder: string;
+  let receiver: Receiver;
+  let browser: Browser;
+  let phone: Phone;
+  let page: Page;
+  let origin: string;
+  const getConfigFile = () => join(folder, 'medic.yaml');
+
+  beforeAll(async () => {
+    folder = mkdtempSync(join(tmpdir(), 'medic-web-'));
+    receiver = await startReceiver();
+    writeFileSync(getConfigFile(), buildConfig(receiver.url));
+  });
+  const medic = withMedic({
+    stores: 3,
+    workerEnv: () => ({ HOOK_SECRET: 'a-secret-for-this-test' }),
+    settings: () => ({ configFile: getConfigFile(), web: { ...DEFAULT_WEB_CONFIG, auth: 'passkey' } }),
+  });
+  beforeAll(async () => {
+    origin = medic.running.webUrl!;
+    browser = await launchBrowser();
+    phone = await openPhone(browser, origin);
+    page = phone.page;
+    await enrol();
+  }, TIMEOUT_MS);
+  afterEach(() => expect(phone.problems).toEqual([]));
+  afterAll(async () => {
+    await browser?.close();
+    await receiver.close();
+    rmSync(folder, { recursive: true, force: true });
+  });
+
+  const getButton = (name: string) => page.getByRole('button', { name, exact: true });
+
+  async function enrol(): Promise<void> {
+    const { screen, out } = createMockScreen();
+    const enrolling = enrolPasskey('ana', { home: medic.home, config: getConfigFile(), for: 120_000 }, screen);
+    await page.goto(await until('the enrolment link', () => out()[0]));
+    await expectAccessible(page, 'enrol');
+    await getButton('Create a passkey').tap();
+    await page.getByText('Passkey created for ana').waitFor();
+    expect(await enrolling).toBe(0);
+    expect(readFileSync(getConfigFile(), 'utf8')).toContain('# on call this week');
+  }
+
+  const waitForLink = (ticket: TicketId): Promise<string> =>
+    until(
+      'a notification',
+      () =>
+        receiver.received
+          .map(({ body }) => JSON.parse(body).value as Notification)
+          .find((notification) => notification.ticket === ticket)?.url,
+      { deadlineMs: 90_000 },
+    );
+
+  async function visit(path: string, name: string): Promise<void> {
+    await page.goto(`${origin}${path}`);
+    await expectAccessible(page, name);
+  }
+
+  /** Reaches a control with the Tab key alone, and presses Enter on it. */
+  async function pressByKeyboard(label: string): Promise<void> {
+    await page.locator('summary, button').getByText(label, { exact: true }).first().waitFor();
+    for (let presses = 0; presses < 200; presses += 1) {
+      await page.keyboard.press('Tab');
+      if ((await page.evaluate('document.activeElement.textContent')) === label) return page.keyboard.press('Enter');
+    }
+    throw new Error(`the keyboard cannot reach ${label}`);
+  }
+
+  /** Opens an action, fills in its fields in order, and submits it, all by keyboard. */
+  async function act(label: string, ...fields: string[]): Promise<void> {
+    await pressByKeyboard(label);
+    for (const text of fields) {
+      await page.keyboard.press('Tab');
+      await page.keyboard.type(text);
+    }
+    await pressByKeyboard(label);
+  }
+
+  it(
+    'goes from a notification link to a verified repair in at most three taps, including the login',
+    async () => {
+      await medic.waitUntilIdle();
+      await waitForSnapshots(LAB_TYPES[0], medic.running);
+      await medic.inject('bad_option', { name: 'tikv-0' });
+      const ticket = await medic.waitForNextTicket();
+      const link = await waitForLink(ticket);
+      expect(link).toBe(`${origin}/tickets/${ticket}`);
+      await page.context().clearCookies();
+      await visit('/login', 'login');
+
+      // First tap: the link. The page asks for the passkey by itself, to log in.
+      await page.goto(link);
+      await page.locator('.step .removed').getByText('block-cache-sise').waitFor();
+      expect(await page.locator('main').innerText()).toMatch(/Impact.*Cause.*undo: .*Timeline/s);
+      await expectAccessible(page, 'ticket');
+      expect(medic.journal()).toEqual([]);
+      // Second tap: Approve. The third is the device's own prompt, which the virtual authenticator confirms.
+      await getButton('Approve with passkey').tap();
+      await page.getByText('Repair verified').waitFor();
+
+      expect(await medic.result(ticket)).toMatchObject({ phase: 'resolved', proof: { result: 'healthy' } });
+      const plot = await page.getByRole('img').first().getAttribute('aria-label');
+      expect(plot).toMatch(/passing from .* failing from .* passing from/);
+      await expectAccessible(page, 'resolved');
+      const workflow = await page.getByRole('link', { name: 'Workflow in Temporal' }).getAttribute('href');
+      expect(workflow).toBe(`${medic.running.uiUrl}/namespaces/default/workflows/ticket%2F${ticket.replace('/', '%2F')}`);
+
+      await visit(`/tickets/${ticket}/evidence/e2`, 'evidence');
+      await visit(`/tickets/${ticket}/turns/1`, 'turn');
+      await visit('/archive', 'archive');
+      await visit('/tickets/tikv/999', 'error');
+      await visit('/audit', 'audit');
+      const [download] = await Promise.all([page.waitForEvent('download'), getButton('Download CSV').tap()]);
+      expect(readFileSync(await download.path(), 'utf8')).toMatch(/"approved".*"ana","passkey".*"ran".*"ana","passkey"/s);
+    },
+    TIMEOUT_MS,
+  );
+
+  it(
+    'does every other action by keyboard, and never swaps the plan under the reader',
+    async () => {
+      await medic.waitUntilIdle();
+      await page.goto(`${origin}/subjects/tikv`);
+      await act('Freeze', 'upgrade');
+      await page.getByText('Frozen by ana').waitFor();
+      await act('Start maintenance', 'tikv-2', '', 'new disk');
+      await page.getByText('m1 on tikv-2').waitFor();
+      await expectAccessible(page, 'cluster');
+      await pressByKeyboard('Unfreeze with passkey');
+      await page.getByText('Frozen by ana').waitFor({ state: 'detached' });
+      await pressByKeyboard('End m1 with passkey');
+      await page.getByText('m1 on tikv-2').waitFor({ state: 'detached' });
+      expect(await medic.getDispatcherState()).toMatchObject({
+        pastFreezes: [{ endedBy: 'ana', signed: true }],
+        maintenance: { past: [{ endedBy: 'ana', signed: true }] },
+      });
+
+      const ran = medic.journal();
+      await page.goto(origin);
+      const injection = await medic.inject('node_kill', { name: 'tikv-1' });
+      const ticket = await medic.waitForNextTicket();
+      const waitForEvent = (type: string) => medic.waitForEvent(ticket, type, (event) => event.type === type);
+      await page.getByText('needs approval').waitFor();
+      await expectAccessible(page, 'overview');
+      await page.getByRole('link', { name: ticket }).tap();
+      await act('Retry', 'I changed nothing');
+      await page.getByText('The plan or its facts have changed').waitFor();
+      expect(await getButton('Approve with passkey').count()).toBe(0);
+      await page.getByRole('link', { name: 'Review the new plan' }).tap();
+      await pressByKeyboard('Deny');
+      expect(await waitForEvent('decided')).toMatchObject({ answer: 'deny', by: 'ana' });
+      await act('Take over', 'mine');
+      expect(await waitForEvent('taken')).toMatchObject({ by: 'ana', reason: 'mine' });
+      await act('Hint', '<img src=x onerror=alert(1)>');
+      await page.locator('#timeline').getByText('ana: <img src=x onerror=alert(1)>').first().waitFor();
+      await page.getByRole('link', { name: 'Turn 2' }).tap();
+      await page.getByRole('link', { name: 'Previous turn' }).tap();
+      await page.getByRole('heading', { name: /^Turn 1/ }).waitFor();
+      await page.getByRole('textbox').fill('look again');
+      await pressByKeyboard('Restart from turn 1');
+      await waitForEvent('reset');
+      await act('Close', 'handled by hand');
+      expect(await medic.result(ticket)).toMatchObject({ phase: 'closed-by-person' });
+      expect(medic.journal()).toEqual(ran);
+      await medic.heal(injection);
+    },
+    TIMEOUT_MS,
+  );
+});
