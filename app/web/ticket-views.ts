@@ -30,15 +30,15 @@ export async function readTicket(deps: WebDeps, id: TicketId): Promise<TicketDet
   const now = deps.now();
   const card = buildCard(ticket);
   const { problem, diagnosis, response } = buildOverviewParts(ticket, instant(now));
-  // The card shows the whole plan, so the overview's shortened version would only repeat it.
-  const isPlan = ([name]: RenderedSection) => name.startsWith('Plan #') || name.startsWith(' ');
+  // The card has the whole plan, and `cost` has the usage, so those sections of the overview would only repeat them.
+  const isRepeated = ([name]: RenderedSection) => name === 'Used' || (card !== null && /^(Plan #| )/.test(name));
   const { usd, tokens, turns, looks, acts } = ticket.spent;
   const detail = {
     ...toTicketSummary({ ...ticket, ticket: id, current: describeCurrentSymptom(ticket) }),
     isClosed: isClosed(ticket.phase),
     isAgentRun: ticket.errand !== undefined,
     waitsFor: describeWaitReason(ticket),
-    sections: toSections([...problem, ...diagnosis, ...response.filter((section) => !card || !isPlan(section))]),
+    sections: toSections([...problem, ...diagnosis, ...response.filter((section) => !isRepeated(section))]),
     card,
     verification: ticket.proof?.result ?? null,
     evidence: ticket.evidence.map(toEvidenceSummary),
@@ -108,7 +108,7 @@ export async function readTurn(deps: WebDeps, id: TicketId, turn: number): Promi
 const toEvidenceSummary = (evidence: Evidence) => ({
   id: evidence.id,
   at: evidence.at,
-  line: formatEvidenceLine(evidence).slice(evidence.id.length + 1),
+  line: formatEvidenceLine(evidence.host === 'picture' ? { ...evidence, host: 'cluster state' } : evidence).slice(evidence.id.length + 1),
   bytes: evidence.bytes,
 });
 

@@ -115,7 +115,7 @@ describeWithBrowser('the web page in Chromium', () => {
     async () => {
       await medic.waitUntilIdle();
       await waitForSnapshots(LAB_TYPES[0], medic.running);
-      await medic.inject('bad_option', { name: 'tikv-0' });
+      await medic.inject('bad_option', { pick: 'named', name: 'tikv-0' });
       const ticket = await medic.waitForNextTicket();
       const link = await waitForLink(ticket);
       expect(link).toBe(`${origin}/tickets/${ticket}`);
@@ -171,7 +171,7 @@ describeWithBrowser('the web page in Chromium', () => {
 
       const ran = medic.journal();
       await page.goto(origin);
-      const injection = await medic.inject('node_kill', { name: 'tikv-1' });
+      const injection = await medic.inject('node_kill', { pick: 'named', name: 'tikv-1' });
       const ticket = await medic.waitForNextTicket();
       const waitForEvent = (type: string) => medic.waitForEvent(ticket, type, (event) => event.type === type);
       await page.getByText('needs approval').waitFor();

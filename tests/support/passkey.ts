@@ -4,6 +4,7 @@ import type { Passkey, PasskeyAssertion } from '../../src/policy/passkey.js';
 
 const USER_PRESENT = 0x01;
 const USER_VERIFIED = 0x04;
+const HAS_CREDENTIAL = 0x40;
 
 const sha256 = (data: string | Buffer) => createHash('sha256').update(data).digest();
 
@@ -37,5 +38,29 @@ export function createSoftwarePasskey(enrolledOn = 'https://medic.example.com') 
       signature: sign('sha256', Buffer.concat([data, sha256(clientData)]), privateKey).toString('base64url'),
     };
   }
-  return { passkey, assert };
+
+  /** Returns the result of a WebAuthn `create`, without attestation. */
+  function register(challenge: string) {
+    const id = Buffer.from(passkey.id, 'base64url');
+    const authData = Buffer.concat([
+      sha256(new URL(enrolledOn).hostname),
+      Buffer.from([USER_PRESENT | USER_VERIFIED | HAS_CREDENTIAL, 0, 0, 0, 0]),
+      Buffer.alloc(16),
+      Buffer.from([0, id.length]),
+      id,
+      Buffer.from(passkey.key, 'base64url'),
+    ]);
+    const attestation = new Map<string, string | Uint8Array | Map<string, never>>([
+      ['fmt', 'none'],
+      ['attStmt', new Map()],
+      ['authData', new Uint8Array(authData)],
+    ]);
+    const clientData = JSON.stringify({ type: 'webauthn.create', challenge, origin: enrolledOn });
+    const response = {
+      clientDataJSON: Buffer.from(clientData).toString('base64url'),
+      attestationObject: Buffer.from(isoCBOR.encode(attestation)).toString('base64url'),
+    };
+    return { id: passkey.id, rawId: passkey.id, type: 'public-key', clientExtensionResults: {}, response };
+  }
+  return { passkey, assert, register };
 }

@@ -97,6 +97,8 @@ async function showResult(form, message) {
   const action = form.closest('details');
   action?.removeAttribute('open');
   action?.querySelector('summary')?.focus();
+  // The ticket's status, which shows what happens next, is at the top.
+  if (form.closest('#card')) scrollTo(0, 0);
   toast.textContent = message;
   clearTimeout(toastTimer);
   toastTimer = setTimeout(() => toast.replaceChildren(), TOAST_MS);

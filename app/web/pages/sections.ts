@@ -1,4 +1,5 @@
 import { html } from 'hono/html';
+import { formatCountWithNoun } from '../../../src/domain/render/format-values.js';
 import type { Section, TimelineEntry } from '../api/schemas.js';
 import { getTicketPath } from '../links.js';
 import type { Html } from './layout.js';
@@ -18,8 +19,12 @@ function renderLine(line: string, links?: EvidenceLinks): Html {
   return html`<div class="line">${parts}</div>`;
 }
 
+const renderLines = (lines: readonly string[], links?: EvidenceLinks): Html[] => lines.map((line) => renderLine(line, links));
+
 /** Renders a step: its command and diff in a fixed-width font, with added and removed lines marked. */
 function renderStepLine(line: string): Html {
+  // The card indents the policy decision and the rollback by two spaces, and commands and diffs by more.
+  if (/^ {2}(?!runs \d| )/.test(line)) return html`<div class="line remark">${line.trimStart()}</div>`;
   const tone = { '+': 'added', '-': 'removed' }[/^\s*([+-])/.exec(line)?.[1] ?? ''];
   return html`<div class="line ${tone}">${line}</div>`;
 }
@@ -30,20 +35,31 @@ export const renderSections = (sections: readonly Section[], links?: EvidenceLin
     html`<dl>${sections.map(({ name, lines }) =>
       /^step \d/i.test(name)
         ? html`<dt>${name}</dt><dd class="step">${lines.map(renderStepLine)}</dd>`
-        : html`<dt>${name}</dt><dd>${lines.map((line) => renderLine(line, links))}</dd>`,
+        : html`<dt>${name}</dt><dd>${renderLines(lines, links)}</dd>`,
     )}</dl>`
   }`;
 
-/** Renders events. Those without essential lines are left out, unless `hasDetails` is set. */
-export function renderTimeline(
-  events: readonly TimelineEntry[],
-  { links, hasDetails }: { readonly links: EvidenceLinks; readonly hasDetails: boolean },
-): Html {
-  const shown = events.filter(({ lines, details }) => lines.length + (hasDetails ? details.length : 0) > 0);
-  return html`<ol class="timeline">${shown.map(
-    ({ at, tag, lines, details }) => html`<li>
-<time datetime="${at}">${at.slice(11, 19)}</time><span class="tag">${tag}</span>
-<div>${lines.map((line) => renderLine(line, links))}${hasDetails && html`<div class="muted">${details.map((line) => renderLine(line, links))}</div>`}</div>
+/** Renders events with all their lines and details. */
+export const renderFullTimeline = (events: readonly TimelineEntry[], links: EvidenceLinks): Html =>
+  renderEvents(
+    events.filter(({ lines, details }) => lines.length + details.length > 0),
+    ({ lines, details }) => html`${renderLines(lines, links)}<div class="muted">${renderLines(details, links)}</div>`,
+  );
+
+/** Renders the essential events, newest first. Each shows its first line, and the rest on request. */
+export const renderBriefTimeline = (events: readonly TimelineEntry[], links: EvidenceLinks): Html =>
+  renderEvents(
+    events.filter(({ lines }) => lines.length > 0).reverse(),
+    ({ seq, lines }) => html`${renderLines(lines.slice(0, 1), links)}${
+      lines.length > 1 &&
+      html`<details id="event-${seq}"><summary>${formatCountWithNoun(lines.length - 1, 'more line')}</summary>${renderLines(lines.slice(1), links)}</details>`
+    }`,
+  );
+
+const renderEvents = (events: readonly TimelineEntry[], renderBody: (event: TimelineEntry) => Html): Html =>
+  html`<ol class="timeline">${events.map(
+    (event) => html`<li>
+<time datetime="${event.at}">${event.at.slice(11, 19)}</time><span class="tag">${event.tag}</span>
+<div>${renderBody(event)}</div>
 </li>`,
   )}</ol>`;
-}

@@ -8,7 +8,7 @@ import { getSubjectPath, getTicketPath } from '../links.js';
 import { renderEnrolmentHelp, renderSignerField, renderTextAction } from './forms.js';
 import { formatTimeSince, type Html, renderBadge, renderPage, type Viewer } from './layout.js';
 import { renderPlot } from './plot.js';
-import { type EvidenceLinks, renderSections, renderTimeline } from './sections.js';
+import { type EvidenceLinks, renderBriefTimeline, renderSections } from './sections.js';
 
 export const getEvidenceLinks = ({ ticket, evidence }: TicketDetail): EvidenceLinks => ({
   ticket,
@@ -32,7 +32,7 @@ export function renderTicketPage(detail: TicketDetail, viewer: Viewer): Html {
 <div>
 <div id="plot" data-live>${plot && html`<h2>Checks before and after</h2>${renderPlot(plot)}`}</div>
 <div id="evidence" data-live>${renderEvidenceList(detail)}</div>
-<div id="timeline" data-live><h2>Timeline <span class="muted">UTC</span></h2>${renderTurnLinks(detail)}${renderTimeline(events, { links, hasDetails: false })}</div>
+<div id="timeline" data-live><h2>Timeline <span class="muted">newest first, UTC</span></h2>${renderTurnLinks(detail)}${renderBriefTimeline(events, links)}</div>
 </div>
 </div>`,
   );

@@ -1,0 +1,154 @@
+import { describe, expect, it } from '@jest/globals';
+import papa from 'papaparse';
+import { evidenceId, ticketId } from '../../../src/domain/ids.js';
+import type { TimelineEvent, TimelineEventData } from '../../../src/domain/ticket/timeline.js';
+import type { ArchivedTicket } from '../../../src/evidence/archive.js';
+import { buildArchivedTicket, KILLED_STORE, PROPOSAL, TIMELINE } from '../../support/killed-store.js';
+import { evidence } from '../../workflows/ticket-double.js';
+import { withTestWeb } from './test-web.js';
+
+const createWeb = withTestWeb();
+const PATH = `/tickets/${KILLED_STORE.id}`;
+
+function buildRecord(part: Partial<ArchivedTicket['ticket']> = {}, events = TIMELINE): ArchivedTicket {
+  const record = buildArchivedTicket();
+  const ticket = { ...record.ticket, trail: { events, nextSeq: events.length + 1 }, ...part };
+  return { ...record, ticket, phase: ticket.phase, trail: events };
+}
+
+describe('a ticket', () => {
+  it('has its cause, cost, timeline, turns and workflow link in the API and on its page', async () => {
+    const web = await createWeb();
+    await web.archive.save(buildRecord());
+    const workflowUrl = 'http://127.0.0.1:8233/namespaces/default/workflows/ticket%2Ftikv%2F7';
+    expect((await web.get(`/api/v1${PATH}`)).json).toMatchObject({
+      status: 'resolved',
+      card: null,
+      cost: { usd: 0, turns: 2, queries: 2, actions: 1 },
+      turns: [1, 2],
+      workflowUrl,
+    });
+    const { text } = await web.get(PATH);
+    for (const part of ['process-dead/tikv-0', 'Cost 0.00 USD', 'labctl start tikv-0', 'Repair verified', workflowUrl])
+      expect(text).toContain(part);
+    expect(text).not.toContain('<form');
+    const { events } = (await web.get(`/api/v1${PATH}/timeline?after=${TIMELINE.length - 1}`)).json;
+    expect(events).toMatchObject([{ type: 'closed' }]);
+    const turn = (await web.get(`/api/v1${PATH}/turns/1`)).json;
+    expect(turn.events.map(({ type }: TimelineEvent) => type)).toEqual(['picture', 'thought', 'looked']);
+  });
+
+  it.each(['/tickets/tikv/8', '/tickets/..%2F..%2Fetc/1', `${PATH}/turns/9`, `${PATH}/evidence/e9`, '/subjects/x'])(
+    'is not found at %s',
+    async (path) => {
+      const web = await createWeb();
+      await web.archive.save(buildRecord());
+      expect([(await web.get(path)).status, (await web.get(`/api/v1${path}`)).status]).toEqual([404, 404]);
+    },
+  );
+
+  it('shows hostile text as text on every page, without secrets or characters that reorder it', async () => {
+    const web = await createWeb();
+    const hostile = '"><script>alert(1)</script><a href="javascript:x">\u202e\u001b[2J';
+    const text = `${hostile} a-known-secret-value`;
+    const body = await web.evidence.put(`${'a long log\n'.repeat(5_000)}${hostile}`);
+    const call = { kind: 'shell', host: 'lab', command: text } as const;
+    const steps = PROPOSAL.steps.map((step) => ({ ...step, call }));
+    const proposal = { ...PROPOSAL, title: text, risk: text, steps };
+    const pending = { proposal, drafts: [], ruling: null, basis: [], basisHash: 'h', rate: null, expiresAt: null };
+    const hint = { seq: 99, at: KILLED_STORE.filedAt, type: 'hint', by: text, text } as const;
+    const part = {
+      phase: 'awaiting-approval',
+      symptom: text,
+      evidence: [evidence(evidenceId(1), { ...body, line: text })],
+      pending: { ...pending, approvedBy: null, rejudged: 0 },
+    } as const;
+    await web.archive.save(buildRecord(part, [...TIMELINE, hint]));
+    web.subjects.record('tikv', { at: Date.now(), sampleMs: 60_000, results: [], summarise: () => [text] });
+    for (const path of ['/', '/archive', PATH, `${PATH}/turns/2`, `${PATH}/evidence/e1`]) {
+      const page = await web.get(path);
+      expect([path, page.text]).toEqual([path, expect.stringContaining('&lt;script&gt;alert(1)')]);
+      expect(page.text).not.toMatch(/<script>|href="javascript|[\u202e\u001b]|a-known-secret-value/);
+    }
+    expect((await web.get(`/api/v1${PATH}/evidence/e1`)).json.text.split('\n')).toHaveLength(5_001);
+  });
+});
+
+describe('the lists', () => {
+  it('put the tickets that need a person first, and page through the archive', async () => {
+    const web = await createWeb();
+    const phases = ['investigating', 'escalated', ...Array(25).fill('resolved')];
+    for (const [index, phase] of phases.entries())
+      await web.archive.save(buildRecord({ id: ticketId('tikv', index + 1), phase }, []));
+    expect((await web.get('/api/v1/tickets')).json.tickets).toMatchObject([
+      { ticket: 'tikv/2', status: 'needs you' },
+      { ticket: 'tikv/1' },
+    ]);
+    expect((await web.get('/api/v1/archive?page=2')).json).toMatchObject({
+      total: 27,
+      pages: 2,
+      tickets: [{ ticket: 'tikv/2' }, { ticket: 'tikv/1' }],
+    });
+    expect((await web.get('/api/v1/archive?subject=other')).json.total).toBe(0);
+  });
+
+  it('call a cluster healthy only if its checks recently had results', async () => {
+    const web = await createWeb();
+    const passing = { invariant: 'up', known: true, broken: [] };
+    const getState = async () => (await web.get('/api/v1/subjects')).json.subjects[0].state;
+    const getStateWith = (part: object) => {
+      const results = [passing, { ...passing, invariant: 'other', ...part }];
+      web.subjects.record('tikv', { at: Date.now(), sampleMs: 5_000, results, summarise: () => [] });
+      return getState();
+    };
+    expect(await getState()).toBe('unknown');
+    expect(await getStateWith({ known: false })).toBe('unknown');
+    expect(await getStateWith({ broken: [{ target: 'a', severity: 'high', message: 'down' }] })).toBe('failing');
+    expect(await getStateWith({})).toBe('healthy');
+    web.clock.aheadMs = 120_000;
+    expect(await getState()).toBe('unknown');
+  });
+});
+
+describe('the audit export', () => {
+  const DAY = '/api/v1/audit?from=2026-01-02&to=2026-01-02';
+  const ACTED = TIMELINE.find(({ type }) => type === 'acted')!;
+  const toEvents = (list: readonly TimelineEventData[]) =>
+    list.map((data, index) => ({ ...data, seq: index + 1, at: `2026-01-02T05:00:0${index}.000Z` }));
+  const approval = { type: 'decided', proposal: 1, answer: 'approve', note: '', signed: true } as const;
+
+  it('says who approved each command, with which signature, also in a run that was reset', async () => {
+    const web = await createWeb();
+    const replaced = toEvents([
+      { ...approval, by: 'ana', signedWith: 'passkey' },
+      { type: 'unauthorised', proposal: 1, answer: 'approve', by: 'zoe', code: 'MEDIC_DECIDE_FORGED', reason: 'no' },
+      { ...approval, by: 'ben', signedWith: 'slack' },
+      ACTED,
+    ]);
+    await web.archive.save({ ...buildRecord({}, replaced), run: 'first' });
+    await web.archive.save({ ...buildRecord({}, [...TIMELINE, replaced[0]!]), run: 'second' });
+    const commands = ['lab$ labctl start tikv-0'];
+    expect((await web.get(DAY)).json.entries).toMatchObject([
+      { event: 'ran', by: 'policy', title: PROPOSAL.title, commands, outcome: 'ok' },
+      { event: 'approved', by: 'ana', signature: 'passkey' },
+      { event: 'rejected', by: 'zoe', outcome: 'MEDIC_DECIDE_FORGED' },
+      { event: 'approved', by: 'ben', signature: 'slack' },
+      { event: 'ran', by: 'ana and ben', signature: 'passkey and slack', commands },
+    ]);
+    const { entries } = (await web.get('/api/v1/audit?from=2026-01-02T05:00:01Z&to=2026-01-02T05:00:02Z')).json;
+    expect(entries).toMatchObject([{ by: 'zoe' }]);
+  });
+
+  it('writes no CSV cell that a spreadsheet would evaluate', async () => {
+    const web = await createWeb();
+    const notes = ['=1+1', '+1', '-1', '@SUM(A1)', ' =1', '\t=1', '=1\n2'];
+    await web.archive.save(buildRecord({}, toEvents(notes.map((note) => ({ ...approval, by: note, note })))));
+    const { data } = papa.parse<Record<string, string>>((await web.get(`${DAY}&format=csv`)).text.trim(), { header: true });
+    expect(data.map(({ by, note }) => [by, note])).toEqual(notes.map((note) => [`'${note}`, `'${note}`]));
+  });
+
+  it.each(['', 'from=2026-01-03&to=2026-01-02', 'from=2024-01-01&to=2026-01-01', 'from=yesterday&to=2026-01-01'])(
+    'refuses the period "%s"',
+    async (query) => expect((await (await createWeb()).get(`/api/v1/audit?${query}`)).code).toBe('MEDIC_WEB_REQUEST'),
+  );
+});
