@@ -2,11 +2,11 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import type { WebConfig } from '../src/config/web.js';
 import { startAgentRun } from '../app/agents/agent-run.js';
 import { parseSubject } from '../app/config/subject.js';
 import { bringUpFleet, type RunningFleet } from '../app/instance/bring-up-fleet.js';
 import { DEFAULT_WAITS } from '../app/worker/settings.js';
+import type { WebConfig } from '../src/config/web.js';
 import { ticketId } from '../src/domain/ids.js';
 import { openTicket } from '../src/domain/ticket/ticket.js';
 import { createArchive } from '../src/evidence/archive.js';
@@ -33,7 +33,10 @@ export interface ManyTickets {
  * Runs a Medic with many archived tickets (`old/N`) and open ones (`files/N`), and passes it to `measure` with the
  * number of open tickets. The open tickets are for files that no agent accepts, so they are escalated.
  */
-export async function withManyTickets(options: ManyTickets, measure: (running: RunningFleet, open: number) => Promise<void>): Promise<void> {
+export async function withManyTickets(
+  options: ManyTickets,
+  measure: (running: RunningFleet, open: number) => Promise<void>,
+): Promise<void> {
   const home = mkdtempSync(join(tmpdir(), 'medic-reading-'));
   await fillArchive(home, options);
   const clusters = await Promise.all(
@@ -63,10 +66,23 @@ export async function withManyTickets(options: ManyTickets, measure: (running: R
 async function fillArchive(home: string, { archived, history, events = 0 }: ManyTickets): Promise<void> {
   const at = '2026-01-02T03:04:05.000Z';
   const newTicket = { id: ticketId('old', 1), subject: 'old', at, violations: [], recurrenceOf: null, flapping: false };
-  const trail = Array.from({ length: events }, (_, index) => ({ seq: index + 1, at, type: 'hint' as const, by: 'ana', text: 'a line of about the usual length '.repeat(4) }));
+  const trail = Array.from({ length: events }, (_, index) => ({
+    seq: index + 1,
+    at,
+    type: 'hint' as const,
+    by: 'ana',
+    text: 'a line of about the usual length '.repeat(4),
+  }));
   const opened = openTicket(newTicket, { environment: 'lab', agent: 'on-call-triage', limits: LIMITS, causes: [] });
   const ticket = { ...opened, phase: 'resolved' as const, trail: { events: trail, nextSeq: events + 1 } };
-  await createArchive({ home }).save({ ticket, closedAt: at, phase: 'resolved', trail, report: '#\n', history: readFileSync(history, 'utf8') });
+  await createArchive({ home }).save({
+    ticket,
+    closedAt: at,
+    phase: 'resolved',
+    trail,
+    report: '#\n',
+    history: readFileSync(history, 'utf8'),
+  });
   const record = readFileSync(join(home, 'tickets', 'old-1.json'), 'utf8');
   for (let number = 2; number <= archived; number += 1)
     writeFileSync(join(home, 'tickets', `old-${number}.json`), record.replace('"old/1"', `"old/${number}"`));
@@ -111,4 +127,3 @@ async function waitUntilEscalated({ client }: RunningFleet, open: number): Promi
     if (count >= open || Date.now() > end) return count;
   }
 }
-

@@ -1,8 +1,8 @@
 import { type DispatcherState, getMaintenanceState } from '../../src/domain/dispatch/dispatcher.js';
 import { MedicError } from '../../src/domain/errors.js';
 import { getTicketSubject, instant } from '../../src/domain/ids.js';
-import { describeStatus } from '../../src/domain/ticket/status.js';
 import { sanitizeForDisplay } from '../../src/domain/text/clean.js';
+import { describeStatus } from '../../src/domain/ticket/status.js';
 import type { TicketRow } from '../../workflows/contract.js';
 import { getSubjectControls } from '../client/subject-controls.js';
 import { archivedStatus } from '../client/ticket-repository.js';

@@ -108,7 +108,9 @@ export async function readTurn(deps: WebDeps, id: TicketId, turn: number): Promi
 const toEvidenceSummary = (evidence: Evidence) => ({
   id: evidence.id,
   at: evidence.at,
-  line: formatEvidenceLine(evidence.host === 'picture' ? { ...evidence, host: 'cluster state' } : evidence).slice(evidence.id.length + 1),
+  line: formatEvidenceLine(evidence.host === 'picture' ? { ...evidence, host: 'cluster state' } : evidence).slice(
+    evidence.id.length + 1,
+  ),
   bytes: evidence.bytes,
 });
 

@@ -125,7 +125,7 @@ describeWithBrowser('the web page in Chromium', () => {
       // First tap: the link. The page asks for the passkey by itself, to log in.
       await page.goto(link);
       await page.locator('.step .removed').getByText('block-cache-sise').waitFor();
-      expect(await page.locator('main').innerText()).toMatch(/Impact.*Cause.*undo: .*Timeline/s);
+      expect(await page.locator('main').textContent()).toMatch(/Impact.*Cause.*undo: .*Timeline/s);
       await expectAccessible(page, 'ticket');
       expect(medic.journal()).toEqual([]);
       // Second tap: Approve. The third is the device's own prompt, which the virtual authenticator confirms.
@@ -137,7 +137,9 @@ describeWithBrowser('the web page in Chromium', () => {
       expect(plot).toMatch(/passing from .* failing from .* passing from/);
       await expectAccessible(page, 'resolved');
       const workflow = await page.getByRole('link', { name: 'Workflow in Temporal' }).getAttribute('href');
-      expect(workflow).toBe(`${medic.running.uiUrl}/namespaces/default/workflows/ticket%2F${ticket.replace('/', '%2F')}`);
+      expect(workflow).toBe(
+        `${medic.running.uiUrl}/namespaces/default/workflows/ticket%2F${ticket.replace('/', '%2F')}`,
+      );
 
       await visit(`/tickets/${ticket}/evidence/e2`, 'evidence');
       await visit(`/tickets/${ticket}/turns/1`, 'turn');
@@ -145,7 +147,9 @@ describeWithBrowser('the web page in Chromium', () => {
       await visit('/tickets/tikv/999', 'error');
       await visit('/audit', 'audit');
       const [download] = await Promise.all([page.waitForEvent('download'), getButton('Download CSV').tap()]);
-      expect(readFileSync(await download.path(), 'utf8')).toMatch(/"approved".*"ana","passkey".*"ran".*"ana","passkey"/s);
+      expect(readFileSync(await download.path(), 'utf8')).toMatch(
+        /"approved".*"ana","passkey".*"ran".*"ana","passkey"/s,
+      );
     },
     TIMEOUT_MS,
   );

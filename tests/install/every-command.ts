@@ -80,6 +80,8 @@ async function runOffline({ run, write }: Session): Promise<void> {
   await run('schema checks');
   await run('identity create --name ana --file ana.json');
   await run('identity show --file ana.json');
+  await run('token create ci --print');
+  await run('passkey enrol ana', 'MEDIC_DECIDE_UNKNOWN_PERSON');
   await run('notify test');
   await run('agent list');
   await run('agent run ci-health --input junit.xml', OK_OR_FINDINGS);

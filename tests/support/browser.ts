@@ -73,7 +73,8 @@ export async function expectAccessible(page: Page, name: string): Promise<void> 
     const [colorScheme, size] = view;
     await page.emulateMedia({ colorScheme });
     await page.setViewportSize(size);
-    if (folder) await page.screenshot({ path: join(folder, `${name}-${colorScheme}-${size.width}.png`), fullPage: true });
+    if (folder)
+      await page.screenshot({ path: join(folder, `${name}-${colorScheme}-${size.width}.png`), fullPage: true });
     if (others.includes(view)) continue;
     const found = await page.evaluate(`axe.run({ resultTypes: ['violations'] }).then(({ violations }) => ({
       violations: violations.map(({ id, nodes }) => id + ' ' + nodes[0].html),

@@ -45,7 +45,8 @@ export async function refresh() {
  */
 function updateRegion(region, next) {
   const { key, card } = next.dataset;
-  for (const { id } of region.querySelectorAll('details[id][open]')) next.querySelector(`#${id}`)?.setAttribute('open', '');
+  for (const { id } of region.querySelectorAll('details[id][open]'))
+    next.querySelector(`#${id}`)?.setAttribute('open', '');
   if (key === undefined ? region.innerHTML === next.innerHTML : region.dataset.key === key) return;
   if (card && shown.card && card !== shown.card) next.replaceChildren(createChangeNotice());
   else if (card) shown.card = card;

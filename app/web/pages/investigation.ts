@@ -1,7 +1,7 @@
 import { html } from 'hono/html';
 import { parse, stringify } from 'lossless-json';
-import { escapeControls } from '../../../src/domain/text/plain-text.js';
 import { formatUtcTime } from '../../../src/domain/render/format-time.js';
+import { escapeControls } from '../../../src/domain/text/plain-text.js';
 import type { FullEvidence, Turn } from '../api/schemas.js';
 import { MAX_TEXT_LENGTH } from '../api/ticket-routes.js';
 import { getTicketPath } from '../links.js';

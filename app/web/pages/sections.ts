@@ -19,7 +19,8 @@ function renderLine(line: string, links?: EvidenceLinks): Html {
   return html`<div class="line">${parts}</div>`;
 }
 
-const renderLines = (lines: readonly string[], links?: EvidenceLinks): Html[] => lines.map((line) => renderLine(line, links));
+const renderLines = (lines: readonly string[], links?: EvidenceLinks): Html[] =>
+  lines.map((line) => renderLine(line, links));
 
 /** Renders a step: its command and diff in a fixed-width font, with added and removed lines marked. */
 function renderStepLine(line: string): Html {
@@ -50,10 +51,11 @@ export const renderFullTimeline = (events: readonly TimelineEntry[], links: Evid
 export const renderBriefTimeline = (events: readonly TimelineEntry[], links: EvidenceLinks): Html =>
   renderEvents(
     events.filter(({ lines }) => lines.length > 0).reverse(),
-    ({ seq, lines }) => html`${renderLines(lines.slice(0, 1), links)}${
-      lines.length > 1 &&
-      html`<details id="event-${seq}"><summary>${formatCountWithNoun(lines.length - 1, 'more line')}</summary>${renderLines(lines.slice(1), links)}</details>`
-    }`,
+    ({ seq, lines }) =>
+      html`${renderLines(lines.slice(0, 1), links)}${
+        lines.length > 1 &&
+        html`<details id="event-${seq}"><summary>${formatCountWithNoun(lines.length - 1, 'more line')}</summary>${renderLines(lines.slice(1), links)}</details>`
+      }`,
   );
 
 const renderEvents = (events: readonly TimelineEntry[], renderBody: (event: TimelineEntry) => Html): Html =>

@@ -86,7 +86,7 @@ describe('the command line', () => {
     const page = out.join('\n');
     const program = createProgram({ screen: createMockScreen().screen, done: () => {} });
     const commands = program.createHelp().visibleCommands(program);
-    expect(commands).toHaveLength(52);
+    expect(commands).toHaveLength(54);
     for (const subcommand of commands) {
       expect(page).toMatch(new RegExp(`\n  ${subcommand.name()}[ |]`));
       for (const inner of subcommand.commands) expect(subcommand.description()).toContain(inner.name());

@@ -137,9 +137,18 @@ describe("the demo's output lines", () => {
 
   it('end on a terminal with the links that stay available, and commands that match the home directory', () => {
     const { screen, out } = createMockScreen({ columns: 120 });
-    printDemoResult({ summary: summariseDemo(FACTS), brief: null, running, home: '.medic' }, screen);
+    printDemoResult(
+      {
+        summary: summariseDemo(FACTS),
+        brief: null,
+        running: { ...running, webUrl: 'http://localhost:8470' },
+        home: '.medic',
+      },
+      screen,
+    );
     expect(out().slice(3)).toEqual([
       'read      ./medic timeline tikv/7',
+      'web       http://localhost:8470/tickets/tikv/7',
       'workflow  http://127.0.0.1:8233/namespaces/default/workflows/ticket%2Ftikv%2F7',
       'metrics   http://127.0.0.1:9464/metrics',
       'next      ./medic chaos inject node_kill',

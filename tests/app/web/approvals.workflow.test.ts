@@ -78,7 +78,8 @@ it('refuses forged, stale and unauthorised approvals, then runs the plan once fo
       [{ ...valid, basisHash: 'earlier' }, 'STALE'],
       [{ ...valid, proposal: 'earlier' }, 'STALE'],
     ];
-    for (const [body, code] of attempts) expect([body, (await web.post(path, body)).code]).toEqual([body, `MEDIC_DECIDE_${code}`]);
+    for (const [body, code] of attempts)
+      expect([body, (await web.post(path, body)).code]).toEqual([body, `MEDIC_DECIDE_${code}`]);
     expect((await web.post(path, fields, WITH_TOKEN)).code).toBe('MEDIC_DECIDE_UNSIGNED');
     expect((await web.post(`${path}/challenge`, { ...fields, by: 'ana', basisHash: 'earlier' })).status).toBe(409);
     expect(lamp.commandCount()).toBe(0);
@@ -102,10 +103,14 @@ it('needs two people for an irreversible plan, and refuses a replay', async () =
     expect((await web.post(path, withKey, WITH_TOKEN)).json.message).toContain('counts only once');
     expect((await web.get(page)).text).toMatch(/Approved by eva: 1 of 2.*Sign as.*cannot be rolled back/s);
     const today = new Date().toISOString().slice(0, 10);
-    await until('the open ticket in the audit export', async () => {
-      const { entries } = (await web.get(`/api/v1/audit?from=${today}&to=${new Date().toISOString()}`)).json;
-      return entries.find(({ event, by }: Record<string, string>) => event === 'approved' && by === 'eva');
-    }, { everyMs: 500 });
+    await until(
+      'the open ticket in the audit export',
+      async () => {
+        const { entries } = (await web.get(`/api/v1/audit?from=${today}&to=${new Date().toISOString()}`)).json;
+        return entries.find(({ event, by }: Record<string, string>) => event === 'approved' && by === 'eva');
+      },
+      { everyMs: 500 },
+    );
     expect(lamp.commandCount()).toBe(0);
     await web.post(path, await sign(path, fields, BEN));
     expect(await ticket.result()).toMatchObject({ phase: 'resolved' });

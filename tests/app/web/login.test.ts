@@ -31,8 +31,19 @@ describe('passkey login', () => {
     const web = await createWeb({ settings: PUBLIC });
     for (const route of PROTECTED) expect([route.id, (await call(web, route)).status]).toEqual([route.id, 401]);
     const ticket = '/tickets/tikv/7';
-    for (const path of ['/', '/archive', '/audit', '/subjects/tikv', ticket, `${ticket}/turns/1`, `${ticket}/evidence/e1`])
-      expect(await web.get(path)).toMatchObject({ status: 401, text: expect.stringContaining('Log in with a passkey') });
+    for (const path of [
+      '/',
+      '/archive',
+      '/audit',
+      '/subjects/tikv',
+      ticket,
+      `${ticket}/turns/1`,
+      `${ticket}/evidence/e1`,
+    ])
+      expect(await web.get(path)).toMatchObject({
+        status: 401,
+        text: expect.stringContaining('Log in with a passkey'),
+      });
     expect(web.contacted).toEqual([]);
   });
 

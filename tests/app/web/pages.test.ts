@@ -143,7 +143,9 @@ describe('the audit export', () => {
     const web = await createWeb();
     const notes = ['=1+1', '+1', '-1', '@SUM(A1)', ' =1', '\t=1', '=1\n2'];
     await web.archive.save(buildRecord({}, toEvents(notes.map((note) => ({ ...approval, by: note, note })))));
-    const { data } = papa.parse<Record<string, string>>((await web.get(`${DAY}&format=csv`)).text.trim(), { header: true });
+    const { data } = papa.parse<Record<string, string>>((await web.get(`${DAY}&format=csv`)).text.trim(), {
+      header: true,
+    });
     expect(data.map(({ by, note }) => [by, note])).toEqual(notes.map((note) => [`'${note}`, `'${note}`]));
   });
 

@@ -72,7 +72,10 @@ export function withTestWeb() {
       archive,
       objects,
       evidence: createFileStore({ home }),
-      overview: createOverviewCache(async () => ({ tickets: await book.listOpen(), dispatchers: [] }), () => 0),
+      overview: createOverviewCache(
+        async () => ({ tickets: await book.listOpen(), dispatchers: [] }),
+        () => 0,
+      ),
       subjects: createSubjectStates(subjects),
       history: createCheckHistory(objects),
       readAccess: async () => ({ people: [], tokens: [], ...access?.() }),
@@ -82,8 +85,15 @@ export function withTestWeb() {
     };
     const app = await createWebApp(deps);
 
-    async function send(path: string, init: RequestInit, { headers, address = '127.0.0.1', base }: RequestOptions = {}) {
-      const request = new Request(`${base ?? settings.url}${path}`, { ...init, headers: { ...init.headers, ...headers } });
+    async function send(
+      path: string,
+      init: RequestInit,
+      { headers, address = '127.0.0.1', base }: RequestOptions = {},
+    ) {
+      const request = new Request(`${base ?? settings.url}${path}`, {
+        ...init,
+        headers: { ...init.headers, ...headers },
+      });
       const response = await app.fetch(request, { address });
       const text = await response.text();
       const json = response.headers.get('content-type')?.startsWith('application/json') ? JSON.parse(text) : undefined;
