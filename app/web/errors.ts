@@ -1,5 +1,6 @@
 import type { ContentfulStatusCode } from 'hono/utils/http-status';
 import { type ErrorCode, MedicError } from '../../src/domain/errors.js';
+import { isNotFound } from '../client/open-run.js';
 import { convertTemporalError } from '../client/refusal.js';
 
 const STATUS_BY_CODE: Partial<Record<ErrorCode, ContentfulStatusCode>> = {
@@ -41,6 +42,11 @@ export const getHttpStatus = ({ code }: MedicError): ContentfulStatusCode => STA
 export async function toPublicError(error: Error, warn: (message: string) => void): Promise<MedicError> {
   const known = error instanceof MedicError ? error : await convertTemporalError(error);
   if (known) return known;
+  if (await isNotFound(error))
+    return new MedicError(
+      'MEDIC_TICKET_CLOSED',
+      "Temporal no longer has this ticket's workflow, so it can only be read",
+    );
   warn(`a web request failed: ${error.stack}`);
   return new MedicError('MEDIC_WEB_FAILED', 'the request failed unexpectedly');
 }

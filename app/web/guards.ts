@@ -5,6 +5,7 @@ import { secureHeaders } from 'hono/secure-headers';
 import { RateLimiterMemory } from 'rate-limiter-flexible';
 import type { WebSettings } from '../../src/config/web.js';
 import { MedicError } from '../../src/domain/errors.js';
+import { API_PREFIX } from './api/route.js';
 import type { WebContext, WebEnv } from './deps.js';
 
 type Guard = MiddlewareHandler<WebEnv>;
@@ -12,7 +13,7 @@ type Guard = MiddlewareHandler<WebEnv>;
 export const MAX_BODY_BYTES = 32 * 1024;
 
 /** Requests per minute. `public` applies to each address that has not logged in, and the others to each caller. */
-export const RATE_LIMITS = { read: 600, write: 60, public: 60 } as const;
+export const RATE_LIMITS = { read: 600, write: 60, audit: 20, public: 60 } as const;
 
 const isRead = (c: WebContext): boolean => c.req.method === 'GET' || c.req.method === 'HEAD';
 
@@ -51,17 +52,17 @@ export function checkHost({ url, listen }: WebSettings): Guard {
 }
 
 /**
- * Refuses writes from other sites (CSRF). Browsers name the origin of each write, and cannot send JSON to another
+ * Refuses requests from other sites (CSRF), except for following a link. Browsers name the origin of each write, and cannot send JSON to another
  * origin without a CORS permission, which is never given.
  */
 export const checkOrigin =
   ({ url }: WebSettings): Guard =>
   async (c, next) => {
-    if (isRead(c)) return next();
+    if (isRead(c) && (c.req.header('sec-fetch-dest') ?? 'document') === 'document') return next();
     const { origin = url, 'sec-fetch-site': site = 'same-origin', 'content-type': type = '' } = c.req.header();
-    if (origin !== url || site !== 'same-origin')
+    if (origin !== url || !['same-origin', 'none'].includes(site))
       throw new MedicError('MEDIC_WEB_ORIGIN', 'the request came from another site');
-    if (!/^application\/json\s*(;|$)/i.test(type))
+    if (!isRead(c) && !/^application\/json\s*(;|$)/i.test(type))
       throw new MedicError('MEDIC_WEB_REQUEST', 'the Content-Type must be application/json');
     return next();
   };
@@ -80,12 +81,13 @@ export function limitRate({ proxies }: WebSettings): Guard {
   const limiters = {
     read: createLimiter(RATE_LIMITS.read),
     write: createLimiter(RATE_LIMITS.write),
+    audit: createLimiter(RATE_LIMITS.audit),
     public: createLimiter(RATE_LIMITS.public),
   };
   const getAddress = createAddressReader(proxies);
   return async (c, next) => {
     const caller = c.get('caller');
-    const kind = caller ? (isRead(c) ? 'read' : 'write') : 'public';
+    const kind = caller ? classifyRequest(c) : 'public';
     await limiters[kind]
       .consume(caller ? `${caller.kind} ${caller.name}` : getAddress(c))
       .catch(({ msBeforeNext }: { msBeforeNext: number }) => {
@@ -94,6 +96,12 @@ export function limitRate({ proxies }: WebSettings): Guard {
       });
     return next();
   };
+}
+
+function classifyRequest(c: WebContext): keyof typeof RATE_LIMITS {
+  if (!isRead(c)) return 'write';
+  // An export reads the whole archive.
+  return c.req.path === `${API_PREFIX}/audit` ? 'audit' : 'read';
 }
 
 /** Returns a function that finds the client's address. `X-Forwarded-For` is believed only from the listed proxies. */

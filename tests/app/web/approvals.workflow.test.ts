@@ -11,7 +11,13 @@ import { withTemporal } from '../../support/temporal.js';
 import { until } from '../../support/until.js';
 import { withDispatcher } from '../../workflows/dispatcher-run.js';
 import { createLampHarness, type LampHarness } from '../../workflows/lamp-harness.js';
-import { queryTimeline, type TicketHandle, waitForApprovalRequest, withTicket } from '../../workflows/ticket-run.js';
+import {
+  queryTimeline,
+  type TicketHandle,
+  waitForApprovalRequest,
+  waitForPhase,
+  withTicket,
+} from '../../workflows/ticket-run.js';
 import { LOCAL, type TestWeb, withTestWeb } from './test-web.js';
 
 const temporal = withTemporal();
@@ -109,7 +115,7 @@ it('needs two people for an irreversible plan, and refuses a replay', async () =
         const { entries } = (await web.get(`/api/v1/audit?from=${today}&to=${new Date().toISOString()}`)).json;
         return entries.find(({ event, by }: Record<string, string>) => event === 'approved' && by === 'eva');
       },
-      { everyMs: 500 },
+      { everyMs: 2_000 },
     );
     expect(lamp.commandCount()).toBe(0);
     await web.post(path, await sign(path, fields, BEN));
@@ -130,7 +136,7 @@ it('refuses an approval from before a restart, and keeps the replaced run for th
     for await (const record of web.archive.readAllRuns()) runs.push(record.run);
     expect([runs, lamp.commandCount()]).toEqual([[run], 0]);
     await web.post(`${page}/close`, { reason: 'enough' });
-    expect(await ticket.result()).toMatchObject({ phase: 'closed-by-person' });
+    await waitForPhase(ticket, 'closed-by-person');
   }));
 
 it('needs no passkey in a lab that lists no people', async () => {

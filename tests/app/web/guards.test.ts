@@ -33,6 +33,13 @@ describe('a write from another site', () => {
   });
 });
 
+it('lets another site link to a page, but not embed or fetch it', async () => {
+  const web = await createWeb();
+  const getStatus = async (destination: string) =>
+    (await web.get('/', { headers: { 'sec-fetch-site': 'cross-site', 'sec-fetch-dest': destination } })).status;
+  expect(await Promise.all(['document', 'image', 'iframe', 'empty'].map(getStatus))).toEqual([200, 403, 403, 403]);
+});
+
 describe('the host name', () => {
   it.each(['http://rebound.example:8470', 'http://localhost.rebound.example:8470', 'http://localhost:9'])(
     'is refused if it is %s',
@@ -86,6 +93,12 @@ describe('the rate limit', () => {
     const { status, headers } = await web.post(...FREEZE);
     expect([status, Number(headers.get('retry-after')) > 0, web.contacted]).toEqual([429, true, []]);
     expect((await web.get('/')).status).toBe(200);
+  });
+
+  it('allows fewer audit exports than other reads', async () => {
+    const [web, path] = [await createWeb(), '/api/v1/audit?from=2026-01-01&to=2026-01-01'];
+    for (let count = 0; count < RATE_LIMITS.audit; count += 1) expect((await web.get(path)).status).toBe(200);
+    expect((await web.get(path)).status).toBe(429);
   });
 
   it('counts strangers by address, and believes X-Forwarded-For only from a listed proxy', async () => {
