@@ -1,4 +1,4 @@
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import type { Client } from '@temporalio/client';
 import type { Logger } from 'pino';
 import { createActActivities } from '../../activities/act.js';
@@ -31,6 +31,7 @@ import type { Archive } from '../../src/evidence/archive.js';
 import { openHomeStore } from '../../src/evidence/home.js';
 import type { EvidenceStore } from '../../src/evidence/store.js';
 import { createHttpJournal } from '../../src/host/http-journal.js';
+import { quoteIfNeeded } from '../../src/host/quote.js';
 import { createKnowledgeBase } from '../../src/knowledge/knowledge.js';
 import type { Subject } from '../../src/subject/protocol.js';
 import type { Metrics } from '../../src/telemetry/metrics.js';
@@ -134,6 +135,7 @@ export function createMainActivities(deps: ActivityDeps): MainActivities {
     onQuery: () => metrics.recordQuery(),
   };
   const hasNeedsAttribute = createNeedsAttributeCheck({ connection: client, namespace: client.options.namespace }, now);
+  const options = resolve(settings.home) === resolve('.medic') ? '' : ` --home ${quoteIfNeeded(settings.home)}`;
   const journalDir = join(settings.home, 'journal');
   const httpJournal = createHttpJournal({ objects: openHomeStore(settings.home), now });
   return {
@@ -160,7 +162,7 @@ export function createMainActivities(deps: ActivityDeps): MainActivities {
           agent: agent.name,
           limits: agent.limits,
           promptInputs,
-          temporalUi: { command: MEDIC, hasNeedsAttribute: await hasNeedsAttribute() },
+          temporalUi: { command: MEDIC, options, hasNeedsAttribute: await hasNeedsAttribute() },
         };
       },
       getWaitTimeouts: async () => (await deps.getMedicConfig()).waits,

@@ -71,7 +71,7 @@ function toDecision({ ticket }: TicketRun, answer: Decision['answer'], data: unk
   if (code.trim() !== getCardCode(pending))
     return {
       code: 'MEDIC_DECIDE_STALE',
-      message: `that is not the code of the current card; ${WHERE_TO_LOOK} again, and copy the code from there`,
+      message: `that is not the code of the current card; reload the User Metadata tab, read the plan and copy the code again`,
     };
   return { proposal: pending.proposal.id, basisHash: pending.basisHash, answer, by, note };
 }

@@ -141,7 +141,7 @@ export class TicketRun {
 
   private publishDetails(): void {
     const { awaiting, rejected, ui } = this;
-    setCurrentDetails(formatWorkflowDetails(this.state, { awaiting, rejected, command: ui?.command ?? './medic' }));
+    setCurrentDetails(formatWorkflowDetails(this.state, { awaiting, rejected, command: './medic', ...ui }));
   }
 
   /** Updates the Temporal UI and ticket lists after the symptoms changed. */

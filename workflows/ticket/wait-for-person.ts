@@ -47,7 +47,7 @@ async function waitWithReminders(run: TicketRun, awaited: WaitForPersonOptions):
     const [next] = run.ahead;
     if (!next || hasExpired(next, run.now())) return;
     const waitMs = Math.max(1, msBetween(run.now(), next.at));
-    const woke = await condition(isWoken, waitMs, { summary: `awaiting ${what}` });
+    const woke = await condition(isWoken, waitMs, { summary: `awaiting ${what}: see the User Metadata tab` });
     // After a worker outage, a decision and the expiry may arrive together. The decision is then validated as usual.
     if (woke || isWoken()) continue;
     if (expiresAt && msBetween(run.now(), expiresAt) <= 0) return;

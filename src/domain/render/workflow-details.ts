@@ -13,7 +13,7 @@ import { buildOverview } from './overview.js';
 
 /*
  * Renders a ticket for the Temporal UI. Outside code, the UI's Markdown renderer turns `--` into a dash and straight
- * quotes into curly ones, and it joins lines that are not separate list items or paragraphs.
+ * quotes into curly ones, and it shows a nested list on one line.
  */
 
 /** The name recorded for a message that does not say who sent it. */
@@ -24,14 +24,20 @@ export interface DetailsContext {
   readonly awaiting: string;
   /** The command that runs Medic. */
   readonly command: string;
+  /** The options that every command needs to find this instance, with a leading space. */
+  readonly options?: string;
   /** The last message that the ticket rejected in its current phase. */
   readonly rejected?: { readonly message: string; readonly reason: string };
 }
 
 /** Renders the workflow's current details. They start with the message to send, if the ticket needs a person. */
-export function formatWorkflowDetails(ticket: Ticket, { awaiting, command, rejected }: DetailsContext): string {
+export function formatWorkflowDetails(
+  ticket: Ticket,
+  { awaiting, command, options = '', rejected }: DetailsContext,
+): string {
   const { phase, severity, pending } = ticket;
-  const instructions = formatInstructions(ticket, command);
+  const formatCommand = (words: string) => formatCodeBlock(`${command} ${words}${options}`);
+  const instructions = formatInstructions(ticket, formatCommand);
   const advice = instructions.length > 0 ? 'Follow the instructions below.' : 'The ticket needs no answer now.';
   const sections = buildOverview(ticket)
     .filter(([name, [first]]) => first !== awaiting && !/^ +(Step \d+|Then)$/.test(name))
@@ -47,7 +53,7 @@ export function formatWorkflowDetails(ticket: Ticket, { awaiting, command, rejec
     formatSections(sections.slice(0, planAt)),
     ...(pending?.proposal.steps ?? []).flatMap(formatStep),
     formatSections(sections.slice(planAt)),
-    ...commands.flatMap(({ words, what }) => [`${capitalise(what)}:`, formatCodeBlock(`${command} ${words}`)]),
+    ...commands.flatMap(({ words, what }) => [`${capitalise(what)}:`, formatCommand(words)]),
   ]
     .filter((part) => part !== '')
     .join('\n\n');
@@ -60,9 +66,12 @@ export function describeNeed(ticket: Ticket): string | null {
   return phase === 'escalated' ? (findLastHandover(ticket)?.because ?? ticket.symptom) : null;
 }
 
-function formatInstructions(ticket: Ticket, command: string): string[] {
+type CommandFormatter = (words: string) => string;
+
+function formatInstructions(ticket: Ticket, formatCommand: CommandFormatter): string[] {
   const { id, phase, pending, errand, taken } = ticket;
-  if (phase === 'awaiting-approval' && pending?.expiresAt) return formatApprovalInstructions(id, pending, command);
+  if (phase === 'awaiting-approval' && pending?.expiresAt)
+    return formatApprovalInstructions(id, pending, formatCommand);
   if (phase !== 'escalated' || errand) return [];
   return [
     '**Fixed it yourself?** Choose More Actions, Send a Signal, `retry`, and paste this as the data:',
@@ -71,7 +80,7 @@ function formatInstructions(ticket: Ticket, command: string): string[] {
   ];
 }
 
-function formatApprovalInstructions(id: string, pending: PendingProposal, command: string): string[] {
+function formatApprovalInstructions(id: string, pending: PendingProposal, formatCommand: CommandFormatter): string[] {
   const { proposal, need } = pending;
   const plan = `#${proposal.number} (${formatProse(proposal.title)})`;
   const code = formatCodeBlock(JSON.stringify(getCardCode(pending)));
@@ -83,7 +92,7 @@ function formatApprovalInstructions(id: string, pending: PendingProposal, comman
     ];
   return [
     `**Approving** ${plan} needs a signature from ${formatProse(describeRequiredApprovers(need))}. Use Medic's web page, or run:`,
-    formatCodeBlock(`${command} approve ${id} --reason TEXT`),
+    formatCommand(`approve ${id} --reason TEXT`),
     'With `--print`, that command prints a signed answer instead. Anyone can paste it as the data of the update `decide`.',
     '**To deny** the plan, choose More Actions, Send an Update, `deny`, and paste this as the data:',
     code,
@@ -102,12 +111,9 @@ function formatStep(step: Step, index: number): string[] {
 
 function formatSections(sections: readonly Section[]): string {
   return sections
-    .flatMap(([name, lines]) => {
-      const formatted = lines.map(name === 'Evidence' ? formatInlineCode : formatProse);
-      return formatted.length === 1
-        ? [`- **${name}** ${formatted[0]}`]
-        : [`- **${name}**`, ...formatted.map((line) => `    - ${line}`)];
-    })
+    .flatMap(([name, lines]) =>
+      lines.map((line) => `- **${name}** ${name === 'Evidence' ? formatInlineCode(line) : formatProse(line)}`),
+    )
     .join('\n');
 }
 

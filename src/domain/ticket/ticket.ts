@@ -236,6 +236,8 @@ export interface TicketSettings {
   readonly temporalUi?: {
     /** The command that runs Medic, such as `medic`. */
     readonly command: string;
+    /** The options that every command needs to find this instance, such as ` --home /srv/medic`. */
+    readonly options?: string;
     /** True if the namespace has the search attribute that says why a ticket needs a person. */
     readonly hasNeedsAttribute: boolean;
   };

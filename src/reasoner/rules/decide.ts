@@ -47,7 +47,13 @@ export function decideNextStep<P>({ digest, board, target, playbooks }: Decision
  */
 const METRIC_LAG_MS = 12_000;
 
+/** Time that a service gets to recover after a person's change, which may have restarted it. */
+const RETRY_GRACE_MS = 30_000;
+
 function decideWithoutCause<P>({ digest, board, target }: Omit<DecisionInput<P>, 'playbooks'>): NextStep {
+  const graceMs = digest.retry ? RETRY_GRACE_MS - msBetween(digest.retry.at, digest.at) : 0;
+  if (graceMs > 0 && hasTurnsToSpare(digest))
+    return { kind: 'wait', why: `no cause found, but ${target} may still be recovering from the change`, forMs: graceMs };
   const undecided = describeUndecidedCauses(board);
   if (undecided) return escalate(undecided);
   const why = `no cause found for the problem with ${target}`;

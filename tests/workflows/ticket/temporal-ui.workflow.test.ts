@@ -102,7 +102,7 @@ it('says in a search attribute why a ticket needs a person, until it no longer d
   await ensureSearchAttributes(target);
   await until('the attribute', async () => (await hasNeedsAttribute(target)) || undefined);
   const plain = ticketInput();
-  const temporalUi = { command: 'medic', hasNeedsAttribute: true };
+  const temporalUi = { command: 'medic', options: ' --home /m', hasNeedsAttribute: true };
   const input: TicketInput = { ...plain, admission: { ...plain.admission, temporalUi } };
   await withTicket(temporal, { activities: harness.activities, input }, async (ticket) => {
     const readNeed = async () => (await ticket.describe()).typedSearchAttributes.get(ATTRIBUTES.needs);
@@ -112,7 +112,9 @@ it('says in a search attribute why a ticket needs a person, until it no longer d
     await ticket.signal(MESSAGES.take, { by: 'ana', reason: 'mine' });
     await waitForPhase(ticket, 'escalated');
     expect(await readNeed()).toBe('taken over by ana: mine');
-    expect(await readDetails(ticket)).toContain(`\`\`\`\nmedic close ${input.filing.id} --reason TEXT\n\`\`\``);
+    expect(await readDetails(ticket)).toContain(
+      `\`\`\`\nmedic close ${input.filing.id} --reason TEXT --home /m\n\`\`\``,
+    );
     const retryAs = (by: string, text = '') => sendRetry(temporal.client, input.filing.id, { by, text });
     await expect(retryAs('ben')).rejects.toMatchObject({ code: 'MEDIC_RETRY_REFUSED' });
     await expect(retryAs('ana', 'x'.repeat(2_001))).rejects.toMatchObject({ code: 'MEDIC_USAGE' });

@@ -52,6 +52,14 @@ describe('the rules on a crash loop', () => {
   });
 });
 
+it.each([
+  [5, 'wait'],
+  [30, 'escalate'],
+])('the rules, finding no cause %i s after a retry, choose to %s', (seconds, kind) => {
+  const digest = buildReasonerInput({ at: secondsAgo(0), retry: retriedAt(secondsAgo(seconds)) });
+  expect(decideNextStep({ digest, board: [], target: 'tikv-2', playbooks: [] })).toMatchObject({ kind });
+});
+
 it('tells a model about the retry, and that it may repeat an earlier proposal', () => {
   const text = renderReasonerInput(buildReasonerInput({ retry: retriedAt(secondsAgo(5)) }), {
     detail: 'lines',
