@@ -53,7 +53,11 @@ const RETRY_GRACE_MS = 30_000;
 function decideWithoutCause<P>({ digest, board, target }: Omit<DecisionInput<P>, 'playbooks'>): NextStep {
   const graceMs = digest.retry ? RETRY_GRACE_MS - msBetween(digest.retry.at, digest.at) : 0;
   if (graceMs > 0 && hasTurnsToSpare(digest))
-    return { kind: 'wait', why: `no cause found, but ${target} may still be recovering from the change`, forMs: graceMs };
+    return {
+      kind: 'wait',
+      why: `no cause found, but ${target} may still be recovering from the change`,
+      forMs: graceMs,
+    };
   const undecided = describeUndecidedCauses(board);
   if (undecided) return escalate(undecided);
   const why = `no cause found for the problem with ${target}`;

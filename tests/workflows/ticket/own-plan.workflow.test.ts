@@ -1,8 +1,14 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { runCommandLine } from '../../../app/cli/command-line.js';
+import { openInstance } from '../../../app/instance/process/instance.js';
 import type { Amendment, AmendmentResult } from '../../../src/domain/approval/amendment.js';
 import type { StepDraft } from '../../../src/domain/approval/proposal.js';
 import { signMessage } from '../../../src/policy/signature.js';
 import { MESSAGES } from '../../../workflows/contract.js';
+import { createMockScreen } from '../../app/cli/mock-screen.js';
+import { createTemporaryFolder } from '../../app/instance/process/temporary.js';
 import { buildAuthority, createPersonWithKey, type PersonWithKey } from '../../src/policy/people.js';
 import { withTemporal } from '../../support/temporal.js';
 import { until } from '../../support/until.js';
@@ -99,4 +105,26 @@ describe("a person's own plan for an escalated ticket", () => {
       expect((await queryStatus(ticket)).taken).toBeUndefined();
       await closeManually(ticket);
     }));
+
+  it('is sent and approved with `medic amend --file --approve`', () => {
+    harness.authority = buildAuthority([]);
+    harness.policy = { ...harness.policy, environment: 'lab' };
+    const home = createTemporaryFolder();
+    const { address, namespace } = temporal;
+    openInstance({ home }).publish({ address, namespace, taskQueuePrefix: 'test', ports: {}, processes: {} });
+    const file = join(home, 'plan.yaml');
+    writeFileSync(file, 'steps: [{ action: start-store, target: tikv-2 }]');
+    return withTicket(temporal, harness, async (ticket) => {
+      const { ticket: id } = await waitForPhase(ticket, 'escalated');
+      const amend = (...options: string[]) =>
+        runCommandLine(
+          ['amend', id, '--reason', 'x', '--unsigned', '--home', home, ...options],
+          createMockScreen().screen,
+        );
+      expect(await amend()).toBe(2);
+      expect(await amend('--file', file, '--approve')).toBe(0);
+      expect(await ticket.result()).toMatchObject({ phase: 'resolved' });
+      expect(harness.commands()).toEqual(['on tikv-2']);
+    });
+  });
 });
