@@ -116,8 +116,10 @@ describe('medic show', () => {
     expect(lines[0]).toContain('NEEDS YOU');
     expect(lines).toContain('Why you   it died three times');
     expect(lines.filter((line) => line.includes('it died three times'))).toHaveLength(1);
-    expect(lines.slice(-4)).toEqual([
+    expect(lines.slice(-6)).toEqual([
+      './medic retry tikv/7',
       './medic hint tikv/7 TEXT',
+      './medic amend tikv/7 --file PLAN --reason TEXT',
       './medic take tikv/7 --reason TEXT',
       './medic close tikv/7 --reason TEXT',
       './medic timeline tikv/7',

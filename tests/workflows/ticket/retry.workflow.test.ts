@@ -130,7 +130,8 @@ describe('a retry while the service is still down', () => {
       const objections = (await ticket.timeline()).flatMap((event) => (event.type === 'returned' ? event.missing : []));
       expect(objections).toContainEqual(expect.stringMatching(/update cites evidence .*: e2$/));
       expect(objections).toContainEqual(expect.stringMatching(/proposal cites evidence .*: e2$/));
-      expect(scene.counts).toMatchObject({ judged: 1, acts: 1 });
+      expect((await ticket.query<Ticket>(QUERIES.ticket)).proposals).toHaveLength(1);
+      expect(scene.counts.acts).toBe(1);
     });
   });
 
