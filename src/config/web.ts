@@ -80,7 +80,8 @@ function checkExposure({ enabled, listen, url, auth, oidc }: WebConfig, context:
   if (!enabled) return;
   const reject = (key: string, input: unknown, message: string) =>
     context.addIssue({ code: 'custom', path: [key], message, input });
-  const needsLogin = 'can be reached from other machines, so `web.auth` must be `passkey` or `oidc`';
+  const needsLogin =
+    'needs `web.auth: passkey` or `web.auth: oidc` if other machines can reach it; otherwise it must be local';
   const isListenOpen = listen !== undefined && !LOOPBACK.test(listen.host);
   const isUrlOpen = url !== undefined && URL.canParse(url) && new URL(url).hostname !== 'localhost';
   if (auth === 'none' && isListenOpen) reject('listen', listen.host, needsLogin);
@@ -89,10 +90,10 @@ function checkExposure({ enabled, listen, url, auth, oidc }: WebConfig, context:
     reject(
       'listen',
       listen.host,
-      'is not a loopback address, so `web.url` must be set to the address that people open',
+      'needs `web.url`, the address that people open; otherwise it must be a loopback address',
     );
-  if (auth === 'oidc' && !oidc) reject('auth', auth, 'needs the `web.oidc` settings');
-  if (auth !== 'oidc' && oidc) reject('oidc', oidc.issuer, 'applies only with `web.auth: oidc`');
+  if (auth === 'oidc' && !oidc) reject('auth', auth, 'must be `none` or `passkey` if there are no `web.oidc` settings');
+  if (auth !== 'oidc' && oidc) reject('auth', auth, 'must be `oidc` if there are `web.oidc` settings');
 }
 
 /** The settings of a worker's web server, once its port is known. Tokens are read from medic.yaml for each request. */

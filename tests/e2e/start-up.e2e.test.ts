@@ -121,7 +121,8 @@ describe('ports', () => {
     const started = await Promise.all(medics.map((medic) => medic.start('up')));
     expect(started.map(({ result }) => result)).toEqual(['up', 'up']);
     const instances = medics.map(({ home }) => readInstance({ home }));
-    for (const key of ['address', 'uiUrl'] as const) expect(instances[0]?.[key]).not.toBe(instances[1]?.[key]);
+    for (const key of ['address', 'uiUrl', 'webUrl'] as const)
+      expect(instances[0]?.[key]).not.toBe(instances[1]?.[key]);
     // 9465 is the default port of the intake.
     expect(new Set([9465, ...instances.map(({ ports }) => ports.metrics)]).size).toBe(3);
   });

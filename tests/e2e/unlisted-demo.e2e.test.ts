@@ -19,6 +19,7 @@ it('repairs a mistyped option by comparison, with one approval and no model, as 
       reasoner: 'rules',
       acts: 1,
     });
+    expect(stdout).toMatch(/ web +http:\/\/localhost:\d+\n/);
     expect(stdout).toMatch(/file-changed\/tikv-\d/);
     expect(stdout.match(/approve by demo/g)).toHaveLength(1);
   } finally {

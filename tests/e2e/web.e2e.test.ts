@@ -196,7 +196,8 @@ describeWithBrowser('the web page in Chromium', () => {
       await page.getByRole('heading', { name: /^Turn 1/ }).waitFor();
       await page.getByRole('textbox').fill('look again');
       await pressByKeyboard('Restart from turn 1');
-      await waitForEvent('reset');
+      await page.locator('#timeline').getByText('ana: look again').first().waitFor();
+      expect(await medic.book.timeline(ticket)).not.toContainEqual(expect.objectContaining({ type: 'decided' }));
       await act('Close', 'handled by hand');
       expect(await medic.result(ticket)).toMatchObject({ phase: 'closed-by-person' });
       expect(medic.journal()).toEqual(ran);

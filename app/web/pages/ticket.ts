@@ -24,13 +24,13 @@ export function renderTicketPage(detail: TicketDetail, viewer: Viewer): Html {
     { title: `${ticket} ${status}`, viewer, poll },
     html`<div id="heading" data-live>${renderHeading(detail, viewer)}</div>
 <div class="columns ticket">
-<div>
 <div id="summary" data-live>${renderSections(sections, links)}</div>
+<div class="response">
 <div id="card" data-live data-card="${card && `${card.proposal} ${card.basisHash}`}" data-key="${card && `${card.proposal} ${card.basisHash} ${card.approvedBy.length}`}">${card && renderCard(card, links, viewer)}</div>
+<div id="plot" data-live>${plot && html`<h2>Checks before and after</h2>${renderPlot(plot)}`}</div>
 <div id="actions" data-live data-key="${String(isClosed)}">${!isClosed && renderActions(path)}</div>
 </div>
 <div>
-<div id="plot" data-live>${plot && html`<h2>Checks before and after</h2>${renderPlot(plot)}`}</div>
 <div id="evidence" data-live>${renderEvidenceList(detail)}</div>
 <div id="timeline" data-live><h2>Timeline <span class="muted">newest first, UTC</span></h2>${renderTurnLinks(detail)}${renderBriefTimeline(events, links)}</div>
 </div>
