@@ -11,8 +11,8 @@ import {
   reasonerActivities,
 } from '../activity-options.js';
 import { escalate } from './escalate.js';
+import type { Inbox } from './inbox.js';
 import { type Measurement, measure } from './measure.js';
-import type { Inbox } from './messages.js';
 import { proposeRemedy, recordManualRemedy, recordRemedyOutcome, verifyRemedy } from './remedy.js';
 import type { TicketRun } from './run.js';
 import { applyReasonerResult, updateSpentWallTime } from './turn.js';

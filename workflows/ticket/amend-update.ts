@@ -1,27 +1,9 @@
 import { condition, patched } from '@temporalio/workflow';
 import { type Amendment, type AmendmentResult, validateAmendment } from '../../src/domain/approval/amendment.js';
 import { BUSY, checkProposalPending, type Refusal, toApplicationFailure } from './decisions.js';
-import type { Inbox } from './messages.js';
+import type { Inbox, PendingAmendment } from './inbox.js';
 import { checkOwnPlan, getOwnPlanSlot } from './own-plan.js';
 import type { TicketRun } from './run.js';
-
-/** An amendment that is being evaluated. */
-export interface PendingAmendment {
-  readonly asked: Amendment;
-  /** `false` if an older version received the amendment. Those versions accepted amendments without validation. */
-  readonly isWeighed: boolean;
-  /**
-   * Whether the amendment was signed by the person it names. Omitted if it has not been validated yet or an older
-   * version received it.
-   */
-  signed?: boolean;
-  /** True for a plan that was sent to an escalated ticket, where there is no proposal to amend. */
-  readonly isOwnPlan: boolean;
-  /** Set once such a plan has become a proposal. */
-  isProposed?: true;
-  /** The policy engine's decision, or the reason why the amendment was not accepted. */
-  answer: AmendmentResult | Refusal | null;
-}
 
 export function refuseUnlessAmendable(run: TicketRun, inbox: Inbox, amendment: Amendment): void {
   const fault = validateAmendment(amendment) ?? checkAmendable(run, inbox, amendment);

@@ -5,8 +5,7 @@ import type { PastProposal } from '../../src/domain/diagnosis/reasoner-input.js'
 import { proposalId } from '../../src/domain/ids.js';
 import type { PendingProposal } from '../../src/domain/ticket/ticket.js';
 import type { PolicyEvaluation } from '../activity-contract.js';
-import type { PendingAmendment } from './amend-update.js';
-import type { Inbox } from './messages.js';
+import type { Inbox, PendingAmendment } from './inbox.js';
 import { createPendingProposal } from './pending.js';
 import type { TicketRun } from './run.js';
 

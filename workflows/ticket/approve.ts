@@ -10,7 +10,7 @@ import { amendPending } from './amend.js';
 import { authoriseAmendment } from './authorise-amendment.js';
 import { authoriseDecision, formatApprovers, getDecisionDetails } from './authorise-decision.js';
 import { canAutoClose, hasMessage } from './idle.js';
-import type { Inbox } from './messages.js';
+import type { Inbox } from './inbox.js';
 import { dropProposal, updateProposalRecord } from './pending.js';
 import { looksFixedByHand } from './recovery.js';
 import type { TicketRun } from './run.js';

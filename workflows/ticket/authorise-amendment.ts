@@ -4,7 +4,7 @@ import { escapeMarkdown } from '../../src/domain/text/markdown.js';
 import { authoriseActivities } from '../activity-options.js';
 import type { ApprovalWaitResult } from './authorise-decision.js';
 import { recordIgnoredMessage } from './decisions.js';
-import type { Inbox } from './messages.js';
+import type { Inbox } from './inbox.js';
 import type { TicketRun } from './run.js';
 
 /**

@@ -16,7 +16,7 @@ import { selectPolicyActivities } from '../activity-options.js';
 import { checkActionLimit } from './action-limit.js';
 import { resolveAmendment } from './amend.js';
 import { escalate, returnToPerson } from './escalate.js';
-import type { Inbox } from './messages.js';
+import type { Inbox } from './inbox.js';
 import { dropProposal, updateProposalRecord } from './pending.js';
 import type { TicketRun } from './run.js';
 import { waitWithinLimits } from './wait.js';

@@ -15,17 +15,17 @@ import {
   type TicketStatus,
   type ViolationUpdate,
 } from '../contract.js';
-import { handleAmendment, type PendingAmendment, refuseUnlessAmendable } from './amend-update.js';
+import { handleAmendment, refuseUnlessAmendable } from './amend-update.js';
 import { registerCardAnswers } from './card-answer.js';
 import {
   checkProposalPending,
   createDecisionState,
-  type DecisionState,
   handleDecisionSignal,
   handleDecisionUpdate,
   type Refusal,
   toApplicationFailure,
 } from './decisions.js';
+import type { Inbox } from './inbox.js';
 import { requestMerge } from './merge.js';
 import { requestRetry } from './retry.js';
 import type { StopRequest, TicketRun } from './run.js';
@@ -41,13 +41,6 @@ const statusQuery = defineQuery<TicketStatus>(QUERIES.status);
 const hypothesesQuery = defineQuery<readonly Hypothesis[]>(QUERIES.board);
 const ticketQuery = defineQuery<Ticket>(QUERIES.ticket);
 const timelineQuery = defineQuery<readonly TimelineEvent[], [number?]>(QUERIES.trail);
-
-/** Incoming responses to proposals, which the main loop consumes. */
-export interface Inbox extends DecisionState {
-  /** Replacement steps for the pending proposal. `answer` holds the policy engine's decision on them. */
-  amendment: PendingAmendment | null;
-  hinted: boolean;
-}
 
 /**
  * Registers the message handlers. Handlers only change state, and the main loop acts on it. They must be registered

@@ -1,6 +1,6 @@
 import { CancellationScope, condition, patched, workflowInfo } from '@temporalio/workflow';
 import { archiveTicket, ignoreActivityFailure } from './archive.js';
-import type { Inbox } from './messages.js';
+import type { Inbox } from './inbox.js';
 import type { TicketRun } from './run.js';
 
 /**

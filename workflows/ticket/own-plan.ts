@@ -5,10 +5,9 @@ import { resetIdleTurns } from '../../src/domain/diagnosis/progress.js';
 import { hypothesisId, proposalId } from '../../src/domain/ids.js';
 import { getTicketTarget, type Ticket } from '../../src/domain/ticket/ticket.js';
 import type { TicketStatus } from '../contract.js';
-import type { PendingAmendment } from './amend-update.js';
 import { authoriseAmendment } from './authorise-amendment.js';
 import type { Refusal } from './decisions.js';
-import type { Inbox } from './messages.js';
+import type { Inbox, PendingAmendment } from './inbox.js';
 import { createPendingProposal } from './pending.js';
 import type { TicketRun } from './run.js';
 

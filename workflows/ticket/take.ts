@@ -8,7 +8,7 @@ import { hasNewSymptoms } from '../../src/domain/ticket/reopening.js';
 import type { Takeover } from '../../src/domain/ticket/ticket.js';
 import { bookkeepingActivities } from '../activity-options.js';
 import { checkLastingRecovery, hasMessage } from './idle.js';
-import type { Inbox } from './messages.js';
+import type { Inbox } from './inbox.js';
 import { isHistoryTooLong } from './next-run.js';
 import { dropProposal } from './pending.js';
 import { looksFixedByHand } from './recovery.js';

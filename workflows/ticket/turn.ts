@@ -23,8 +23,8 @@ import {
 } from '../activity-options.js';
 import { conclude, type TurnObservation } from './conclude.js';
 import { escalate } from './escalate.js';
+import type { Inbox } from './inbox.js';
 import { canVerifyAgain, verifyAgain } from './late-recovery.js';
-import type { Inbox } from './messages.js';
 import { draftProposal } from './propose.js';
 import { runQueries } from './query.js';
 import { startRecoveryCheck } from './recovery.js';

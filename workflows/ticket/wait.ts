@@ -4,7 +4,7 @@ import { trackWait } from '../../src/domain/diagnosis/progress.js';
 import { escapeMarkdown } from '../../src/domain/text/markdown.js';
 import { getRemainingLimits } from '../../src/domain/ticket/limits.js';
 import { addMs } from '../../src/domain/ticket/waits.js';
-import type { Inbox } from './messages.js';
+import type { Inbox } from './inbox.js';
 import type { TicketRun } from './run.js';
 
 type Wait = Pick<Extract<NextStep, { kind: 'wait' }>, 'why' | 'forMs'>;

@@ -1,16 +1,10 @@
 import { getSupportedHypothesis, hasIntermittentCause } from '../diagnosis/hypotheses.js';
 import type { Hypothesis } from '../diagnosis/hypothesis.js';
 import { type Instant, msBetween } from '../ids.js';
+import type { ManualWork } from './interventions.js';
 import type { Ticket } from './ticket.js';
 import type { TimelineEvent } from './timeline.js';
 import { formatManualRollback } from './undo.js';
-
-/** A person's work on the fault: they took over the ticket, or reported a change with `medic retry`. */
-export interface ManualWork {
-  readonly by: string;
-  readonly note: string;
-  readonly at: Instant;
-}
 
 /** A recovery that comes later than this after a reported change is not attributed to that change. */
 const MAX_RECOVERY_DELAY_MS = 3_600_000;

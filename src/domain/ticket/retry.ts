@@ -1,37 +1,14 @@
 import type { Evidence } from '../diagnosis/evidence.js';
 import { getSupportedHypothesis } from '../diagnosis/hypotheses.js';
-import type { Hypothesis } from '../diagnosis/hypothesis.js';
 import { INITIAL_PROGRESS } from '../diagnosis/progress.js';
 import type { PastProposal } from '../diagnosis/reasoner-input.js';
 import type { ErrorCode } from '../errors.js';
-import type { Instant, TicketId } from '../ids.js';
+import type { TicketId } from '../ids.js';
+import type { AppliedRetry } from './interventions.js';
 import type { Limits } from './limits.js';
 import { isClosed, type Phase } from './phases.js';
 import { renewLimits } from './reopening.js';
 import type { Ticket } from './ticket.js';
-
-/** A `medic retry` that the ticket has received but not acted on yet. */
-export interface RetryRequest {
-  readonly by: string;
-  readonly note: string;
-  /** The ticket's phase when the request arrived. */
-  readonly during: Phase;
-}
-
-/** The latest retry. It divides the ticket's record into what was discarded and what is current. */
-export interface AppliedRetry {
-  readonly by: string;
-  readonly note: string;
-  readonly at: Instant;
-  /** Number of retries on this ticket, including this one. */
-  readonly count: number;
-  /** Number of turns, evidence items and proposals that the ticket had before the retry. */
-  readonly turns: number;
-  readonly evidence: number;
-  readonly proposals: number;
-  /** The last hypotheses that named a cause. They describe the incident if the service turns out to be fixed. */
-  readonly discardedBoard: readonly Hypothesis[];
-}
 
 /** Each retry adds an investigation to the ticket's state, whose size Temporal limits. */
 const MAX_RETRIES = 10;

@@ -16,11 +16,10 @@ import { INITIAL_PROGRESS, type Progress } from '../diagnosis/progress.js';
 import type { PastProposal } from '../diagnosis/reasoner-input.js';
 import type { Instant, ProposalId, TicketId } from '../ids.js';
 import { findWorst, type Severity, type Violation } from '../monitor/violation.js';
+import type { AppliedRetry, ManualWork, RetryRequest } from './interventions.js';
 import type { Limits, TicketUsage } from './limits.js';
 import { ZERO_USAGE } from './limits.js';
-import type { ManualWork } from './manual-fix.js';
 import type { Phase } from './phases.js';
-import type { AppliedRetry, RetryRequest } from './retry.js';
 import { EMPTY_TIMELINE, type Timeline } from './timeline.js';
 import type { VerificationResult, VerificationRule } from './verification.js';
 

@@ -1,0 +1,33 @@
+import type { Hypothesis } from '../diagnosis/hypothesis.js';
+import type { Instant } from '../ids.js';
+import type { Phase } from './phases.js';
+
+/** A `medic retry` that the ticket has received but not acted on yet. */
+export interface RetryRequest {
+  readonly by: string;
+  readonly note: string;
+  /** The ticket's phase when the request arrived. */
+  readonly during: Phase;
+}
+
+/** The latest retry. It divides the ticket's record into what was discarded and what is current. */
+export interface AppliedRetry {
+  readonly by: string;
+  readonly note: string;
+  readonly at: Instant;
+  /** Number of retries on this ticket, including this one. */
+  readonly count: number;
+  /** Number of turns, evidence items and proposals that the ticket had before the retry. */
+  readonly turns: number;
+  readonly evidence: number;
+  readonly proposals: number;
+  /** The last hypotheses that named a cause. They describe the incident if the service turns out to be fixed. */
+  readonly discardedBoard: readonly Hypothesis[];
+}
+
+/** A person's work on the fault: they took over the ticket, or reported a change with `medic retry`. */
+export interface ManualWork {
+  readonly by: string;
+  readonly note: string;
+  readonly at: Instant;
+}

@@ -1,0 +1,27 @@
+import type { Amendment, AmendmentResult } from '../../src/domain/approval/amendment.js';
+import type { DecisionState, Refusal } from './decisions.js';
+
+/** An amendment that is being evaluated. */
+export interface PendingAmendment {
+  readonly asked: Amendment;
+  /** `false` if an older version received the amendment. Those versions accepted amendments without validation. */
+  readonly isWeighed: boolean;
+  /**
+   * Whether the amendment was signed by the person it names. Omitted if it has not been validated yet or an older
+   * version received it.
+   */
+  signed?: boolean;
+  /** True for a plan that was sent to an escalated ticket, where there is no proposal to amend. */
+  readonly isOwnPlan: boolean;
+  /** Set once such a plan has become a proposal. */
+  isProposed?: true;
+  /** The policy engine's decision, or the reason why the amendment was not accepted. */
+  answer: AmendmentResult | Refusal | null;
+}
+
+/** Incoming responses to proposals, which the main loop consumes. */
+export interface Inbox extends DecisionState {
+  /** Replacement steps for the pending proposal. `answer` holds the policy engine's decision on them. */
+  amendment: PendingAmendment | null;
+  hinted: boolean;
+}
