@@ -11,7 +11,8 @@ const SCRIPT = 'text/javascript; charset=utf-8';
 /** Serves the page's own files and the WebAuthn library. The page loads nothing else. */
 export async function addAssets(app: Hono<WebEnv>): Promise<void> {
   const own = join(packageRoot(), 'app/web/assets');
-  const library = dirname(createRequire(join(packageRoot(), 'package.json')).resolve('@simplewebauthn/browser'));
+  const require = createRequire(import.meta.url);
+  const library = dirname(require.resolve('@simplewebauthn/browser'));
   const assets = [
     { name: 'page.css', type: 'text/css; charset=utf-8', folder: own },
     { name: 'icon.svg', type: 'image/svg+xml', folder: own },
