@@ -1,4 +1,5 @@
 import { randomUUID } from 'node:crypto';
+import { afterAll } from '@jest/globals';
 import { MockActivityEnvironment } from '@temporalio/testing';
 import { workflowBundlePath } from '../../app/replay/replay.js';
 import { createSandboxFactory, type Job, type Sandbox } from '../../app/replay/whatif/sandbox.js';
@@ -21,6 +22,10 @@ export interface VirtualWorkflow {
   query<T>(name: string): Promise<T>;
 }
 
+/** The tests of one file share a factory, because starting its thread takes longer than a test. */
+let factory: ReturnType<typeof createSandboxFactory> | undefined;
+afterAll(async () => (await factory)?.close());
+
 /**
  * Runs a workflow from the built bundle on a virtual clock, without a server. `work` starts once the workflow is waiting
  * for a timer or a message. Use `withTemporal` to test retries, updates or continue-as-new.
@@ -29,16 +34,12 @@ export async function withVirtualTime(
   options: VirtualRunOptions,
   work: (workflow: VirtualWorkflow) => Promise<void>,
 ): Promise<void> {
-  const factory = await createSandboxFactory({ bundlePath: workflowBundlePath() });
-  try {
-    const run = { ...options, runId: randomUUID(), startedAt: Date.now() };
-    const sandbox = await factory.open({ ...run, input: [encodePayload(options.input)] });
-    await start(sandbox, run)
-      .then(work)
-      .finally(() => sandbox.close());
-  } finally {
-    await factory.close();
-  }
+  factory ??= createSandboxFactory({ bundlePath: workflowBundlePath() });
+  const run = { ...options, runId: randomUUID(), startedAt: Date.now() };
+  const sandbox = await (await factory).open({ ...run, input: [encodePayload(options.input)] });
+  await start(sandbox, run)
+    .then(work)
+    .finally(() => sandbox.close());
 }
 
 async function start(
