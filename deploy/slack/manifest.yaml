@@ -9,9 +9,9 @@ features:
 oauth_config:
   scopes:
     bot:
-      - chat:write         # post and update messages
-      - channels:history   # read replies in the public channels that the app is invited to
-      - groups:history     # the same for private channels
+      - chat:write # post and update messages
+      - channels:history # read replies in the public channels that the app is invited to
+      - groups:history # the same for private channels
 settings:
   event_subscriptions:
     bot_events:
