@@ -20,6 +20,6 @@ if (existsSync(join(root, 'node_modules', 'typescript-7'))) {
 } else console.error('build skipped: the development dependencies are not installed');
 
 if (process.env.npm_command === 'pack' && !process.exitCode) {
-  const { removeIndentation } = await import('./setup/remove-indentation.mjs');
-  removeIndentation(join(root, 'dist'));
+  const { removeSpaces } = await import('./setup/remove-spaces.mjs');
+  removeSpaces(join(root, 'dist'));
 }
