@@ -74,6 +74,12 @@ async function sendClick({ kind, card, member }: Click, context: AnswerContext):
 }
 
 async function sendHint({ text }: Reply, { ticket, by, client, tickets }: AnswerContext): Promise<string> {
+  // The owner's hint would hand the ticket back, and a reply such as "still working on it" does not mean that.
+  if (ticket.taken)
+    throw new MedicError(
+      'MEDIC_DECIDE_NOT_ALLOWED',
+      `${ticket.taken.by} has taken over ${ticket.id}, so replies are not passed to Medic. To hand it back, use its page or ./medic retry ${ticket.id}`,
+    );
   if (text.length > MAX_HINT_CHARACTERS)
     throw new MedicError(
       'MEDIC_USAGE',

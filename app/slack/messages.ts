@@ -130,7 +130,8 @@ const buildDenyButton = (open: OpenProposal): Button => ({
 
 function buildFooter(ticket: Ticket): KnownBlock {
   const effect = getOpenProposal(ticket) ? ', and withdraws this plan' : '';
-  const replies = isClosed(ticket.phase) ? '' : `A reply in this thread goes to Medic as a hint${effect}. `;
+  const replies =
+    isClosed(ticket.phase) || ticket.taken ? '' : `A reply in this thread goes to Medic as a hint${effect}. `;
   return { type: 'context', elements: [toLabel(`${replies}Details: ${MEDIC} show ${ticket.id}`)] };
 }
 

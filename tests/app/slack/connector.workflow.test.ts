@@ -18,6 +18,7 @@ import {
   queryTimeline,
   type TicketHandle,
   waitForApprovalRequest,
+  waitForPhase,
   withTicket,
 } from '../../workflows/ticket-run.js';
 import { buildNotification, ENV, withMockSlack } from './fixtures.js';
@@ -183,6 +184,14 @@ describe('a reply in the thread', () => {
       ]);
       expect(slack.ephemerals.map(({ user }) => user)).toEqual(['U0ZOE', 'U0ANA', 'U0ANA', 'U0ANA']);
       expect(lamp.commandCount()).toBe(0);
+    }));
+
+  it('does not hand back a ticket that its author has taken over', () =>
+    withThread(async ({ ticket, first }) => {
+      await ticket.signal(MESSAGES.take, { by: 'ana', reason: 'replacing the disk' });
+      await waitForPhase(ticket, 'escalated');
+      expect(await send(setup.slack.buildReply('U0ANA', first, 'still working on it'))).toContain('has taken over');
+      expect((await queryTimeline(ticket)).filter(({ type }) => type === 'hint')).toEqual([]);
     }));
 });
 
