@@ -74,10 +74,15 @@ export function getApprovalRequirement(authority: Authority, matter: ApprovalReq
 
 /** Checks whether a person's roles let them approve a request from Slack, given that they may approve it at all. */
 export function canApproveFromSlack(authority: Authority, name: string, matter: ApprovalRequest): boolean {
-  const grants = authority.people.flatMap((person) => (person.name === name ? listGrants(authority, person) : []));
-  return isCoveredByGrants(
-    grants.map(({ subjects, slack = ['reversible'] }) => ({ subjects, approve: slack })),
-    matter,
+  const grants = authority.people
+    .flatMap((person) => (person.name === name ? listGrants(authority, person) : []))
+    .filter((grant) => isGrantForSubject(grant, matter.subject));
+  // One role must allow both, so that one role's `slack` list does not widen what another role approves.
+  const isAllowed = (covers: (names: readonly string[]) => boolean) =>
+    grants.some(({ approve, slack = ['reversible'] }) => covers(approve) && covers(slack));
+  return (
+    matter.steps.every((step) => isAllowed((names) => coversStep(names, step))) &&
+    (matter.ruling !== 'unproven' || isAllowed((names) => names.includes('unproven')))
   );
 }
 
@@ -114,15 +119,14 @@ const getAnonymousGrant = (authority: Authority, { environment }: ApprovalReques
  * grant, and all its steps must be reversible.
  */
 function isCoveredByGrants(grants: readonly Grant[], { subject, steps, ruling }: ApprovalRequest): boolean {
-  const approvableNames = new Set(
-    grants.filter((grant) => isGrantForSubject(grant, subject)).flatMap(({ approve }) => approve),
-  );
-  const isCovered = (step: ApprovalRequest['steps'][number]) =>
-    approvableNames.has(isIrreversible(step) ? 'irreversible' : 'reversible') ||
-    approvableNames.has(getPolicyActionName(step.action) ?? '');
-  if (!steps.every(isCovered)) return false;
-  return ruling !== 'unproven' || (approvableNames.has('unproven') && !steps.some(isIrreversible));
+  const names = grants.filter((grant) => isGrantForSubject(grant, subject)).flatMap(({ approve }) => approve);
+  if (!steps.every((step) => coversStep(names, step))) return false;
+  return ruling !== 'unproven' || (names.includes('unproven') && !steps.some(isIrreversible));
 }
+
+const coversStep = (names: readonly string[], step: ApprovalRequest['steps'][number]): boolean =>
+  names.includes(isIrreversible(step) ? 'irreversible' : 'reversible') ||
+  names.includes(getPolicyActionName(step.action) ?? '');
 
 /**
  * Checks whether a step is irreversible. A change that adds executable text to a file counts as irreversible, because

@@ -244,7 +244,17 @@ describe('an answer from Slack', () => {
   const irreversible = { steps: [step('irreversible')] };
   const wider = { ...authority, roles: { lead: { ...TEAM.roles.lead, slack: ['irreversible'] } } };
 
+  const split = {
+    ...authority,
+    people: [{ ...people[0], roles: ['dba', 'night'] }],
+    roles: {
+      dba: { approve: ['reversible'], slack: [], subjects: ['all'] },
+      night: { approve: ['resume-process'], subjects: ['all'] },
+    },
+  };
+
   it.each([
+    ['needs one role that allows it', attest('ana'), buildContext({}, split), 'MEDIC_DECIDE_NOT_ALLOWED'],
     ['counts for a reversible step', attest('ana'), buildContext({}, authority), 'counts'],
     ['needs a role for the subject', attest('ole'), buildContext({}, authority), 'MEDIC_DECIDE_NOT_ALLOWED'],
     ['covers no irreversible step', attest('eva'), buildContext(irreversible, authority), 'MEDIC_DECIDE_NOT_ALLOWED'],
