@@ -38,12 +38,14 @@ export interface ResetRequest {
  * earlier signals are not reapplied either, because the abort that ended it would end it again.
  *
  * @returns The ID of the new workflow run.
- * @throws MedicError `MEDIC_RESET_ACTING` while the ticket is running a repair or rollback, or `MEDIC_RESET_TURN` if
- *   there is no such turn.
+ * @throws MedicError `MEDIC_RESET_ACTING` while the ticket is running a repair or rollback, `MEDIC_RESET_TURN` if
+ *   there is no such turn, or `MEDIC_RETRY_REFUSED` if someone else has taken it over.
  */
 export async function resetTicket({ client, status, turn, hint, archive }: ResetRequest): Promise<string> {
-  const { ticket, phase } = status;
+  const { ticket, phase, taken } = status;
   if (ACTION_PHASES.includes(phase)) throw new MedicError('MEDIC_RESET_ACTING', `${ticket} is ${phase}`);
+  if (taken && taken.by !== hint.by && !isClosed(phase as Phase))
+    throw new MedicError('MEDIC_RETRY_REFUSED', `only ${taken.by}, who took over ${ticket}, can reset it`);
   const workflowId = ticketWorkflowId(ticket);
   const point = await findResetPoint(client, workflowId, turn);
   const replaced = archive && (await snapshotOpenRun(client, ticket));

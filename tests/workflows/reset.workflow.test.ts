@@ -123,7 +123,7 @@ describe('an open ticket that is reset to a turn', () => {
     expect(counts.acts).toBe(1);
   });
 
-  it('refuses a turn that does not exist, and any turn while it is remediating', () =>
+  it('refuses a turn that does not exist, and any turn while it is remediating or another person has taken it', () =>
     withTicket(createMockActivities(createActivityCalls(), { ruling: 'needs-approval' }), async ({ ticket }) => {
       const now = await waitForPhase(ticket, 'awaiting-approval');
       await expect(reset(now, 9)).rejects.toMatchObject({
@@ -131,6 +131,8 @@ describe('an open ticket that is reset to a turn', () => {
         message: 'there is no turn 9; available turns: 1, 2',
       });
       await expect(reset({ ...now, phase: 'remediating' }, 1)).rejects.toMatchObject({ code: 'MEDIC_RESET_ACTING' });
+      const taken = { by: 'zoe', reason: 'mine', at: now.openedAt };
+      await expect(reset({ ...now, taken }, 1)).rejects.toMatchObject({ code: 'MEDIC_RETRY_REFUSED' });
       expect((await queryStatus(ticket)).phase).toBe('awaiting-approval');
       await ticket.signal(MESSAGES.abort, { by: 'ana', reason: 'enough' });
       await ticket.result();
