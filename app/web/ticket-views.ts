@@ -41,6 +41,8 @@ export async function readTicket(deps: WebDeps, id: TicketId): Promise<TicketDet
     sections: toSections([...problem, ...diagnosis, ...response.filter((section) => !isRepeated(section))]),
     card,
     verification: ticket.proof?.result ?? null,
+    isCauseGone: ticket.proof?.causeGone === true,
+    fixedBy: ticket.fixedBy?.by ?? null,
     evidence: ticket.evidence.map(toEvidenceSummary),
     plot: buildPlot(ticket, await deps.history.read(ticket.subject), now),
     turns: listTurns(ticket.trail.events),

@@ -113,6 +113,8 @@ export const TicketDetail = named(
     sections: z.array(Section).describe('Symptom, impact, cause and so on, as in `medic show`.'),
     card: Card.nullable(),
     verification: z.enum(['healthy', 'unhealthy', 'unknown']).nullable(),
+    isCauseGone: z.boolean().describe('Whether the verification observed that the cause is gone.'),
+    fixedBy: z.string().nullable().describe('The person who fixed the service by hand.'),
     evidence: z.array(EvidenceSummary),
     plot: Plot.nullable(),
     cost: z.object({

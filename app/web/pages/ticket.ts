@@ -51,7 +51,12 @@ ${['remediating', 'undoing', 'investigating'].includes(phase) && html`<span>wait
 <p class="meta"><span>Cost ${cost.usd.toFixed(2)} USD · ${formatCountWithNoun(cost.turns, 'turn')} · ${formatCountWithNoun(cost.queries, 'query')} · ${formatCountWithNoun(cost.actions, 'action')}</span>
 ${!isAgentRun && html`<a href="${getSubjectPath(subject)}">Cluster ${subject}</a>`}
 ${workflowUrl && html`<a href="${workflowUrl}">Workflow in Temporal</a>`}</p>
-${isVerified && html`<p class="notice good">Repair verified: the checks pass and the cause is gone.</p>`}`;
+${isVerified && html`<p class="notice good">${describeVerification(detail)}</p>`}`;
+}
+
+function describeVerification({ fixedBy, isCauseGone }: TicketDetail): string {
+  const cause = isCauseGone ? 'and the cause is gone' : 'but Medic could not check whether the cause is gone';
+  return `${fixedBy === null ? 'Repair' : `Fix by ${fixedBy}`} verified: the checks pass, ${cause}.`;
 }
 
 function renderCard(card: Card, links: EvidenceLinks, viewer: Viewer): Html {
