@@ -22,10 +22,14 @@ export function amendPending(run: TicketRun, { asked, signed }: PendingAmendment
   const own = describeAmendment(asked);
   const proposal = { ...old, id: proposalId(uuid4()), number, at: run.now(), ...own, by, signed, steps: [] };
   const past: PastProposal = { number, title: own.title, by, cause: old.cause, ruling: null, end: null, note: '' };
+  const { isOwnPlan } = proposals.find((earlier) => earlier.number === old.number) ?? {};
   const changes = steps.filter((step) => step.kind === 'change');
   const isTyped = old.probe && changes.length === steps.length && patched('amended-changes-roll-back');
   run.updateState({
-    proposals: [...proposals, { ...past, ...(old.probe && { probe: old.probe }), ...(isTyped && { changes }) }],
+    proposals: [
+      ...proposals,
+      { ...past, isOwnPlan, ...(old.probe && { probe: old.probe }), ...(isTyped && { changes }) },
+    ],
     progress: resetIdleTurns(run.ticket.progress),
     pending: { ...createPendingProposal(proposal, steps), amends: clearApprovalRequest(pending) },
   });

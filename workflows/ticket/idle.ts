@@ -3,7 +3,7 @@ import { hasIntermittentCause } from '../../src/domain/diagnosis/hypotheses.js';
 import { getManualWork, hasRecoveredUnattended } from '../../src/domain/ticket/manual-fix.js';
 import { hasNewSymptoms } from '../../src/domain/ticket/reopening.js';
 import type { Inbox } from './inbox.js';
-import { canVerifyAgain, verifyAgain } from './late-recovery.js';
+import { canVerifyAgain, isSoonAfterVerification, verifyAgain } from './late-recovery.js';
 import { looksFixedByHand, startRecoveryCheck } from './recovery.js';
 import type { TicketRun } from './run.js';
 import { waitForPerson } from './wait-for-person.js';
@@ -59,10 +59,11 @@ export async function tryAutoClose(run: TicketRun, inbox: Inbox): Promise<boolea
 /** Waits indefinitely on an escalated ticket for a message or a recovery, and sends reminders. Holds no lease. */
 export async function waitWhileEscalated(run: TicketRun, inbox: Inbox, remind: () => Promise<void>): Promise<void> {
   const started = Date.now();
-  const awaitsRecovery = canVerifyAgain(run);
-  const hasRecovered = () => awaitsRecovery && run.ticket.violations.length === 0;
+  const mayVerifyAgain = canVerifyAgain(run);
+  const awaitsRecovery = () => mayVerifyAgain && isSoonAfterVerification(run);
+  const hasRecovered = () => awaitsRecovery() && run.ticket.violations.length === 0;
   const verifiesAnyRecovery = run.ticket.firstActAt !== null && !run.ticket.errand && patched('recovery-is-verified');
-  const hasRecoveredAlone = () => verifiesAnyRecovery && !awaitsRecovery && hasRecoveredUnattended(run.ticket);
+  const hasRecoveredAlone = () => verifiesAnyRecovery && !awaitsRecovery() && hasRecoveredUnattended(run.ticket);
   await waitForPerson(run, {
     what: 'a person',
     expiresAt: null,

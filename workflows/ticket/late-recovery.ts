@@ -1,6 +1,12 @@
 import { patched } from '@temporalio/workflow';
-import { getManualWork } from '../../src/domain/ticket/manual-fix.js';
+import { msBetween } from '../../src/domain/ids.js';
+import { getManualWork, MAX_RECOVERY_DELAY_MS } from '../../src/domain/ticket/manual-fix.js';
 import type { TicketRun } from './run.js';
+
+export function isSoonAfterVerification(run: TicketRun): boolean {
+  const { proof } = run.ticket;
+  return proof !== null && msBetween(proof.at, run.now()) <= MAX_RECOVERY_DELAY_MS;
+}
 
 /**
  * Checks whether the last repair removed its cause, but the service had not recovered by the verification deadline. A
@@ -11,7 +17,8 @@ export function canVerifyAgain(run: TicketRun): boolean {
   if (getManualWork(run.ticket, run.now())) return false;
   const { proof, proposals, errand, reverifiedProposal } = run.ticket;
   const repair = proposals.findLast(({ end }) => end === 'ran' || end === 'undone');
-  if (errand || repair?.end !== 'ran' || repair.number === reverifiedProposal) return false;
+  if (errand || repair?.end !== 'ran' || repair.number === reverifiedProposal || !isSoonAfterVerification(run))
+    return false;
   return proof?.result === 'unhealthy' && proof.causeGone === true && patched('late-recovery-is-verified');
 }
 

@@ -55,6 +55,10 @@ export async function verifyRecovery(run: TicketRun): Promise<void> {
       queryActivities.sample.executeWithOptions({ summary: `recovery sample ${number}` }, [
         { ticket, cause, since: started, concern, withoutRepair: true },
       ]),
+  }).catch((error: unknown) => {
+    // The failure escalates the ticket, which must not start the same verification again.
+    run.updateState({ failedRecovery: recoveredAt });
+    throw error;
   });
   if (!verification) return;
   const { result, reason, causeGone } = verification;

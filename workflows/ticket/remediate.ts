@@ -101,7 +101,7 @@ async function stopPlan(
  * Checks whether any completed step of the plan left an effect to roll back. A half-applied plan must not stay in
  * effect, because the approval covered only the whole plan.
  */
-const isPartiallyApplied = ({ ticket: { applied } }: TicketRun, done: number): boolean =>
+export const isPartiallyApplied = ({ ticket: { applied } }: TicketRun, done: number): boolean =>
   applied.slice(applied.length - done).some(({ inverse }) => inverse.kind !== 'none');
 
 /** Releases the lease, which a ticket must not hold while nothing is running. */

@@ -8,6 +8,7 @@ import type { Retry } from '../contract.js';
 import { ATTRIBUTES } from '../ticket-start.js';
 import { type DecisionState, recordIgnoredMessage } from './decisions.js';
 import { dropProposal } from './pending.js';
+import { isPartiallyApplied } from './remediate.js';
 import type { TicketRun } from './run.js';
 
 /** Records a retry for the main loop. Retries that arrive before the loop acts on them count as one. */
@@ -23,14 +24,31 @@ export function requestRetry(run: TicketRun, answers: DecisionState, data: unkno
   const refusal = getRetryRefusal({ ...buildCommonStatus(run.ticket), taken: owner }, { by, text });
   if (refusal) return reject(refusal.message);
   const { retryRequest, phase } = run.ticket;
-  run.updateState({ retryRequest: { by, note: text || (retryRequest?.note ?? ''), during: phase } });
+  const note = text || (retryRequest?.note ?? '');
+  // Without a note, nobody claims a fix, so a repair whose samples are passing keeps its chance and its credit.
+  const awaitsVerification =
+    retryRequest?.awaitsVerification === true || phase === 'remediating' || (note === '' && isPassing(run));
+  run.updateState({ retryRequest: { by, note, awaitsVerification } });
 }
 
-/** Withdraws the pending proposal, discards the evidence and the diagnosis, and starts a new investigation. */
+function isPassing({ ticket }: TicketRun): boolean {
+  const last = ticket.trail.events.findLast(({ type }) => type === 'sampled' || type === 'moved');
+  return last?.type === 'sampled' && last.inRow > 0;
+}
+
+/**
+ * Withdraws the pending proposal, discards the evidence and the diagnosis, and starts a new investigation. If part of
+ * the plan has run, this only starts its rollback, and is called again afterwards.
+ */
 export function applyRetry(run: TicketRun, allowance: Limits): void {
   const { retryRequest, pending } = run.ticket;
   if (!retryRequest) return;
   const { by, note } = retryRequest;
+  if (pending?.ran && isPartiallyApplied(run, pending.ran)) {
+    const reason = `${by} sent a retry after ${pending.ran} of the plan's steps had run`;
+    dropProposal(run, { end: 'not-run', note: reason });
+    return run.transition('interrupted', reason);
+  }
   const work = { by, note, at: run.now() };
   const withdrawal = { end: 'expired', note: `the proposal was withdrawn because of a retry by ${by}` } as const;
   if (pending) dropProposal(run, withdrawal);

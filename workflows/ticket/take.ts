@@ -58,7 +58,9 @@ export async function monitorWhileTaken(run: TicketRun, inbox: Inbox, { by }: Ta
     return looksFixedByHand(run) ? checkLastingRecovery(run, inbox, () => looksFixedByHand(run)) : undefined;
   inbox.hinted = false;
   const note = run.ticket.hints.at(-1)?.text ?? '';
-  if (run.ticket.manualWork) run.updateState(recordManualWork(run.ticket, { by, note, at: run.now() }));
+  // Handing back a ticket that still fails reports no fix. A retry does.
+  if (!isHealthy()) run.updateState({ manualWork: undefined });
+  else if (run.ticket.manualWork) run.updateState(recordManualWork(run.ticket, { by, note, at: run.now() }));
   run.updateState({ taken: undefined, brief: null });
   run.transition('hinted', `handed back to Medic by ${by}: ${note}`);
 }

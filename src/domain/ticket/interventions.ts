@@ -1,13 +1,12 @@
 import type { Hypothesis } from '../diagnosis/hypothesis.js';
 import type { Instant } from '../ids.js';
-import type { Phase } from './phases.js';
 
 /** A `medic retry` that the ticket has received but not acted on yet. */
 export interface RetryRequest {
   readonly by: string;
   readonly note: string;
-  /** The ticket's phase when the request arrived. */
-  readonly during: Phase;
+  /** True if the verification of the current repair must finish first. */
+  readonly awaitsVerification: boolean;
 }
 
 /** The latest retry. It divides the ticket's record into what was discarded and what is current. */

@@ -6,8 +6,8 @@ import type { Ticket } from './ticket.js';
 import type { TimelineEvent } from './timeline.js';
 import { formatManualRollback } from './undo.js';
 
-/** A recovery that comes later than this after a reported change is not attributed to that change. */
-const MAX_RECOVERY_DELAY_MS = 3_600_000;
+/** A recovery that comes later than this after a repair or a reported change is not attributed to it. */
+export const MAX_RECOVERY_DELAY_MS = 3_600_000;
 
 /** Returns the work to which a recovery would be attributed now, or `null` if there is none or Medic acted after it. */
 export function getManualWork({ manualWork, lastActAt, taken }: Ticket, now: Instant): ManualWork | null {

@@ -45,7 +45,7 @@ export function getRetryRefusal(
  */
 export function isRetryDue({ retryRequest, phase }: Ticket): boolean {
   if (!retryRequest || phase === 'filed' || phase === 'undoing') return false;
-  return phase !== 'verifying' || retryRequest.during !== 'remediating';
+  return phase !== 'verifying' || !retryRequest.awaitsVerification;
 }
 
 /** Returns the evidence that a reasoner may rely on, which is everything collected since the last retry. */

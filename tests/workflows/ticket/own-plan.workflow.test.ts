@@ -1,6 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { ApplicationFailure } from '@temporalio/common';
 import { runCommandLine } from '../../../app/cli/command-line.js';
 import { openInstance } from '../../../app/instance/process/instance.js';
 import type { Amendment, AmendmentResult } from '../../../src/domain/approval/amendment.js';
@@ -13,7 +14,7 @@ import { buildAuthority, createPersonWithKey, type PersonWithKey } from '../../s
 import { withTemporal } from '../../support/temporal.js';
 import { until } from '../../support/until.js';
 import { createLampHarness, type LampHarness } from '../lamp-harness.js';
-import { buildReasonerResult, goodSample } from '../ticket-double.js';
+import { buildReasonerResult, goodSample, violation } from '../ticket-double.js';
 import {
   closeManually,
   queryStatus,
@@ -51,7 +52,41 @@ const sendPlan = (ticket: TicketHandle, plan: Amendment) =>
     .executeUpdate<AmendmentResult, [Amendment]>(MESSAGES.amend, { args: [plan] })
     .catch((error: Error) => error.cause);
 
+it('escalates a fix made by hand only once if no sample can be taken', () => {
+  let attempts = 0;
+  harness.activities.sample = async () => {
+    attempts += 1;
+    throw ApplicationFailure.nonRetryable('the store is unreachable');
+  };
+  return withTicket(temporal, harness, async (ticket) => {
+    await waitForPhase(ticket, 'escalated');
+    await ticket.signal(MESSAGES.take, { by: 'ana', reason: 'mine' });
+    await until('the takeover', async () => (await queryStatus(ticket)).taken);
+    await ticket.signal(MESSAGES.sighting, { at: new Date().toISOString(), added: [], cleared: [violation()] });
+    await until('the escalation', async () => (await queryStatus(ticket)).brief?.match(/is unreachable/) ?? undefined);
+    const timers = async () => (await ticket.fetchHistory()).events!.filter((e) => e.timerStartedEventAttributes);
+    const waitsLong = async () =>
+      Number((await timers()).at(-1)?.timerStartedEventAttributes?.startToFireTimeout?.seconds) > 10;
+    await until('a wait for the owner', async () => (await waitsLong()) || undefined);
+    expect(attempts).toBe(1);
+    await closeManually(ticket);
+  });
+});
+
 describe("a person's own plan for an escalated ticket", () => {
+  it('needs no check of its cause after an amendment either', () =>
+    withTicket(temporal, harness, async (ticket) => {
+      await sendPlan(ticket, await signPlan(ticket, ANA, START));
+      const signFor = async (purpose, fields) => {
+        const { proposal, basisHash, run } = await waitForApprovalRequest(ticket);
+        const answer = { proposal: proposal.id, basisHash, by: 'ana', note: 'x', expiresAt: inAMinute(), ...fields };
+        return signMessage({ purpose, run, answer, key: ANA.key });
+      };
+      expect(await sendPlan(ticket, await signFor('amendment', { steps: [START] }))).toMatchObject({ number: 2 });
+      await ticket.signal(MESSAGES.decide, await signFor('decision', { answer: 'approve' }));
+      expect(await ticket.result()).toMatchObject({ phase: 'resolved' });
+    }));
+
   it('is judged, approved, run and verified like any other', () =>
     withTicket(temporal, harness, async (ticket) => {
       const result = await sendPlan(ticket, await signPlan(ticket, ANA, START));

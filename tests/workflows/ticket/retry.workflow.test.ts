@@ -239,6 +239,28 @@ describe('a fix made by hand', () => {
     });
   });
 
+  it("is not assumed from a retry without a note while Medic's repair is passing its verification", () => {
+    const scene = createScene();
+    return withVirtualTicket(scene, async (ticket) => {
+      scene.isUp = true;
+      await ticket.advance(1_000);
+      await ticket.signal(MESSAGES.retry, { by: 'ana' });
+      await ticket.advance(VERIFICATION_MS);
+      expect(listTransitions(await ticket.timeline()).at(-1)).toBe('proven');
+    });
+  });
+
+  it('is not credited to a person who handed the ticket back while it was failing', () => {
+    const scene = createScene({ ruling: 'needs-approval' });
+    return withVirtualTicket(scene, async (ticket) => {
+      await ticket.signal(MESSAGES.take, { by: 'ben', reason: 'looking' });
+      await ticket.signal(MESSAGES.hint, { by: 'ben', text: 'I changed nothing' });
+      await reportRecovery(scene, ticket);
+      await ticket.advance(STABILITY_MS + VERIFICATION_MS);
+      expect(await getPhase(ticket)).toBe('self-cleared');
+    });
+  });
+
   it('is credited to the owner once a ticket that was taken over has stayed healthy', () => {
     const scene = createScene({ ruling: 'needs-approval' });
     return withVirtualTicket(scene, async (ticket) => {

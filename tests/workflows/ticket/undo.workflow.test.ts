@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { ApplicationFailure } from '@temporalio/common';
 import type { Inverse, Step } from '../../../src/domain/approval/proposal.js';
+import { ticketWorkflowId } from '../../../src/domain/ids.js';
 import { MESSAGES } from '../../../workflows/contract.js';
 import { buildAuthority } from '../../src/policy/people.js';
 import { withTemporal } from '../../support/temporal.js';
@@ -26,6 +27,7 @@ import {
   waitForPhase,
   withTicket,
 } from '../ticket-run.js';
+import { withVirtualTicket } from '../virtual-ticket.js';
 
 const temporal = withTemporal();
 
@@ -162,6 +164,41 @@ describe('a multi-step plan that made things worse', () => {
     expect(brief).toContain('step 2: nobody knows what it was');
     expect(brief).toContain('roll back manually: step 2 (irreversible); lab$ back 1');
     expect(brief).toContain('#1 start the store tikv-2 (process-dead/tikv-2): ran');
+  });
+
+  it('is rolled back before a retry if it stopped part of the way', async () => {
+    const ran: string[] = [];
+    const activities = createPlanActivities([restore(1), restore(2)], ran);
+    const { act, judge } = activities;
+    activities.act = async (input) =>
+      input.step === 2 ? { outcome: 'refused', journal: 'j', reason: 'changed', changes: ['a fact'] } : act(input);
+    activities.judge = async (input) => ({
+      ...(await judge(input)),
+      ...(ran.length > 0 && { ruling: { kind: 'needs-approval', reason: 'the facts changed' } }),
+    });
+    await withVirtualTicket({ activities }, async (ticket) => {
+      expect((await ticket.status()).phase).toBe('awaiting-approval');
+      await ticket.signal(MESSAGES.retry, { by: 'ana' });
+      expect(ran).toEqual(['1.1 do 1', '1.undo back 1']);
+      expect(listTransitions(await ticket.timeline()).join(' ')).toContain('interrupted undone retried');
+    });
+  });
+
+  it('is verified and rolled back before a retry that arrived while it ran, even if the retry is repeated', async () => {
+    const ran: string[] = [];
+    const activities = createPlanActivities([restore(1)], ran);
+    const sendRetryFirst = (activity) => async (input) => {
+      if (ran.length < 2) await temporal.client.workflow.getHandle(workflowId).signal(MESSAGES.retry, { by: 'ana' });
+      return activity(input);
+    };
+    Object.assign(activities, { act: sendRetryFirst(activities.act), sample: sendRetryFirst(activities.sample) });
+    const input = ticketInput(FAST_VERIFICATION);
+    const workflowId = ticketWorkflowId(input.filing.id);
+    await withTicket(temporal, { activities, input }, async (ticket) => {
+      await until('the retry', async () => (await queryStatus(ticket)).retries);
+      expect(listTransitions(await queryTimeline(ticket)).join(' ')).toContain('worse undone retried');
+      await ticket.terminate();
+    });
   });
 
   it('needs no rollback if it has already been reverted', async () => {

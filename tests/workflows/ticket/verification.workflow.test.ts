@@ -99,6 +99,19 @@ describe('a verification', () => {
       });
     });
 
+    it('does not credit the repair with a recovery that comes hours later', async () => {
+      const sample = { ...stillFailing };
+      const input = ticketInput({ ...FAST_VERIFICATION, remindMs: 86_400_000 });
+      await withVirtualTicket({ activities: runVerification(sample), input }, async (ticket) => {
+        await ticket.advance(2 * 3_600_000);
+        Object.assign(sample, goodSample());
+        const at = new Date(Date.now() + 2 * 3_600_000).toISOString();
+        await ticket.signal(MESSAGES.sighting, { at, added: [], cleared: [violation()] });
+        await ticket.advance(3_000);
+        expect((await ticket.status()).phase).toBe('self-cleared');
+      });
+    });
+
     it('is repeated only once', async () => {
       const { moves } = await runToEnd(showRecovery(runVerification(stillFailing)));
       expect(moves.filter((move) => move === 'recovered')).toHaveLength(1);
