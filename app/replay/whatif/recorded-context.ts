@@ -41,5 +41,6 @@ export async function openRecordedContext({
 
 const FAILING_REASONER: Reasoner = {
   name: 'nobody',
-  reason: () => Promise.reject(new Error('a recorded subject context has no reasoner')),
+  reason: () =>
+    Promise.reject(new Error('internal error: the reasoner was called on a subject that was loaded from a recording')),
 };

@@ -145,7 +145,7 @@ function validateTuning(
     rejectEntry(
       entry,
       ['id'],
-      `A new check needs \`when\`, and there is no valid check \`${id}\` to tune.${suggestion}`,
+      `There is no valid check \`${id}\` to tune. To define a new check, add \`when\`.${suggestion}`,
     );
   }
   if (other !== undefined)

@@ -16,7 +16,7 @@ export interface Amendment extends UserMessage {
   readonly title?: string;
   /** The expected effect. Defaults to a summary of the steps. */
   readonly effect?: string;
-  /** The risk. Defaults to a note that the author stated none. */
+  /** The plan's risk. Defaults to a note saying that the author did not describe it. */
   readonly risk?: string;
 }
 

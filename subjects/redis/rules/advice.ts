@@ -1,4 +1,4 @@
-/** What a person can do about each cause that Medic does not repair. A failure mode has its own advice. */
+/** Advice for the operator on causes that Medic does not repair. A cause with its own module keeps its advice there. */
 export const ADVICE = {
   'process-dead':
     "Read the node's log for the reason, then start the node. If it is a primary without an AOF, let a replica take over first.",
