@@ -39,6 +39,7 @@ export default {
   })),
   // The timeout only stops a test that hangs. It is long so that a busy machine does not fail a correct test.
   testTimeout: 120_000,
+  testSequencer: '<rootDir>/scripts/test/sequencer.mjs',
   collectCoverageFrom: SOURCE_FOLDERS.map((name) => `${name}/**/*.ts`),
   coverageProvider: 'v8',
   coverageReporters: ['text-summary', 'lcov'],

@@ -1,0 +1,12 @@
+import Sequencer from '@jest/test-sequencer';
+
+/** A small file that runs for a third of its lane. Without timings from an earlier run, Jest starts the largest files first. */
+const SLOWEST = /\/install\.e2e\.test\.ts$/;
+
+/** Starts the slowest test file first, so that no worker is idle at the end of a run. */
+export default class extends Sequencer {
+  sort(tests) {
+    const isSlowest = ({ path }) => Number(SLOWEST.test(path));
+    return super.sort(tests).toSorted((a, b) => isSlowest(b) - isSlowest(a));
+  }
+}
