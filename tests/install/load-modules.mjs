@@ -16,7 +16,8 @@ const imported = new Set(files.flatMap(getImportedFiles));
 const failures = [];
 for (const file of files) {
   const url = pathToFileURL(file).href;
-  const loading = imported.has(file) ? import(url) : linkWithoutRunning(url);
+  // The web page's scripts run only in a browser.
+  const loading = imported.has(file) && !file.includes('/app/web/assets/') ? import(url) : linkWithoutRunning(url);
   await loading.catch((error) => failures.push({ file: relative(root, file), error: String(error) }));
 }
 process.stdout.write(JSON.stringify({ count: files.length, failures }), () => process.exit(0));
