@@ -49,11 +49,17 @@ export async function enrolPasskey(name: string, options: EnrolOptions, screen: 
 }
 
 async function requireListedPerson(name: string, file: string | null): Promise<string> {
+  if (file === null)
+    throw new MedicError(
+      'MEDIC_DECIDE_UNKNOWN_PERSON',
+      `there is no medic.yaml in this directory in which to look up ${name}`,
+      'Pass --config with the file that Medic is running with.',
+    );
   const { people } = (await loadMedicConfig(file)).authority;
-  if (file !== null && people.some((person) => person.name === name)) return file;
+  if (people.some((person) => person.name === name)) return file;
   throw new MedicError(
     'MEDIC_DECIDE_UNKNOWN_PERSON',
-    `${name} is not listed under \`people\` in ${file ?? 'medic.yaml'}`,
+    `${name} is not listed under \`people\` in ${file}`,
     `Add \`- { name: ${name}, roles: [ROLE] }\` there first (see docs/web.md).`,
   );
 }

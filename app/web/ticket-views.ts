@@ -28,8 +28,11 @@ import { buildPlot } from './plot.js';
 export async function readTicket(deps: WebDeps, id: TicketId): Promise<TicketDetail> {
   const ticket = await deps.book.ticket(id);
   const now = deps.now();
-  const card = buildCard(ticket);
   const { problem, diagnosis, response } = buildOverviewParts(ticket, instant(now));
+  const card = buildCard(
+    ticket,
+    response.filter(([name]) => name === '  Verify'),
+  );
   // The card has the whole plan, and `cost` has the usage, so those sections of the overview would only repeat them.
   const isRepeated = ([name]: RenderedSection) => name === 'Used' || (card !== null && /^(Plan #| )/.test(name));
   const { usd, tokens, turns, looks, acts } = ticket.spent;
@@ -55,8 +58,11 @@ export async function readTicket(deps: WebDeps, id: TicketId): Promise<TicketDet
   };
 }
 
-/** Builds the decision card from the same sections that the terminal prints and that the approval's hash covers. */
-function buildCard(ticket: Ticket): Card | null {
+/**
+ * Builds the decision card from the same sections that the terminal prints and that the approval's hash covers, followed
+ * by how the repair will be verified.
+ */
+function buildCard(ticket: Ticket, verification: readonly RenderedSection[]): Card | null {
   const { pending, phase } = ticket;
   if (!pending || phase !== 'awaiting-approval') return null;
   const { proposal, basisHash, expiresAt, need, approvals = [], changes = [] } = pending;
@@ -66,7 +72,7 @@ function buildCard(ticket: Ticket): Card | null {
     basisHash,
     number: proposal.number,
     title: formatCardTitle(proposal).replace(/^PROPOSAL #\d+\s+/, ''),
-    plan: toSections(buildPlanSections(pending)),
+    plan: toSections([...buildPlanSections(pending), ...verification]),
     rationale: toSections(rationale),
     changes: [...changes],
     isIrreversible: proposal.steps.some(({ inverse }) => inverse.kind === 'irreversible'),

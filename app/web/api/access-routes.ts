@@ -65,7 +65,9 @@ export const ACCESS_ROUTES: readonly Route[] = [
     },
     async ({ deps, input }) => {
       const name = await submitEnrolment(deps.objects, { ...input, origin: deps.settings.url }, deps.now());
-      return { message: `Passkey created for ${name}. It works once the command that printed this link has finished.` };
+      return {
+        message: `Passkey created for ${name}. You can use it as soon as the command that printed this link ends.`,
+      };
     },
   ),
 ];

@@ -113,7 +113,8 @@ export const READ_ROUTES: readonly Route[] = [
     async ({ c, deps, input }) => {
       const period = toPeriod(input);
       const entries = sanitizeForDisplay(await exportAudit(deps, period), { known: deps.secrets });
-      c.header('content-disposition', `attachment; filename="medic-audit-${period.from.slice(0, 10)}.${input.format}"`);
+      const name = `medic-audit-${period.from.slice(0, 10)}-to-${period.to.slice(0, 10)}.${input.format}`;
+      c.header('content-disposition', `attachment; filename="${name}"`);
       if (input.format === 'json') return { ...period, entries };
       return c.body(await formatAuditCsv(entries), 200, { 'content-type': 'text/csv; charset=utf-8' });
     },

@@ -48,7 +48,8 @@ function renderHeading(detail: TicketDetail, { now }: Viewer): Html {
 ${card?.expiresAt && html`<span>expires in ${formatAge(Date.parse(card.expiresAt) - now)}</span>`}
 ${['remediating', 'undoing', 'investigating'].includes(phase) && html`<span>waiting for ${waitsFor}</span>`}</p>
 <h1>${summary}</h1>
-<p class="meta"><span>Cost ${cost.usd.toFixed(2)} USD · ${formatCountWithNoun(cost.turns, 'turn')} · ${formatCountWithNoun(cost.queries, 'query')} · ${formatCountWithNoun(cost.actions, 'action')}</span>
+<p class="meta">${card && html`<a href="#plan">Go to plan #${card.number}</a>`}
+<span>Cost ${cost.usd.toFixed(2)} USD · ${formatCountWithNoun(cost.turns, 'turn')} · ${formatCountWithNoun(cost.queries, 'query')} · ${formatCountWithNoun(cost.actions, 'action')}</span>
 ${!isAgentRun && html`<a href="${getSubjectPath(subject)}">Cluster ${subject}</a>`}
 ${workflowUrl && html`<a href="${workflowUrl}">Workflow in Temporal</a>`}</p>
 ${isVerified && html`<p class="notice good">${describeVerification(detail)}</p>`}`;

@@ -15,7 +15,7 @@ export function describeWaitReason(ticket: Ticket): string {
       return 'verification';
     case 'remediating':
     case 'undoing':
-      return describeClosedGate(ticket) ?? 'a command';
+      return describeClosedGate(ticket) ?? 'a command to finish';
     case 'investigating':
       return describeReasonerWait(ticket) ?? 'the reasoner';
     case 'filed':
