@@ -128,7 +128,7 @@ describeWithBrowser('the web page in Chromium', () => {
       expect(await page.locator('main').textContent()).toMatch(/Impact.*Cause.*undo: .*Timeline/s);
       await expectAccessible(page, 'ticket');
       expect(medic.journal()).toEqual([]);
-      expect(await page.locator('#card').innerText()).toMatch(/Verify\s+.* these checks pass/);
+      expect(await page.locator('#card').textContent()).toMatch(/Verify\s*.* these checks pass/);
       // Second tap: Approve. The third is the device's own prompt, which the virtual authenticator confirms.
       await getButton('Approve with passkey').tap();
       await page.getByText('Repair verified').waitFor();

@@ -34,7 +34,9 @@ describe('a ticket that is running its plan', () => {
   });
 
   it('waits for a command once the gate opens, or when remediation restarts after being blocked', () => {
-    expect(describeWaitReason(buildRemediatingTicket(permitted, leaseDenied, leaseGranted))).toBe('a command');
-    expect(describeWaitReason(buildRemediatingTicket(permitted, leaseDenied, permitted))).toBe('a command');
+    expect(describeWaitReason(buildRemediatingTicket(permitted, leaseDenied, leaseGranted))).toBe(
+      'a command to finish',
+    );
+    expect(describeWaitReason(buildRemediatingTicket(permitted, leaseDenied, permitted))).toBe('a command to finish');
   });
 });
