@@ -23,19 +23,19 @@ async function runCi(npmCases: string, programs = PROGRAMS) {
 }
 
 describe('.ci/run', () => {
-  it('ends with the total of npm test, the e2e lane and the lab lane', async () => {
-    expect(await runCi('')).toMatchObject({ exitCode: 0, lastLine: '6 passed, 0 failed, 3 skipped' });
+  it('ends with the total of npm test, the e2e lane, the browser test and the lab lane', async () => {
+    expect(await runCi('')).toMatchObject({ exitCode: 0, lastLine: '8 passed, 0 failed, 4 skipped' });
   });
 
   it('runs the remaining lanes after a lane fails', async () => {
-    const result = await runCi("*e2e) echo '1 passed, 3 failed, 0 skipped'; exit 1;;");
-    expect(result).toMatchObject({ exitCode: 1, lastLine: '5 passed, 3 failed, 2 skipped' });
+    const result = await runCi("*Ignore*) echo '1 passed, 3 failed, 0 skipped'; exit 1;;");
+    expect(result).toMatchObject({ exitCode: 1, lastLine: '7 passed, 3 failed, 3 skipped' });
   });
 
   it.each([
     ['setup', '0 passed, 1 failed, 0 skipped'],
-    ['check', '6 passed, 1 failed, 3 skipped'],
-    ['test:lab', '4 passed, 1 failed, 2 skipped'],
+    ['check', '8 passed, 1 failed, 4 skipped'],
+    ['test:lab', '6 passed, 1 failed, 3 skipped'],
   ])('counts one failure if %s fails without printing counts', async (script, lastLine) => {
     expect(await runCi(`*${script}) exit 7;;`)).toMatchObject({ exitCode: 1, lastLine });
   });
