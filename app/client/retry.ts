@@ -4,8 +4,7 @@ import { type TicketId, ticketWorkflowId } from '../../src/domain/ids.js';
 import { getRetryRefusal } from '../../src/domain/ticket/retry.js';
 import { MESSAGES, QUERIES, type Retry, type TicketStatus } from '../../workflows/contract.js';
 import { isNotFound } from './open-run.js';
-
-const QUERY_TIMEOUT_MS = 8_000;
+import { QUERY_TIMEOUT_MS } from './ticket-repository.js';
 
 /**
  * Asks an open ticket to discard its evidence and investigate again. A signal has no reply, so the ticket's status is

@@ -49,7 +49,7 @@ export interface TicketRepository {
 }
 
 /** Query timeout. Without a worker, a query would otherwise take 30 seconds to fail. */
-const QUERY_TIMEOUT_MS = 8_000;
+export const QUERY_TIMEOUT_MS = 8_000;
 const MAX_CONCURRENT_QUERIES = 64;
 
 export function createTicketRepository({ client, archive }: TicketRepositoryOptions): TicketRepository {

@@ -2,6 +2,7 @@ import type { Client } from '@temporalio/client';
 import type { SlackAppConfig } from '../../src/config/slack.js';
 import { MedicError } from '../../src/domain/errors.js';
 import { ticketWorkflowId } from '../../src/domain/ids.js';
+import { MAX_NOTE_LENGTH } from '../../src/domain/ticket/interventions.js';
 import { isClosed } from '../../src/domain/ticket/phases.js';
 import { describeStatus } from '../../src/domain/ticket/status.js';
 import type { Ticket } from '../../src/domain/ticket/ticket.js';
@@ -21,8 +22,6 @@ export interface AnswerDeps {
   readonly tickets: Pick<TicketRepository, 'ticket'>;
   readonly now: () => number;
 }
-
-const MAX_HINT_CHARACTERS = 2_000;
 
 /**
  * Passes a click or a reply to its ticket.
@@ -80,10 +79,10 @@ async function sendHint({ text }: Reply, { ticket, by, client, tickets }: Answer
       'MEDIC_DECIDE_NOT_ALLOWED',
       `${ticket.taken.by} has taken over ${ticket.id}, so replies are not passed to Medic. To hand it back, use its page or ./medic retry ${ticket.id}`,
     );
-  if (text.length > MAX_HINT_CHARACTERS)
+  if (text.length > MAX_NOTE_LENGTH)
     throw new MedicError(
       'MEDIC_USAGE',
-      `a hint can have at most ${MAX_HINT_CHARACTERS} characters, and this reply has ${text.length}`,
+      `a hint can have at most ${MAX_NOTE_LENGTH} characters, and this reply has ${text.length}`,
     );
   const getLastHintTime = ({ hints }: Ticket) => hints.findLast((hint) => hint.by === by)?.at;
   await client.workflow.getHandle(ticketWorkflowId(ticket.id)).signal<[Hint]>(MESSAGES.hint, { by, text });

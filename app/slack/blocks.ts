@@ -1,5 +1,6 @@
 import type { KnownBlock, RichTextBlock, RichTextElement } from '@slack/web-api';
 import type { Section } from '../../src/domain/render/card.js';
+import { capitalise } from '../../src/domain/render/format-values.js';
 import { escapeSlackMarkup, truncate } from '../../src/notify/slack.js';
 
 /*
@@ -46,7 +47,7 @@ export const toRichText = (parts: readonly Part[]): RichTextBlock => ({ type: 'r
 
 /** Renders a section with its name in bold. A step is shown as code, so that commands and diffs keep their layout. */
 export function toSectionParts([name, lines]: Section): Part[] {
-  const label = name.trim().replace(/^./, (first) => first.toUpperCase());
+  const label = capitalise(name.trim());
   const heading: RichTextElement = { type: 'text', text: `${label}  `, style: { bold: true } };
   return /^Step \d/.test(label)
     ? [{ type: 'rich_text_section', elements: [heading] }, toCode(lines.join('\n'))]

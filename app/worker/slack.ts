@@ -10,7 +10,7 @@ export async function openSlack(options: ConnectorOptions): Promise<SlackConnect
 }
 
 /**
- * Adds the connector's key and token files to the paths that no command may touch. Whoever reads the key can approve as
+ * Adds the connector's key and token files to the paths that no command may touch. Anyone who reads the key can approve as
  * any Slack member.
  */
 export async function protectSlackFiles<S extends Pick<WorkerSettings, 'configFile' | 'ownPaths'>>(

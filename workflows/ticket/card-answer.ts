@@ -1,6 +1,7 @@
 import { ApplicationFailure, defineSignal, defineUpdate, patched, setHandler } from '@temporalio/workflow';
 import { getCardCode } from '../../src/domain/approval/card-code.js';
 import { UNNAMED_SENDER } from '../../src/domain/render/workflow-details.js';
+import { MAX_NOTE_LENGTH } from '../../src/domain/ticket/interventions.js';
 import { type CardAnswer, type Decision, MESSAGES } from '../contract.js';
 import {
   type DecisionState,
@@ -14,7 +15,6 @@ import {
 import type { TicketRun } from './run.js';
 
 const WHERE_TO_LOOK = 'read the Current Details on the User Metadata tab';
-const MAX_TEXT_LENGTH = 2_000;
 
 /**
  * Registers `approve` and `deny`, which are short forms of an unsigned `decide` for the Temporal UI. The updates have
@@ -66,7 +66,7 @@ function toDecision({ ticket }: TicketRun, answer: Decision['answer'], data: unk
   if (!isShortText(code) || !isShortText(by) || !isShortText(note))
     return {
       code: 'MEDIC_DECIDE_SHAPE',
-      message: `the data must be the card code in double quotes, or {code, by, note} with at most ${MAX_TEXT_LENGTH} characters each; ${WHERE_TO_LOOK}`,
+      message: `the data must be the card code in double quotes, or {code, by, note} with at most ${MAX_NOTE_LENGTH} characters each; ${WHERE_TO_LOOK}`,
     };
   if (code.trim() !== getCardCode(pending))
     return {
@@ -76,7 +76,7 @@ function toDecision({ ticket }: TicketRun, answer: Decision['answer'], data: unk
   return { proposal: pending.proposal.id, basisHash: pending.basisHash, answer, by, note };
 }
 
-const isShortText = (value: unknown): value is string => typeof value === 'string' && value.length <= MAX_TEXT_LENGTH;
+const isShortText = (value: unknown): value is string => typeof value === 'string' && value.length <= MAX_NOTE_LENGTH;
 
 /** The Temporal UI shows only a failure's message, so the message must say what to do. */
 function addAdvice(error: unknown): unknown {

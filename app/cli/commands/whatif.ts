@@ -1,5 +1,6 @@
 import { InvalidArgumentError, Option } from '@commander-js/extra-typings';
 import { type EvidenceId, evidenceId } from '../../../src/domain/ids.js';
+import { MAX_NOTE_LENGTH } from '../../../src/domain/ticket/interventions.js';
 import type { Replacement } from '../whatif.js';
 import {
   type CommandDeps,
@@ -65,11 +66,9 @@ function addReplacement(text: string, before: readonly Replacement[]): readonly 
   return [...before.filter((other) => other.evidence !== evidence), { evidence, file }];
 }
 
-const MAX_HINT_CHARACTERS = 2_000;
-
 function parseHint(text: string): string {
-  if (text.trim() !== '' && text.length <= MAX_HINT_CHARACTERS) return text;
-  throw new InvalidArgumentError(`Expected 1 to ${MAX_HINT_CHARACTERS} characters.`);
+  if (text.trim() !== '' && text.length <= MAX_NOTE_LENGTH) return text;
+  throw new InvalidArgumentError(`Expected 1 to ${MAX_NOTE_LENGTH} characters.`);
 }
 
 function parseDollars(text: string): number {

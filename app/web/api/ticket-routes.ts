@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import { proposalId } from '../../../src/domain/ids.js';
 import { maskSecrets } from '../../../src/domain/text/clean.js';
+import { MAX_NOTE_LENGTH } from '../../../src/domain/ticket/interventions.js';
 import { MESSAGES } from '../../../workflows/contract.js';
 import { resetTicket } from '../../client/reset.js';
 import { sendRetry } from '../../client/retry.js';
@@ -9,8 +10,7 @@ import { defineRoute, getTicketParam, type Route, TICKET_PATH } from './route.js
 import { Reply } from './schemas.js';
 import { buildChallenge, Challenge, getAuthorship, SIGNATURE_FIELDS, Signer } from './signing.js';
 
-export const MAX_TEXT_LENGTH = 2_000;
-export const Text = z.string().trim().min(1).max(MAX_TEXT_LENGTH);
+export const Text = z.string().trim().min(1).max(MAX_NOTE_LENGTH);
 
 const respond = { method: 'post', scope: 'respond', output: Reply } as const;
 
@@ -18,7 +18,7 @@ const ANSWER_FIELDS = {
   answer: z.enum(['approve', 'deny']),
   proposal: z.string().max(100).describe('From the card that was shown.'),
   basisHash: z.string().max(100).describe('From the card that was shown.'),
-  note: z.string().max(MAX_TEXT_LENGTH).default(''),
+  note: z.string().max(MAX_NOTE_LENGTH).default(''),
 };
 
 export const TICKET_ROUTES: readonly Route[] = [
@@ -102,7 +102,7 @@ export const TICKET_ROUTES: readonly Route[] = [
       id: 'retry',
       path: `${TICKET_PATH}/retry`,
       summary: 'Discard the evidence and investigate again',
-      input: z.strictObject({ text: z.string().max(MAX_TEXT_LENGTH).optional() }),
+      input: z.strictObject({ text: z.string().max(MAX_NOTE_LENGTH).optional() }),
     },
     async ({ c, deps, input, caller }) => {
       await sendRetry(deps.client, getTicketParam(c), { by: caller.name, ...input });

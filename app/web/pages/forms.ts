@@ -1,6 +1,6 @@
 import { html } from 'hono/html';
+import { MAX_NOTE_LENGTH } from '../../../src/domain/ticket/interventions.js';
 import { MEDIC } from '../../../src/util/command-name.js';
-import { MAX_TEXT_LENGTH } from '../api/ticket-routes.js';
 import type { Html, Viewer } from './layout.js';
 
 interface TextAction {
@@ -16,7 +16,7 @@ interface TextAction {
 export const renderTextAction = ({ api, name, label, field, isOptional }: TextAction): Html => html`
 <details class="action"><summary>${name}</summary>
 <form data-api="${api}">
-<label>${label}<textarea name="${field}" rows="2" maxlength="${MAX_TEXT_LENGTH}" ${!isOptional && 'required'}></textarea></label>
+<label>${label}<textarea name="${field}" rows="2" maxlength="${MAX_NOTE_LENGTH}" ${!isOptional && 'required'}></textarea></label>
 <button>${name}</button>
 </form>
 </details>`;

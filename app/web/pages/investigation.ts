@@ -2,8 +2,8 @@ import { html } from 'hono/html';
 import { parse, stringify } from 'lossless-json';
 import { formatUtcTime } from '../../../src/domain/render/format-time.js';
 import { escapeControls } from '../../../src/domain/text/plain-text.js';
+import { MAX_NOTE_LENGTH } from '../../../src/domain/ticket/interventions.js';
 import type { FullEvidence, Turn } from '../api/schemas.js';
-import { MAX_TEXT_LENGTH } from '../api/ticket-routes.js';
 import { getTicketPath } from '../links.js';
 import { type Html, renderPage, type Viewer } from './layout.js';
 import { type EvidenceLinks, renderFullTimeline } from './sections.js';
@@ -45,7 +45,7 @@ ${renderFullTimeline(events, links)}
 <h2>Restart from this turn</h2>
 <form class="limited" data-api="${path}/restart" data-then="${path}">
 <input type="hidden" name="turn" value="${turn}" data-number>
-<label>Hint. Medic keeps the earlier turns and repeats this one with the current cluster state. Earlier approvals no longer apply.<textarea name="hint" rows="2" maxlength="${MAX_TEXT_LENGTH}" required></textarea></label>
+<label>Hint. Medic keeps the earlier turns and repeats this one with the current cluster state. Earlier approvals no longer apply.<textarea name="hint" rows="2" maxlength="${MAX_NOTE_LENGTH}" required></textarea></label>
 <button>Restart from turn ${turn}</button>
 </form>`,
   );

@@ -2,8 +2,8 @@ import { html } from 'hono/html';
 import { instant } from '../../../src/domain/ids.js';
 import { formatUtcTime } from '../../../src/domain/render/format-time.js';
 import { formatCountWithNoun } from '../../../src/domain/render/format-values.js';
+import { MAX_NOTE_LENGTH } from '../../../src/domain/ticket/interventions.js';
 import type { Subject, TicketSummary } from '../api/schemas.js';
-import { MAX_TEXT_LENGTH } from '../api/ticket-routes.js';
 import { getSubjectPath } from '../links.js';
 import { renderEnrolmentHelp, renderSignerField, renderTextAction } from './forms.js';
 import { formatTimeSince, type Html, renderPage, type Viewer } from './layout.js';
@@ -86,7 +86,7 @@ const renderMaintenanceForm = (path: string): Html => html`
   ([label, minutes]) => html`<option value="${minutes}">${label}</option>`,
 )}</select></label>
 </div>
-<label>Reason. During maintenance, no tickets open and no actions run.<textarea name="reason" rows="2" maxlength="${MAX_TEXT_LENGTH}" required></textarea></label>
+<label>Reason. During maintenance, no tickets open and no actions run.<textarea name="reason" rows="2" maxlength="${MAX_NOTE_LENGTH}" required></textarea></label>
 <button>Start maintenance</button>
 </form>
 </details>`;

@@ -2,8 +2,8 @@ import { html } from 'hono/html';
 import { getTicketSubject, type TicketId } from '../../../src/domain/ids.js';
 import { formatCountWithNoun } from '../../../src/domain/render/format-values.js';
 import { formatAge } from '../../../src/domain/text/age.js';
+import { MAX_NOTE_LENGTH } from '../../../src/domain/ticket/interventions.js';
 import type { Card, TicketDetail } from '../api/schemas.js';
-import { MAX_TEXT_LENGTH } from '../api/ticket-routes.js';
 import { getSubjectPath, getTicketPath } from '../links.js';
 import { renderEnrolmentHelp, renderSignerField, renderTextAction } from './forms.js';
 import { formatTimeSince, type Html, renderBadge, renderPage, type Viewer } from './layout.js';
@@ -79,7 +79,7 @@ function renderAnswerForm(card: Card, ticket: string, viewer: Viewer): Html {
   const canApprove = !isSigned || viewer.signers.length > 0;
   return html`<form data-api="${getTicketPath(ticket)}/decision">
 <input type="hidden" name="proposal" value="${proposal}"><input type="hidden" name="basisHash" value="${basisHash}">
-<label>Note (optional; Medic reads the reason for a denial)<textarea name="note" rows="1" maxlength="${MAX_TEXT_LENGTH}"></textarea></label>
+<label>Note (optional; Medic reads the reason for a denial)<textarea name="note" rows="1" maxlength="${MAX_NOTE_LENGTH}"></textarea></label>
 ${isSigned && canApprove && renderSignerField(viewer)}
 ${isIrreversible && html`<label class="check"><input type="checkbox" required>I understand that this plan cannot be rolled back.</label>`}
 ${!canApprove && renderEnrolmentHelp()}

@@ -1,6 +1,9 @@
 import type { Hypothesis } from '../diagnosis/hypothesis.js';
 import type { Instant } from '../ids.js';
 
+/** Maximum length of a note, hint or reason that a person sends to a ticket. */
+export const MAX_NOTE_LENGTH = 2_000;
+
 /** A `medic retry` that the ticket has received but not acted on yet. */
 export interface RetryRequest {
   readonly by: string;

@@ -5,6 +5,7 @@ import type { PastProposal } from '../diagnosis/reasoner-input.js';
 import type { ErrorCode } from '../errors.js';
 import type { TicketId } from '../ids.js';
 import type { AppliedRetry } from './interventions.js';
+import { MAX_NOTE_LENGTH } from './interventions.js';
 import type { Limits } from './limits.js';
 import { isClosed, type Phase } from './phases.js';
 import { renewLimits } from './reopening.js';
@@ -12,7 +13,6 @@ import type { Ticket } from './ticket.js';
 
 /** Each retry adds an investigation to the ticket's state, whose size Temporal limits. */
 const MAX_RETRIES = 10;
-const MAX_NOTE_LENGTH = 2_000;
 
 interface RetryContext {
   readonly ticket: TicketId;
