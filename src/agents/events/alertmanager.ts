@@ -13,9 +13,9 @@ import type { ParsedEvent } from './parsed-event.js';
 const Labels = z.record(z.string(), z.string());
 const time = z.iso.datetime({ offset: true });
 
-/** The fields that Medic uses from an Alertmanager webhook payload, version 4. */
+/** The fields that Medic uses from a webhook payload. Alertmanager sends version 4, and Grafana sends the same as version 1. */
 const Webhook = z.object({
-  version: z.literal('4'),
+  version: z.enum(['4', '1']),
   alerts: z
     .array(
       z.object({
@@ -23,7 +23,8 @@ const Webhook = z.object({
         labels: Labels.refine(({ alertname }) => alertname !== undefined && alertname !== '', {
           error: 'need `alertname`',
         }),
-        annotations: Labels.default({}),
+        // Go encodes an empty map as `null` if it was never allocated.
+        annotations: Labels.nullish().transform((annotations) => annotations ?? {}),
         startsAt: time,
       }),
     )

@@ -2,88 +2,126 @@ import * as z from 'zod';
 import { toOneLine } from '../../domain/text/plain-text.js';
 import type { ParsedEvent } from './parsed-event.js';
 
-const Payload = z.object({
-  action: z.string().optional(),
-  repository: z.object({ full_name: z.string() }).optional(),
-  workflow_run: z
-    .object({ name: z.string().nullish(), head_branch: z.string().nullish(), conclusion: z.string().nullish() })
-    .optional(),
-  deployment_status: z.object({ state: z.string() }).optional(),
-  deployment: z.object({ environment: z.string(), sha: z.string() }).optional(),
-  alert: z
-    .object({
-      number: z.number(),
-      dependency: z.object({ package: z.object({ name: z.string(), ecosystem: z.string() }) }),
-    })
-    .optional(),
-});
-type Payload = z.infer<typeof Payload>;
+/** What Medic reads from the payload of one type of event, apart from the repository. */
+type Details =
+  | { readonly quiet: string }
+  | {
+      readonly fields: Readonly<Record<string, string>>;
+      /** The parts of the deduplication key. */
+      readonly keys: readonly string[];
+      readonly isWell?: string;
+    };
 
 /** Workflow conclusions that need no attention. */
 const OK_CONCLUSIONS = ['success', 'neutral', 'skipped', 'cancelled', 'stale'];
 /** Deployment states that are not a final result. */
 const IN_PROGRESS_STATES = ['pending', 'queued', 'in_progress', 'inactive', 'waiting'];
-/** Dependabot alert actions that need attention. */
-const OPENED = ['created', 'reopened', 'reintroduced', 'auto_reopened'];
+/** Actions on a security alert that need attention. */
+const OPENED = [
+  'created',
+  'reopened',
+  'reopened_by_user',
+  'auto_reopened',
+  'reintroduced',
+  'appeared_in_branch',
+  'publicly_leaked',
+];
+
+/** Repeated failures of a workflow on one branch are the same problem. */
+const WorkflowRun = z
+  .object({
+    workflow_run: z.object({
+      name: z.string().nullish(),
+      head_branch: z.string().nullish(),
+      conclusion: z.string().nullish(),
+    }),
+  })
+  .transform(({ workflow_run: { name, head_branch, conclusion } }): Details => {
+    if (!conclusion) return { quiet: 'the workflow has not finished' };
+    if (OK_CONCLUSIONS.includes(conclusion)) return { quiet: `the workflow finished with status ${conclusion}` };
+    const [workflow, branch] = [name ?? '', head_branch ?? ''];
+    return { fields: { workflow, branch, conclusion }, keys: [workflow, branch] };
+  });
+
+/** Each deployed revision is a separate problem. */
+const DeploymentStatus = z
+  .object({
+    deployment_status: z.object({ state: z.string() }),
+    deployment: z.object({ environment: z.string(), sha: z.string() }).optional(),
+  })
+  .transform(({ deployment_status: { state }, deployment }): Details => {
+    if (IN_PROGRESS_STATES.includes(state)) return { quiet: `the deployment is ${state}` };
+    return {
+      fields: { environment: deployment?.environment ?? '', state },
+      keys: deployment ? [deployment.environment, deployment.sha] : [],
+      // A successful deployment needs no action by default, because only metrics show how it affected the service, and
+      // the webhook includes none.
+      ...(state === 'success' && { isWell: 'the deployment completed' }),
+    };
+  });
+
+/** Builds the schema of a security alert event from the schema that extracts its fields from `alert`. */
+const securityAlert = (fields: z.ZodType<Record<string, string>>) =>
+  z
+    .object({ action: z.string().optional(), alert: z.looseObject({ number: z.number() }) })
+    .transform(({ action, alert }, context): Details => {
+      const read = fields.safeParse(alert);
+      if (!read.success) {
+        context.addIssue({ code: 'custom', message: 'another type of alert' });
+        return z.NEVER;
+      }
+      if (!OPENED.includes(action ?? '')) return { quiet: `the alert was ${action}` };
+      return { fields: read.data, keys: [`${alert.number}`] };
+    });
 
 /**
- * Interprets a GitHub webhook.
+ * The events whose payloads Medic reads. Events share key names, so each payload is read only by its own schema. Without
+ * a header, the first match names the event: a deployment made by a workflow also includes `workflow_run`.
+ */
+const EVENTS = new Map<string, z.ZodType<Details>>([
+  ['deployment_status', DeploymentStatus],
+  ['workflow_run', WorkflowRun],
+  [
+    'dependabot_alert',
+    securityAlert(
+      z
+        .object({ dependency: z.object({ package: z.object({ name: z.string(), ecosystem: z.string() }) }) })
+        .transform(({ dependency }) => ({ package: dependency.package.name, ecosystem: dependency.package.ecosystem })),
+    ),
+  ],
+  [
+    'code_scanning_alert',
+    securityAlert(
+      z
+        .object({ rule: z.object({ id: z.string(), severity: z.string().nullish() }) })
+        .transform(({ rule }) => ({ rule: rule.id, severity: rule.severity ?? '' })),
+    ),
+  ],
+  ['secret_scanning_alert', securityAlert(z.object({ secret_type: z.string() }))],
+]);
+
+const Envelope = z.object({ repository: z.object({ full_name: z.string() }).nullish().catch(null) });
+
+/**
+ * Interprets a GitHub webhook. An event that Medic has no schema for is identified by its type and repository.
  *
  * @param kind - The `X-GitHub-Event` header, or `null` if the payload was saved without it.
  * @returns `null` if the JSON is not a GitHub webhook.
  */
 export function parseGithubWebhook(json: unknown, kind: string | null): ParsedEvent | null {
-  const read = Payload.safeParse(json);
-  if (!read.success) return null;
-  const payload = read.data;
-  const known = kind ?? (['workflow_run', 'deployment_status'] as const).find((key) => payload[key]) ?? null;
-  const named = known ?? (payload.alert ? 'dependabot_alert' : null);
-  if (named === null) return null;
-  return named === 'ping' ? { quiet: 'the webhook is only a GitHub ping' } : interpretPayload(named, payload);
-}
-
-function interpretPayload(kind: string, payload: Payload): ParsedEvent {
-  const repository = payload.repository?.full_name ?? 'no repository';
-  const quiet = getIgnoreReason(payload);
-  if (quiet !== null) return { quiet };
-  const fields = { repository, ...getEventFields(payload) };
-  const title = toOneLine(`${kind} of ${Object.values(fields).join(', ')}`, 200);
+  const envelope = Envelope.safeParse(json);
+  if (!envelope.success) return null;
+  const named = kind ?? [...EVENTS].find(([, schema]) => schema.safeParse(json).success)?.[0];
+  if (named === undefined) return null;
+  if (named === 'ping') return { quiet: 'the webhook is only a GitHub ping' };
+  const details = EVENTS.get(named)?.safeParse(json).data ?? { fields: {}, keys: [] };
+  if ('quiet' in details) return details;
+  const repository = envelope.data.repository?.full_name ?? 'no repository';
+  const fields = { repository, ...details.fields };
+  const title = toOneLine(`${named} of ${Object.values(fields).join(', ')}`, 200);
   return {
-    event: { from: 'github', kind, fields, title },
-    about: ['github', kind, ...getDedupKeys(payload, repository)].join(' '),
-    // A successful deployment needs no action by default, because only metrics show how it affected the service, and
-    // the webhook includes none.
-    ...(payload.deployment_status?.state === 'success' && { isWell: 'the deployment completed' }),
+    event: { from: 'github', kind: named, fields, title },
+    about: ['github', named, repository, ...details.keys].join(' '),
+    ...(details.isWell !== undefined && { isWell: details.isWell }),
   };
-}
-
-function getIgnoreReason({ action, workflow_run: run, deployment_status: status, alert }: Payload): string | null {
-  if (run && !run.conclusion) return 'the workflow has not finished';
-  if (run && OK_CONCLUSIONS.includes(run.conclusion ?? ''))
-    return `the workflow finished with status ${run.conclusion}`;
-  if (status && IN_PROGRESS_STATES.includes(status.state)) return `the deployment is ${status.state}`;
-  if (alert && !OPENED.includes(action ?? '')) return `the alert was ${action}`;
-  return null;
-}
-
-function getEventFields({
-  workflow_run: run,
-  deployment_status: status,
-  deployment,
-  alert,
-}: Payload): Record<string, string> {
-  if (run) return { workflow: run.name ?? '', branch: run.head_branch ?? '', conclusion: run.conclusion ?? '' };
-  if (status) return { environment: deployment?.environment ?? '', state: status.state };
-  if (alert) return { package: alert.dependency.package.name, ecosystem: alert.dependency.package.ecosystem };
-  return {};
-}
-
-/**
- * Returns the parts of an event's deduplication key. Each deployed revision is a separate problem, but repeated
- * failures of a workflow are the same problem.
- */
-function getDedupKeys({ workflow_run: run, deployment, alert }: Payload, repository: string): readonly string[] {
-  if (run) return [repository, run.name ?? '', run.head_branch ?? ''];
-  if (deployment) return [repository, deployment.environment, deployment.sha];
-  return alert ? [repository, `${alert.number}`] : [repository];
 }
