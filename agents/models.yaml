@@ -1,4 +1,4 @@
-# The models that Medic uses, and their prices. Changes apply from the next model call.
+# The models that Medic uses, and their prices. To change them, set `claude.modelsFile` in medic.yaml. See docs/claude.md.
 version: 1
 use: claude-sonnet-5-5
 # Used when the first model refuses a request or fails `triesEach` times in a turn. If this model fails too, the rules take over.
@@ -17,6 +17,10 @@ stream: true
 # US dollars per million tokens, by the day (UTC) on which they take effect. `cacheWrite` is for the five-minute cache.
 # `long` applies to calls whose input exceeds the given number of tokens.
 models:
+  claude-sonnet-5-6:
+    - { from: 2026-12-21, input: 2, output: 10, cacheWrite: 2.5, cacheRead: 0.1 }
+  claude-opus-5-6:
+    - { from: 2026-12-21, input: 4, output: 20, cacheWrite: 5, cacheRead: 0.2 }
   claude-sonnet-5-5:
     - { from: 2026-01-01, input: 2, output: 10, cacheWrite: 2.5, cacheRead: 0.2 }
     - { from: 2026-10-07, input: 2, output: 10, cacheWrite: 2.5, cacheRead: 0.1 }

@@ -1,4 +1,4 @@
-# Spending limits for model calls, in US dollars. Changes apply from the next call. See docs/claude.md.
+# Spending limits for model calls, in US dollars. To use your own, set `claude.budgetFile` in medic.yaml. See docs/claude.md.
 version: 1
 # Limit for all agents combined, per calendar month (UTC).
 month: 50

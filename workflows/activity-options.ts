@@ -1,5 +1,6 @@
 import { ActivityCancellationType, ActivityFailure, isCancellation, proxyActivities } from '@temporalio/workflow';
 import type { StepDraft } from '../src/domain/approval/proposal.js';
+import { MAX_REASONER_ATTEMPTS } from '../src/domain/diagnosis/next-step.js';
 import type {
   ActionActivities,
   AuthoriseActivities,
@@ -124,7 +125,7 @@ export const selectPolicyActivities = (drafts: readonly StepDraft[]): typeof pol
 export const reasonerActivities = proxyActivities<ReasonerActivities>({
   startToCloseTimeout: '30m',
   heartbeatTimeout: '10s',
-  retry: { initialInterval: '2s', maximumInterval: '1m', maximumAttempts: 6 },
+  retry: { initialInterval: '2s', maximumInterval: '1m', maximumAttempts: MAX_REASONER_ATTEMPTS },
 });
 
 /**

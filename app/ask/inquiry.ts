@@ -1,5 +1,4 @@
 import { randomUUID } from 'node:crypto';
-import { existsSync } from 'node:fs';
 import { cp, mkdtemp, readdir, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
@@ -20,15 +19,15 @@ import { listEnvSecrets } from '../../src/evidence/own-secrets.js';
 import type { EvidenceStore } from '../../src/evidence/store.js';
 import { getProcessIdentity } from '../../src/util/process-identity.js';
 import type { StateObservation } from '../../workflows/activity-contract.js';
+import { readPlatformSecrets } from '../config/claude.js';
 import { contentFiles } from '../config/content.js';
 import { loadMedicConfig } from '../config/medic.js';
-import { type RunningInstance, readInstance } from '../instance/process/instance.js';
+import { readRunningSettings } from '../instance/running-settings.js';
 import { NAMESPACE } from '../instance/start-temporal.js';
 import { buildWorkerSettings } from '../instance/start-worker.js';
 import { runInActivityContext } from '../replay/whatif/activity-context.js';
 import { buildSelfScope, createReadOnlyCheck } from '../worker/self-scope.js';
 import type { WorkerSettings } from '../worker/settings.js';
-import { readWorkerSettings } from '../worker/settings.js';
 import { protectSlackFiles } from '../worker/slack.js';
 import { openSubjectContexts } from '../worker/subject-contexts.js';
 
@@ -44,6 +43,7 @@ export interface InquiryOptions {
 /** A reasoner, and the budget that pays for its model calls. */
 export interface ReasonerSetup {
   readonly reasoner: WorkerSettings['reasoner'];
+  readonly claude?: WorkerSettings['claude'];
   readonly budget: BudgetPort;
 }
 
@@ -81,12 +81,15 @@ export async function withInquiry<T>(
   options: InquiryOptions,
   useInquiry: (inquiry: Inquiry) => Promise<T>,
 ): Promise<T> {
-  const { reasoner, budget } = options.thinking ?? RULES_REASONER_SETUP;
+  const { reasoner, claude, budget } = options.thinking ?? RULES_REASONER_SETUP;
   const settings = await protectSlackFiles(await loadSettings(options));
   const stateDir = await copyStateDir(settings);
   try {
     const evidence = createOverlayStore({});
-    const secrets = listEnvSecrets(process.env);
+    const secrets = [
+      ...listEnvSecrets(process.env),
+      ...(await readPlatformSecrets(claude ?? settings.claude, process.env)),
+    ];
     const { subjectContexts, close } = await openSubjectContexts(
       { ...settings, stateDir, reasoner },
       {
@@ -94,6 +97,7 @@ export async function withInquiry<T>(
         secrets,
         now: Date.now,
         files: contentFiles(),
+        claude,
         env: process.env,
         warn: options.warn,
         archive: createArchive({ home: settings.home }),
@@ -159,10 +163,10 @@ function createInquiry({ settings, ...deps }: InquiryDeps): Inquiry {
 async function loadSettings({ home, configFile }: InquiryOptions): Promise<WorkerSettings> {
   const running = await readRunningSettings(home);
   if (running) return running;
-  const { subjects } = await loadMedicConfig(configFile);
+  const { subjects, claude } = await loadMedicConfig(configFile);
   if (subjects.length > 0)
     return buildWorkerSettings(
-      { profile: 'real', reasoner: { kind: 'rules' }, configFile },
+      { profile: 'real', reasoner: { kind: 'rules' }, claude, configFile },
       {
         home: resolve(home),
         stage: resolve(home),
@@ -197,30 +201,5 @@ async function removeAbandoned(): Promise<void> {
     const pid = Number.parseInt(name.slice(TEMP_DIR_PREFIX.length), 10);
     if (name.startsWith(TEMP_DIR_PREFIX) && pid > 0 && !getProcessIdentity(pid))
       await rm(join(tmpdir(), name), { recursive: true, force: true }).catch(() => {});
-  }
-}
-
-/** Returns the settings of the worker that is running in a home directory, or `null` if none is. */
-async function readRunningSettings(home: string): Promise<WorkerSettings | null> {
-  const instance = tryReadInstance(home);
-  if (!instance) return null;
-  // There can be two settings files: the one in the demo's folder, and one from `medic up`. Either may be left over
-  // from an earlier run. The current file is the one whose metrics port matches the running instance's.
-  const workerSettings = ['.', 'demo']
-    .map((stage) => join(resolve(home), stage, 'worker.json'))
-    .filter((file) => existsSync(file));
-  return (
-    (await Promise.all(workerSettings.map(readWorkerSettings))).find(
-      ({ metricsPort }) => metricsPort === instance.ports.metrics,
-    ) ?? null
-  );
-}
-
-function tryReadInstance(home: string): RunningInstance | null {
-  try {
-    return readInstance({ home });
-  } catch (error) {
-    if (error instanceof MedicError) return null;
-    throw error;
   }
 }

@@ -9,7 +9,7 @@ import { resolveConfigFile } from './config-file.js';
 import { EXIT } from './exit-codes.js';
 import { getSessionBudget } from './instance-budget.js';
 import { printSection } from './paragraph.js';
-import { checkReasoner } from './reasoner.js';
+import { selectReasoner } from './reasoner.js';
 import { resolveSubject } from './resolve-subject.js';
 import { printJson, type Screen } from './screen.js';
 import { type Session, withSession } from './session.js';
@@ -19,7 +19,7 @@ export interface AskOptions {
   readonly config?: string;
   /** The subject to investigate. Defaults to the only subject, or to the one named in the question. */
   readonly subject?: string;
-  readonly reasoner: WorkerSettings['reasoner'];
+  readonly reasoner?: WorkerSettings['reasoner'];
   readonly json?: boolean;
 }
 
@@ -28,11 +28,13 @@ export interface AskOptions {
  * queries behind them.
  */
 export async function ask(text: string, options: AskOptions, screen: Screen): Promise<number> {
-  const { home, reasoner, json } = options;
-  await checkReasoner(reasoner, { env: process.env, home });
+  const { home, json } = options;
+  const { reasoner, claude } = await selectReasoner(options);
   return withSession({ home }, async (session) => {
     const reasonerOptions =
-      reasoner.kind === 'claude' ? { reasoner, budget: getSessionBudget(session, home) } : undefined;
+      reasoner.kind === 'claude'
+        ? { reasoner, claude, budget: getSessionBudget(session, { home, claude }) }
+        : undefined;
     const inquiryOptions = {
       home,
       configFile: resolveConfigFile(options.config),

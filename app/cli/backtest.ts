@@ -14,7 +14,9 @@ import { createOverlayStore } from '../../src/evidence/overlay-store.js';
 import type { EvidenceStore } from '../../src/evidence/store.js';
 import type { Reasoner } from '../../src/reasoner/reasoner.js';
 import { capBudget } from '../budget/capped-budget.js';
+import { hasModelAccess } from '../config/claude.js';
 import { contentFiles, resolvePromptOverride } from '../config/content.js';
+import { findClaudeConfig } from '../instance/claude-config.js';
 import { type BacktestRow, backtestPolicy, backtestPrompt, type PastTicket } from '../replay/whatif/backtest.js';
 import { loadKnownRuns } from '../replay/whatif/known-runs.js';
 import { loadArchivedRecording, type Recording, readRecording } from '../replay/whatif/recording.js';
@@ -167,7 +169,8 @@ function createPromptBacktest({ home, prompt = '', ceiling }: BacktestOptions, s
     // Transcripts created by the backtest are not stored.
     const evidence = createOverlayStore({ below: one.evidence });
     const reasoner = { kind: 'claude' } as const;
-    const paid = { wrapBudget, otherwise, files: await files() };
+    const claude = await findClaudeConfig({ home });
+    const paid = { claude, wrapBudget, otherwise, files: await files() };
     const rerunOptions = await createRerunReasoner({
       reasoner,
       home,
@@ -176,7 +179,7 @@ function createPromptBacktest({ home, prompt = '', ceiling }: BacktestOptions, s
       evidence,
       ...paid,
     });
-    const selectedReasoner = process.env.ANTHROPIC_API_KEY
+    const selectedReasoner = hasModelAccess(claude, process.env)
       ? rerunOptions.reasoner
       : createFailingReasoner(() => 'ANTHROPIC_API_KEY is not set');
     return backtestPrompt(one, { ...rerunOptions, reasoner: selectedReasoner, evidence });

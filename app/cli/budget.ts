@@ -2,6 +2,7 @@ import type { Forecast } from '../../src/domain/budget/budget-forecast.js';
 import type { AccountView, BudgetView } from '../../src/domain/budget/budget-view.js';
 import type { BudgetState } from '../../src/domain/budget/ceilings.js';
 import { formatUsd, formatUsdAmount } from '../../src/domain/budget/money.js';
+import { findClaudeConfig } from '../instance/claude-config.js';
 import { toConnectionError } from './connection-errors.js';
 import { EXIT } from './exit-codes.js';
 import { openInstanceBudget, readJournalBudget } from './instance-budget.js';
@@ -27,12 +28,13 @@ export async function showBudget({ home, json }: BudgetOptions, screen: Screen):
 }
 
 async function readBudget(home: string): Promise<{ readonly view: BudgetView; readonly why: string | null }> {
+  const owner = { home, claude: await findClaudeConfig({ home }) };
   try {
-    const view = await withLiveSession(home, ({ client }) => openInstanceBudget(home, client).view());
+    const view = await withLiveSession(home, ({ client }) => openInstanceBudget(owner, client).view());
     return { view, why: null };
   } catch (error) {
     const silence = await toConnectionError(error);
-    const view = silence && (await readJournalBudget(home));
+    const view = silence && (await readJournalBudget(owner));
     if (!view) throw error;
     return { view, why: silence.message };
   }

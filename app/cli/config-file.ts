@@ -4,6 +4,7 @@ import { loadAgent } from '../../src/config/agent.js';
 import { loadBudget } from '../../src/config/budget.js';
 import { loadPolicy } from '../../src/config/policy.js';
 import { MedicError } from '../../src/domain/errors.js';
+import { getBudgetFile } from '../config/claude.js';
 import { contentFiles } from '../config/content.js';
 import { knownNames } from '../config/known-names.js';
 import { DEFAULT_CONFIG_FILE, loadMedicConfig } from '../config/medic.js';
@@ -40,7 +41,7 @@ export async function resolveValidatedConfig(
 
 /** Loads medic.yaml, the policies that it references, and the bundled files. Throws `MEDIC_CONFIG_*`. */
 async function loadAllConfig(path: string | null): Promise<{ readonly warnings: readonly string[] }> {
-  const { policyFile, budgetFile, agentFile } = contentFiles();
+  const { policyFile, agentFile } = contentFiles();
   const medic = await loadMedicConfig(path, await knownNames());
   // Read the known names again, because loading medic.yaml may have added subject types.
   const known = await knownNames();
@@ -49,7 +50,7 @@ async function loadAllConfig(path: string | null): Promise<{ readonly warnings: 
   const policies = medic.subjects.flatMap(({ policy }) => (policy !== undefined && existsSync(policy) ? [policy] : []));
   const read = await Promise.all([
     ...[policyFile, ...new Set(policies)].map((file) => loadPolicy(file, known)),
-    loadBudget(budgetFile, known),
+    loadBudget(getBudgetFile(medic.claude), known),
     loadAgent(agentFile, known),
   ]);
   const approvals = approvalFindings(medic).flatMap(({ state, seen }) => (state === 'fix' ? [seen] : []));

@@ -17,6 +17,7 @@ export type RunningDemo = Pick<RunningMedic, 'home' | 'client' | 'labDir' | 'uiU
 
 export interface MachineDemoOptions extends MachinesCliOptions {
   readonly reasoner: WorkerSettings['reasoner'];
+  readonly claude?: WorkerSettings['claude'];
   /** Folder with the team's playbooks. Defaults to the bundled playbooks. */
   readonly playbooks?: string;
   readonly temporalPort?: number;
@@ -58,6 +59,7 @@ export async function startMachineDemo(
       temporal: null,
       profile,
       reasoner: options.reasoner,
+      claude: options.claude,
       subjects: (await loadMedicConfig(configFile)).subjects.map((subject) => ({ ...subject, ...own })),
       web: DEFAULT_WEB_CONFIG,
       ports: { temporal: options.temporalPort, ui: options.uiPort, metrics: options.metricsPort },

@@ -27,7 +27,7 @@ import { type RunningDemo, startMachineDemo } from './demo-machines.js';
 import { hasDemoPassed, summariseDemo, summariseNoTicketDemo } from './demo-summary.js';
 import { followTickets } from './demo-tickets.js';
 import { EXIT } from './exit-codes.js';
-import { checkReasoner, describeReasoner } from './reasoner.js';
+import { describeReasoner, type ReasonerFlags, selectReasoner } from './reasoner.js';
 import type { Screen } from './screen.js';
 import { stopOnSignals } from './stop-on-signals.js';
 
@@ -38,6 +38,7 @@ export interface DemoOptions {
   readonly fault: string;
   readonly target?: string;
   readonly reasoner: WorkerSettings['reasoner'];
+  readonly claude?: WorkerSettings['claude'];
   readonly summary?: string;
   /** Knowledge folder to start with. If omitted, the knowledge base is empty, as in every new lab. */
   readonly knowledge?: string;
@@ -65,15 +66,16 @@ export interface DemoOptions {
  * injector confirms it.
  */
 export async function demo(
-  wished: Omit<DemoOptions, 'fault'> & { readonly fault?: string; readonly unlisted?: boolean },
+  wished: Omit<DemoOptions, 'fault' | 'reasoner'> &
+    ReasonerFlags & { readonly fault?: string; readonly unlisted?: boolean },
   screen: Screen,
 ): Promise<number> {
-  const demoOptions = { ...wished, fault: wished.fault ?? (await getDefaultFault(wished.subject, wished.unlisted)) };
+  const fault = wished.fault ?? (await getDefaultFault(wished.subject, wished.unlisted));
+  const demoOptions = { ...wished, fault, ...(await selectReasoner(wished)) };
   await checkDemo(demoOptions);
-  await checkReasoner(demoOptions.reasoner, { env: process.env, home: demoOptions.home });
   const { profile, why } = chooseTimingProfile(demoOptions);
   const options = { ...demoOptions, profile };
-  printHeading({ ...options, reasoner: describeReasoner(options.reasoner, process.env) }, screen);
+  printHeading({ ...options, reasoner: describeReasoner(options, process.env) }, screen);
   if (why) createLinePrinter(screen)('busy', why);
   let running: RunningDemo | null = null;
   const signals = stopOnSignals(screen, () => running && stopDemo(running, screen));
@@ -130,6 +132,7 @@ async function startDemo(options: DemoOptions, printLine: LinePrinter): Promise<
     type,
     shape: { stores: options.stores, ...fault.wants },
     reasoner: options.reasoner,
+    claude: options.claude,
     ...(options.knowledge !== undefined && { knowledgeDir: resolve(options.knowledge) }),
     web: DEFAULT_WEB_CONFIG,
     ports: { temporal: options.temporalPort, ui: options.uiPort, metrics: options.metricsPort },

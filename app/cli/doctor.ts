@@ -8,6 +8,7 @@ import { loadPolicy } from '../../src/config/policy.js';
 import { MedicError } from '../../src/domain/errors.js';
 import { type Finding, fix, formatFindingError, ok, runDoctorCheck, unreachable } from '../../src/domain/finding.js';
 import { connectClient } from '../client/connection.js';
+import { getBudgetFile } from '../config/claude.js';
 import { contentFiles } from '../config/content.js';
 import { knownNames } from '../config/known-names.js';
 import { loadMedicConfig, type MedicConfig } from '../config/medic.js';
@@ -21,6 +22,7 @@ import { buildSubjectFromFlags, type DiscoveryCliOptions, parseDiscoveryTarget }
 import { approvalFindings } from './doctor/approvals.js';
 import { checkFindings } from './doctor/checks.js';
 import { installationFindings } from './doctor/installation.js';
+import type { ModelCheckScope } from './doctor/model.js';
 import { noSubjectFinding, subjectFindings } from './doctor/subjects.js';
 import { workflowFindings } from './doctor/workflows.js';
 import { EXIT } from './exit-codes.js';
@@ -41,7 +43,7 @@ export interface DoctorOptions {
 /** Implements `medic doctor`. Checks the installation and configuration, and suggests fixes. */
 export async function doctor(options: DoctorOptions & DiscoveryCliOptions, screen: Screen): Promise<number> {
   const { home, json, model } = options;
-  const { policyFile, budgetFile, agentFile, ...files } = contentFiles();
+  const { policyFile, agentFile, ...files } = contentFiles();
   const reach = options.offline ? 'files' : 'everything';
   const read = await checkMedicConfig(options, await knownNames());
   // Read the known names again, because loading medic.yaml may have added subject types.
@@ -58,7 +60,7 @@ export async function doctor(options: DoctorOptions & DiscoveryCliOptions, scree
     )),
     ...(await checkFile(
       'budget',
-      () => loadBudget(budgetFile, known),
+      () => loadBudget(getBudgetFile(read.config.claude), known),
       ({ ceilings }) => `${ceilings.monthUsd} USD a month`,
     )),
     ...(await checkFile(
@@ -72,7 +74,9 @@ export async function doctor(options: DoctorOptions & DiscoveryCliOptions, scree
     ...(await playbookFindings(read.config)),
     ...(await checkPlaybookReferences(read.config.subjects, read.path ?? null)),
     ...(await installationFindings({ home, config: read.config, files, env: process.env, reach })),
-    ...(model === undefined ? [] : [await runModelCheck(home, model)]),
+    ...(model === undefined
+      ? []
+      : [await runModelCheck({ home, configFile: read.path, claude: read.config.claude }, model)]),
     ...(await subjectFindings(read.config.subjects, reach, read.path)),
     ...(reach === 'files' ? [] : await checkRunningInstance(home)),
   ];
@@ -87,9 +91,9 @@ export async function doctor(options: DoctorOptions & DiscoveryCliOptions, scree
 }
 
 /** Runs the model check. Imports it lazily, because the Anthropic SDK takes half a second to load. */
-async function runModelCheck(home: string, model: string | true): Promise<Finding> {
+async function runModelCheck(scope: ModelCheckScope, model: string | true): Promise<Finding> {
   const { modelFinding } = await import('./doctor/model.js');
-  return modelFinding(home, model === true ? null : model);
+  return modelFinding(scope, model === true ? null : model);
 }
 
 /** Describes the Temporal CLI, which is needed only if Medic starts Temporal itself. */

@@ -13,7 +13,7 @@ import { type CampaignFiles, createCampaign, openCampaign } from '../eval/files.
 import { type Campaign, describeClusterSpec } from '../eval/scoring/campaign.js';
 import { resolveConfigFile } from './config-file.js';
 import { getConnectionDeps } from './discovery-options.js';
-import { checkReasoner } from './reasoner.js';
+import { selectReasoner } from './reasoner.js';
 import type { Screen } from './screen.js';
 import { VERSION } from './version.js';
 
@@ -94,8 +94,7 @@ async function readPrompt(file: string): Promise<string> {
  */
 export async function checkArms({ arms }: Campaign, home: string): Promise<void> {
   for (const { operator, model, answersOf } of arms) {
-    if (operator === 'claude')
-      await checkReasoner({ kind: operator, ...(model && { model }) }, { env: process.env, home });
+    if (operator === 'claude') await selectReasoner({ home, reasoner: { kind: operator, ...(model && { model }) } });
     if (answersOf !== undefined) openCampaign(home, answersOf.split('/')[0] ?? '');
   }
 }

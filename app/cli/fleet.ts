@@ -22,6 +22,7 @@ export interface FleetUpOptions {
   readonly home: string;
   readonly profile: ProfileName;
   readonly reasoner: WorkerSettings['reasoner'];
+  readonly claude?: WorkerSettings['claude'];
   readonly temporalPort?: number;
   readonly uiPort?: number;
   readonly metricsPort?: number;
@@ -40,7 +41,7 @@ export async function runFleet(
   screen: Screen,
 ): Promise<never> {
   const printLine = createLinePrinter(screen);
-  printHeading({ ...options, reasoner: describeReasoner(options.reasoner, process.env) }, screen);
+  printHeading({ ...options, reasoner: describeReasoner(options, process.env) }, screen);
   const turns = pLimit(MAX_CONCURRENT_CONNECTS);
   const descriptions = await allSettled(subjects.map((subject) => turns(() => describeCluster(subject))));
   for (const [at, { name }] of subjects.entries()) printLine(name, descriptions[at] ?? '');

@@ -1,5 +1,6 @@
 import { resolve } from 'node:path';
 import type { Client } from '@temporalio/client';
+import type { ClaudeConfig } from '../../src/config/claude.js';
 import type { BudgetView } from '../../src/domain/budget/budget-view.js';
 import type { BudgetPort } from '../../src/domain/budget/reservation.js';
 import { MedicError } from '../../src/domain/errors.js';
@@ -9,17 +10,23 @@ import {
   type InstanceBudget,
   readBudgetViewFromJournal,
 } from '../budget/instance-budget.js';
-import { contentFiles } from '../config/content.js';
+import { getBudgetFile } from '../config/claude.js';
 import { readInstance } from '../instance/process/instance.js';
 import type { Session } from './session.js';
 
+/** The home directory that records the spending, and the settings that name the ceilings. */
+export interface BudgetOwner {
+  readonly home: string;
+  readonly claude: ClaudeConfig | undefined;
+}
+
 /** Returns the budget of the instance running in a home directory. Throws `MEDIC_INSTANCE_NOT_RUNNING`. */
-export const openInstanceBudget = (home: string, client: Client): InstanceBudget =>
+export const openInstanceBudget = ({ home, claude }: BudgetOwner, client: Client): InstanceBudget =>
   createInstanceBudget({
     client,
     taskQueue: readInstance({ home }).taskQueuePrefix,
     home: resolve(home),
-    budgetFile: contentFiles().budgetFile,
+    budgetFile: getBudgetFile(claude),
     now: Date.now,
   });
 
@@ -27,16 +34,16 @@ export const openInstanceBudget = (home: string, client: Client): InstanceBudget
  * Reads a home directory's budget from its spending journal alone, without Temporal. Returns `null` if the journal is
  * empty.
  */
-export const readJournalBudget = (home: string): Promise<BudgetView | null> =>
-  readBudgetViewFromJournal({ home: resolve(home), budgetFile: contentFiles().budgetFile, now: Date.now });
+export const readJournalBudget = ({ home, claude }: BudgetOwner): Promise<BudgetView | null> =>
+  readBudgetViewFromJournal({ home: resolve(home), budgetFile: getBudgetFile(claude), now: Date.now });
 
 /**
  * Returns the budget of the running instance. If none is running, uses the spending recorded in the home directory's
  * journal. Throws `MEDIC_BUDGET_UNREACHABLE`.
  */
-export function getSessionBudget({ client, isSilent, why }: Session, home: string): BudgetPort {
-  if (client !== null) return openInstanceBudget(home, client).port;
+export function getSessionBudget({ client, isSilent, why }: Session, { home, claude }: BudgetOwner): BudgetPort {
+  if (client !== null) return openInstanceBudget({ home, claude }, client).port;
   if (isSilent)
     throw new MedicError('MEDIC_BUDGET_UNREACHABLE', `the budget workflow for ${home} is not responding: ${why}`);
-  return createOfflineBudget({ home: resolve(home), budgetFile: contentFiles().budgetFile, now: Date.now });
+  return createOfflineBudget({ home: resolve(home), budgetFile: getBudgetFile(claude), now: Date.now });
 }

@@ -13,13 +13,12 @@ import {
   requireDiscoveryTarget,
 } from './discovery-options.js';
 import { type FleetUpOptions, runFleet } from './fleet.js';
-import { checkReasoner } from './reasoner.js';
+import { type ReasonerFlags, selectReasoner } from './reasoner.js';
 import type { Screen } from './screen.js';
 
-export interface ObserveOptions extends FleetUpOptions {
+export interface ObserveOptions extends Omit<FleetUpOptions, 'reasoner'>, ReasonerFlags {
   /** Name for the monitored service. Defaults to the name of its subject type. */
   readonly subject?: string;
-  readonly config?: string;
 }
 
 /**
@@ -28,12 +27,12 @@ export interface ObserveOptions extends FleetUpOptions {
  */
 export async function observe(options: ObserveOptions & DiscoveryCliOptions, screen: Screen): Promise<number> {
   const entered = requireDiscoveryTarget('observe', options);
-  await checkReasoner(options.reasoner, { env: process.env, home: options.home });
+  const choice = await selectReasoner(options);
   const configFile = await resolveValidatedConfig(options.config, screen);
   const subject = await buildSubjectFromFlags(options.subject ?? entered.type.name, entered, 'observe');
   if (!(await wasWatchedBefore(subject, options.home))) await requireReadable(subject);
   const { intake } = await loadMedicConfig(configFile);
-  return runFleet([subject], { ...options, configFile, intake }, screen);
+  return runFleet([subject], { ...options, ...choice, configFile, intake }, screen);
 }
 
 /**

@@ -70,7 +70,7 @@ Environment:
   MEDIC_HOME         Medic home directory, instead of --home
   MEDIC_CONFIG       Path to medic.yaml, instead of --config
   MEDIC_IDENTITY     Key file that signs your decisions
-  ANTHROPIC_API_KEY  Enables the Claude reasoner; ANTHROPIC_BASE_URL is honored
+  ANTHROPIC_API_KEY  Enables Claude; docs/claude-platforms.md has other ways
   MEDIC_LOG          Worker log level
   MEDIC_DEBUG        Print stack traces for unexpected errors
   NO_COLOR           Disable colors

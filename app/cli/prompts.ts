@@ -8,7 +8,7 @@ import { type RerunTurnsDeps, rerunTurns, type TurnComparison } from '../replay/
 import { loadArchivedRecording } from '../replay/whatif/recording.js';
 import type { WorkerSettings } from '../worker/settings.js';
 import { EXIT } from './exit-codes.js';
-import { checkReasoner } from './reasoner.js';
+import { type ReasonerChoice, selectReasoner } from './reasoner.js';
 import { createRerunReasoner } from './rerun-reasoner.js';
 import { printJson, type Screen } from './screen.js';
 import { type Session, withSession } from './session.js';
@@ -16,9 +16,11 @@ import { printTable } from './table.js';
 
 export interface PromptsDiffOptions {
   readonly home: string;
-  readonly reasoner: WorkerSettings['reasoner'];
+  readonly reasoner?: WorkerSettings['reasoner'];
   readonly json?: boolean;
 }
+
+type RerunOptions = ReasonerChoice & Pick<PromptsDiffOptions, 'home'>;
 
 type Row = TurnComparison & { readonly ticket: string };
 
@@ -31,10 +33,10 @@ export async function promptsDiff(
   options: PromptsDiffOptions,
   screen: Screen,
 ): Promise<number> {
-  await checkReasoner(options.reasoner, { env: process.env, home: options.home });
+  const rerun = { home: options.home, ...(await selectReasoner(options)) };
   const rows = await withSession({ home: options.home }, async (session) => {
     const all: Row[] = [];
-    for (const text of tickets) all.push(...(await diffTicketTurns(text, session, options)));
+    for (const text of tickets) all.push(...(await diffTicketTurns(text, session, rerun)));
     return all;
   });
   const differ = rows.filter((row) => row.differs);
@@ -65,7 +67,7 @@ function formatTotals(rows: readonly Row[], differ: number): string {
   return `${formatCountWithNoun(rows.length, 'turn')}, ${differ} differ; ${free} had an unchanged prompt (no cost), ${rows.length - free} rerun for $${usd.toFixed(4)}`;
 }
 
-async function diffTicketTurns(text: string, session: Session, options: PromptsDiffOptions): Promise<Row[]> {
+async function diffTicketTurns(text: string, session: Session, options: RerunOptions): Promise<Row[]> {
   const ticket = await session.book.resolve(text);
   const { archived: load, getRunHistory } = session.book;
   const turns = await loadArchivedTurns({ load, getRunHistory }, ticket);
@@ -75,11 +77,11 @@ async function diffTicketTurns(text: string, session: Session, options: PromptsD
 async function buildRerunDeps(
   ticket: TicketId,
   session: Session,
-  { home, reasoner }: PromptsDiffOptions,
+  { home, reasoner, claude }: RerunOptions,
 ): Promise<RerunTurnsDeps> {
   const evidence = createFileStore({ home: resolve(home) });
   const archived = await session.book.archived(ticket);
   const recording = archived && (await loadArchivedRecording(archived, session.book));
   if (!recording) throw new MedicError('MEDIC_TICKET_UNKNOWN', `the history of ${ticket} is not in the archive`);
-  return { ...(await createRerunReasoner({ reasoner, home, recording, session, evidence })), evidence };
+  return { ...(await createRerunReasoner({ reasoner, claude, home, recording, session, evidence })), evidence };
 }

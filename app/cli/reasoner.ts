@@ -1,41 +1,74 @@
 import { resolve } from 'node:path';
+import { loadBudget } from '../../src/config/budget.js';
+import { type ClaudeConfig, listSecretSources } from '../../src/config/claude.js';
 import { loadModels } from '../../src/config/models.js';
+import { loadPromptAdditions } from '../../src/config/prompt.js';
+import { readSecret } from '../../src/config/secret-source.js';
 import { MedicError } from '../../src/domain/errors.js';
 import { createArchive } from '../../src/evidence/archive.js';
 import type { Env } from '../../src/util/env.js';
+import { getBudgetFile, hasModelAccess } from '../config/claude.js';
 import { contentFiles } from '../config/content.js';
+import { findClaudeConfig } from '../instance/claude-config.js';
 import { loadArchivedTurns } from '../replay/recorded-turns.js';
 import type { WorkerSettings } from '../worker/settings.js';
 
-type ReasonerSetting = WorkerSettings['reasoner'];
+/** The reasoner that a command uses, and the settings for its model calls. */
+export type ReasonerChoice = Pick<WorkerSettings, 'reasoner' | 'claude'>;
+
+export interface ReasonerFlags {
+  readonly home: string;
+  readonly config?: string;
+  /** Defaults to Claude if a platform or a key is set, and otherwise to the rules. */
+  readonly reasoner?: WorkerSettings['reasoner'];
+}
 
 /**
- * Validates the reasoner settings before anything starts in this home directory.
+ * Selects the reasoner, and validates its settings before anything starts in this home directory.
  *
- * @throws MedicError `MEDIC_MODEL_KEY_MISSING`, `MEDIC_MODEL_UNKNOWN`, `MEDIC_TICKET_UNKNOWN`, `MEDIC_CONFIG_*`
+ * @throws MedicError `MEDIC_MODEL_*`, `MEDIC_SECRET_MISSING`, `MEDIC_TICKET_UNKNOWN`, `MEDIC_CONFIG_*`
  */
-export async function checkReasoner(
-  requested: ReasonerSetting,
-  { env, home }: { env: Env; home: string },
-): Promise<void> {
-  if (requested.kind === 'recorded') await loadArchivedTurns(createArchive({ home: resolve(home) }), requested.ticket);
-  if (requested.kind !== 'claude') return;
-  if (!env.ANTHROPIC_API_KEY) throw new MedicError('MEDIC_MODEL_KEY_MISSING', 'ANTHROPIC_API_KEY is not set');
-  const { prices } = await loadModels(contentFiles().modelsFile);
-  if (requested.model !== undefined && !Object.hasOwn(prices, requested.model))
+export async function selectReasoner(flags: ReasonerFlags, env: Env = process.env): Promise<ReasonerChoice> {
+  const claude = await findClaudeConfig(flags).catch((error: unknown): ClaudeConfig => {
+    // The other reasoners make no paid calls, so they also work while medic.yaml is invalid.
+    if (error instanceof MedicError && flags.reasoner && flags.reasoner.kind !== 'claude') return {};
+    throw error;
+  });
+  const reasoner: WorkerSettings['reasoner'] = flags.reasoner ?? {
+    kind: hasModelAccess(claude, env) ? 'claude' : 'rules',
+  };
+  if (reasoner.kind === 'recorded')
+    await loadArchivedTurns(createArchive({ home: resolve(flags.home) }), reasoner.ticket);
+  if (reasoner.kind === 'claude') await checkClaude(claude, reasoner.model, env);
+  return { reasoner, claude };
+}
+
+async function checkClaude(claude: ClaudeConfig, model: string | undefined, env: Env): Promise<void> {
+  const { platform } = claude;
+  const sources = listSecretSources(platform);
+  const needsKeyVariable = !platform || (platform.type === 'anthropic' && sources.length === 0);
+  if (needsKeyVariable && !hasModelAccess({}, env))
+    throw new MedicError('MEDIC_MODEL_KEY_MISSING', 'ANTHROPIC_API_KEY is not set');
+  for (const source of sources) await readSecret(source, env);
+  await loadBudget(getBudgetFile(claude));
+  await loadPromptAdditions(claude.promptFile);
+  const { prices } = await loadModels(contentFiles().modelsFile, claude.modelsFile);
+  if (model !== undefined && !Object.hasOwn(prices, model))
     throw new MedicError(
       'MEDIC_MODEL_UNKNOWN',
-      `no price is configured for ${requested.model}; known models: ${Object.keys(prices).join(', ')}`,
+      `no price is configured for ${model}; known models: ${Object.keys(prices).join(', ')}`,
     );
 }
 
-/** Describes the reasoner, such as `rules (no ANTHROPIC_API_KEY)`, `claude` or `recorded tikv/1`. */
-export function describeReasoner(requested: ReasonerSetting, env: Env): string {
+/** Describes the reasoner, such as `rules (no ANTHROPIC_API_KEY)`, `claude via bedrock` or `recorded tikv/1`. */
+export function describeReasoner({ reasoner: requested, claude }: ReasonerChoice, env: Env): string {
   switch (requested.kind) {
     case 'rules':
-      return `rules (${env.ANTHROPIC_API_KEY ? 'requested' : 'no ANTHROPIC_API_KEY'})`;
-    case 'claude':
-      return requested.model === undefined ? 'claude' : `claude (${requested.model})`;
+      return `rules (${hasModelAccess(claude, env) ? 'requested' : 'no ANTHROPIC_API_KEY'})`;
+    case 'claude': {
+      const platform = claude?.platform ? ` via ${claude.platform.type}` : '';
+      return `claude${requested.model === undefined ? '' : ` (${requested.model})`}${platform}`;
+    }
     case 'recorded':
       return `recorded ${requested.ticket}`;
     case 'recorded-home':

@@ -10,11 +10,12 @@ import { rebuildSubject } from '../replay/recorded-subject.js';
 import type { Recording } from '../replay/whatif/recording.js';
 import { createLiveClaude, currentPrompt } from '../worker/claude.js';
 import type { WorkerSettings } from '../worker/settings.js';
-import { openInstanceBudget } from './instance-budget.js';
+import { type BudgetOwner, openInstanceBudget } from './instance-budget.js';
 import type { Session } from './session.js';
 
 export interface RerunReasonerOptions {
   readonly reasoner: WorkerSettings['reasoner'];
+  readonly claude?: WorkerSettings['claude'];
   readonly home: string;
   /** The ticket that is replayed. The hosts and tools in the prompt are those of the deployment where it ran. */
   readonly recording: Recording;
@@ -44,21 +45,21 @@ export interface RerunReasoner {
  * running in the home directory.
  */
 export async function createRerunReasoner(options: RerunReasonerOptions): Promise<RerunReasoner> {
-  const { reasoner: asked, home, session, evidence, wrapBudget = (budget) => budget } = options;
+  const { reasoner: asked, claude, home, session, evidence, wrapBudget = (budget) => budget } = options;
   const { forRules: subject, forPrompt } = await rebuildSubject(options.recording, evidence);
   const rules = createRulesReasoner(subject);
   const promptSha = hashRulesVersion(subject.rulesVersion);
   if (asked.kind !== 'claude') return { reasoner: rules, promptSha, model: null, tries: 1 };
   const files = { ...contentFiles(), ...options.files };
-  const shared = { files, ...forPrompt };
-  const [prompt, models] = await Promise.all([currentPrompt(shared), loadModels(files.modelsFile)]);
+  const shared = { files, claude, ...forPrompt };
+  const [prompt, models] = await Promise.all([currentPrompt(shared), loadModels(files.modelsFile, claude?.modelsFile)]);
   const reasoner = createLiveClaude({
     ...shared,
     model: asked.model ?? null,
     rules: options.otherwise ?? rules,
     promptFrom: 'today',
     evidence,
-    budget: wrapBudget(getBudgetPort(session, home)),
+    budget: wrapBudget(getBudgetPort(session, { home, claude })),
     secrets: listEnvSecrets(process.env),
     now: Date.now,
   });
@@ -68,16 +69,16 @@ export async function createRerunReasoner(options: RerunReasonerOptions): Promis
 /**
  * Returns the running instance's budget, where paid calls are reserved. Without an instance, paid calls are refused.
  */
-function getBudgetPort({ client, why }: Session, home: string): BudgetPort {
+function getBudgetPort({ client, why }: Session, owner: BudgetOwner): BudgetPort {
   if (client === null) {
     const refuse = () =>
       Promise.reject(
         new MedicError(
           'MEDIC_INSTANCE_NOT_RUNNING',
-          `a paid model call needs the budget in ${home}, which is unavailable: ${why}`,
+          `a paid model call needs the budget in ${owner.home}, which is unavailable: ${why}`,
         ),
       );
     return { reserve: refuse, settle: refuse };
   }
-  return openInstanceBudget(home, client).port;
+  return openInstanceBudget(owner, client).port;
 }

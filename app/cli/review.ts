@@ -9,7 +9,7 @@ import { resolveConfigFile } from './config-file.js';
 import { EXIT } from './exit-codes.js';
 import { getSessionBudget } from './instance-budget.js';
 import { printSection } from './paragraph.js';
-import { checkReasoner } from './reasoner.js';
+import { selectReasoner } from './reasoner.js';
 import { resolveSubject } from './resolve-subject.js';
 import { printJson, type Screen } from './screen.js';
 import { withSession } from './session.js';
@@ -17,14 +17,14 @@ import { withSession } from './session.js';
 export interface ReviewOptions {
   readonly home: string;
   readonly config?: string;
-  readonly reasoner: WorkerSettings['reasoner'];
+  readonly reasoner?: WorkerSettings['reasoner'];
   readonly json?: boolean;
 }
 
 /** Implements `medic review [SUBJECT]`. Lists the failing checks and the risks of one subject, or of all subjects. */
 export async function review(subject: string | undefined, options: ReviewOptions, screen: Screen): Promise<number> {
-  const { home, reasoner, json } = options;
-  await checkReasoner(reasoner, { env: process.env, home });
+  const { home, json } = options;
+  const { reasoner, claude } = await selectReasoner(options);
   const configFile = resolveConfigFile(options.config);
   const run = (thinking?: ReasonerSetup) =>
     withInquiry({ home, configFile, warn: screen.err, thinking }, (inquiry) => {
@@ -35,7 +35,9 @@ export async function review(subject: string | undefined, options: ReviewOptions
     });
   const reviews =
     reasoner.kind === 'claude'
-      ? await withSession({ home }, (session) => run({ reasoner, budget: getSessionBudget(session, home) }))
+      ? await withSession({ home }, (session) =>
+          run({ reasoner, claude, budget: getSessionBudget(session, { home, claude }) }),
+        )
       : await run();
   if (reasoner.kind === 'claude' && reviews.some(({ assessment }) => assessment === null))
     screen.err('warning: Claude gave no assessment, so only the checks are listed. `medic doctor` tests the model.');

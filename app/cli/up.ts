@@ -11,7 +11,7 @@ import { createLinePrinter, printHeading } from './demo-lines.js';
 import { runFleet } from './fleet.js';
 import { formatCliCommand } from './format-command.js';
 import { printOpenedTickets } from './opened-tickets.js';
-import { checkReasoner, describeReasoner } from './reasoner.js';
+import { describeReasoner, selectReasoner } from './reasoner.js';
 import type { Screen } from './screen.js';
 import { stopOnSignals } from './stop-on-signals.js';
 
@@ -23,7 +23,7 @@ export interface UpOptions {
   readonly stores: number;
   /** The lab's service type. */
   readonly type: string;
-  readonly reasoner: WorkerSettings['reasoner'];
+  readonly reasoner?: WorkerSettings['reasoner'];
   readonly config?: string;
   readonly temporalPort?: number;
   readonly uiPort?: number;
@@ -34,14 +34,14 @@ export interface UpOptions {
  * Implements `medic up`. Runs Temporal, a worker and the home directory's lab until Ctrl-C. Subjects in medic.yaml
  * replace the lab. Tickets and data from earlier runs carry over.
  */
-export async function up(options: UpOptions, screen: Screen): Promise<number> {
+export async function up(flags: UpOptions, screen: Screen): Promise<number> {
   const printLine = createLinePrinter(screen);
-  await checkReasoner(options.reasoner, { env: process.env, home: options.home });
+  const options = { ...flags, ...(await selectReasoner(flags)) };
   const configFile = await resolveValidatedConfig(options.config, screen);
   const { subjects, intake } = await loadMedicConfig(configFile);
   if (subjects.length > 0) return runFleet(subjects, { ...options, profile: 'real', configFile, intake }, screen);
   const { profile, why } = chooseTimingProfile(options);
-  printHeading({ ...options, profile, reasoner: describeReasoner(options.reasoner, process.env) }, screen);
+  printHeading({ ...options, profile, reasoner: describeReasoner(options, process.env) }, screen);
   if (why) printLine('busy', why);
   const began = performance.now();
   let running: RunningMedic | null = null;
@@ -56,6 +56,7 @@ export async function up(options: UpOptions, screen: Screen): Promise<number> {
     type,
     shape: { stores: options.stores },
     reasoner: options.reasoner,
+    claude: options.claude,
     configFile,
     intake,
     web: await loadWebConfig(configFile),

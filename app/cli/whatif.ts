@@ -13,6 +13,7 @@ import { createOverlayStore } from '../../src/evidence/overlay-store.js';
 import { listEnvSecrets } from '../../src/evidence/own-secrets.js';
 import type { Decision } from '../../workflows/contract.js';
 import { contentFiles } from '../config/content.js';
+import { findClaudeConfig } from '../instance/claude-config.js';
 import { workflowBundlePath } from '../replay/replay.js';
 import { loadKnownRuns } from '../replay/whatif/known-runs.js';
 import { getLastReasonerName, type Recording, readRecording } from '../replay/whatif/recording.js';
@@ -24,7 +25,7 @@ import type { WorkerSettings } from '../worker/settings.js';
 import { resolveConfigFile } from './config-file.js';
 import { EXIT } from './exit-codes.js';
 import { once } from './once.js';
-import { checkReasoner } from './reasoner.js';
+import { selectReasoner } from './reasoner.js';
 import { getSessionOptions, loadTicketRun, type TicketRecord } from './record.js';
 import { createRerunReasoner } from './rerun-reasoner.js';
 import { resolveSubject } from './resolve-subject.js';
@@ -62,7 +63,7 @@ export interface Replacement {
  * queried only with `--live`.
  */
 export async function runWhatIfCommand(what: string, options: WhatIfCommandOptions, screen: Screen): Promise<number> {
-  if (options.reasoner) await checkReasoner(options.reasoner, { env: process.env, home: options.home });
+  if (options.reasoner) await selectReasoner(options);
   const sandboxes = await createSandboxFactory({ bundlePath: workflowBundlePath() });
   try {
     const { answer, source } = await withSession(getSessionOptions(what, options, screen), async (session) => {
@@ -154,7 +155,7 @@ interface ReasonerChoiceDeps {
  */
 async function chooseWhatIfReasoner(
   recording: Recording,
-  { options: { home, reasoner: asked }, session, evidence }: ReasonerChoiceDeps,
+  { options: { home, config, reasoner: asked }, session, evidence }: ReasonerChoiceDeps,
 ): Promise<WhatIfOptions['thinking']> {
   if (!asked) {
     const { reasoner } = await createRerunReasoner({ reasoner: { kind: 'rules' }, home, recording, session, evidence });
@@ -162,6 +163,7 @@ async function chooseWhatIfReasoner(
   }
   const { reasoner, promptSha, model, tries } = await createRerunReasoner({
     reasoner: asked,
+    claude: await findClaudeConfig({ home, config }),
     home,
     recording,
     session,

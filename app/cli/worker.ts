@@ -5,11 +5,12 @@ import type { FleetSubject } from '../config/subject.js';
 import { configureSharedStore } from '../instance/shared-home.js';
 import { resolveValidatedConfig } from './config-file.js';
 import { type FleetUpOptions, runFleet } from './fleet.js';
-import { checkReasoner } from './reasoner.js';
+import { type ReasonerFlags, selectReasoner } from './reasoner.js';
 import type { Screen } from './screen.js';
 
-export interface WorkerOptions extends Omit<FleetUpOptions, 'profile' | 'temporalPort' | 'uiPort'> {
-  readonly config?: string;
+export interface WorkerOptions
+  extends Omit<FleetUpOptions, 'profile' | 'reasoner' | 'temporalPort' | 'uiPort'>,
+    ReasonerFlags {
   /** The directory or bucket that all workers share. Defaults to the one that the home directory already uses. */
   readonly store?: string;
 }
@@ -20,8 +21,8 @@ export async function worker({ store, config, ...options }: WorkerOptions, scree
   const { subjects, intake } = await loadMedicConfig(configFile);
   assertMultiWorkerSetup(subjects);
   await configureSharedStore(options.home, store);
-  await checkReasoner(options.reasoner, { env: process.env, home: options.home });
-  return runFleet(subjects, { ...options, profile: 'real', configFile, intake }, screen);
+  const choice = await selectReasoner({ ...options, config });
+  return runFleet(subjects, { ...options, ...choice, profile: 'real', configFile, intake }, screen);
 }
 
 /** Rejects configurations that only work with a single worker. */

@@ -3,6 +3,7 @@ import { resolve } from 'node:path';
 import * as z from 'zod';
 import { CHECK_FIELDS } from '../../src/checks/schema.js';
 import { checkNames, type KnownNames } from '../../src/config/check-names.js';
+import { type ClaudeConfig, ClaudeSection } from '../../src/config/claude.js';
 import { Deploys } from '../../src/config/deploys.js';
 import { resolveFilePaths } from '../../src/config/file-paths.js';
 import { Intake, type IntakeConfig } from '../../src/config/intake.js';
@@ -37,6 +38,7 @@ export const buildMedicConfigSchema = () =>
       notify: z.array(Target).default([]).superRefine(checkUniqueNames),
       slack: SlackApp.optional(),
       waits: Waits.optional(),
+      claude: ClaudeSection.optional(),
       ...AUTHORITY,
       subjects: buildSubjectsSchema(),
       intake: Intake,
@@ -59,6 +61,8 @@ export interface MedicConfig {
   /** The approvers, and the autonomy level that determines what runs without approval. */
   readonly authority: Authority;
   readonly waits: WaitsConfig;
+  /** The model platform and the user's own model files. If omitted, the environment and the bundled files apply. */
+  readonly claude?: ClaudeConfig;
   /** The monitored clusters. If empty, the lab in the home directory is monitored. */
   readonly subjects: readonly FleetSubject[];
   /** Settings of the intake endpoint. If omitted, no alerts are accepted. */
@@ -119,6 +123,7 @@ export function parseMedicConfig(text: YamlText, known: KnownNames = {}): MedicC
     ...(value.slack && { slack: value.slack }),
     waits: toWaitsConfig(waits),
     subjects,
+    ...(value.claude && { claude: value.claude }),
     ...(intake ? { intake } : {}),
     ...(knowledge ? { knowledge } : {}),
     ...(tools ? { tools } : {}),

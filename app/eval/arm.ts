@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { MedicError } from '../../src/domain/errors.js';
 import { resolvePromptOverride } from '../config/content.js';
+import { findClaudeConfig } from '../instance/claude-config.js';
 import { type CampaignFiles, openCampaign } from './files.js';
 import { createMedicOperator } from './medic.js';
 import { NOOP_OPERATOR, type Operator } from './operator.js';
@@ -28,7 +29,11 @@ export async function assignOperator(trial: Trial, { home, files, arm }: Assignm
       const { model } = arm;
       const prompt = files.getPromptPath(arm);
       const content = prompt === null ? {} : await resolvePromptOverride(prompt);
-      return [createMedicOperator(folder, { reasoner: { kind: 'claude', ...(model && { model }) }, content }), trial];
+      const claude = await findClaudeConfig({ home });
+      return [
+        createMedicOperator(folder, { reasoner: { kind: 'claude', ...(model && { model }) }, claude, content }),
+        trial,
+      ];
     }
     case 'recorded': {
       const { seed, thoughtIn } = findRecording(trial, { home, files, arm });

@@ -34,7 +34,7 @@ const MAX_TICKET_SAMPLES = 300;
  */
 const POLL_MS = 1_500;
 
-type ReasonerOptions = Pick<InstanceOptions, 'reasoner' | 'content'>;
+type ReasonerOptions = Pick<InstanceOptions, 'reasoner' | 'claude' | 'content'>;
 
 /** Creates an operator that runs a complete Medic instance. Its ticket records remain in `folder`. */
 export const createMedicOperator = (folder: string, reasonerOptions: ReasonerOptions): Operator => ({

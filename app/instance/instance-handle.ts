@@ -15,6 +15,7 @@ export interface InstanceOptions {
   readonly home: string;
   readonly profile: ProfileName;
   readonly reasoner: WorkerSettings['reasoner'];
+  readonly claude?: WorkerSettings['claude'];
   /** Explicitly requested ports. It is an error if one is in use. The other ports are chosen automatically. */
   readonly ports: { readonly temporal?: number; readonly ui?: number; readonly metrics?: number };
   /** The worker's environment, which contains the model API key. Defaults to this process's environment. */

@@ -2,6 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { compiledFile } from '../../src/util/package-root.js';
 import type { TemporalEndpoint } from '../client/temporal-env.js';
+import { getBudgetFile, listClaudeFiles } from '../config/claude.js';
 import { contentFiles } from '../config/content.js';
 import { DEFAULT_WAITS, type WorkerSettings } from '../worker/settings.js';
 import { clearStartError, readStartError } from '../worker/start-error.js';
@@ -21,7 +22,7 @@ const WORKER_START_TIMEOUT_MS = { fast: 45_000, real: 180_000 };
 export function buildWorkerSettings(
   options: Pick<
     InstanceOptions,
-    'profile' | 'reasoner' | 'content' | 'configFile' | 'intake' | 'waits' | 'knowledgeDir'
+    'profile' | 'reasoner' | 'claude' | 'content' | 'configFile' | 'intake' | 'waits' | 'knowledgeDir'
   >,
   where: {
     readonly home: string;
@@ -43,14 +44,16 @@ export function buildWorkerSettings(
     subjects,
     profile: options.profile,
     reasoner: options.reasoner,
+    claude: options.claude,
     ...contentFiles(),
+    budgetFile: getBudgetFile(options.claude),
     ...options.content,
     configFile: options.configFile ?? null,
     intake: options.intake ?? null,
     knowledgeDir: options.knowledgeDir ?? join(stage, 'knowledge'),
     metricsPort,
     web,
-    ownPaths: listOwnPaths(home, options.configFile, subjects),
+    ownPaths: [...listOwnPaths(home, options.configFile, subjects), ...listClaudeFiles(options.claude)],
     waits: { ...DEFAULT_WAITS, ...options.waits },
   };
 }

@@ -1,16 +1,18 @@
-import Anthropic from '@anthropic-ai/sdk';
 import { loadAgent } from '../../src/config/agent.js';
+import type { ClaudeConfig } from '../../src/config/claude.js';
 import { loadModels, type Models } from '../../src/config/models.js';
-import { loadPrompt } from '../../src/config/prompt.js';
+import { loadPrompt, loadPromptAdditions } from '../../src/config/prompt.js';
 import type { Agent } from '../../src/domain/agents/agent.js';
 import type { BudgetPort } from '../../src/domain/budget/reservation.js';
 import { redact } from '../../src/domain/text/redact.js';
 import type { PromptInputs } from '../../src/domain/ticket/ticket.js';
 import type { EvidenceStore } from '../../src/evidence/store.js';
-import { fetchExternal } from '../../src/host/proxy-fetch.js';
 import { type Cooldown, createReasonerChain } from '../../src/reasoner/chain.js';
 import type { Catalogue } from '../../src/reasoner/claude/catalogue.js';
 import { type ClaudeDeps, createClaudeReasoner } from '../../src/reasoner/claude/claude.js';
+import type { OptionalFeature } from '../../src/reasoner/claude/optional-features.js';
+import { openPlatform } from '../../src/reasoner/claude/platforms/open.js';
+import type { ModelPlatform } from '../../src/reasoner/claude/platforms/platform.js';
 import { buildPrompt, type Prompt } from '../../src/reasoner/claude/prompt.js';
 import { createSettler } from '../../src/reasoner/claude/settling.js';
 import type { Reasoner } from '../../src/reasoner/reasoner.js';
@@ -22,6 +24,8 @@ export interface LiveClaudeDeps {
   /** Overrides the model named in the models file. `null` uses the file's model. */
   readonly model: string | null;
   readonly files: Pick<ContentFiles, 'modelsFile' | 'systemPromptFile' | 'agentFile'>;
+  /** The platform and the user's own files. If omitted, the environment and the bundled files apply. */
+  readonly claude?: ClaudeConfig;
   readonly subject: Pick<
     Subject<never>,
     'name' | 'causes' | 'upstream' | 'actions' | 'adminCalls' | 'exampleHostCommands' | 'tools' | 'promptContext'
@@ -45,21 +49,31 @@ export interface LiveClaudeDeps {
 /**
  * Creates a Claude reasoner that reloads the models, prices and agent scope on every call, so a change takes effect on
  * the next call. A changed prompt applies from the next ticket, because a conversation keeps its original prompt.
- *
- * The API key and URL come from ANTHROPIC_API_KEY and ANTHROPIC_BASE_URL.
  */
 export function createLiveClaude(deps: LiveClaudeDeps): Reasoner {
   const resting = new Map<string, Cooldown>();
   const settle = createSettler(deps.budget);
+  const rejectedByModel = new Map<string, Set<OptionalFeature>>();
+  const getRejectedFeatures = (model: string) => {
+    const features = rejectedByModel.get(model) ?? new Set();
+    rejectedByModel.set(model, features);
+    return features;
+  };
+  let opening: Promise<ModelPlatform> | undefined;
   return {
     name: 'claude',
     async reason(reasonerInput, tools) {
-      const [models, prompt] = await Promise.all([loadModels(deps.files.modelsFile), currentPrompt(deps)]);
-      const client = new Anthropic({ maxRetries: 0, timeout: models.callTimeoutMs, fetch: fetchExternal });
+      opening ??= openPlatform(deps.claude?.platform, process.env);
+      const [models, prompt, platform] = await Promise.all([
+        loadModels(deps.files.modelsFile, deps.claude?.modelsFile),
+        currentPrompt(deps),
+        opening,
+      ]);
       const claude = (model: string) =>
         createClaudeReasoner({
           ...models,
-          client,
+          platform,
+          rejectedFeatures: getRejectedFeatures(model),
           model,
           prompt,
           promptFrom: deps.promptFrom ?? 'conversation',
@@ -87,9 +101,15 @@ function listModelsToTry({ use, fallback }: Models, requested: string | null): s
 }
 
 /** Builds the prompt from the current contents of its files. */
-export async function currentPrompt(deps: Pick<LiveClaudeDeps, 'files' | 'subject' | 'hosts'>): Promise<Prompt> {
-  const [system, agent] = await Promise.all([loadPrompt(deps.files.systemPromptFile), loadAgent(deps.files.agentFile)]);
-  return buildPrompt({ system, agent, catalogue: buildCatalogue(deps, agent) });
+export async function currentPrompt(
+  deps: Pick<LiveClaudeDeps, 'files' | 'claude' | 'subject' | 'hosts'>,
+): Promise<Prompt> {
+  const [system, agent, additions] = await Promise.all([
+    loadPrompt(deps.files.systemPromptFile),
+    loadAgent(deps.files.agentFile),
+    loadPromptAdditions(deps.claude?.promptFile),
+  ]);
+  return buildPrompt({ system, agent, additions, catalogue: buildCatalogue(deps, agent) });
 }
 
 function buildCatalogue({ subject, hosts }: Pick<LiveClaudeDeps, 'subject' | 'hosts'>, agent: Agent): Catalogue {

@@ -30,6 +30,7 @@ import { findStuckWorkflows } from '../client/stuck-workflows.js';
 import { getTemporalProxy, getTemporalSecurity } from '../client/temporal-env.js';
 import { createTicketRepository } from '../client/ticket-repository.js';
 import { readWatchers } from '../client/watchers.js';
+import { readPlatformSecrets } from '../config/claude.js';
 import { createConfigReloader } from '../config/config-reloader.js';
 import { dieWithParent } from '../instance/process/die-with-parent.js';
 import { checkStoreWritable } from '../instance/shared-home.js';
@@ -66,7 +67,7 @@ dieWithParent();
 const { values } = parseArgs({ options: { settings: { type: 'string' } } });
 const settings = await protectSlackFiles(await readWorkerSettings(values.settings ?? ''));
 const now = Date.now;
-const secrets = listEnvSecrets(process.env);
+const secrets = [...listEnvSecrets(process.env), ...(await readPlatformSecrets(settings.claude, process.env))];
 const log = createLog({ name: 'worker', level: getLogLevel(process.env), stream: process.stderr, known: secrets });
 const buffer = new MetricsBuffer(SDK_METRICS_BUFFER);
 // Time that running activities get to finish at shutdown. It is long enough to run the longest action and report its
@@ -89,7 +90,7 @@ const budget = createInstanceBudget({ ...settings, client, now });
 registerBudgetMetrics({ registry: metrics.registry, read: budget.view });
 const stopPump = pumpSdkMetrics({ source: buffer, registry: metrics.registry });
 const evidence = createFileStore({ home: settings.home });
-const reasonerDeps = { evidence, budget: budget.port, secrets, now, files: settings };
+const reasonerDeps = { evidence, budget: budget.port, secrets, now, files: settings, claude: settings.claude };
 const { subjectContexts, close: closeRooms } = await openSubjectContexts(settings, {
   ...reasonerDeps,
   archive,

@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import * as z from 'zod';
+import { ClaudeSection } from '../../src/config/claude.js';
 import { IntakeConfigSchema } from '../../src/config/intake.js';
 import { WebSettingsSchema } from '../../src/config/web.js';
 import { MedicError } from '../../src/domain/errors.js';
@@ -47,6 +48,8 @@ const buildSettingsSchema = () =>
        */
       z.strictObject({ kind: z.literal('recorded-home'), home: z.string() }),
     ]),
+    /** The `claude` section of medic.yaml, as it was at startup. */
+    claude: ClaudeSection.optional(),
     policyFile: z.string(),
     agentFile: z.string(),
     modelsFile: z.string(),

@@ -12,6 +12,9 @@ const FILE_SETTINGS: readonly string[] = [
   'config',
   'folder',
   'repository',
+  'modelsFile',
+  'budgetFile',
+  'promptFile',
 ];
 
 /** A configuration with absolute file paths, and any warnings from resolving them. */

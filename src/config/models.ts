@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { MODEL_NAME } from '../domain/budget/reservation.js';
 import { EFFORTS, type Effort } from '../reasoner/claude/model-capabilities.js';
 import type { PriceTable } from '../reasoner/claude/prices.js';
 import { Duration } from './duration.js';
@@ -29,27 +30,52 @@ const Price = z
   .strictObject({ from: Day, ...Rates, long: z.strictObject({ over: z.int().min(1), ...Rates }).optional() })
   .describe('a price');
 
-const ModelsFile = z
-  .strictObject({
-    version: z.literal(1),
-    use: z.string().min(1),
-    fallback: z.string().min(1).optional(),
-    triesEach: z.int().min(1).max(5),
-    maxTokens: z.int().min(256).max(128_000),
-    effort: z.enum(EFFORTS).optional(),
-    contextTokens: z.int().min(8_000),
-    callTimeout: Duration,
-    stream: z.boolean(),
-    models: z.record(z.string(), z.array(Price).min(1).refine(isSorted, { error: 'must be sorted by `from`' })),
-  })
-  .superRefine(checkModelsHavePrices)
-  .describe('the models file');
+const Prices = z.array(Price).min(1).refine(isSorted, { error: 'must be sorted by `from`' });
 
-/** Loads `agents/models.yaml`. Throws `MEDIC_CONFIG_*` with file, line and column. */
-export async function loadModels(path: string): Promise<Models> {
-  const { text } = await readConfigText(path);
-  const { version: _, models, fallback, effort, callTimeout, ...rest } = parseYaml({ path, text }, ModelsFile);
+const Settings = z.strictObject({
+  use: z.string().min(1),
+  fallback: z.string().min(1).optional(),
+  triesEach: z.int().min(1).max(5),
+  maxTokens: z.int().min(256).max(128_000),
+  effort: z.enum(EFFORTS).optional(),
+  contextTokens: z.int().min(8_000),
+  callTimeout: Duration,
+  stream: z.boolean(),
+  models: z.record(z.string(), Prices).superRefine(checkModelNames),
+});
+
+const version = z.literal(1);
+const ModelsFile = Settings.extend({ version }).superRefine(checkModelsHavePrices).describe('the models file');
+
+type ModelsFile = z.output<typeof ModelsFile>;
+
+/**
+ * Loads the bundled `agents/models.yaml`, and applies the user's models file if there is one. Throws `MEDIC_CONFIG_*`
+ * with file, line and column.
+ */
+export async function loadModels(path: string, overridesPath?: string): Promise<Models> {
+  const bundled = parseYaml({ path, text: (await readConfigText(path)).text }, ModelsFile);
+  const file = overridesPath === undefined ? bundled : await applyOverrides(bundled, overridesPath);
+  const { version: _, models, fallback, effort, callTimeout, ...rest } = file;
   return { ...rest, fallback: fallback ?? null, effort: effort ?? null, callTimeoutMs: callTimeout, prices: models };
+}
+
+async function applyOverrides({ fallback, ...bundled }: ModelsFile, path: string): Promise<ModelsFile> {
+  const Overrides = Settings.partial()
+    .extend({ version })
+    .superRefine((own, context) =>
+      checkModelsHavePrices({ ...own, models: { ...bundled.models, ...own.models } }, context),
+    )
+    .describe('the models file');
+  const own = parseYaml({ path, text: (await readConfigText(path)).text }, Overrides);
+  // A user who chooses the model must not get a fallback model that they did not choose.
+  return { ...bundled, ...(own.use ? {} : { fallback }), ...own, models: { ...bundled.models, ...own.models } };
+}
+
+function checkModelNames(models: Readonly<Record<string, unknown>>, context: z.RefinementCtx): void {
+  const message = 'must be a name of at most 100 letters, digits and `_.:@/-`; put a longer ID in `modelIds`';
+  for (const name of Object.keys(models).filter((each) => !MODEL_NAME.test(each)))
+    context.addIssue({ code: 'custom', path: [name], message, input: models });
 }
 
 function isSorted(prices: readonly { readonly from: string }[]): boolean {
@@ -58,7 +84,7 @@ function isSorted(prices: readonly { readonly from: string }[]): boolean {
 
 /** Requires a price for each model in use, because budget cannot be reserved without one. */
 function checkModelsHavePrices(
-  file: { use: string; fallback?: string; models: Record<string, unknown> },
+  file: { use?: string; fallback?: string; models: Record<string, unknown> },
   context: z.RefinementCtx,
 ): void {
   for (const key of ['use', 'fallback'] as const) {

@@ -1,5 +1,6 @@
 import { basename } from 'node:path';
 import * as z from 'zod';
+import { MedicError } from '../domain/errors.js';
 import type { PromptFile } from '../reasoner/claude/prompt.js';
 import { splitFrontMatter } from './front-matter.js';
 import { parseYaml, readConfigText } from './yaml-file.js';
@@ -16,4 +17,15 @@ export async function loadPrompt(path: string): Promise<PromptFile> {
     error: `must be \`${name}\` to match the file name`,
   });
   return { ...parseYaml({ path, text: head, firstLine: 2 }, named), text: body.trim() };
+}
+
+/** The additions are sent with every call, so they must leave most of the context for the ticket. */
+const MAX_ADDITIONS_BYTES = 32 * 1024;
+
+/** Loads the text that the user appends to the system prompt. Throws `MEDIC_CONFIG_UNREADABLE`. */
+export async function loadPromptAdditions(path: string | undefined): Promise<string> {
+  if (path === undefined) return '';
+  const { text } = await readConfigText(path);
+  if (Buffer.byteLength(text) <= MAX_ADDITIONS_BYTES) return text.trim();
+  throw new MedicError('MEDIC_CONFIG_UNREADABLE', `${path}  the file is larger than ${MAX_ADDITIONS_BYTES / 1024} KiB`);
 }

@@ -317,11 +317,11 @@ export const ERRORS = {
   },
   MEDIC_MODEL_KEY_MISSING: {
     what: 'A model was requested, but no API key is set.',
-    next: 'Set ANTHROPIC_API_KEY, or use `--reasoner rules`.',
+    next: 'Set ANTHROPIC_API_KEY or `claude.platform` in medic.yaml, or use `--reasoner rules`.',
   },
   MEDIC_MODEL_UNKNOWN: {
     what: 'No price is configured for this model, so the budget cannot be enforced for its calls.',
-    next: "Add the model's price to agents/models.yaml, or use a model listed there.",
+    next: "Add the model's price to the file that `claude.modelsFile` in medic.yaml names, or use a listed model.",
   },
   MEDIC_KNOWLEDGE_UNKNOWN: {
     what: 'No runbook or post-mortem has this name.',

@@ -1,4 +1,4 @@
-import type { ReasonerResult } from '../domain/diagnosis/next-step.js';
+import { MAX_REASONER_ATTEMPTS, type ReasonerResult } from '../domain/diagnosis/next-step.js';
 import type { ReasonerInput } from '../domain/diagnosis/reasoner-input.js';
 import { sumModelUsage } from './claude/usage.js';
 import { BudgetRefusal, ModelFailure } from './model-failure.js';
@@ -86,7 +86,9 @@ async function tryModel(deps: ChainDeps, model: Reasoner, { digest, tools }: Rea
     if (error instanceof BudgetRefusal) return { kind: 'unpaid', why: error.message };
     if (!(error instanceof ModelFailure)) throw error;
     attempt.failures.push({ model: model.name, kind: error.kind, words: error.message });
-    const why = getSkipReason(deps, model, attempt);
+    // Temporal does not retry the last attempt, so the next model or the rules must take over in it.
+    const triesEach = attempt.number >= MAX_REASONER_ATTEMPTS ? 1 : deps.triesEach;
+    const why = getSkipReason({ ...deps, triesEach }, model, attempt);
     if (!why) throw error;
     if (error.kind === 'retry')
       deps.resting.set(model.name, { untilMs: deps.now() + COOLDOWN_MS, words: error.message });

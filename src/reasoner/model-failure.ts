@@ -26,6 +26,16 @@ export class StaleThinking extends ModelFailure {
   }
 }
 
+/** The API rejected the request as invalid. `reason` is the API's own explanation. */
+export class RejectedRequest extends ModelFailure {
+  constructor(
+    message: string,
+    readonly reason: string,
+  ) {
+    super('final', message);
+  }
+}
+
 /** The budget does not allow this call, so no request was sent. The message names the ceiling. */
 export class BudgetRefusal extends Error {
   override readonly name = 'BudgetRefusal';

@@ -20,6 +20,8 @@ export type ScriptedResponse =
       readonly message?: string;
       readonly headers?: Readonly<Record<string, string>>;
     }
+  /** Sends exactly this body. */
+  | { readonly kind: 'raw'; readonly status?: number; readonly contentType: string; readonly body: string }
   /** Accepts the request and never responds. */
   | { readonly kind: 'hangs' }
   /** Starts to respond, then drops the connection. */
@@ -92,6 +94,10 @@ interface ResponseContext {
 function sendResponse(scriptedResponse: ScriptedResponse, { asked, response, number }: ResponseContext): void {
   const requestId = `req_${String(number).padStart(4, '0')}`;
   switch (scriptedResponse.kind) {
+    case 'raw':
+      response.writeHead(scriptedResponse.status ?? 200, { 'content-type': scriptedResponse.contentType });
+      response.end(scriptedResponse.body);
+      return;
     case 'hangs':
       return;
     case 'cuts':
@@ -192,7 +198,7 @@ function toStreamEvents(block: ReturnType<typeof buildMessage>['content'][number
   }
 }
 
-async function readRequestBody(request: IncomingMessage): Promise<string> {
+export async function readRequestBody(request: IncomingMessage): Promise<string> {
   const chunks: Buffer[] = [];
   for await (const chunk of request) chunks.push(chunk as Buffer);
   return Buffer.concat(chunks).toString('utf8');
@@ -213,3 +219,12 @@ function getBlockText(block: ContentBlockParam): string {
 /** Builds a tool call for the scripted model. */
 export const buildToolCall = (name: string, input: unknown): ScriptedBlock => ({ type: 'tool_use', name, input });
 export const respondWith = (...content: readonly ScriptedBlock[]): ScriptedResponse => ({ kind: 'says', content });
+
+/** Builds a streamed response that consists of exactly these events. */
+export const streamEvents = (
+  ...events: readonly ({ readonly type: string } & Record<string, unknown>)[]
+): ScriptedResponse => ({
+  kind: 'raw',
+  contentType: 'text/event-stream',
+  body: events.map((event) => `event: ${event.type}\ndata: ${JSON.stringify(event)}\n\n`).join(''),
+});

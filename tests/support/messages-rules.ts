@@ -64,6 +64,8 @@ const CLAUDE_4_5_RULES = {
 
 /** Rules by model name. A name that is a substring of another must come after it. */
 const RULES: Readonly<Record<string, ModelRules>> = {
+  'claude-opus-5-6': THINKING_ALWAYS_ON,
+  'claude-sonnet-5-6': THINKING_ALWAYS_ON,
   'claude-fable-5-2': THINKING_ALWAYS_ON,
   'claude-fable-5-1': THINKING_ALWAYS_ON,
   'claude-opus-5-5': THINKING_ALWAYS_ON,
@@ -91,6 +93,9 @@ const getModelRules = (model: string): ModelRules =>
 export function getRequestError(modelRequest: ReceivedModelRequest): string | null {
   const rules = getModelRules(modelRequest.model);
   const refusals = [
+    ...(/\\ud[89a-f]/.test(JSON.stringify(modelRequest.messages))
+      ? ['The request body is not valid JSON: no low surrogate in string']
+      : []),
     ...validateSettings(modelRequest, rules),
     ...validateToolSchemas(modelRequest),
     ...validateMessages(modelRequest, rules),
@@ -183,7 +188,7 @@ function validateMessage(message: MessageParam, next: MessageParam | undefined):
   const last = blocks.at(-1)?.type;
   return [
     ...(blocks.length === 0 ? ['all messages must have non-empty content'] : []),
-    ...(blocks.some((block) => block.type === 'text' && block.text === '')
+    ...(blocks.some((block) => block.type === 'text' && block.text.trim() === '')
       ? ['text content blocks must be non-empty']
       : []),
     ...(unanswered.length > 0

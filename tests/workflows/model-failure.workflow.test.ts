@@ -1,4 +1,3 @@
-import Anthropic from '@anthropic-ai/sdk';
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { createReasoningActivities } from '../../activities/reasoning.js';
 import type { SubjectContext } from '../../activities/subject-context.js';
@@ -8,7 +7,7 @@ import { createClaudeReasoner } from '../../src/reasoner/claude/claude.js';
 import { createSettler } from '../../src/reasoner/claude/settling.js';
 import type { Reasoner } from '../../src/reasoner/reasoner.js';
 import { MESSAGES, QUERIES, type TicketStatus } from '../../workflows/contract.js';
-import { createMemoryStore, createMockBudget, PRICES, prompt } from '../src/reasoner/claude/fixtures.js';
+import { connectToMock, createMemoryStore, createMockBudget, PRICES, prompt } from '../src/reasoner/claude/fixtures.js';
 import {
   buildToolCall,
   type MessagesApi,
@@ -51,7 +50,7 @@ async function withModelTicket(
   const evidence = createMemoryStore();
   const model = (name: string) =>
     createClaudeReasoner({
-      client: new Anthropic({ apiKey: 'k', baseURL: server.origin, maxRetries: 0, timeout: 30_000 }),
+      ...connectToMock(server),
       model: name,
       maxTokens: 1000,
       effort: null,

@@ -8,10 +8,8 @@ type Reasoner = WorkerSettings['reasoner'];
 export const reasonerOption = () =>
   new Option(
     '--reasoner <name>',
-    'What diagnoses tickets: rules, claude, claude:MODEL, or recorded:TICKET from the archive',
-  )
-    .argParser(parseReasoner)
-    .default(defaultReasoner(process.env), 'claude if ANTHROPIC_API_KEY is set, otherwise rules');
+    'What diagnoses tickets: rules, claude, claude:MODEL, or recorded:TICKET from the archive (default: claude if a platform or ANTHROPIC_API_KEY is set, otherwise rules)',
+  ).argParser(parseReasoner);
 
 /**
  * Creates `--reasoner` for `medic whatif`. It has no default and rejects `recorded:`, because that command uses the
@@ -30,10 +28,6 @@ function parseWhatIfReasoner(text: string): Reasoner {
     'Expected `rules`, `claude` or `claude:MODEL`. To use the recorded answers, omit this option.',
   );
 }
-
-/** Returns the default reasoner: a model if an API key is set, and otherwise the rules. */
-const defaultReasoner = (env: NodeJS.ProcessEnv): Reasoner =>
-  env.ANTHROPIC_API_KEY ? { kind: 'claude' } : { kind: 'rules' };
 
 function parseReasoner(text: string): Reasoner {
   if (text === 'rules' || text === 'claude') return { kind: text };

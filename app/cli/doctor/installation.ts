@@ -2,15 +2,14 @@ import { existsSync } from 'node:fs';
 import { statfs } from 'node:fs/promises';
 import { connect } from 'node:net';
 import { dirname, resolve } from 'node:path';
-import { loadModels } from '../../../src/config/models.js';
 import type { HttpTarget } from '../../../src/config/notify.js';
-import { loadPrompt } from '../../../src/config/prompt.js';
 import { readSecret, type SecretSource } from '../../../src/config/secret-source.js';
-import { type Finding, fix, formatFindingError, ok, runDoctorCheck, unreachable } from '../../../src/domain/finding.js';
+import { type Finding, fix, formatFindingError, ok, unreachable } from '../../../src/domain/finding.js';
 import type { Env } from '../../../src/util/env.js';
 import { readTemporalEndpoint } from '../../client/temporal-env.js';
 import type { MedicConfig } from '../../config/medic.js';
 import { isTemporalResponding } from '../../instance/process/dev-server.js';
+import { claudeFindings } from './claude.js';
 import { type CheckScope, checkSecret } from './secrets.js';
 import { slackFindings } from './slack.js';
 
@@ -34,17 +33,7 @@ export async function installationFindings({
 }): Promise<Finding[]> {
   return [
     await evidenceFinding(home),
-    await runDoctorCheck('models', async () => `${(await loadModels(files.modelsFile)).use} from agents/models.yaml`),
-    await runDoctorCheck('prompt', async () => {
-      await loadPrompt(files.systemPromptFile);
-      return 'agents/prompts/system.md';
-    }),
-    ok(
-      'model key',
-      env.ANTHROPIC_API_KEY
-        ? 'ANTHROPIC_API_KEY is set'
-        : 'ANTHROPIC_API_KEY is not set, so Medic diagnoses with its built-in rules',
-    ),
+    ...(await claudeFindings(config.claude ?? {}, { files, env, reach })),
     ...(reach === 'files' ? [] : await temporalFindings(env)),
     ...(await Promise.all(
       config.notify.flatMap((target) => (target.type === 'slack-app' ? [] : targetFinding(target, env, reach))),

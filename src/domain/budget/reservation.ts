@@ -52,7 +52,7 @@ export interface BudgetPort {
 const ID = /^[\w.-]{1,64}$/;
 const TICKET = /^(?=.{1,40}$)[a-z][a-z0-9-]*\/[1-9][0-9]*$/;
 export const AGENT_NAME = /^(?=.{1,40}$)[a-z][a-z0-9-]*$/;
-const MODEL = /^[\w.:@/-]{1,100}$/;
+export const MODEL_NAME = /^[\w.:@/-]{1,100}$/;
 /** Maximum amount. Anything above a million dollars is a caller error. */
 const MAX_MICROS = 1e12;
 
@@ -64,7 +64,7 @@ export function validateReservation(given: unknown): string | null {
   if (!matches(given.id, ID)) return '`id` must be 1 to 64 letters, digits, `.`, `_` or `-`';
   if (!matches(given.ticket, TICKET)) return '`ticket` must be a ticket id of at most 40 characters';
   if (!matches(given.agent, AGENT_NAME)) return '`agent` must be an agent name of at most 40 characters';
-  if (!matches(given.model, MODEL)) return '`model` must be a model name of at most 100 characters';
+  if (!matches(given.model, MODEL_NAME)) return '`model` must be a model name of at most 100 characters';
   return isMoney(given.micros) ? null : '`micros` must be a non-negative integer, in millionths of a dollar';
 }
 

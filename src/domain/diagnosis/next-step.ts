@@ -88,6 +88,9 @@ export interface TokenCounts {
   readonly cacheWrite: number;
 }
 
+/** Maximum number of attempts at one turn, for all models together. */
+export const MAX_REASONER_ATTEMPTS = 6;
+
 /** Maximum length of one wait. A longer wait needs a person's decision. */
 export const MAX_WAIT_MS = 10 * 60_000;
 

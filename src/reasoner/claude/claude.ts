@@ -1,6 +1,4 @@
-import type Anthropic from '@anthropic-ai/sdk';
 import type { MessageParam } from '@anthropic-ai/sdk/resources/messages';
-import type { BudgetPort, Settlement } from '../../domain/budget/reservation.js';
 import type { ReasonerResult } from '../../domain/diagnosis/next-step.js';
 import type { PastProposal, ReasonerInput } from '../../domain/diagnosis/reasoner-input.js';
 import type { EvidenceStore } from '../../evidence/store.js';
@@ -9,10 +7,8 @@ import type { Reasoner, ReasonerTools } from '../reasoner.js';
 import { fitConversationContext } from './context.js';
 import { type ExchangeResult, runExchange } from './exchange.js';
 import { getEvidenceNumber } from './input-text.js';
-import { makePaidCall } from './paid-call.js';
-import type { PriceTable } from './prices.js';
+import { callModel, type ModelCallDeps } from './model-call.js';
 import type { Prompt } from './prompt.js';
-import { buildModelRequest, type RequestSettings } from './request.js';
 import { resolveConversationPrompt } from './stored-prompt.js';
 import {
   EMPTY_TRANSCRIPT,
@@ -25,13 +21,8 @@ import {
 import { sumModelUsage } from './usage.js';
 import { widenExcerpts } from './widen-excerpts.js';
 
-export interface ClaudeDeps extends RequestSettings {
-  /** The API client, created with `maxRetries: 0` and the per-call timeout. */
-  readonly client: Anthropic;
+export interface ClaudeDeps extends ModelCallDeps {
   readonly contextTokens: number;
-  readonly callTimeoutMs: number;
-  readonly stream: boolean;
-  readonly prices: PriceTable;
   /** The current prompt. */
   readonly prompt: Prompt;
   /**
@@ -40,14 +31,10 @@ export interface ClaudeDeps extends RequestSettings {
    */
   readonly promptFrom: 'conversation' | 'today';
   readonly evidence: EvidenceStore;
-  readonly reserve: BudgetPort['reserve'];
-  /** Reports the final cost of a call to the budget. Never throws. See `createSettler`. */
-  readonly settle: (settlement: Settlement) => Promise<void>;
   /**
    * Masks secrets in text that people and reports added to the reasoner input. Evidence is masked when it is collected.
    */
   readonly redact: (text: string) => string;
-  readonly now: () => number;
 }
 
 /**
@@ -72,7 +59,8 @@ async function reason(deps: ClaudeDeps, reasonerInput: ReasonerInput, tools: Rea
     reserveTokens: EVIDENCE_READ_TOKENS + Math.min(deps.maxTokens, deps.contextTokens / 4),
   });
   await deps.evidence.put(prompt.text);
-  const { decided, turns, isForgetful } = await decide(deps, { digest: reasonerInput, tools, prompt, ...context });
+  const notes = new Set<string>();
+  const { decided, turns } = await decide(deps, { digest: reasonerInput, tools, prompt, notes, ...context });
   const grown: Transcript = {
     prompt: { sha256: prompt.sha256, version: prompt.version },
     turns: [...turns, { turn: reasonerInput.turn, ended: decided.step.kind, messages: decided.messages }],
@@ -95,7 +83,7 @@ async function reason(deps: ClaudeDeps, reasonerInput: ReasonerInput, tools: Rea
         ? ['the earlier conversation could not be loaded: the model restarts from the ticket summary']
         : []),
       ...(context.note === null ? [] : [context.note]),
-      ...(isForgetful ? ['the API rejected earlier thinking blocks: the model continues without them'] : []),
+      ...notes,
     ],
     transcript: await storeTranscript(deps.evidence, grown),
   };
@@ -121,27 +109,31 @@ interface Turn {
   readonly prompt: Prompt;
   readonly turns: readonly TranscriptTurn[];
   readonly opening: MessageParam;
+  /** Collects the turn's remarks for the timeline. */
+  readonly notes: Set<string>;
 }
 
 interface TurnResult {
   readonly decided: ExchangeResult;
   /** The earlier turns, as they were sent. */
   readonly turns: readonly TranscriptTurn[];
-  /** True if the earlier turns had to be sent without their thinking blocks. */
-  readonly isForgetful: boolean;
 }
 
 async function decide(deps: ClaudeDeps, turn: Turn): Promise<TurnResult> {
   try {
-    return { decided: await runTurnExchange(deps, turn), turns: turn.turns, isForgetful: false };
+    return { decided: await runTurnExchange(deps, turn), turns: turn.turns };
   } catch (error) {
     if (!(error instanceof StaleThinking)) throw error;
+    turn.notes.add('the API rejected earlier thinking blocks: the model continues without them');
     const turns = withoutThinking(turn.turns);
-    return { decided: await runTurnExchange(deps, { ...turn, turns }), turns, isForgetful: true };
+    return { decided: await runTurnExchange(deps, { ...turn, turns }), turns };
   }
 }
 
-function runTurnExchange(deps: ClaudeDeps, { digest, tools, prompt, turns, opening }: Turn): Promise<ExchangeResult> {
+function runTurnExchange(
+  deps: ClaudeDeps,
+  { digest, tools, prompt, turns, opening, notes }: Turn,
+): Promise<ExchangeResult> {
   const { body, signal, attempt } = tools;
   const before = turns.flatMap(({ messages }) => messages);
   return runExchange({
@@ -149,16 +141,19 @@ function runTurnExchange(deps: ClaudeDeps, { digest, tools, prompt, turns, openi
     toolbox: prompt.toolbox,
     body,
     requestResponse: (messages, tokenMultiplier) =>
-      makePaidCall(deps, {
-        request: buildModelRequest(deps, { prompt, room: tokenMultiplier, messages: [...before, ...messages] }),
-        payer: {
+      callModel(deps, {
+        prompt,
+        room: tokenMultiplier,
+        messages: [...before, ...messages],
+        getPayer: () => ({
           id: `${attempt.run}.${digest.turn}.${attempt.number}.${attempt.calls.length + 1}`,
           ticket: digest.ticket,
           agent: digest.agent,
-        },
+        }),
         promptSha: prompt.sha256,
         signal,
         recordCall: (call) => attempt.calls.push(call),
+        addNote: (note) => notes.add(note),
       }),
   });
 }

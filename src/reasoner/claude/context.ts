@@ -2,6 +2,7 @@ import type { ContentBlockParam, MessageParam } from '@anthropic-ai/sdk/resource
 import type { ReasonerInput } from '../../domain/diagnosis/reasoner-input.js';
 import { ModelFailure } from '../model-failure.js';
 import { DETAIL_LEVELS, type DetailLevel, renderReasonerInput } from './input-text.js';
+import { BYTES_PER_TOKEN } from './token-counts.js';
 import type { Transcript, TranscriptTurn } from './transcript.js';
 
 export interface Context {
@@ -20,12 +21,6 @@ export interface ContextBounds {
   /** Tokens reserved for what the model reads and writes during the turn. */
   readonly reserveTokens: number;
 }
-
-/**
- * English and JSON average three to four bytes per token. This estimate is used only for context size. Budget
- * reservations use a true upper bound.
- */
-const BYTES_PER_TOKEN = 3;
 
 /**
  * Share of the available context that the first message of a restarted conversation may use. The rest is left for later
@@ -68,7 +63,7 @@ function restartConversation(
   }
   throw new ModelFailure(
     'final',
-    `the hypotheses and cited evidence alone exceed the context limit of ${contextTokens} tokens (contextTokens in agents/models.yaml)`,
+    `the hypotheses and cited evidence alone exceed the context limit of ${contextTokens} tokens (contextTokens in the models file)`,
   );
 }
 

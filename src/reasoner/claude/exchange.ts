@@ -100,7 +100,7 @@ const NO_MORE_READS = `You have used all ${MAX_READS} evidence reads for this tu
 
 const TRUNCATED_ESCALATION: NextStep = {
   kind: 'escalate',
-  why: `the model's response was cut off ${MAX_CONTINUATIONS + 1} times: raise \`maxTokens\` in agents/models.yaml`,
+  why: `the model's response was cut off ${MAX_CONTINUATIONS + 1} times: raise \`maxTokens\` in the models file`,
 };
 
 function buildEscalation(reading: Exclude<ParsedResponse, { kind: 'decided' | 'cut' }>): NextStep {
@@ -115,10 +115,11 @@ function buildEscalation(reading: Exclude<ParsedResponse, { kind: 'decided' | 'c
 }
 
 /**
- * Returns a response's content unchanged, including thinking, for sending back. Appends a placeholder if it is empty or
- * ends in thinking, which the API rejects.
+ * Returns a response's content, including thinking, for sending back. The API rejects blank text blocks, so they are
+ * dropped. It also rejects content that is empty or ends in thinking, which gets a placeholder.
  */
-function toAssistantContent({ content }: Message): ContentBlockParam[] {
+function toAssistantContent(message: Message): ContentBlockParam[] {
+  const content = message.content.filter((block) => block.type !== 'text' || /\S/.test(block.text ?? ''));
   const last = content.at(-1)?.type;
   const isOpen = last === undefined || last === 'thinking' || last === 'redacted_thinking';
   return [...(content as ContentBlockParam[]), ...(isOpen ? [EMPTY_RESPONSE_BLOCK] : [])];

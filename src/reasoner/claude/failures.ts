@@ -1,6 +1,10 @@
 import { APIConnectionError, APIConnectionTimeoutError, APIError, APIUserAbortError } from '@anthropic-ai/sdk';
 import type { Settlement } from '../../domain/budget/reservation.js';
-import { ModelFailure, StaleThinking } from '../model-failure.js';
+import { MedicError } from '../../domain/errors.js';
+import { toOneLine } from '../../domain/text/plain-text.js';
+import { redact } from '../../domain/text/redact.js';
+import { ModelFailure, RejectedRequest, StaleThinking } from '../model-failure.js';
+import { getRequestId, NotAMessage } from './send.js';
 
 /** The consequences of a failed call: whether to retry, and how to settle its budget reservation. */
 export interface CallFailure {
@@ -8,34 +12,110 @@ export interface CallFailure {
   readonly owed: Exclude<Settlement['outcome'], { kind: 'used' }>;
 }
 
+export interface FailureContext {
+  readonly model: string;
+  /** The call's credentials, which are masked in the server's error message. */
+  readonly secrets: readonly string[];
+  readonly credentialsAdvice: string;
+}
+
 /** Statuses for an invalid or unauthorized request, which a retry would not fix. 402 is a billing problem. */
-const NON_RETRYABLE_STATUSES = [400, 401, 402, 403, 404, 413, 422];
+const NON_RETRYABLE_STATUSES = [400, 401, 402, 403, 404, 405, 413, 422];
+
+/** Statuses with which a gateway stops waiting for the model. The model may still finish the call and bill it. */
+const GATEWAY_TIMEOUT_STATUSES = [504, 524];
+
+/** The HTTP status that corresponds to an error inside a stream, for Anthropic's error types and Bedrock's. */
+const STREAM_ERROR_STATUSES: ReadonlyMap<string, number> = new Map([
+  ['invalid_request_error', 400],
+  ['validationException', 400],
+  ['authentication_error', 401],
+  ['billing_error', 402],
+  ['permission_error', 403],
+  ['not_found_error', 404],
+  ['request_too_large', 413],
+  ['rate_limit_error', 429],
+  ['throttlingException', 429],
+  ['api_error', 500],
+  ['internalServerException', 500],
+  ['serviceUnavailableException', 503],
+  ['overloaded_error', 529],
+]);
+
+const MAX_REASON_CHARS = 500;
 
 /**
- * Classifies an SDK error. A non-2xx status costs nothing. A timeout, an interrupted response or an abort may have been
- * billed.
+ * Classifies an SDK error. A call that the server rejected costs nothing. A timeout, an interrupted response or an
+ * abort may have been billed.
  */
-export function classifyCallFailure(error: unknown, model: string): CallFailure {
+export function classifyCallFailure(error: unknown, context: FailureContext): CallFailure {
+  const { model } = context;
   if (error instanceof APIUserAbortError) return createUnknownCostFailure('the request was aborted', model);
   if (error instanceof APIConnectionTimeoutError) return createUnknownCostFailure('the request timed out', model);
   if (error instanceof APIConnectionError) return classifyConnectionError(error, model);
-  if (error instanceof APIError && typeof error.status === 'number')
-    return classifyApiError(error, error.status, model);
+  if (error instanceof APIError) return classifyApiError(error as APIError, context);
+  if (error instanceof NotAMessage) {
+    const why = 'the response is not in the format of the Messages API';
+    return { failure: new ModelFailure('final', `${model}: ${why}`), owed: { kind: 'unknown', why } };
+  }
   return createUnknownCostFailure(
-    `the response was interrupted: ${error instanceof Error ? error.message : String(error)}`,
+    `the response was interrupted: ${cleanReason(getMessage(error), context.secrets)}`,
     model,
   );
 }
 
-function classifyApiError(error: APIError, status: number, model: string): CallFailure {
-  const errorText = `${model}: HTTP ${status}: ${error.apiMessage ?? error.type ?? 'no reason given'}${formatRequestId(error)}`;
-  return { failure: toModelFailure(error, status, errorText), owed: { kind: 'released', why: `HTTP ${status}` } };
+/** Describes a failure to obtain credentials. A missing secret is final, but a cloud's lookup may succeed next time. */
+export function toCredentialsFailure(error: unknown, model: string): ModelFailure {
+  if (error instanceof MedicError) return new ModelFailure('final', `${model}: a secret is missing: ${error.message}`);
+  return new ModelFailure('retry', `${model}: no credentials were obtained: ${cleanReason(getMessage(error), [])}`);
 }
 
-function toModelFailure(error: APIError, status: number, errorText: string): ModelFailure {
-  if (!NON_RETRYABLE_STATUSES.includes(status)) return new ModelFailure('retry', errorText, getRetryAfterMs(error));
-  if (status === 400 && STALE_THINKING_ERROR.test(errorText)) return new StaleThinking(errorText);
-  return new ModelFailure('final', `${errorText}. ${ADVICE[status] ?? ''}`.trim());
+const getMessage = (error: unknown): string => (error instanceof Error ? error.message : String(error));
+
+const cleanReason = (text: string, known: readonly string[]): string =>
+  toOneLine(redact(text.slice(0, 20 * MAX_REASON_CHARS), { known }).text, MAX_REASON_CHARS);
+
+function classifyApiError(error: APIError, context: FailureContext): CallFailure {
+  const status = error.status ?? STREAM_ERROR_STATUSES.get(error.type ?? '');
+  const why = error.status === undefined ? 'error in the stream' : `HTTP ${error.status}`;
+  const reason = cleanReason(getReason(error), context.secrets);
+  const requestId = getRequestId(error.headers);
+  const errorText = `${context.model}: ${why}: ${reason}${requestId ? ` (request ${requestId})` : ''}`;
+  const mayBeBilled = status === undefined || GATEWAY_TIMEOUT_STATUSES.includes(status);
+  return {
+    failure: toModelFailure(error, { status, reason, errorText }, context),
+    owed: { kind: mayBeBilled ? 'unknown' : 'released', why },
+  };
+}
+
+interface ErrorBody {
+  readonly message?: unknown;
+  readonly error?: { readonly message?: unknown };
+}
+
+/** Finds the explanation in an error. Bedrock puts it at the top level, and Vertex AI may wrap the body in a list. */
+function getReason(error: APIError): string {
+  const [body] = [error.error].flat() as (ErrorBody | undefined)[];
+  const reason = body?.error?.message ?? body?.message ?? error.type;
+  return typeof reason === 'string' ? reason : error.message.replace(/^\d+ /, '');
+}
+
+function toModelFailure(
+  error: APIError,
+  {
+    status,
+    reason,
+    errorText,
+  }: { readonly status: number | undefined; readonly reason: string; readonly errorText: string },
+  { credentialsAdvice }: FailureContext,
+): ModelFailure {
+  if (error.errorCode === 'enforced_spend_limit_reached')
+    return new ModelFailure('final', `${errorText}. Raise the API account's spending limit.`);
+  if (status === undefined || !NON_RETRYABLE_STATUSES.includes(status))
+    return new ModelFailure('retry', errorText, getRetryAfterMs(error));
+  if (status === 400 && STALE_THINKING_ERROR.test(reason)) return new StaleThinking(errorText);
+  if (status === 400 || status === 422) return new RejectedRequest(`${errorText}.`, reason);
+  return new ModelFailure('final', `${errorText}. ${ADVICE[status] ?? credentialsAdvice}`);
 }
 
 /**
@@ -46,11 +126,10 @@ const STALE_THINKING_ERROR =
   /bound to a different conversation|Invalid `signature`|blocks in the latest assistant message cannot be/;
 
 const ADVICE: Readonly<Record<number, string>> = {
-  401: 'Check ANTHROPIC_API_KEY.',
   402: "Check the API account's billing.",
-  403: 'This API key does not have access to the model.',
-  404: 'Check the `use` setting in agents/models.yaml, and the ANTHROPIC_BASE_URL environment variable.',
-  413: 'Lower `contextTokens` in agents/models.yaml.',
+  404: "Check the model's name, and the platform's URL and region.",
+  405: "Check the platform's URL.",
+  413: 'Lower `contextTokens` in the models file.',
 };
 
 /**
@@ -78,8 +157,6 @@ const createUnknownCostFailure = (errorText: string, model: string): CallFailure
   failure: new ModelFailure('retry', `${model}: ${errorText}`),
   owed: { kind: 'unknown', why: errorText },
 });
-
-const formatRequestId = ({ requestID }: APIError): string => (requestID ? ` (request ${requestID})` : '');
 
 /**
  * Maximum retry delay. A longer wait is not worthwhile, because the ticket can fall back to another model or to the

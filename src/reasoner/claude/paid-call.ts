@@ -1,16 +1,25 @@
-import type Anthropic from '@anthropic-ai/sdk';
-import { APIConnectionTimeoutError } from '@anthropic-ai/sdk';
 import type { Message, MessageCreateParamsNonStreaming } from '@anthropic-ai/sdk/resources/messages';
+import pTimeout from 'p-timeout';
 import { MICROS_PER_USD } from '../../domain/budget/money.js';
 import type { BudgetPort, Reservation, Settlement } from '../../domain/budget/reservation.js';
-import type { ModelCall, TokenCounts } from '../../domain/diagnosis/next-step.js';
+import type { ModelCall } from '../../domain/diagnosis/next-step.js';
 import { MedicError } from '../../domain/errors.js';
 import { BudgetRefusal, ModelFailure } from '../model-failure.js';
-import { classifyCallFailure } from './failures.js';
-import { computeCostMicros, estimateWorstCaseMicros, getPriceAt, type PriceTable } from './prices.js';
+import { classifyCallFailure, type FailureContext, toCredentialsFailure } from './failures.js';
+import type { ModelConnection, ModelPlatform } from './platforms/platform.js';
+import {
+  computeCostMicros,
+  estimateWorstCaseMicros,
+  getPriceAt,
+  type Price,
+  type PriceTable,
+  scalePrice,
+} from './prices.js';
+import { type SendResult, sendRequest } from './send.js';
+import { boundStreamTokens, estimateTokens, getReportedTokens, NO_TOKENS } from './token-counts.js';
 
 export interface PaidCallDeps {
-  readonly client: Anthropic;
+  readonly platform: ModelPlatform;
   readonly reserve: BudgetPort['reserve'];
   /** Reports the final cost of a call to the budget. Never throws. See `createSettler`. */
   readonly settle: (settlement: Settlement) => Promise<void>;
@@ -22,6 +31,7 @@ export interface PaidCallDeps {
 }
 
 export interface PaidCall {
+  /** The request, which names the model as the models file does. */
   readonly request: MessageCreateParamsNonStreaming;
   /**
    * Identifies the call, and the ticket and agent that it is charged to. These are the budget reservation's fields,
@@ -32,60 +42,125 @@ export interface PaidCall {
   readonly signal: AbortSignal | undefined;
   /** Receives the record of the call, even if it failed. */
   readonly recordCall: (call: ModelCall) => void;
+  /** Receives a remark for the ticket's timeline. */
+  readonly addNote: (note: string) => void;
 }
-
-const NO_TOKENS: TokenCounts = { input: 0, output: 0, cacheRead: 0, cacheWrite: 0 };
 
 /**
  * Makes one Messages API call, reserving its worst-case cost beforehand and settling its actual cost afterwards.
  * Nothing is sent without a reservation, and every reservation is settled. A rejected call releases its reservation. A
- * call whose response was lost is charged in full.
+ * call whose response was lost, or has no token counts, is charged in full.
  *
  * @throws BudgetRefusal if a ceiling forbids the call.
  * @throws ModelFailure if there is no usable response.
  */
 export async function makePaidCall(deps: PaidCallDeps, call: PaidCall): Promise<Message> {
-  const { request, payer } = call;
+  const { platform } = deps;
+  const { model } = call.request;
   const began = deps.now();
-  const price = getPriceAt(deps.prices, request.model, began);
-  if (!price)
-    throw new ModelFailure('final', `agents/models.yaml has no price for ${request.model} that is valid today`);
+  const listPrice = getPriceAt(deps.prices, model, began);
+  if (!listPrice) throw new ModelFailure('final', `the models file has no price for ${model} that is valid today`);
+  const request = { ...call.request, model: platform.getModelId(model) };
+  const price = scalePrice(listPrice, platform.getPriceFactor(request.model));
   const requestBytes = Buffer.byteLength(JSON.stringify(request));
   const micros = estimateWorstCaseMicros({ requestBytes, maxTokens: request.max_tokens }, price);
-  const answer = await deps.reserve({ ...payer, model: request.model, micros }).catch(nullIfBudgetUnreachable);
+  const connection = await connect(deps, model);
+  await reserveOrThrow(deps, { ...call.payer, model, micros });
+
+  const sent = await sendRequest(connection, request, {
+    stream: deps.stream,
+    timeoutMs: deps.callTimeoutMs,
+    signal: call.signal,
+  });
+  const context = {
+    model,
+    price,
+    requestBytes,
+    maxTokens: request.max_tokens,
+    secrets: connection.secrets,
+    credentialsAdvice: platform.credentialsAdvice,
+  };
+  const { result, outcome, ...record } =
+    sent.kind === 'received' ? assessResponse(sent, context) : assessFailure(sent, context);
+  await deps.settle({ id: call.payer.id, outcome });
+  call.recordCall({
+    model,
+    pricesOf: price.from,
+    promptSha: call.promptSha,
+    durationMs: deps.now() - began,
+    usd: getChargedMicros(outcome, micros) / MICROS_PER_USD,
+    ...record,
+  });
+  if (result instanceof ModelFailure) throw result;
+  if (outcome.kind === 'unknown')
+    call.addNote(
+      `${model} reported no token usage: its calls are charged at worst-case cost, and tokens are estimated`,
+    );
+  return result;
+}
+
+/** A cloud's credential lookup can hang, for example on a metadata address that drops packets. */
+const CREDENTIALS_TIMEOUT_MS = 30_000;
+
+/** Obtains credentials before anything is reserved, so that a failed lookup costs nothing. */
+async function connect({ platform, callTimeoutMs }: PaidCallDeps, model: string): Promise<ModelConnection> {
+  try {
+    return await pTimeout(platform.connect(callTimeoutMs), { milliseconds: CREDENTIALS_TIMEOUT_MS });
+  } catch (error) {
+    throw toCredentialsFailure(error, model);
+  }
+}
+
+async function reserveOrThrow(deps: PaidCallDeps, reservation: Reservation): Promise<void> {
+  const answer = await deps.reserve(reservation).catch(nullIfBudgetUnreachable);
   if (answer === null) {
     // The budget did not respond, but may still have granted the reservation. Release it, since no request was sent to
     // the model.
-    await deps.settle({ id: payer.id, outcome: { kind: 'released', why: 'the budget workflow did not respond' } });
+    await deps.settle({
+      id: reservation.id,
+      outcome: { kind: 'released', why: 'the budget workflow did not respond' },
+    });
     throw new BudgetRefusal('spending is blocked: the budget workflow is not responding');
   }
   if (!answer.granted) throw new BudgetRefusal(answer.reason);
+}
 
-  const over = async (outcome: Settlement['outcome'], part: Pick<ModelCall, 'requestId' | 'tokens' | 'stop'>) => {
-    await deps.settle({ id: payer.id, outcome });
-    call.recordCall({
-      model: request.model,
-      pricesOf: price.from,
-      promptSha: call.promptSha,
-      durationMs: deps.now() - began,
-      usd: getChargedMicros(outcome, micros) / MICROS_PER_USD,
-      ...part,
-    });
+interface CallContext extends FailureContext {
+  readonly price: Price;
+  readonly requestBytes: number;
+  readonly maxTokens: number;
+}
+
+/** What a call produced, and what it is charged. */
+interface Assessment extends Pick<ModelCall, 'requestId' | 'tokens' | 'stop'> {
+  readonly result: Message | ModelFailure;
+  readonly outcome: Settlement['outcome'];
+}
+
+function assessResponse(
+  { message, requestId }: Extract<SendResult, { kind: 'received' }>,
+  { price, requestBytes }: CallContext,
+): Assessment {
+  const tokens = getReportedTokens(message);
+  return {
+    result: message,
+    outcome: tokens
+      ? { kind: 'used', micros: computeCostMicros(tokens, price) }
+      : { kind: 'unknown', why: 'the response has no token counts' },
+    tokens: tokens ?? estimateTokens(requestBytes, message),
+    requestId,
+    stop: message.stop_reason ?? null,
   };
-  const sent = await send(deps, call).then(
-    (message) => ({ message }),
-    (error: unknown) => ({ error }),
-  );
-  if ('error' in sent) {
-    const { failure, owed } = classifyCallFailure(sent.error, request.model);
-    await over(owed, { requestId: null, tokens: NO_TOKENS, stop: null });
-    throw failure;
-  }
-  const { message } = sent;
-  const tokens = getTokenCounts(message);
-  const part = { requestId: message._request_id ?? null, tokens, stop: message.stop_reason };
-  await over({ kind: 'used', micros: computeCostMicros(tokens, price) }, part);
-  return message;
+}
+
+function assessFailure({ error, events }: Extract<SendResult, { kind: 'failed' }>, context: CallContext): Assessment {
+  const { failure, owed } = classifyCallFailure(error, context);
+  const failed = { result: failure, requestId: null, stop: null, tokens: NO_TOKENS };
+  if (owed.kind === 'unknown' || events.length === 0) return { ...failed, outcome: owed };
+  // The server reported an error after it had started the response, so the tokens up to that point may be billed.
+  const tokens = boundStreamTokens(events, context.maxTokens);
+  if (!tokens) return { ...failed, outcome: { kind: 'unknown', why: owed.why } };
+  return { ...failed, tokens, outcome: { kind: 'used', micros: computeCostMicros(tokens, context.price) } };
 }
 
 /**
@@ -107,40 +182,4 @@ function getChargedMicros(outcome: Settlement['outcome'], reserved: number): num
     case 'unknown':
       return reserved;
   }
-}
-
-type MessageWithRequestId = Message & { readonly _request_id?: string | null };
-
-/**
- * Sends the request with a timeout on the whole response. The client's own timeout covers only the wait for the first
- * byte.
- */
-async function send(deps: PaidCallDeps, { request, signal }: PaidCall): Promise<MessageWithRequestId> {
-  const late = AbortSignal.timeout(deps.callTimeoutMs);
-  try {
-    return await requestMessage(deps, request, signal ? AbortSignal.any([signal, late]) : late);
-  } catch (error) {
-    throw late.aborted && !signal?.aborted ? new APIConnectionTimeoutError() : error;
-  }
-}
-
-/** Sends the request once. Retries are left to Temporal, so the client is created with `maxRetries: 0`. */
-async function requestMessage(
-  { client, stream }: PaidCallDeps,
-  request: MessageCreateParamsNonStreaming,
-  signal: AbortSignal,
-): Promise<MessageWithRequestId> {
-  if (!stream) return client.messages.create(request, { signal });
-  const running = client.messages.stream(request, { signal });
-  const message = await running.finalMessage();
-  return { ...message, _request_id: running.request_id ?? null };
-}
-
-function getTokenCounts({ usage }: Message): TokenCounts {
-  return {
-    input: usage.input_tokens,
-    output: usage.output_tokens,
-    cacheRead: usage.cache_read_input_tokens ?? 0,
-    cacheWrite: usage.cache_creation_input_tokens ?? 0,
-  };
 }

@@ -24,7 +24,18 @@ export type PriceTable = Readonly<Record<string, readonly Price[]>>;
 /** Returns the price in effect at a given time, or `null` for an unknown model or a time before its first price. */
 export function getPriceAt(table: PriceTable, model: string, atMs: number): Price | null {
   const day = new Date(atMs).toISOString().slice(0, 10);
-  return table[model]?.findLast(({ from }) => from <= day) ?? null;
+  return (Object.hasOwn(table, model) && table[model]?.findLast(({ from }) => from <= day)) || null;
+}
+
+/** Multiplies every rate of a price, for a platform that charges more or less than the list price. */
+export function scalePrice(price: Price, factor: number): Price {
+  const scale = ({ input, output, cacheWrite, cacheRead }: Rates): Rates => ({
+    input: input * factor,
+    output: output * factor,
+    cacheWrite: cacheWrite * factor,
+    cacheRead: cacheRead * factor,
+  });
+  return { ...price, ...scale(price), long: price.long && { ...price.long, ...scale(price.long) } };
 }
 
 /**

@@ -25,23 +25,26 @@ export interface Prompt {
 }
 
 /**
- * Builds the prompt from its most stable to its least stable part: tools, system text, subject description and the
- * agent's runbook.
+ * Builds the prompt from its most stable to its least stable part: tools, system text, subject description, the
+ * agent's runbook and the user's additions.
  */
 export function buildPrompt({
   system,
   agent,
   catalogue,
+  additions = '',
 }: {
   readonly system: PromptFile;
   readonly agent: Agent;
   readonly catalogue: Catalogue;
+  readonly additions?: string;
 }): Prompt {
   const toolbox = createToolbox(catalogue);
   const parts = [
     system.text,
     `# The monitored system\n\n${catalogue.context}\n\n${formatCatalogue(catalogue)}`,
     agent.runbook,
+    ...(additions ? [`# Instructions from the team that runs this system\n\n${additions}`] : []),
   ];
   const text = JSON.stringify({ tools: toolbox.definitions, system: parts }, null, 1);
   return {
@@ -49,10 +52,12 @@ export function buildPrompt({
     tools: toolbox.definitions,
     system: toSystemBlocks(parts),
     text,
-    sha256: createHash('sha256').update(text).digest('hex'),
-    version: `${system.name}@${system.version} ${agent.name}@${agent.version}`,
+    sha256: hashText(text),
+    version: `${system.name}@${system.version} ${agent.name}@${agent.version}${additions ? ` additions@${hashText(additions).slice(0, 8)}` : ''}`,
   };
 }
+
+const hashText = (text: string): string => createHash('sha256').update(text).digest('hex');
 
 /** Converts the system prompt to the API format, with a cache breakpoint at its end. */
 export const toSystemBlocks = (parts: readonly string[]): TextBlockParam[] =>

@@ -4,6 +4,7 @@ import type {
   MessageParam,
 } from '@anthropic-ai/sdk/resources/messages';
 import { type Effort, getModelCapabilities } from './model-capabilities.js';
+import type { OptionalFeature } from './optional-features.js';
 import type { Prompt } from './prompt.js';
 
 export interface RequestSettings {
@@ -21,24 +22,37 @@ export interface RequestInput {
   readonly messages: readonly MessageParam[];
   /** Multiplier for the usual token limit of a response. */
   readonly room: number;
+  /** The features to leave out. */
+  readonly without: readonly OptionalFeature[];
 }
 
-/** Builds a request with the parameters that the model accepts. */
+/** Builds a request with the parameters that the model and the platform accept. */
 export function buildModelRequest(
   { model, maxTokens, effort }: RequestSettings,
-  { prompt, messages, room }: RequestInput,
+  { prompt, messages, room, without }: RequestInput,
 ): MessageCreateParamsNonStreaming {
   const form = getModelCapabilities(model);
-  return {
+  const hasEffort = effort !== null && form.efforts.includes(effort) && !without.includes('effort');
+  const isCached = !without.includes('prompt caching');
+  return toWellFormed({
     model,
     max_tokens: Math.min(maxTokens * room, form.maxOutput),
-    tools: [...prompt.tools],
+    // A platform without strict tools rejects the field even if it is false.
+    tools: without.includes('strict tools') ? prompt.tools.map(({ strict: _, ...tool }) => tool) : [...prompt.tools],
     tool_choice: { type: form.toolChoice },
-    ...(effort !== null && form.efforts.includes(effort) ? { output_config: { effort } } : {}),
-    system: [...prompt.system],
-    messages: addCacheBreakpoint(messages),
-  };
+    ...(hasEffort ? { output_config: { effort } } : {}),
+    system: isCached ? [...prompt.system] : prompt.system.map(({ cache_control: _, ...block }) => block),
+    messages: isCached ? addCacheBreakpoint(messages) : [...messages],
+  });
 }
+
+/** Replaces unpaired surrogates, which the API rejects. Truncating text in the middle of an emoji leaves one. */
+const toWellFormed = (request: MessageCreateParamsNonStreaming): MessageCreateParamsNonStreaming =>
+  JSON.parse(
+    JSON.stringify(request, (_, value: unknown) =>
+      typeof value === 'string' ? value.replace(/\p{Surrogate}/gu, '\uFFFD') : value,
+    ),
+  ) as MessageCreateParamsNonStreaming;
 
 /**
  * Sets a cache breakpoint at the end of the conversation, so that the next call, even in the next turn, reads this

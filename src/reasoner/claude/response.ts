@@ -86,7 +86,7 @@ type ToolUse = Extract<ContentBlock, { type: 'tool_use' }>;
  * depend on it and are also requested again, except for hypothesis updates.
  */
 function handleTruncatedResponse({ usage }: Message, uses: readonly ToolUse[], toolbox: Toolbox): ParsedResponse {
-  const cutOffMessage = `Your response was cut off at ${usage.output_tokens} tokens.`;
+  const cutOffMessage = `Your response was cut off at ${usage?.output_tokens ? `${usage.output_tokens} tokens` : 'the token limit'}.`;
   if (uses.length === 0) {
     const goOn = `${cutOffMessage} Your reasoning so far is kept: continue from there, and end with exactly one next step.`;
     return { kind: 'cut', updates: [], results: [{ type: 'text', text: goOn }] };

@@ -6,7 +6,7 @@ import type { HypothesisUpdate } from '../../domain/diagnosis/hypothesis.js';
 import { MAX_CALLS_PER_QUERY, MAX_WAIT_MS, type NextStep } from '../../domain/diagnosis/next-step.js';
 import { type EvidenceId, parseTicketId, type TicketId } from '../../domain/ids.js';
 import type { Catalogue } from './catalogue.js';
-import { parseIgnoringCase } from './parse-ignoring-case.js';
+import { parseToolInput } from './parse-tool-input.js';
 import { buildProposalSchema } from './proposal-schema.js';
 import { buildCauseSchema, buildQuerySchema, Confidence, EvidenceIdText, Line, Text } from './tool-fields.js';
 
@@ -60,7 +60,7 @@ export function createToolbox(catalogue: Catalogue): Toolbox {
       const spec = specs.get(name);
       if (!spec)
         return { kind: 'wrong', words: `unknown tool ${name}; available tools: ${[...specs.keys()].join(', ')}` };
-      const parsed = parseIgnoringCase(spec.schema, spec.isLarge ? dropNulls(input) : input);
+      const parsed = parseToolInput(spec.schema, spec.isLarge ? dropNulls(input) : input);
       return parsed.success
         ? spec.toRequest(parsed.data as never)
         : { kind: 'wrong', words: `${name}: ${formatValidationErrors(parsed.error)}` };

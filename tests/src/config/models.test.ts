@@ -11,6 +11,7 @@ const models = (
   prices = '    - { from: 2026-01-01, input: 2, output: 10, cacheWrite: 2.5, cacheRead: 0.2 }\n',
 ) =>
   `version: 1\nuse: one\n${changes}triesEach: 2\nmaxTokens: 4096\ncontextTokens: 60000\ncallTimeout: 2m\nstream: true\nmodels:\n  one:\n${prices}`;
+const BUNDLED = join(packageRoot(), 'agents', 'models.yaml');
 const getModelsError = (text: string) => getLoadError('models.yaml', text, loadModels);
 
 describe('the models file', () => {
@@ -91,9 +92,40 @@ describe('the models file', () => {
     expect(lines[0]).toContain('must be sorted by `from`');
   });
 
+  it.each(['claude-sonnet-5-6', 'claude-opus-5-6'])('ships with a price for %s', async (model) => {
+    expect(getPriceAt((await loadModels(BUNDLED)).prices, model, Date.parse('2026-12-21'))).not.toBeNull();
+  });
+
   it('ships with a current price for the default and fallback models', async () => {
     const { use, fallback, prices } = await loadModels(join(packageRoot(), 'agents', 'models.yaml'));
     for (const model of [use, fallback ?? use]) expect(getPriceAt(prices, model, Date.now())).not.toBeNull();
+  });
+});
+
+describe("the user's models file", () => {
+  const price = '[{ from: 2026-01-01, input: 0, output: 0, cacheWrite: 0, cacheRead: 0 }]';
+  const load = (path: string) => loadModels(BUNDLED, path);
+
+  it('changes only the settings and prices that it names', () =>
+    withFile('own.yaml', `version: 1\nmaxTokens: 999\nmodels: { claude-opus-5: ${price} }\n`, async (path) => {
+      const bundled = await loadModels(BUNDLED);
+      expect(await load(path)).toEqual({
+        ...bundled,
+        maxTokens: 999,
+        prices: { ...bundled.prices, 'claude-opus-5': [expect.objectContaining({ input: 0 })] },
+      });
+    }));
+
+  it('has no fallback model if it chooses a model and names no fallback', () =>
+    withFile('own.yaml', `version: 1\nuse: local\nmodels: { local: ${price} }\n`, async (path) =>
+      expect(await load(path)).toMatchObject({ use: 'local', fallback: null }),
+    ));
+
+  it.each([
+    ['use: local', 'own.yaml:2:6  `use` must be listed in `models` with a price'],
+    [`models: { my model: ${price} }`, 'must be a name of at most 100'],
+  ])('is rejected with %s', async (line, expected) => {
+    expect((await getLoadError('own.yaml', `version: 1\n${line}\n`, load)).lines[0]).toContain(expected);
   });
 });
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import type { ReasonerResult } from '../../../src/domain/diagnosis/next-step.js';
+import { MAX_REASONER_ATTEMPTS, type ReasonerResult } from '../../../src/domain/diagnosis/next-step.js';
 import { type Cooldown, createReasonerChain } from '../../../src/reasoner/chain.js';
 import { BudgetRefusal, ModelFailure } from '../../../src/reasoner/model-failure.js';
 import type { Attempt, Reasoner } from '../../../src/reasoner/reasoner.js';
@@ -17,12 +17,13 @@ const buildResult = (reasoner: string): ReasonerResult => ({
 });
 
 interface ChainBehaviour {
+  readonly triesEach?: number;
   readonly first?: (attempt: Attempt) => ReasonerResult;
   readonly spare?: (attempt: Attempt) => ReasonerResult;
 }
 
 /** Builds a chain of two models followed by the rules. The test defines the behaviour of each model. */
-function setUpChain({ first, spare }: ChainBehaviour = {}) {
+function setUpChain({ first, spare, triesEach = 2 }: ChainBehaviour = {}) {
   const calledModels: string[] = [];
   const clock = { now: 0 };
   const resting = new Map<string, Cooldown>();
@@ -37,7 +38,7 @@ function setUpChain({ first, spare }: ChainBehaviour = {}) {
   const chain = createReasonerChain({
     models: [model('first', first), model('spare', spare)],
     rules,
-    triesEach: 2,
+    triesEach,
     resting,
     now: () => clock.now,
   });
@@ -65,6 +66,14 @@ describe('the chain of reasoners', () => {
     const { chain, asked } = setUpChain();
     expect((await retryUntilResult(chain)).thought).toEqual(buildResult('first'));
     expect(asked).toEqual(['first']);
+  });
+
+  it.each([3, 4, 5])("reaches the rules within Temporal's attempts when triesEach is %i", async (triesEach) => {
+    const { chain, asked } = setUpChain({ first: overloaded, spare: overloaded, triesEach });
+    const { thought, tries } = await retryUntilResult(chain);
+    expect(thought.reasoner).toBe('rules');
+    expect(tries).toBeLessThanOrEqual(MAX_REASONER_ATTEMPTS);
+    expect(asked).toContain('spare');
   });
 
   it('falls back to the next model after the allowed attempts, notes it, and skips the failed model during a cooldown', async () => {

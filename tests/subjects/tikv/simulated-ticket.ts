@@ -1,4 +1,3 @@
-import Anthropic from '@anthropic-ai/sdk';
 import { contentFiles } from '../../../app/config/content.js';
 import { currentPrompt } from '../../../app/worker/claude.js';
 import type { ExpectedOutcome } from '../../../chaos/protocol.js';
@@ -15,7 +14,7 @@ import { evidenceId, instant, ticketId } from '../../../src/domain/ids.js';
 import { describeEvidence } from '../../../src/evidence/describe.js';
 import { createClaudeReasoner } from '../../../src/reasoner/claude/claude.js';
 import { TIKV } from '../../../subjects/tikv/lab.js';
-import { createMemoryStore, createMockBudget, PRICES } from '../../src/reasoner/claude/fixtures.js';
+import { connectToMock, createMemoryStore, createMockBudget, PRICES } from '../../src/reasoner/claude/fixtures.js';
 import { firstAttempt } from '../../support/first-attempt.js';
 import type { FaultScenario } from './fault-scenarios.js';
 import { listViolations, simulateReply } from './recorded-ticket.js';
@@ -40,7 +39,7 @@ export async function simulateTicket(faultScenario: FaultScenario, origin: strin
   const store = createMemoryStore();
   const budget = createMockBudget();
   const claude = createClaudeReasoner({
-    client: new Anthropic({ apiKey: 'test-key', baseURL: origin, maxRetries: 0 }),
+    ...connectToMock({ origin }),
     model: 'claude-test',
     maxTokens: 16_000,
     contextTokens: 100_000,

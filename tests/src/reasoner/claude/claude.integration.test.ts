@@ -303,7 +303,7 @@ describe('a response truncated at the token limit', () => {
     const claude = createTestReasoner({ api: await serve(cut(buildQueryCall())) });
     expect((await runTurn(claude)).nextStep).toEqual({
       kind: 'escalate',
-      why: "the model's response was cut off 4 times: raise `maxTokens` in agents/models.yaml",
+      why: "the model's response was cut off 4 times: raise `maxTokens` in the models file",
     });
     expect(api?.requests.map(({ max_tokens }) => max_tokens)).toEqual([1000, 2000, 4000, 8000]);
   });

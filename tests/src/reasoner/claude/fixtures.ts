@@ -1,5 +1,4 @@
 import { createHash } from 'node:crypto';
-import Anthropic from '@anthropic-ai/sdk';
 import type { Agent } from '../../../../src/domain/agents/agent.js';
 import type { BudgetPort, Reservation, Settlement } from '../../../../src/domain/budget/reservation.js';
 import type { Evidence } from '../../../../src/domain/diagnosis/evidence.js';
@@ -11,6 +10,7 @@ import { evidenceId, hypothesisId, instant, ticketId } from '../../../../src/dom
 import type { EvidenceStore } from '../../../../src/evidence/store.js';
 import type { Catalogue } from '../../../../src/reasoner/claude/catalogue.js';
 import { type ClaudeDeps, createClaudeReasoner } from '../../../../src/reasoner/claude/claude.js';
+import { createAnthropicPlatform } from '../../../../src/reasoner/claude/platforms/messages-api.js';
 import { buildPrompt } from '../../../../src/reasoner/claude/prompt.js';
 import { createSettler } from '../../../../src/reasoner/claude/settling.js';
 import type { Attempt, Reasoner } from '../../../../src/reasoner/reasoner.js';
@@ -91,6 +91,17 @@ export function createMockBudget(refuses: (asked: Reservation) => string | null 
   return { port, reservations, settlements };
 }
 
+/** Returns the settings with which a reasoner calls a mock of the Anthropic API. */
+export const connectToMock = ({
+  origin,
+}: Pick<MessagesApi, 'origin'>): Pick<ClaudeDeps, 'platform' | 'rejectedFeatures'> => ({
+  platform: createAnthropicPlatform(
+    { type: 'anthropic' },
+    { ANTHROPIC_API_KEY: 'test-key', ANTHROPIC_BASE_URL: origin },
+  ),
+  rejectedFeatures: new Set(),
+});
+
 export interface TestReasonerOptions {
   readonly api: MessagesApi;
   readonly budget?: ReturnType<typeof createMockBudget>;
@@ -105,7 +116,7 @@ export function createTestReasoner({
   timeoutMs = 10_000,
 }: TestReasonerOptions): Reasoner {
   return createClaudeReasoner({
-    client: new Anthropic({ apiKey: 'test-key', baseURL: api.origin, maxRetries: 0, timeout: timeoutMs }),
+    ...connectToMock(api),
     model: 'claude-test',
     maxTokens: 1000,
     effort: null,

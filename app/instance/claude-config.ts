@@ -1,0 +1,23 @@
+import { existsSync } from 'node:fs';
+import { resolve } from 'node:path';
+import type { ClaudeConfig } from '../../src/config/claude.js';
+import { loadClaudeConfig } from '../config/claude.js';
+import { DEFAULT_CONFIG_FILE } from '../config/medic.js';
+import { readRunningSettings } from './running-settings.js';
+
+/**
+ * Returns the Claude settings for a command. Those of the Medic running in the home directory come first, so that a
+ * command that is run from another folder uses the same platform and ceilings. Throws `MEDIC_CONFIG_*`.
+ */
+export async function findClaudeConfig({
+  home,
+  config,
+}: {
+  readonly home: string;
+  readonly config?: string;
+}): Promise<ClaudeConfig> {
+  const running = (await readRunningSettings(home))?.claude;
+  if (running && Object.keys(running).length > 0) return running;
+  const named = config || process.env.MEDIC_CONFIG;
+  return named || existsSync(DEFAULT_CONFIG_FILE) ? loadClaudeConfig(resolve(named || DEFAULT_CONFIG_FILE)) : {};
+}

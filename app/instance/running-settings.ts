@@ -1,0 +1,30 @@
+import { existsSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { MedicError } from '../../src/domain/errors.js';
+import { readWorkerSettings, type WorkerSettings } from '../worker/settings.js';
+import { type RunningInstance, readInstance } from './process/instance.js';
+
+/** Returns the settings of the worker that is running in a home directory, or `null` if none is. */
+export async function readRunningSettings(home: string): Promise<WorkerSettings | null> {
+  const instance = tryReadInstance(home);
+  if (!instance) return null;
+  // There can be two settings files: the one in the demo's folder, and one from `medic up`. Either may be left over
+  // from an earlier run. The current file is the one whose metrics port matches the running instance's.
+  const workerSettings = ['.', 'demo']
+    .map((stage) => join(resolve(home), stage, 'worker.json'))
+    .filter((file) => existsSync(file));
+  return (
+    (await Promise.all(workerSettings.map(readWorkerSettings))).find(
+      ({ metricsPort }) => metricsPort === instance.ports.metrics,
+    ) ?? null
+  );
+}
+
+function tryReadInstance(home: string): RunningInstance | null {
+  try {
+    return readInstance({ home });
+  } catch (error) {
+    if (error instanceof MedicError) return null;
+    throw error;
+  }
+}

@@ -1,0 +1,114 @@
+import * as z from 'zod';
+import { isBaseUrl, isSecureUrl } from './address.js';
+import { SecretSource } from './secret-source.js';
+
+const BaseUrl = z.string().refine(isBaseUrl, { error: 'must be an http or https URL without credentials or a query' });
+const Region = z.string().regex(/^[a-z][a-z0-9-]{1,40}$/, { error: 'must be the name of a region' });
+const HeaderName = z.string().regex(/^[\w-]+$/, { error: 'must be the name of an HTTP header' });
+
+const COMMON_FIELDS = {
+  /** The platform's ID for a model, by the model's name in the models file. */
+  modelIds: z.record(z.string(), z.string().min(1).max(2_048)).optional(),
+  /** Multiplier for every price in the models file. */
+  priceFactor: z.number().positive().max(100).optional(),
+  strictTools: z.boolean().optional(),
+  promptCaching: z.boolean().optional(),
+};
+
+const KEY_FIELDS = { apiKey: SecretSource.optional(), authToken: SecretSource.optional() };
+
+const Anthropic = z
+  .strictObject({ type: z.literal('anthropic'), ...KEY_FIELDS, ...COMMON_FIELDS })
+  .describe('the Anthropic API');
+
+const Gateway = z
+  .strictObject({
+    type: z.literal('gateway'),
+    url: BaseUrl.refine((url) => !/\/v1(\/messages)?\/?$/.test(url), {
+      error: 'must end before `/v1/messages`, which Medic appends',
+    }),
+    ...KEY_FIELDS,
+    headers: z.record(HeaderName, z.union([z.string(), SecretSource])).optional(),
+    ...COMMON_FIELDS,
+  })
+  .describe('a gateway');
+
+const Bedrock = z
+  .strictObject({
+    type: z.literal('bedrock'),
+    region: Region,
+    endpoint: z.enum(['runtime', 'mantle']).default('runtime'),
+    /** The prefix of a cross-region inference profile, such as `eu` or `global`. */
+    inferenceProfile: z
+      .string()
+      .regex(/^[a-z][a-z-]{1,15}$/, { error: 'must be a prefix such as `us`, `eu` or `global`' })
+      .optional(),
+    url: BaseUrl.optional(),
+    apiKey: SecretSource.optional(),
+    accessKeyId: SecretSource.optional(),
+    secretAccessKey: SecretSource.optional(),
+    sessionToken: SecretSource.optional(),
+    awsProfile: z.string().min(1).optional(),
+    ...COMMON_FIELDS,
+  })
+  .describe('Amazon Bedrock');
+
+const Vertex = z
+  .strictObject({
+    type: z.literal('vertex'),
+    project: z.string().regex(/^[a-z0-9][a-z0-9.:-]{0,99}$/, { error: 'must be a Google Cloud project ID' }),
+    region: Region,
+    url: BaseUrl.optional(),
+    accessToken: SecretSource.optional(),
+    ...COMMON_FIELDS,
+  })
+  .describe('Vertex AI');
+
+const Platform = z.discriminatedUnion('type', [Anthropic, Bedrock, Vertex, Gateway]);
+
+/** Where model calls go, and how they are authenticated. It holds the locations of secrets, never their values. */
+export type PlatformConfig = z.infer<typeof Platform>;
+export type PlatformConfigOf<T extends PlatformConfig['type']> = Extract<PlatformConfig, { type: T }>;
+
+/** The `claude` section of medic.yaml. */
+export const ClaudeSection = z
+  .strictObject({
+    platform: Platform.superRefine(checkPlatform).optional(),
+    /** Settings and prices that override those of the bundled models file. */
+    modelsFile: z.string().min(1).optional(),
+    /** Replaces the bundled budget. */
+    budgetFile: z.string().min(1).optional(),
+    /** Text that is appended to the system prompt. */
+    promptFile: z.string().min(1).optional(),
+  })
+  .describe('the Claude settings');
+
+export type ClaudeConfig = z.infer<typeof ClaudeSection>;
+
+const CREDENTIAL_KEYS = ['apiKey', 'authToken', 'accessKeyId', 'awsProfile'];
+
+function checkPlatform(platform: PlatformConfig, context: z.RefinementCtx): void {
+  const refuse = (message: string) => context.addIssue({ code: 'custom', message, input: platform });
+  const credentials = CREDENTIAL_KEYS.filter((key) => key in platform);
+  if (credentials.length > 1) refuse(`must set only one of \`${credentials.join('` and `')}\``);
+  const sendsSecret = platform.type !== 'gateway' || listSecretSources(platform).length > 0;
+  if ('url' in platform && platform.url && sendsSecret && !isSecureUrl(platform.url))
+    refuse('must have an `https:` URL, because a secret is sent');
+  if (platform.type !== 'bedrock') return;
+  const { accessKeyId, secretAccessKey, sessionToken, endpoint, inferenceProfile, modelIds } = platform;
+  if ((accessKeyId ?? secretAccessKey ?? sessionToken) && !(accessKeyId && secretAccessKey))
+    refuse('needs `accessKeyId` and `secretAccessKey` together');
+  // There is no default, because the profile decides in which countries the prompts are processed.
+  if (endpoint === 'runtime' && !inferenceProfile && !modelIds)
+    refuse('needs `inferenceProfile`, such as `us`, `eu` or `global`, or `modelIds`');
+}
+
+const SECRET_KEYS = ['apiKey', 'authToken', 'accessToken', 'accessKeyId', 'secretAccessKey', 'sessionToken'] as const;
+
+/** Lists the locations of all secrets that a platform's settings refer to. */
+export function listSecretSources(platform: PlatformConfig | undefined): SecretSource[] {
+  if (!platform) return [];
+  const secrets: Partial<Record<(typeof SECRET_KEYS)[number], SecretSource>> & Pick<PlatformConfig, 'type'> = platform;
+  const headers = platform.type === 'gateway' ? Object.values(platform.headers ?? {}) : [];
+  return [...SECRET_KEYS.map((key) => secrets[key]), ...headers].filter((value) => typeof value === 'object');
+}

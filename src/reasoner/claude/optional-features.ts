@@ -1,0 +1,12 @@
+/** The request features that Medic can do without, each with the words by which an error message names it. */
+const ERROR_PATTERNS = {
+  'strict tools': /\bstrict\b|grammar|structured.outputs?|schemas? (is|contains) too|too many optional parameters/i,
+  'prompt caching': /cache_control|prompt caching/i,
+  effort: /output_config|\beffort\b/i,
+} as const;
+
+export type OptionalFeature = keyof typeof ERROR_PATTERNS;
+
+/** Lists the optional features that an error message mentions. No platform has error codes for them. */
+export const findMentionedFeatures = (errorText: string): OptionalFeature[] =>
+  (Object.keys(ERROR_PATTERNS) as OptionalFeature[]).filter((feature) => ERROR_PATTERNS[feature].test(errorText));

@@ -1,0 +1,90 @@
+import { AnthropicBedrock, AnthropicBedrockMantle } from '@anthropic-ai/bedrock-sdk';
+import type { PlatformConfigOf } from '../../../config/claude.js';
+import { readSecret } from '../../../config/secret-source.js';
+import type { Env } from '../../../util/env.js';
+import { buildClientOptions, type ModelPlatform, REGIONAL_PRICE_FACTOR, RELEASE_DATES } from './platform.js';
+
+type BedrockConfig = PlatformConfigOf<'bedrock'>;
+
+export interface AwsCredentials {
+  readonly accessKeyId: string;
+  readonly secretAccessKey: string;
+  readonly sessionToken?: string;
+  readonly expiration?: Date;
+}
+
+const GOV_CLOUD_PRICE_FACTOR = 1.2;
+/** Temporary credentials are renewed this long before they expire. */
+const RENEWAL_MARGIN_MS = 5 * 60_000;
+
+/**
+ * Creates the Amazon Bedrock platform.
+ *
+ * @param findCredentials - Looks up credentials if medic.yaml sets none. The default is the AWS credential chain.
+ */
+export function createBedrockPlatform(
+  config: BedrockConfig,
+  env: Env,
+  findCredentials: (config: BedrockConfig) => Promise<AwsCredentials> = runCredentialChain,
+): ModelPlatform {
+  const { accessKeyId, secretAccessKey, sessionToken, awsProfile } = config;
+  const usesBearerVariable = !accessKeyId && !awsProfile && env.AWS_BEARER_TOKEN_BEDROCK;
+  const apiKeySource = config.apiKey ?? (usesBearerVariable ? { env: 'AWS_BEARER_TOKEN_BEDROCK' } : undefined);
+  let found: AwsCredentials | undefined;
+
+  async function getCredentials(): Promise<AwsCredentials> {
+    if (accessKeyId && secretAccessKey)
+      return {
+        accessKeyId: await readSecret(accessKeyId, env),
+        secretAccessKey: await readSecret(secretAccessKey, env),
+        sessionToken: sessionToken && (await readSecret(sessionToken, env)),
+      };
+    // Credentials without an expiry come from a variable or a file, which is cheap to read again.
+    if (!found?.expiration || found.expiration.getTime() - Date.now() < RENEWAL_MARGIN_MS)
+      found = await findCredentials(config);
+    return found;
+  }
+
+  return {
+    getModelId: (model) => getModelId(model, config),
+    getPriceFactor(modelId) {
+      if (config.region.startsWith('us-gov-')) return GOV_CLOUD_PRICE_FACTOR;
+      return /(^|\/)global\./.test(modelId) ? 1 : REGIONAL_PRICE_FACTOR;
+    },
+    // The mantle endpoint has no strict tools, and the runtime endpoint has them only for some models.
+    disabledFeatures: ['strict tools'],
+    credentialsAdvice: "Check the AWS credentials, their IAM policy, and the account's access to the model.",
+    async connect(timeoutMs) {
+      const Client = config.endpoint === 'mantle' ? AnthropicBedrockMantle : AnthropicBedrock;
+      const options = { ...buildClientOptions(timeoutMs), awsRegion: config.region, baseURL: config.url };
+      if (apiKeySource) {
+        const apiKey = await readSecret(apiKeySource, env);
+        return { messages: new Client({ ...options, apiKey }).messages, secrets: [apiKey] };
+      }
+      const credentials = await getCredentials();
+      const providerChainResolver = async () => async () => credentials;
+      return {
+        messages: new Client({ ...options, apiKey: null, providerChainResolver }).messages,
+        secrets: [credentials.secretAccessKey, ...(credentials.sessionToken ? [credentials.sessionToken] : [])],
+      };
+    },
+  };
+}
+
+/** Translates one of Anthropic's model names. Any other name is taken to be a Bedrock ID already. */
+function getModelId(model: string, { endpoint, inferenceProfile }: BedrockConfig): string {
+  if (!model.startsWith('claude-')) return model;
+  const prefix = inferenceProfile ? `${inferenceProfile}.` : '';
+  return `${prefix}anthropic.${model}${endpoint === 'runtime' ? getVersionSuffix(model) : ''}`;
+}
+
+function getVersionSuffix(model: string): string {
+  if (model === 'claude-opus-4-6') return '-v1';
+  return RELEASE_DATES.has(model) ? `-${RELEASE_DATES.get(model)}-v1:0` : '';
+}
+
+/** Tries variables, profiles, SSO, web identity, and the container's or instance's role. */
+async function runCredentialChain({ awsProfile, region }: BedrockConfig): Promise<AwsCredentials> {
+  const { fromNodeProviderChain } = await import('@aws-sdk/credential-providers');
+  return fromNodeProviderChain({ profile: awsProfile, ignoreCache: true, clientConfig: { region } })();
+}

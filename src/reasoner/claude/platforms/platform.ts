@@ -1,0 +1,43 @@
+import type { ClientOptions } from '@anthropic-ai/sdk';
+import type { Messages } from '@anthropic-ai/sdk/resources/messages';
+// `fetchExternal` imports this lazily, which would count against the timeout of the first call.
+import 'undici';
+import { fetchExternal } from '../../../host/proxy-fetch.js';
+import type { OptionalFeature } from '../optional-features.js';
+
+/** A service that runs models, with everything in which it differs from the others. */
+export interface ModelPlatform {
+  /** Returns the platform's ID for a model that is named as in the models file. */
+  getModelId(model: string): string;
+  /** Returns the multiplier that turns the list prices into the platform's prices for a model ID. */
+  getPriceFactor(modelId: string): number;
+  /** The features that are never requested. */
+  readonly disabledFeatures: readonly OptionalFeature[];
+  /** What the user should check when the platform rejects the credentials. */
+  readonly credentialsAdvice: string;
+  /** Obtains the current credentials. It is called before every model call, so that rotation takes effect at once. */
+  connect(timeoutMs: number): Promise<ModelConnection>;
+}
+
+export interface ModelConnection {
+  readonly messages: Pick<Messages, 'create'>;
+  /** The credentials in use. A server may quote them in an error message. */
+  readonly secrets: readonly string[];
+}
+
+/**
+ * Builds the options that all clients share. Retries are left to Temporal, and one timeout covers the whole call. The
+ * SDK's tracing stays at its default, which records neither prompts nor responses.
+ */
+export const buildClientOptions = (timeoutMs: number) =>
+  ({ maxRetries: 0, timeout: timeoutMs, streamIdleTimeout: null, fetch: fetchExternal }) satisfies ClientOptions;
+
+/** Both clouds charge 10% more for a call that must stay in one region or geography. */
+export const REGIONAL_PRICE_FACTOR = 1.1;
+
+/** Release dates of the models whose cloud IDs contain one. Later models have no date in their ID. */
+export const RELEASE_DATES: ReadonlyMap<string, string> = new Map([
+  ['claude-haiku-4-5', '20251001'],
+  ['claude-sonnet-4-5', '20250929'],
+  ['claude-opus-4-5', '20251101'],
+]);

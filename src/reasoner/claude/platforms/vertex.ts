@@ -1,0 +1,43 @@
+import { AnthropicVertex } from '@anthropic-ai/vertex-sdk';
+import { type AuthClient, GoogleAuth, OAuth2Client } from 'google-auth-library';
+import type { PlatformConfigOf } from '../../../config/claude.js';
+import { readSecret } from '../../../config/secret-source.js';
+import type { Env } from '../../../util/env.js';
+import { buildClientOptions, type ModelPlatform, REGIONAL_PRICE_FACTOR, RELEASE_DATES } from './platform.js';
+
+/**
+ * Creates the Google Vertex AI platform.
+ *
+ * @param findCredentials - Looks up credentials if medic.yaml sets none. The default is Application Default Credentials.
+ */
+export function createVertexPlatform(
+  { project, region, url, accessToken }: PlatformConfigOf<'vertex'>,
+  env: Env,
+  findCredentials: () => Promise<AuthClient> = findDefaultCredentials,
+): ModelPlatform {
+  let found: AuthClient | undefined;
+
+  async function getAuthClient(): Promise<AuthClient> {
+    if (accessToken) return new OAuth2Client({ credentials: { access_token: await readSecret(accessToken, env) } });
+    found ??= await findCredentials();
+    return found;
+  }
+
+  return {
+    getModelId: (model) => (RELEASE_DATES.has(model) ? `${model}@${RELEASE_DATES.get(model)}` : model),
+    getPriceFactor: () => (region === 'global' ? 1 : REGIONAL_PRICE_FACTOR),
+    // An organization policy forbids strict tools unless an administrator has allowed them.
+    disabledFeatures: ['strict tools'],
+    credentialsAdvice: 'Check the Google credentials, their Vertex AI User role, and that the model is enabled.',
+    async connect(timeoutMs) {
+      // The SDK ignores its own `accessToken` option, and looks for default credentials unless it has an `authClient`.
+      const authClient = await getAuthClient();
+      const { token } = await authClient.getAccessToken();
+      const options = { ...buildClientOptions(timeoutMs), projectId: project, region, baseURL: url, authClient };
+      return { messages: new AnthropicVertex(options).messages, secrets: token ? [token] : [] };
+    },
+  };
+}
+
+const findDefaultCredentials = (): Promise<AuthClient> =>
+  new GoogleAuth({ scopes: 'https://www.googleapis.com/auth/cloud-platform' }).getClient();

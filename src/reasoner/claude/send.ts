@@ -1,0 +1,71 @@
+import { APIConnectionTimeoutError, APIUserAbortError } from '@anthropic-ai/sdk';
+import { MessageStream } from '@anthropic-ai/sdk/lib/MessageStream';
+import type {
+  Message,
+  MessageCreateParamsNonStreaming,
+  RawMessageStreamEvent,
+} from '@anthropic-ai/sdk/resources/messages';
+import type { ModelConnection } from './platforms/platform.js';
+
+export interface SendOptions {
+  readonly stream: boolean;
+  /** Timeout for the whole response. The client's own timeout covers only the wait for the first byte. */
+  readonly timeoutMs: number;
+  readonly signal: AbortSignal | undefined;
+}
+
+export type SendResult =
+  | { readonly kind: 'received'; readonly message: Message; readonly requestId: string | null }
+  /** `events` is the part of a streamed response that arrived before the error. */
+  | { readonly kind: 'failed'; readonly error: unknown; readonly events: readonly RawMessageStreamEvent[] };
+
+/** Sends a request once. Never throws. */
+export async function sendRequest(
+  { messages }: ModelConnection,
+  request: MessageCreateParamsNonStreaming,
+  { stream, timeoutMs, signal: cancelled }: SendOptions,
+): Promise<SendResult> {
+  const late = AbortSignal.timeout(timeoutMs);
+  const signal = cancelled ? AbortSignal.any([cancelled, late]) : late;
+  const events: RawMessageStreamEvent[] = [];
+  try {
+    if (!stream) {
+      const { data, response } = await messages.create(request, { signal }).withResponse();
+      return toResult(data, response.headers);
+    }
+    const { data, response } = await messages.create({ ...request, stream }, { signal }).withResponse();
+    for await (const event of data) events.push(event);
+    signal.throwIfAborted();
+    return toResult(await assembleMessage(events), response.headers);
+  } catch (error) {
+    if (cancelled?.aborted) return { kind: 'failed', error: new APIUserAbortError(), events };
+    return { kind: 'failed', error: late.aborted ? new APIConnectionTimeoutError() : error, events };
+  }
+}
+
+/** The server answered with a success status, but not with a message. */
+export class NotAMessage extends Error {
+  override readonly name = 'NotAMessage';
+}
+
+function toResult(message: Message | null | undefined, headers: Headers): SendResult {
+  const isMessage = Array.isArray(message?.content) && message.content.every((block) => block?.type !== undefined);
+  if (!message || !isMessage) throw new NotAMessage();
+  return { kind: 'received', message, requestId: getRequestId(headers) };
+}
+
+/** Returns the ID under which the platform's support can find a request. */
+export const getRequestId = (headers: Headers | undefined): string | null =>
+  headers?.get('request-id') ?? headers?.get('x-amzn-requestid') ?? headers?.get('x-request-id') ?? null;
+
+/** Joins a stream's events into a message. The SDK requires `usage` objects, which some gateways leave out. */
+function assembleMessage(events: readonly RawMessageStreamEvent[]): Promise<Message> {
+  if (events.length > 0 && !events.some(({ type }) => type === 'message_start')) throw new NotAMessage();
+  const lines = events.map((event) => {
+    if (event.type === 'message_start')
+      return { ...event, message: { ...event.message, content: [], usage: event.message.usage ?? {} } };
+    return event.type === 'message_delta' ? { ...event, usage: event.usage ?? {} } : event;
+  });
+  const body = new Blob(lines.map((line) => `${JSON.stringify(line)}\n`));
+  return MessageStream.fromReadableStream(body.stream()).finalMessage();
+}
