@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { isBaseUrl } from './address.js';
+import { ProxySetting } from './proxy.js';
 import { SecretSource } from './secret-source.js';
 import { tlsSettingsSchema } from './tls-settings.js';
 
@@ -20,6 +21,7 @@ export const Kubernetes = z
     url: z.string().refine(isBaseUrl, { error: 'must be a URL like `https://10.0.1.2:6443`' }).optional(),
     token: SecretSource.optional(),
     tls: tlsSettingsSchema('a Kubernetes').optional(),
+    proxy: ProxySetting.optional(),
     /** Operator resources to read at the start of each ticket, in addition to pods and warnings. */
     operator: z.array(z.enum(OPERATOR_RESOURCES)).default([]),
     see: z.string().refine(isBaseUrl, { error: 'must be a URL like `https://dashboard.example.com`' }).optional(),

@@ -2,6 +2,7 @@ import * as z from 'zod';
 import { isBaseUrl, isSecureUrl } from './address.js';
 import { Kubernetes } from './kubernetes.js';
 import { McpServers } from './mcp-server.js';
+import { ProxySetting } from './proxy.js';
 import { SecretSource } from './secret-source.js';
 import { tlsSettingsSchema } from './tls-settings.js';
 
@@ -16,6 +17,9 @@ const buildWebToolFields = (what: string) => ({
   user: z.string().min(1).optional(),
   password: SecretSource.optional(),
   tls: tlsSettingsSchema(what).optional(),
+  /** Sent as `X-Scope-OrgID` to a multi-tenant server, such as Mimir, Cortex or Loki. */
+  tenant: z.string().min(1).max(150).optional(),
+  proxy: ProxySetting.optional(),
 });
 
 const WebToolSchema = z.strictObject(buildWebToolFields('a server'));
@@ -35,8 +39,6 @@ function checkAccess({ url, token, user, password }: WebTool, context: z.Refinem
 const Loki = z
   .strictObject({
     ...buildWebToolFields('a Loki'),
-    /** Sent as `X-Scope-OrgID` to a multi-tenant Loki. */
-    tenant: z.string().min(1).max(150).optional(),
     /** LogQL queries to run at the start of each ticket. */
     first: z.array(z.string().min(2).max(1_000)).max(3).default([]),
   })

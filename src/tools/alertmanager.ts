@@ -3,6 +3,7 @@ import type { WebTool } from '../config/tools.js';
 import type { HttpCall } from '../domain/diagnosis/query.js';
 import { formatCountWithNoun } from '../domain/render/format-values.js';
 import { READ } from '../policy/classifier.js';
+import type { Env } from '../util/env.js';
 import type { Tool } from './tool.js';
 import { describeUnexpectedResponse, joinUrl, requestWebTool } from './web.js';
 
@@ -52,6 +53,14 @@ export const createAlertmanager = (settings: WebTool, env: NodeJS.ProcessEnv): T
   usage: () => `\`${ALERTMANAGER}\` lists the team's alerts: GET ${ALERTS_QUERY.path}, or GET /api/v2/silences.`,
   close: async () => {},
 });
+
+const MAX_LIST_BYTES = 32 * 1024 ** 2;
+
+/** Lists all alerts, including silenced and inhibited ones. Returns `null` if Alertmanager does not provide them. */
+export async function fetchAllAlerts(settings: WebTool, env: Env): Promise<readonly TeamAlert[] | null> {
+  const { status, body } = await requestWebTool(settings, env, { path: '/api/v2/alerts', maxBytes: MAX_LIST_BYTES });
+  return status === 200 ? parseAlerts(body) : null;
+}
 
 const MAX_ALERTS_SHOWN = 4;
 

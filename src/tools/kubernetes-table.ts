@@ -4,39 +4,82 @@ import { parseJsonOrUndefined } from '../domain/text/json.js';
 
 const TableSchema = z.object({
   kind: z.literal('Table'),
+  metadata: z.object({ continue: z.string().optional() }).optional(),
   columnDefinitions: z.array(z.object({ name: z.string() })),
   rows: z.array(z.object({ cells: z.array(z.unknown()) })).nullish(),
 });
 
-/**
- * Formats an API server response in columns, like `kubectl get --output wide`. Returns `null` if the response is not a
- * table.
- */
-export function formatKubernetesTable(body: string): readonly string[] | null {
+type Row = readonly string[];
+
+/** A list of resources with the columns of `kubectl get --output wide`. */
+export interface Table {
+  readonly heads: Row;
+  readonly rows: readonly Row[];
+  /** The token for the next page. Omitted if the table is complete. */
+  readonly next?: string;
+}
+
+/** Parses an API server response. Returns `null` if it is not a table. */
+export function parseKubernetesTable(body: string): Table | null {
   const { data } = TableSchema.safeParse(parseJsonOrUndefined(body));
   if (!data) return null;
-  const heads = data.columnDefinitions.map(({ name }) => name.toUpperCase());
-  const cells = [heads, ...(data.rows ?? []).map((row) => row.cells.map(formatCell))];
+  return {
+    heads: data.columnDefinitions.map(({ name }) => name.toUpperCase()),
+    rows: (data.rows ?? []).map(({ cells }) => cells.map(formatCell)),
+    next: data.metadata?.continue || undefined,
+  };
+}
+
+const formatCell = (cell: unknown): string =>
+  cell === null || cell === undefined || cell === '' ? '-' : String(cell).replaceAll(/\s+/g, ' ');
+
+/** Starts the last line of a table from which rows were left out. No resource's name or age can start with it. */
+const NOTE_START = '(';
+
+/** Formats the `limit` most relevant rows in columns. A last line says what was left out, if anything. */
+export function formatKubernetesTable({ heads, rows, next }: Table, limit: number): string {
+  const ranked = rows.map((row) => ({ row, rank: rankRow((head) => row[heads.indexOf(head)]) }));
+  const shown = ranked.sort((a, b) => a.rank - b.rank).slice(0, limit);
+  const cells = [heads, ...shown.map(({ row }) => row)];
   const widths = heads.map((_, at) => Math.max(...cells.map((row) => row[at]?.length ?? 0)));
-  return cells.map((row) =>
+  const lines = cells.map((row) =>
     row
       .map((cell, at) => cell.padEnd(widths[at] ?? 0))
       .join('  ')
       .trimEnd(),
   );
+  const notes = [
+    ...(rows.length > shown.length ? [`${rows.length - shown.length} more not shown`] : []),
+    ...(next ? [`incomplete: only the first ${rows.length} by name were read`] : []),
+  ];
+  return [...lines, ...(notes.length > 0 ? [`${NOTE_START}${notes.join('; ')})`] : [])].join('\n');
+}
+
+/** The server sorts by name. This puts the newest events first, and resources that are not ready before the others. */
+function rankRow(getCell: (head: string) => string | undefined): number {
+  const lastSeen = getCell('LAST SEEN');
+  if (lastSeen !== undefined) return parseAgeSeconds(lastSeen);
+  const [, ready, wanted] = /^(\d+)\/(\d+)$/.exec(getCell('READY') ?? '') ?? [];
+  return ready !== wanted && getCell('STATUS') !== 'Completed' ? 0 : 1;
+}
+
+const UNIT_SECONDS: Readonly<Record<string, number>> = { s: 1, m: 60, h: 3_600, d: 86_400, y: 31_536_000 };
+
+/** Parses an age such as `2m30s`. The server writes `<invalid>` for a time in the future, which counts as now. */
+function parseAgeSeconds(age: string): number {
+  if (age === '<unknown>') return Number.MAX_SAFE_INTEGER;
+  const parts = [...age.matchAll(/(\d+)([smhdy])/g)];
+  return parts.reduce((sum, [, count, unit = '']) => sum + Number(count) * (UNIT_SECONDS[unit] ?? 0), 0);
 }
 
 const MAX_ROWS_SHOWN = 4;
 
-/**
- * Summarises the first rows, for example `5 pods: basic-tikv-2 0/1 CrashLoopBackOff 12 · ...`. The header line is not
- * counted.
- */
-export function summarizeTableRows([, ...rows]: readonly string[], noun: string): string {
-  if (rows.length === 0) return `no ${noun}`;
+/** Summarises a formatted table, for example `5 pods: basic-tikv-2 0/1 CrashLoopBackOff 12 · ...`. */
+export function summarizeTable(table: string, noun: string): string {
+  const [, ...rows] = table.split('\n');
+  const note = rows.at(-1)?.startsWith(NOTE_START) ? ` ${rows.pop()}` : '';
+  if (rows.length === 0) return `no ${noun}${note}`;
   const shownRows = rows.slice(0, MAX_ROWS_SHOWN).map((row) => row.split(/ {2,}/).slice(0, MAX_ROWS_SHOWN).join(' '));
-  return `${formatCountWithNoun(rows.length, noun)}: ${shownRows.join(' · ')}${rows.length > MAX_ROWS_SHOWN ? ' · …' : ''}`;
+  const more = rows.length > MAX_ROWS_SHOWN ? ' · …' : '';
+  return `${formatCountWithNoun(rows.length, noun)}${note}: ${shownRows.join(' · ')}${more}`;
 }
-
-const formatCell = (cell: unknown): string =>
-  cell === null || cell === undefined || cell === '' ? '-' : String(cell).replaceAll(/\s+/g, ' ');

@@ -3,9 +3,9 @@ import type { WebTool } from '../config/tools.js';
 import type { HttpCall } from '../domain/diagnosis/query.js';
 import { formatCountWithNoun } from '../domain/render/format-values.js';
 import { type CommandClass, READ } from '../policy/classifier.js';
-import type { HttpResult } from '../subject/observer.js';
 import type { Env } from '../util/env.js';
-import { formatKubernetesTable, summarizeTableRows } from './kubernetes-table.js';
+import { readTable } from './kubernetes-list.js';
+import { formatKubernetesTable, summarizeTable } from './kubernetes-table.js';
 import type { Tool } from './tool.js';
 import { describeUnexpectedResponse, requestWebTool } from './web.js';
 
@@ -16,14 +16,15 @@ const CORE_RESOURCES = 'pods|events|services|endpoints|nodes|persistentvolumes|p
 const API_GROUPS =
   'apps|batch|policy|storage\\.k8s\\.io|metrics\\.k8s\\.io|discovery\\.k8s\\.io|pingcap\\.com|core\\.pingcap\\.com';
 const OBJECT_NAME_PATTERN = '(/[^/]+)?$';
+const LOG_PATH = /^\/api\/v1\/namespaces\/[^/]+\/pods\/[^/]+\/log$/;
 const READ_ONLY_PATHS = [
   new RegExp(`^/api/v1/(namespaces/[^/]+/)?(${CORE_RESOURCES})${OBJECT_NAME_PATTERN}`),
   new RegExp(`^/apis/(${API_GROUPS})/[^/]+/(namespaces/[^/]+/)?[a-z]+${OBJECT_NAME_PATTERN}`),
-  /^\/api\/v1\/namespaces\/[^/]+\/pods\/[^/]+\/log$/,
+  LOG_PATH,
 ];
 
-/** Requests the table format that `kubectl` shows, which is short and omits pod environment variables. */
-const TABLE_ACCEPT_HEADER = 'application/json;as=Table;v=v1;g=meta.k8s.io';
+/** Maximum number of rows in a result. A query's `limit` can lower it. */
+const MAX_ROWS = 1_000;
 const SERVICE_ACCOUNT_DIR = '/var/run/secrets/kubernetes.io/serviceaccount';
 
 /**
@@ -33,8 +34,8 @@ const SERVICE_ACCOUNT_DIR = '/var/run/secrets/kubernetes.io/serviceaccount';
 export function createKubernetes(settings: KubernetesConfig, env: Env): Tool {
   const { namespace, operator, see } = settings;
   const server = resolveApiServer(settings, env);
-  const sendRequest = (path: string, signal?: AbortSignal) =>
-    requestWebTool(server, env, { path, signal, headers: { accept: TABLE_ACCEPT_HEADER } });
+  const list = (path: string, signal?: AbortSignal) =>
+    readTable(toUrl(path), (request) => requestWebTool(server, env, { ...request, signal }));
   const own = `/api/v1/namespaces/${namespace}`;
   return {
     name: KUBERNETES,
@@ -45,20 +46,23 @@ export function createKubernetes(settings: KubernetesConfig, env: Env): Tool {
       `${own}/events?fieldSelector=type%3DWarning&limit=50`,
       ...operator.map((resource) => `/apis/${getApiGroup(resource)}/v1alpha1/namespaces/${namespace}/${resource}`),
     ],
-    request: async ({ path }, signal) => formatIfTable(await sendRequest(path, signal)),
-    describe: ({ path }, body) =>
-      isLog(path) ? null : summarizeTableRows(body.split('\n'), getSingularResourceName(path)),
+    async request({ path }, signal) {
+      // Only logs are requested without the table format. Any other object would come with its environment variables.
+      if (isLog(path)) return requestWebTool(server, env, { path, signal, headers: { accept: '*/*' } });
+      const { answer, table } = await list(path, signal);
+      return table ? { ...answer, body: formatKubernetesTable(table, getRowLimit(path)) } : answer;
+    },
+    describe: ({ path }, body) => (isLog(path) ? null : summarizeTable(body, getSingularResourceName(path))),
     condense: () => null,
     getViewLink: ({ path }) => see ?? toKubectlCommand(path),
     async checkStatus() {
-      const answer = await sendRequest(`${own}/pods`);
+      const { answer, table } = await list(`${own}/pods`);
       if (answer.failure) throw new Error(answer.failure);
-      const table = formatKubernetesTable(answer.body);
-      if (answer.status !== 200 || !table)
+      if (!table)
         throw new Error(
           describeUnexpectedResponse(`a Kubernetes API that allows reading pods in ${namespace}`, answer),
         );
-      return `${server.url}, ${formatCountWithNoun(table.length - 1, 'pod')} in ${namespace}`;
+      return `${server.url}, ${formatCountWithNoun(table.rows.length, 'pod')} in ${namespace}`;
     },
     usage: () =>
       `\`${KUBERNETES}\` shows what \`kubectl get\` would: GET ${own}/pods, ${own}/events, ${own}/pods/NAME/log?tailLines=50, or /apis/apps/v1/namespaces/${namespace}/statefulsets.`,
@@ -72,14 +76,15 @@ const getApiGroup = (resource: string): string => (resource === 'tidbclusters' ?
  * Returns the API server settings from medic.yaml, or else the in-cluster address and service account that every pod
  * gets.
  */
-function resolveApiServer({ url, token, tls }: KubernetesConfig, env: Env): WebTool {
-  if (url) return { url, token, tls };
+function resolveApiServer({ url, token, tls, proxy }: KubernetesConfig, env: Env): WebTool {
+  if (url) return { url, token, tls, proxy };
   const { KUBERNETES_SERVICE_HOST: host = 'kubernetes.default.svc', KUBERNETES_SERVICE_PORT: port = '443' } = env;
   const address = host.includes(':') ? `[${host}]` : host;
   return {
     url: `https://${address}:${port}`,
     token: { file: `${SERVICE_ACCOUNT_DIR}/token` },
     tls: { ca: { file: `${SERVICE_ACCOUNT_DIR}/ca.crt` } },
+    proxy,
   };
 }
 
@@ -88,17 +93,19 @@ const classifyRead = ({ path }: HttpCall): CommandClass =>
     ? { kind: 'forbidden', reason: 'a watch or follow request never ends' }
     : READ;
 
-const isLog = (path: string): boolean => /\/log(\?|$)/.test(path);
+/** Resolves a path as the HTTP client does, which removes segments such as `.` and `..`. */
+const toUrl = (path: string): URL => new URL(`https://kubernetes${path}`);
+
+const isLog = (path: string): boolean => LOG_PATH.test(toUrl(path).pathname);
+
+function getRowLimit(path: string): number {
+  const limit = Number(toUrl(path).searchParams.get('limit'));
+  return limit >= 1 ? Math.min(limit, MAX_ROWS) : MAX_ROWS;
+}
 
 /** Returns the singular name of a path's resource, such as `pod` for `pods`. */
 const getSingularResourceName = (path: string): string =>
   parseResourcePath(path).resource === 'events' ? 'event' : parseResourcePath(path).resource.replace(/s$/, '');
-
-/** Formats the response in columns if the server returned a table. */
-function formatIfTable(answer: HttpResult): HttpResult {
-  const table = answer.status === 200 ? formatKubernetesTable(answer.body) : null;
-  return table ? { ...answer, body: table.join('\n') } : answer;
-}
 
 interface ResourcePath {
   readonly group?: string;

@@ -17,9 +17,8 @@ const LABELS_PATH = '/loki/api/v1/labels';
 
 /** Creates the Loki tool. By default a query returns the newest 100 lines from the last hour. */
 export function createLoki(settings: LokiTool, env: Env): Tool {
-  const { tenant, first, see = null } = settings;
-  const headers: Record<string, string> = tenant ? { 'x-scope-orgid': tenant } : {};
-  const sendRequest = (path: string, signal?: AbortSignal) => requestWebTool(settings, env, { path, headers, signal });
+  const { first, see = null } = settings;
+  const sendRequest = (path: string, signal?: AbortSignal) => requestWebTool(settings, env, { path, signal });
   return {
     name: LOKI,
     endpoint: new URL(settings.url).host,

@@ -1,26 +1,61 @@
+import { parseJsonOrUndefined } from '../domain/text/json.js';
+
 /** The input that an MCP tool accepts, as far as the server declares it. */
 export interface InputSchema {
-  readonly properties?: Readonly<Record<string, { readonly type?: unknown }>>;
+  readonly properties?: Readonly<Record<string, unknown>>;
   readonly required?: readonly string[];
 }
 
 /** Converts query parameters to the types that the tool expects. */
-export function buildToolArguments(
-  parameters: URLSearchParams,
-  { properties = {} }: InputSchema,
-): Record<string, unknown> {
-  return Object.fromEntries([...parameters].map(([name, text]) => [name, parseArgument(text, properties[name]?.type)]));
+export function buildToolArguments(parameters: URLSearchParams, schema: InputSchema): Record<string, unknown> {
+  return Object.fromEntries(
+    [...parameters].map(([name, text]) => [name, parseArgument(text, listTypes(schema, name))]),
+  );
 }
 
-/** Parses a value as JSON, falling back to text. The server reports an error if it expects another type. */
-function parseArgument(text: string, type: unknown): unknown {
-  if (type === 'string') return text;
-  try {
-    return JSON.parse(text);
-  } catch {
-    return text;
-  }
+/**
+ * Parses a value as JSON, falling back to text. If the tool accepts a string, only a list or an object that it also
+ * accepts is parsed, so that a revision such as `1234567` stays text. The server reports any other mismatch.
+ */
+function parseArgument(text: string, types: readonly string[]): unknown {
+  const value = parseJsonOrUndefined(text);
+  if (value === undefined) return text;
+  const type = getJsonType(value);
+  return !types.includes('string') || (['array', 'object'].includes(type) && types.includes(type)) ? value : text;
 }
+
+const getJsonType = (value: unknown): string => {
+  if (value === null) return 'null';
+  return Array.isArray(value) ? 'array' : typeof value;
+};
+
+/** The most subschemas that are read for one argument. References can form a cycle. */
+const MAX_SUBSCHEMAS = 100;
+
+/** Lists the JSON types that an argument may have, or none if the schema does not say. */
+function listTypes(root: InputSchema, name: string): readonly string[] {
+  const pending = [root.properties?.[name]];
+  const types: unknown[] = [];
+  for (let at = 0; at < Math.min(pending.length, MAX_SUBSCHEMAS); at += 1) {
+    const { type, enum: choices, const: only, anyOf, oneOf, allOf, $ref } = asRecord(pending[at]);
+    const values = type === undefined ? [choices, only].flat().filter((value) => value !== undefined) : [];
+    types.push(...[type].flat(), ...new Set(values.map(getJsonType)));
+    pending.push(...[anyOf, oneOf, allOf].filter(Array.isArray).flat().slice(0, MAX_SUBSCHEMAS));
+    if (typeof $ref === 'string' && $ref.startsWith('#/'))
+      pending.push(
+        $ref
+          .split('/')
+          .slice(1)
+          .reduce<unknown>((part, key) => asRecord(part)[key], root),
+      );
+  }
+  return [...new Set(types.filter((type): type is string => JSON_TYPES.includes(type as string)))];
+}
+
+const JSON_TYPES = ['string', 'number', 'integer', 'boolean', 'array', 'object', 'null'];
+
+const asRecord = (value: unknown): Readonly<Record<string, unknown>> =>
+  typeof value === 'object' && value !== null ? (value as Record<string, unknown>) : {};
 
 const NAME_PATTERN = /^\w{1,60}$/;
 const MAX_ARGUMENTS_SHOWN = 12;
@@ -29,14 +64,14 @@ const MAX_ARGUMENTS_SHOWN = 12;
  * Describes a tool's parameters, for example `?query=string&limit=integer`. Includes only names and types, because the
  * server's descriptions are untrusted. Returns an empty string if the schema is not known yet.
  */
-export function describeToolArguments({ properties = {}, required = [] }: InputSchema = {}): string {
+export function describeToolArguments(schema: InputSchema = {}): string {
+  const { properties = {}, required = [] } = schema;
   const names = Object.keys(properties).filter((name) => NAME_PATTERN.test(name));
   const sorted = names
     .sort((a, b) => Number(required.includes(b)) - Number(required.includes(a)))
     .slice(0, MAX_ARGUMENTS_SHOWN);
-  const argumentTexts = sorted.map((name) => `${name}=${formatTypeName(properties[name]?.type)}`);
+  const argumentTexts = sorted.map((name) => `${name}=${formatTypes(listTypes(schema, name))}`);
   return argumentTexts.length > 0 ? `?${argumentTexts.join('&')}` : '';
 }
 
-const formatTypeName = (type: unknown): string =>
-  typeof type === 'string' && NAME_PATTERN.test(type) ? type : 'value';
+const formatTypes = (types: readonly string[]): string => types.filter((type) => type !== 'null').join('|') || 'value';

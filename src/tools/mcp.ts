@@ -57,8 +57,19 @@ const buildFailureResult = ({ message }: Error): HttpResult => ({
   node: null,
 });
 
+/** Calls a tool, and once more on a new connection if the old one was lost. Only read-only tools are called. */
 async function callServerTool(server: SharedConnection, path: string, signal?: AbortSignal): Promise<string> {
-  const { schemas, call: ask } = await server.connect();
+  const connection = await server.connect();
+  try {
+    return await callTool(connection, path, signal);
+  } catch (error) {
+    if (!connection.isLost(error)) throw error;
+    await connection.close();
+    return callTool(await server.connect(), path, signal);
+  }
+}
+
+async function callTool({ schemas, call: ask }: McpConnection, path: string, signal?: AbortSignal): Promise<string> {
   const { pathname, searchParams } = new URL(path, 'http://tool');
   const tool = pathname.slice(1);
   const schema = schemas.get(tool);
@@ -76,11 +87,13 @@ interface SharedConnection {
 function createSharedConnection(settings: McpServerConfig, env: Env): SharedConnection {
   let known: McpConnection | null = null;
   let coming: Promise<McpConnection> | null = null;
-  const forget = () => {
-    known = null;
-    coming = null;
-  };
   const connect = async () => {
+    let isForgotten = false;
+    // A connection can report its end several times, even after its successor has started.
+    const forget = () => {
+      if (!isForgotten) [known, coming] = [null, null];
+      isForgotten = true;
+    };
     try {
       // Load the MCP client lazily, so that setups without an MCP server do not wait for it.
       const { connectMcp } = await import('./mcp-connection.js');

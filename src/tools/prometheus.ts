@@ -1,10 +1,17 @@
-import * as z from 'zod';
 import type { WebTool } from '../config/tools.js';
 import type { HttpCall } from '../domain/diagnosis/query.js';
 import type { Instant } from '../domain/ids.js';
 import { formatCountWithNoun } from '../domain/render/format-values.js';
-import { formatSeriesName } from '../domain/text/series-name.js';
+import { parseJsonOrUndefined } from '../domain/text/json.js';
+import { toOneLine } from '../domain/text/plain-text.js';
 import { READ } from '../policy/classifier.js';
+import {
+  findPartialWarning,
+  formatPromSeries,
+  listPromWarnings,
+  parsePromValues,
+  parseResponseData,
+} from './prometheus-response.js';
 import type { Tool } from './tool.js';
 import { describeUnexpectedResponse, joinUrl, requestWebTool } from './web.js';
 
@@ -23,13 +30,8 @@ export const createPrometheus = (settings: WebTool, env: NodeJS.ProcessEnv): Too
   endpoint: new URL(settings.url).host,
   reads: [{ api: PROMETHEUS, method: 'GET', path: READ_ONLY_PATHS, classify: () => READ }],
   request: ({ path }, signal) => requestWebTool(settings, env, { path: addQueryLimits(path), signal }),
-  describe: (_, body) => {
-    const lines = formatPromSeries(body);
-    if (lines === null) return null;
-    const more = lines.length > MAX_SERIES_SHOWN ? `, and ${lines.length - MAX_SERIES_SHOWN} more` : '';
-    return lines.length === 0 ? 'no data' : `${lines.slice(0, MAX_SERIES_SHOWN).join(' · ')}${more}`;
-  },
-  condense: (_, body) => formatPromSeries(body)?.join('\n') ?? null,
+  describe: (_, body) => describeResponse(body),
+  condense: (_, body) => condenseResponse(body),
   getViewLink: (call) => buildGraphUrl(settings, call),
   async checkStatus() {
     const { path } = buildPromQuery('count(up)');
@@ -96,56 +98,27 @@ function getGraphTimeRange(searchParams: URLSearchParams): string {
 
 const MAX_SERIES_SHOWN = 3;
 
-const SampleSchema = z.tuple([z.number(), z.string()]);
-const SeriesSchema = z.object({
-  metric: z.record(z.string(), z.string()),
-  value: SampleSchema.optional(),
-  values: z.array(SampleSchema).optional(),
-});
-const ResponseSchema = z.object({
-  data: z.discriminatedUnion('resultType', [
-    z.object({ resultType: z.literal('vector'), result: z.array(SeriesSchema) }),
-    z.object({ resultType: z.literal('matrix'), result: z.array(SeriesSchema) }),
-    z.object({ resultType: z.literal('scalar'), result: SampleSchema }),
-    z.object({ resultType: z.literal('string'), result: SampleSchema }),
-  ]),
-});
-
-/** Formats a query response as one line per series. Returns `null` if the body is not a query response. */
-function formatPromSeries(body: string): readonly string[] | null {
-  const data = parseResponseData(body);
-  if (!data) return null;
-  if (data.resultType === 'scalar' || data.resultType === 'string') return [data.result[1]];
-  return data.result.map(
-    ({ metric, value, values }) => `${formatSeriesName(metric, '{}')} ${value?.[1] ?? formatSamples(values ?? [])}`,
-  );
+/** Summarises a response. A warning comes first, so that it survives when the line is truncated. */
+function describeResponse(body: string): string | null {
+  const lines = formatPromSeries(body);
+  const warnings = formatWarnings(body);
+  if (lines === null) return warnings[0] ?? null;
+  const more = lines.length > MAX_SERIES_SHOWN ? `, and ${lines.length - MAX_SERIES_SHOWN} more` : '';
+  const series = lines.length === 0 ? 'no data' : `${lines.slice(0, MAX_SERIES_SHOWN).join(' · ')}${more}`;
+  const partial = findPartialWarning(parseJsonOrUndefined(body));
+  if (partial === undefined) return [series, ...warnings.slice(0, 1)].join('; ');
+  return `partial result (${toOneLine(partial, MAX_WARNING_CHARS)}): ${series}`;
 }
 
-/**
- * Returns the values in a response to {@link buildPromQuery}, or `null` if there is no data or the body is not such a
- * response.
- */
-export function parsePromValues(body: string): readonly number[] | null {
-  const data = parseResponseData(body);
-  const texts = data?.resultType === 'vector' ? data.result.flatMap(({ value }) => (value ? [value[1]] : [])) : [];
-  const numbers = texts.map(Number).filter((number) => !Number.isNaN(number));
-  return numbers.length > 0 ? numbers : null;
+function condenseResponse(body: string): string | null {
+  const lines = formatPromSeries(body);
+  return lines && [...formatWarnings(body), ...lines].join('\n');
 }
 
-/** Returns the `data` of a query response, or `null` if the body is not such a response. */
-export function parseResponseData(body: string): z.infer<typeof ResponseSchema>['data'] | null {
-  try {
-    return ResponseSchema.parse(JSON.parse(body)).data;
-  } catch {
-    return null;
-  }
-}
+const MAX_WARNINGS_SHOWN = 3;
+const MAX_WARNING_CHARS = 120;
 
-const MAX_POINTS_SHOWN = 12;
-
-/** Formats the first and last samples, with a readable number of samples in between. */
-function formatSamples(samples: readonly z.infer<typeof SampleSchema>[]): string {
-  const apart = Math.max(1, Math.ceil((samples.length - 1) / (MAX_POINTS_SHOWN - 1)));
-  const shown = samples.filter((_, at) => at === samples.length - 1 || at % apart === 0);
-  return shown.map(([at, value]) => `${value}@${new Date(at * 1000).toISOString().slice(11, 19)}`).join(' ');
-}
+const formatWarnings = (body: string): readonly string[] =>
+  listPromWarnings(parseJsonOrUndefined(body))
+    .slice(0, MAX_WARNINGS_SHOWN)
+    .map((warning) => `warning: ${toOneLine(warning, MAX_WARNING_CHARS)}`);

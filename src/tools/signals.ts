@@ -1,10 +1,12 @@
 import type { HttpCall } from '../domain/diagnosis/query.js';
+import { parseJsonOrUndefined } from '../domain/text/json.js';
 import { parseAddress } from '../subject/address.js';
 import type { MetricSignal } from '../subject/capabilities/integrations.js';
 import type { Assessment, CandidateCause, DiagnosisRule, Facts, QueryResponse } from '../subject/diagnosis-rule.js';
 import type { Subject } from '../subject/protocol.js';
 import { ALERTMANAGER, ALERTS_QUERY, parseAlerts } from './alertmanager.js';
-import { buildPromQuery, PROMETHEUS, parsePromValues } from './prometheus.js';
+import { buildPromQuery, PROMETHEUS } from './prometheus.js';
+import { findPartialWarning, parsePromValues } from './prometheus-response.js';
 
 type TargetParameters = Readonly<Record<string, string>>;
 
@@ -68,7 +70,9 @@ function buildSignalQueries(
       if (values === null) return null;
       const worst = Math.max(...values);
       const isThere = worst > (above ?? 0);
-      return isThere || refutes ? { isThere, words: `${label} ${Number(worst.toPrecision(3))}` } : null;
+      // The series that shows the fault may be one that is missing from a partial result.
+      const canRefute = refutes && findPartialWarning(parseJsonOrUndefined(body)) === undefined;
+      return isThere || canRefute ? { isThere, words: `${label} ${Number(worst.toPrecision(3))}` } : null;
     },
   });
   return [

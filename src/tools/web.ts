@@ -1,4 +1,4 @@
-import { Agent, fetch } from 'undici';
+import { Agent, type Dispatcher, fetch, ProxyAgent } from 'undici';
 import { readSecret } from '../config/secret-source.js';
 import { readTls } from '../config/tls-files.js';
 import type { WebTool } from '../config/tools.js';
@@ -8,7 +8,7 @@ import type { HttpResult } from '../subject/observer.js';
 import type { Env } from '../util/env.js';
 
 /** Request timeout, the same as for a query on a host. */
-const REQUEST_TIMEOUT_MS = 10_000;
+export const REQUEST_TIMEOUT_MS = 10_000;
 /** Maximum response size. A larger response means that the query was too broad to be useful. */
 const MAX_RESPONSE_BYTES = 1024 * 1024;
 
@@ -40,12 +40,12 @@ export async function requestWebTool(
   const timeout = new AbortController();
   const late = timeout.signal;
   const cancelTimeout = startTimeout(() => timeout.abort(), timeoutMs);
-  let agent: Agent | undefined;
+  let agent: Dispatcher | undefined;
   try {
-    const { serverName: servername, ...sources } = tool.tls ?? {};
-    agent = new Agent({ connect: { ...(await readTls(sources, env)), ...(servername && { servername }) } });
+    agent = await createAgent(tool, env);
+    const tenant = tool.tenant && { 'x-scope-orgid': tool.tenant };
     const answer = await fetch(joinUrl(tool.url, path), {
-      headers: { ...(await buildAuthHeaders(tool, env)), ...headers },
+      headers: { ...(await buildAuthHeaders(tool, env)), ...tenant, ...headers },
       dispatcher: agent,
       // Do not follow redirects, which may lead to a login page or to a different server.
       redirect: 'manual',
@@ -59,6 +59,19 @@ export async function requestWebTool(
     cancelTimeout();
     await agent?.destroy();
   }
+}
+
+/**
+ * Uses a proxy only if the tool's settings name one. HTTPS_PROXY is usually set for the internet, and may not reach the
+ * internal network that monitoring runs in.
+ */
+async function createAgent({ tls = {}, proxy }: WebTool, env: Env): Promise<Dispatcher> {
+  const { serverName: servername, ...sources } = tls;
+  const connect = { ...(await readTls(sources, env)), ...(servername && { servername }) };
+  if (!proxy) return new Agent({ connect });
+  const uri = typeof proxy === 'string' ? proxy : await readSecret(proxy, env);
+  // Proxies commonly allow tunnels only to port 443, so plain HTTP is forwarded instead.
+  return new ProxyAgent({ uri, requestTls: connect, proxyTunnel: false });
 }
 
 /** Appends a path to a base URL, which may have its own path prefix when the server is behind a proxy. */

@@ -1,5 +1,6 @@
 import type { WebTool } from '../../config/tools.js';
 import { buildPromQuery } from '../../tools/prometheus.js';
+import { findPartialWarning } from '../../tools/prometheus-response.js';
 import { requestWebTool } from '../../tools/web.js';
 import type { Env } from '../../util/env.js';
 import { isMapping, Metric, type Series } from '../expression/value.js';
@@ -68,11 +69,15 @@ function buildQuery(instance: string, fields: ReadonlySet<string>): string {
   return `{__name__=~"${names}",${target}} or label_replace(${scrapedAt}, "${SCRAPED_AT}", "1", "", "")`;
 }
 
-/** Parses the result of an instant query. It has thousands of series, which a schema would take too long to validate. */
+/**
+ * Parses the result of an instant query. It has thousands of series, which a schema would take too long to validate. A
+ * partial result counts as none.
+ */
 function parseVector(body: string): readonly VectorItem[] {
   try {
-    const { result } = (JSON.parse(body) as { data: { result: Partial<VectorItem>[] } }).data;
-    return result.filter((item): item is VectorItem => isMapping(item.metric) && Array.isArray(item.value));
+    const json = JSON.parse(body) as { data: { result: Partial<VectorItem>[] } };
+    if (findPartialWarning(json) !== undefined) return [];
+    return json.data.result.filter((item): item is VectorItem => isMapping(item.metric) && Array.isArray(item.value));
   } catch {
     return [];
   }

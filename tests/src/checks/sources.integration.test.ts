@@ -119,6 +119,17 @@ describe('sources over HTTP', () => {
     expect(await evaluate({ promql: 'nothing' }, 's == 0', server.address)).toMatchObject(unknownBecause('no value'));
   });
 
+  it.each([
+    ['partial result', { value: [0, '1'] }, ['store eu-1 is unreachable']],
+    ['native histogram', { histogram: [0, { count: '1', sum: '1' }] }, []],
+  ])('is unknown if PromQL returns a %s', async (reason, sample, warnings) => {
+    const data = { resultType: 'vector', result: [{ metric: {}, ...sample }] };
+    const prometheus = await serveHttp((_, answer) => answer.end(JSON.stringify({ data, warnings })));
+    const result = await evaluate({ promql: 'up' }, 's == 0', prometheus.address);
+    await prometheus.close();
+    expect(result).toMatchObject(unknownBecause(reason));
+  });
+
   it('gives up on a server that never responds', async () => {
     const silent = await serveUnresponsive();
     const result = await evaluate({ http: 'http://{{address}}/', timeout: '100ms' }, 's == 1', silent.address);

@@ -1,7 +1,10 @@
+import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
+import { createServer } from 'node:https';
+import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
-import { parseAllDocuments } from 'yaml';
+import { parse, parseAllDocuments } from 'yaml';
 import { toolFindings } from '../../../app/cli/doctor/tools.js';
 import { parseMedicConfig } from '../../../app/config/medic.js';
 import type { FleetSubject } from '../../../app/config/subject.js';
@@ -74,7 +77,7 @@ const CRASHED = {
 async function populate({ request }: ApiServer): Promise<void> {
   await request('POST', '/api/v1/namespaces', { metadata: { name: NAMESPACE } });
   const containers = [{ name: 'tikv', image: 'tikv', env: [{ name: 'PASSWORD', value: 'hunter2' }] }];
-  await request('POST', PODS, { metadata: { name: 'basic-tikv-2' }, spec: { containers } });
+  await request('POST', PODS, { metadata: { name: 'basic-tikv-2' }, spec: { containers, nodeName: 'one' } });
   await request('PATCH', `${PODS}/basic-tikv-2/status`, { status: CRASHED });
   const involvedObject = { kind: 'Pod', name: 'basic-tikv-2', namespace: NAMESPACE };
   const event = { type: 'Warning', reason: 'BackOff', message: 'Back-off restarting failed container', involvedObject };
@@ -89,6 +92,39 @@ async function populate({ request }: ApiServer): Promise<void> {
     '/apis/apiextensions.k8s.io/v1/customresourcedefinitions',
     buildCrd('core.pingcap.com', ['tikvgroups', 'TiKVGroup']),
   );
+}
+
+/** Runs `work` while a mock kubelet serves the logs of the node `one`. */
+async function withKubelet({ request }: ApiServer, work: () => Promise<void>): Promise<void> {
+  const [cert, key] = ['pem', 'key'].map((end) =>
+    readFileSync(join(packageRoot(), `tests/fixtures/tls/server.${end}`)),
+  );
+  const kubelet = createServer({ cert, key }, (_, answer) => answer.end('[FATAL] the disk is full\n'));
+  await once(kubelet.listen(0, '127.0.0.1'), 'listening');
+  try {
+    const daemonEndpoints = { kubeletEndpoint: { Port: (kubelet.address() as AddressInfo).port } };
+    const status = { addresses: [{ type: 'InternalIP', address: '127.0.0.1' }], daemonEndpoints };
+    await request('POST', '/api/v1/nodes', { metadata: { name: 'one' }, status });
+    await work();
+  } finally {
+    kubelet.close().closeAllConnections();
+  }
+}
+
+/** Adds more than a page of old warnings, and a new one whose name sorts last. */
+async function addWarnings({ request }: ApiServer): Promise<void> {
+  const add = (name: string, reason: string, ageMs: number) =>
+    request('POST', `/api/v1/namespaces/${NAMESPACE}/events`, {
+      metadata: { name },
+      type: 'Warning',
+      reason,
+      involvedObject: { kind: 'Pod', name: 'basic-pd-0', namespace: NAMESPACE },
+      firstTimestamp: new Date(Date.now() - ageMs).toISOString(),
+      lastTimestamp: new Date(Date.now() - ageMs).toISOString(),
+    });
+  for (let batch = 0; batch < 20; batch += 1)
+    await Promise.all(Array.from({ length: 25 }, (_, at) => add(`a-${batch}-${at}`, 'Unhealthy', 1_800_000)));
+  await add('z', 'Evicted', 5_000);
 }
 
 describe('a Kubernetes', () => {
@@ -124,6 +160,18 @@ describe('a Kubernetes', () => {
         const pod = await ask({ kind: 'http', api: 'kubernetes', method: 'GET', path: `${PODS}/basic-tikv-2` });
         expect(pod.head).toMatch(/^NAME +READY +STATUS/);
         expect(pod.head).not.toContain('hunter2');
+
+        await withKubelet(server, async () => {
+          expect(await tell(`kubernetes GET ${PODS}/basic-tikv-2/log?tailLines=50`)).toContain(
+            '-> HTTP 200: [FATAL] the disk is full',
+          );
+        });
+        await addWarnings(server);
+        expect(
+          await tell(`kubernetes GET /api/v1/namespaces/${NAMESPACE}/events?fieldSelector=type=Warning&limit=50`),
+        ).toMatch(/ -> 50 events \(452 more not shown\): \S+ Warning Evicted /);
+        const manual = readFileSync(join(packageRoot(), 'docs/tools.md'), 'utf8');
+        await apply(server, parse(/apiVersion: v1\nkind: Secret[^`]+/.exec(manual)?.[0] ?? ''));
 
         const firsts = room.subject
           .initialQueries?.([], healthy())

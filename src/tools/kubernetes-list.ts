@@ -1,0 +1,44 @@
+import type { HttpResult } from '../subject/observer.js';
+import { parseKubernetesTable, type Table } from './kubernetes-table.js';
+import { REQUEST_TIMEOUT_MS, type WebRequest } from './web.js';
+
+/** Requests the table format that `kubectl` shows, which is short and omits pod environment variables. */
+const TABLE_ACCEPT_HEADER = 'application/json;as=Table;v=v1;g=meta.k8s.io';
+const PAGE_SIZE = 500;
+const MAX_PAGES = 20;
+/** The message of an event can be several KiB long. */
+const MAX_PAGE_BYTES = 4 * 1024 ** 2;
+
+/**
+ * Reads all pages of a list within the time limit of one request. If a limit is reached or a later page fails, the
+ * table has the rows that were read, and `next` is set.
+ *
+ * @returns The response to the first request, and no table if that response is an error.
+ */
+export async function readTable(
+  { pathname, searchParams }: URL,
+  send: (request: WebRequest) => Promise<HttpResult>,
+): Promise<{ readonly answer: HttpResult; readonly table: Table | null }> {
+  const deadline = performance.now() + REQUEST_TIMEOUT_MS;
+  const readPage = async (after?: string) => {
+    const query = new URLSearchParams(searchParams);
+    // By default each row includes the object's metadata, which is about 30 times as large as its cells.
+    query.set('includeObject', 'None');
+    query.set('limit', `${PAGE_SIZE}`);
+    if (after) query.set('continue', after);
+    const answer = await send({
+      path: `${pathname}?${query}`,
+      headers: { accept: TABLE_ACCEPT_HEADER },
+      maxBytes: MAX_PAGE_BYTES,
+      ...(after && { timeoutMs: Math.max(1, deadline - performance.now()) }),
+    });
+    return { answer, table: answer.status === 200 ? parseKubernetesTable(answer.body) : null };
+  };
+  let { answer, table } = await readPage();
+  for (let pages = 1; table?.next && pages < MAX_PAGES; pages += 1) {
+    const { table: page } = await readPage(table.next);
+    if (!page) break;
+    table = { heads: table.heads, rows: [...table.rows, ...page.rows], next: page.next };
+  }
+  return { answer, table };
+}
