@@ -1,43 +1,28 @@
 import { createServer, type IncomingHttpHeaders, type IncomingMessage, type ServerResponse } from 'node:http';
-import { parseAlertmanagerWebhook } from '../../src/agents/events/alertmanager.js';
+import { parseWebhookInBatches } from '../../src/agents/events/alertmanager.js';
 import { decodeText } from '../../src/config/decode-text.js';
-import {
-  type Alert,
-  type AlertMatchers,
-  type AlertReport,
-  groupAlertsBySubject,
-} from '../../src/domain/dispatch/alert.js';
 import { MedicError } from '../../src/domain/errors.js';
 import { type ListeningServer, listen } from '../../src/telemetry/listen.js';
+import type { AlertExpiry } from './alert-expiry.js';
+import { type AlertReceivers, deliverAlerts } from './deliver-alerts.js';
 import type { IntakeMessage } from './intake-message.js';
 import { hasBearerToken, hasValidSignature, type Signer } from './signature.js';
+import type { Spool } from './spool.js';
 
-export interface IntakeOptions {
+export interface IntakeOptions extends AlertReceivers {
   readonly host: string;
   /** Port to listen on. 0 selects any free port. */
   readonly port: number;
   /** Reads the expected bearer token, once for each request. Rejects with `MEDIC_SECRET_MISSING`. */
   readonly token: () => Promise<string>;
-  readonly subjects: AlertMatchers;
-  /** Opens tickets for the alerts that belong to no subject. Rejects if a ticket cannot be opened. */
-  readonly deliverUnmatched: (alerts: readonly Alert[]) => Promise<readonly object[]>;
   /** Values to mask wherever they appear. */
   readonly known: readonly string[];
-  /** Forwards a report to the dispatcher. Rejects if it is unreachable. */
-  readonly report: (report: AlertReport) => Promise<void>;
-  /**
-   * Selects the alerts that are about services. Each other alert goes to the agent whose triggers match it. If omitted,
-   * all alerts are about services.
-   */
-  readonly filterServiceAlerts?: (alerts: readonly Alert[]) => Promise<readonly Alert[]>;
   /** Signing secrets by sender. Endpoints of senders that are not listed are disabled. */
   readonly signers?: Partial<Readonly<Record<Signer, () => Promise<string>>>>;
-  /**
-   * Passes a message that is not a service alert to the agent whose triggers match it. Rejects if the agent cannot be
-   * started.
-   */
-  readonly deliver?: (letter: IntakeMessage) => Promise<object>;
-  readonly log: (message: string, fields: Record<string, unknown>) => void;
+  /** Remembers which alerts are firing, so that they can expire. If omitted, only their sender ends them. */
+  readonly recordAlerts?: AlertExpiry['record'];
+  /** Stores a GitHub webhook that cannot be delivered now. If omitted, the request fails. */
+  readonly spool?: Spool['add'];
 }
 
 const MIB = 1024 ** 2;
@@ -58,7 +43,8 @@ interface IntakeRequest {
 }
 
 const ENDPOINTS: Readonly<Record<string, IntakeEndpoint>> = {
-  '/intake/alertmanager': { mostBytes: MIB, handle: handleAlerts },
+  // Alertmanager sends a whole group in one request, and does not retry after 413. The token is checked first.
+  '/intake/alertmanager': { mostBytes: 32 * MIB, handle: handleAlerts },
   '/intake/github': { mostBytes: MIB, signer: 'github', handle: handleGithub },
   '/intake/pagerduty': { mostBytes: MIB, signer: 'pagerduty', handle: handlePagerduty },
   '/intake/files': { mostBytes: 4 * MIB, handle: handleFile },
@@ -103,37 +89,41 @@ async function handleRequest(request: IncomingMessage, options: IntakeOptions): 
 }
 
 async function handleAlerts({ body }: IntakeRequest, options: IntakeOptions): Promise<Reply> {
-  const read = parseAlertmanagerWebhook(body.toString('utf8'), options);
+  const read = await parseWebhookInBatches(body.toString('utf8'), options);
   if (!read.ok) return errorReply(400, read.why);
-  const ofServices = (await options.filterServiceAlerts?.(read.alerts)) ?? read.alerts;
-  const { reports, unmatched, ignored } = groupAlertsBySubject(ofServices, options.subjects);
-  for (const { alert, why } of ignored) options.log('alert ignored, no ticket opened', { alert, why });
-  const others = read.alerts.filter((alert) => !ofServices.includes(alert));
-  const agents: object[] = [];
+  const { alerts, truncated } = read;
+  if (truncated > 0) options.log('the sender left alerts out of a webhook because of its `max_alerts`', { truncated });
   try {
-    for (const report of reports) await options.report(report);
-    agents.push(...(await options.deliverUnmatched(unmatched)));
-    for (const alert of others)
-      agents.push({ alert: alert.labels.alertname, ...(await options.deliver?.(alertToMessage(alert))) });
+    // An alert is recorded for as long as a ticket may have it, so that it can expire even if this request fails.
+    await options.recordAlerts?.(alerts.filter(({ status }) => status === 'firing'));
+    const summary = await deliverAlerts(alerts, options);
+    await options.recordAlerts?.(alerts.filter(({ status }) => status === 'resolved'));
+    return { status: 200, body: summary };
   } catch (error) {
     options.log('failed to send alerts to the dispatcher', { error: String(error) });
     return errorReply(503, "Medic's dispatcher, which opens tickets, is unreachable; retry the request");
   }
-  return { status: 200, body: { ...countAlerts(reports), ignored, ...(agents.length > 0 && { agents }) } };
 }
 
-const alertToMessage = (alert: Alert): IntakeMessage => ({
-  from: 'alertmanager',
-  name: 'alert.json',
-  text: JSON.stringify(alert),
-});
-
 /** Handles a GitHub webhook. GitHub sends the JSON in a form field unless the webhook is configured for raw JSON. */
-function handleGithub({ headers, body }: IntakeRequest, options: IntakeOptions): Promise<Reply> {
+async function handleGithub({ headers, body }: IntakeRequest, options: IntakeOptions): Promise<Reply> {
   const text = body.toString('utf8');
   const isForm = headers['content-type']?.startsWith('application/x-www-form-urlencoded') ?? false;
   const json = isForm ? (new URLSearchParams(text).get('payload') ?? text) : text;
-  return deliver({ from: 'github', name: `${headers['x-github-event'] ?? 'unknown'}`, text: json }, options);
+  const message = { from: 'github', name: `${headers['x-github-event'] ?? 'unknown'}`, text: json } as const;
+  const reply = await deliver(message, options);
+  if (reply.status === 200 || !options.spool) return reply;
+  // GitHub never repeats a failed delivery.
+  try {
+    await options.spool(message);
+    return {
+      status: 202,
+      body: { because: 'the webhook cannot be delivered right now; Medic stored it and will retry' },
+    };
+  } catch (error) {
+    options.log('failed to store a GitHub webhook; redeliver it in GitHub', { error: String(error) });
+    return reply;
+  }
 }
 
 function handlePagerduty({ body }: IntakeRequest, options: IntakeOptions): Promise<Reply> {
@@ -154,13 +144,6 @@ async function deliver(intakeMessage: IntakeMessage, { deliver: give, log }: Int
     log('failed to deliver a message to an agent', { from: intakeMessage.from, error: String(error) });
     return errorReply(503, 'the message cannot be accepted right now; retry the request');
   }
-}
-
-/** Counts alerts as they are reported to the dispatcher, deduplicated by name and node. */
-function countAlerts(reports: readonly AlertReport[]): { readonly active: number; readonly cleared: number } {
-  const active = new Set(reports.flatMap(({ firing }) => firing.map(({ violation }) => violation.fingerprint)));
-  const over = new Set(reports.flatMap((report) => report.over.map(({ fingerprint }) => fingerprint)));
-  return { active: active.size, cleared: [...over].filter((print) => !active.has(print)).length };
 }
 
 function checkBearerToken({ headers }: IncomingMessage, { token, log }: IntakeOptions): Promise<Reply | null> {

@@ -1,11 +1,13 @@
 import { createHash } from 'node:crypto';
+import { setTimeout as pause } from 'node:timers/promises';
 import type { Client } from '@temporalio/client';
 import type { Logger } from 'pino';
 import type { SubjectContexts } from '../../activities/subject-context.js';
 import { type GithubRun, parseCompletedRun } from '../../src/agents/ci-health/workflow-runs.js';
 import type { InputFile } from '../../src/agents/input-file.js';
-import type { IntakeConfig } from '../../src/config/intake.js';
+import { DEFAULT_ALERT_EXPIRY_MS, type IntakeConfig } from '../../src/config/intake.js';
 import { readSecret } from '../../src/config/secret-source.js';
+import type { ToolsConfig } from '../../src/config/tools.js';
 import { type AlertReport, groupAlertsBySubject } from '../../src/domain/dispatch/alert.js';
 import type { AlertUpdate } from '../../src/domain/dispatch/alert-tracker.js';
 import { evidenceId, instant, ticketWorkflowId } from '../../src/domain/ids.js';
@@ -19,19 +21,25 @@ import { type DispatcherPort, MESSAGES, type StopSignal } from '../../workflows/
 import { type AgentRunDeps, startAgentRun } from '../agents/agent-run.js';
 import { loadAgents } from '../agents/agents.js';
 import { hasEnded } from '../client/has-ended.js';
+import { createAlertExpiry, listAlerts } from '../intake/alert-expiry.js';
 import { createAlertTracker } from '../intake/alert-tracker.js';
+import { type AlertReceivers, deliverAlerts } from '../intake/deliver-alerts.js';
 import { type IntakeOptions, startIntake } from '../intake/server.js';
+import { openSpool } from '../intake/spool.js';
 import { openJsonStore } from './json-store.js';
 import { createRouting, filterServiceAlerts, type Routing, type RoutingDeps } from './routing.js';
 
 /** Maximum number of CI runs stored per GitHub workflow and branch. */
 const MAX_RUNS = 50;
+/** Interval at which ended alerts are cleared and stored webhooks are retried. */
+const UPKEEP_INTERVAL_MS = 60_000;
 
 export interface OpenIntakeOptions {
   readonly intake: IntakeConfig | null;
   /** Absolute path of the home directory, where firing alerts are stored. */
   readonly home: string;
   readonly client: Client;
+  readonly subjects: readonly { readonly tools?: ToolsConfig }[];
   readonly waits: AgentRunDeps['getWaitTimeouts'];
   readonly deploys: RoutingDeps['loadDeployRules'];
   readonly subjectContexts: SubjectContexts;
@@ -67,11 +75,7 @@ export async function openIntake(options: OpenIntakeOptions): Promise<ListeningS
     for (const each of reports) await report(each);
     return rest;
   });
-  const server = await startIntake({
-    ...intake.listen,
-    token: () => readSecret(intake.token, process.env),
-    signers: buildSigners(intake),
-    known: options.evidence.known,
+  const receivers: AlertReceivers = {
     subjects,
     report,
     ...routing,
@@ -85,9 +89,46 @@ export async function openIntake(options: OpenIntakeOptions): Promise<ListeningS
         },
       ),
     log: (message, fields) => log.warn(fields, message),
+  };
+  const { known } = options.evidence;
+  const alertmanagers = options.subjects.flatMap(({ tools }) => tools?.alertmanager ?? []);
+  const expiry = createAlertExpiry({
+    store: openJsonStore(home, 'firing-alerts.json'),
+    expireAfterMs: intake.expireAlertsAfter ?? DEFAULT_ALERT_EXPIRY_MS,
+    list: () => listAlerts(alertmanagers, process.env),
+    now,
+    log: receivers.log,
   });
+  const spool = openSpool({ home, known, now, log: receivers.log });
+  const server = await startIntake({
+    ...intake.listen,
+    ...receivers,
+    token: () => readSecret(intake.token, process.env),
+    signers: buildSigners(intake),
+    known,
+    recordAlerts: expiry.record,
+    spool: spool.add,
+  });
+  const stopped = new AbortController();
+  const chores = [() => spool.drain(routing.deliver), () => expiry.sweep((alerts) => deliverAlerts(alerts, receivers))];
+  for (const chore of chores) void repeat(chore, stopped.signal, log);
   log.info({ listen: `${intake.listen.host}:${server.port}` }, 'listening for alerts');
-  return server;
+  return {
+    ...server,
+    close() {
+      stopped.abort();
+      return server.close();
+    },
+  };
+}
+
+async function repeat(chore: () => Promise<void>, signal: AbortSignal, log: Logger): Promise<void> {
+  while (!signal.aborted) {
+    await chore().catch((error: unknown) =>
+      log.warn({ error: String(error) }, 'intake upkeep failed and will be retried'),
+    );
+    await pause(UPKEEP_INTERVAL_MS, undefined, { signal }).catch(() => {});
+  }
 }
 
 const buildSigners = ({ github, pagerduty }: IntakeConfig): IntakeOptions['signers'] => ({
@@ -112,7 +153,7 @@ function buildRouting(
     close: (ticket) =>
       client.workflow.getHandle(ticketWorkflowId(ticket)).signal<[StopSignal]>(MESSAGES.close, {
         by: 'intake',
-        reason: 'the sender reports that the alert is resolved',
+        reason: 'the sender has resolved the alert or no longer reports it',
       }),
     tickets: openJsonStore(home, 'routed.json'),
     recordBuild: createBuildRecorder((name) => openJsonStore(home, name)),
@@ -172,7 +213,11 @@ export const createBuildRecorder =
     const { repository, run } = completedRun;
     const key = JSON.stringify([repository, run.name, run.head_branch]);
     const kept = memory(`builds/${createHash('sha256').update(key).digest('hex').slice(0, 24)}.json`);
-    const runs = [...(((await kept.read()) ?? []) as GithubRun[]), run].slice(-MAX_RUNS);
+    // A webhook whose delivery failed is handled again, and must not count as another run.
+    const earlier = (((await kept.read()) ?? []) as GithubRun[]).filter(
+      (one) => JSON.stringify(one) !== JSON.stringify(run),
+    );
+    const runs = [...earlier, run].slice(-MAX_RUNS);
     await kept.write(runs);
     return { name: `${repository}: workflow runs`, text: JSON.stringify({ workflow_runs: runs }) };
   };

@@ -72,7 +72,11 @@ export function createRouting(deps: RoutingDeps): Routing {
   return {
     deliver: (message) => oneByOne(() => deliver(limited, message)),
     async deliverUnmatched(alerts) {
-      const results = groupAlertsByTopic(alerts).map(async (topic) => ({
+      if (alerts.length === 0) return [];
+      // Thousands of alerts can resolve at once, and few of them have a ticket of their own.
+      const tickets = await oneByOne(() => readTickets(limited));
+      const topics = groupAlertsByTopic(alerts).filter(({ isResolved, about }) => !isResolved || about in tickets);
+      const results = topics.map(async (topic) => ({
         alert: topic.name,
         ...(await oneByOne(() => deliverTopic(limited, topic))),
       }));

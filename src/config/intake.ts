@@ -1,7 +1,11 @@
 import * as z from 'zod';
+import { Duration } from './duration.js';
 import { SecretSource } from './secret-source.js';
 
 export const DEFAULT_INTAKE_PORT = 9465;
+
+/** Longer than the usual values of Alertmanager's `repeat_interval`, which range from 4 to 24 hours. */
+export const DEFAULT_ALERT_EXPIRY_MS = 25 * 3_600_000;
 
 const LISTEN_ERROR = 'must be an address and a port like `127.0.0.1:9465`';
 
@@ -24,6 +28,8 @@ export const Intake = z
     // The secrets that GitHub and PagerDuty sign their webhooks with.
     github: SecretSource.optional(),
     pagerduty: SecretSource.optional(),
+    /** Time after which an alert ends if its sender has not repeated it. */
+    expireAlertsAfter: Duration.refine((ms) => ms >= 60_000, { error: 'must be at least `1m`' }).optional(),
   })
   .describe('the intake section')
   .optional();
@@ -34,6 +40,7 @@ export const IntakeConfigSchema = z.strictObject({
   token: SecretSource,
   github: SecretSource.optional(),
   pagerduty: SecretSource.optional(),
+  expireAlertsAfter: z.number().optional(),
 });
 
 export type IntakeConfig = z.infer<typeof IntakeConfigSchema>;

@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import { setImmediate } from 'node:timers/promises';
 import * as z from 'zod';
 import { toCanonicalJson } from '../../domain/canonical.js';
 import type { Alert } from '../../domain/dispatch/alert.js';
@@ -29,10 +30,12 @@ const Webhook = z.object({
       }),
     )
     .min(1),
+  truncatedAlerts: z.number().catch(0),
 });
 
 export type ParseAlertsResult =
-  | { readonly ok: true; readonly alerts: readonly Alert[] }
+  /** `truncated` is the number of further alerts that the sender left out. */
+  | { readonly ok: true; readonly alerts: readonly Alert[]; readonly truncated: number }
   /** An invalid webhook. `why` is an error message for the sender. */
   | { readonly ok: false; readonly why: string };
 
@@ -46,29 +49,65 @@ const MAX_NAME = 100;
  * to the reasoner and appear in tickets, reports and notifications.
  */
 export function parseAlertmanagerWebhook(body: string, secrets: KnownSecrets): ParseAlertsResult {
+  const read = readWebhook(body);
+  if ('why' in read) return { ok: false, why: read.why };
+  const mask = createMask(secrets);
+  return { ok: true, alerts: read.alerts.map((alert) => toAlert(alert, mask)), truncated: read.truncatedAlerts };
+}
+
+const ALERTS_PER_BATCH = 200;
+
+/**
+ * Does the same as {@link parseAlertmanagerWebhook}, but lets other work run in between. A group of 20,000 alerts takes
+ * seconds, during which a worker would miss its heartbeats.
+ */
+export async function parseWebhookInBatches(body: string, secrets: KnownSecrets): Promise<ParseAlertsResult> {
+  const read = readWebhook(body);
+  if ('why' in read) return { ok: false, why: read.why };
+  const mask = createMask(secrets);
+  const alerts: Alert[] = [];
+  for (const alert of read.alerts) if (alerts.push(toAlert(alert, mask)) % ALERTS_PER_BATCH === 0) await setImmediate();
+  return { ok: true, alerts, truncated: read.truncatedAlerts };
+}
+
+function readWebhook(body: string): z.infer<typeof Webhook> | { readonly why: string } {
   const json = parseJsonOrUndefined(body);
-  if (json === undefined) return { ok: false, why: 'the body is not valid JSON' };
+  if (json === undefined) return { why: 'the body is not valid JSON' };
   const result = Webhook.safeParse(json);
-  if (result.success) return { ok: true, alerts: result.data.alerts.map((alert) => toAlert(alert, secrets)) };
+  if (result.success) return result.data;
   const [issue] = result.error.issues;
-  return {
-    ok: false,
-    why: `the body is not an Alertmanager webhook: ${issue?.path.join('.') || 'top level'}: ${issue?.message}`,
+  return { why: `the body is not an Alertmanager webhook: ${issue?.path.join('.') || 'top level'}: ${issue?.message}` };
+}
+
+type Mask = (name: string, text: string) => string;
+
+/** Masks each distinct value once. Masking is the slowest step, and the alerts of a group share most of their labels. */
+function createMask(secrets: KnownSecrets): Mask {
+  const masked = new Map<string, string>();
+  return (name, text) => {
+    const key = JSON.stringify([name, text]);
+    const result = masked.get(key) ?? maskSecrets({ [name]: text }, secrets)[name] ?? '';
+    masked.set(key, result);
+    return result;
   };
 }
 
-function toAlert(alert: z.infer<typeof Webhook>['alerts'][number], secrets: KnownSecrets): Alert {
-  const { status, labels, startsAt } = alert;
+function toAlert(alert: z.infer<typeof Webhook>['alerts'][number], mask: Mask): Alert {
+  const { status, labels, annotations, startsAt } = alert;
   // Redact before truncating, because a truncated secret would not be recognised.
-  const { labels: harmless, annotations } = maskSecrets(alert, secrets);
-  const clean = Object.fromEntries(Object.entries(harmless).map(([key, value]) => [key, toOneLine(value, MAX_NAME)]));
-  const annotationText = annotations.summary ?? annotations.message ?? annotations.description ?? '';
+  const clean = Object.fromEntries(
+    Object.entries(labels).map(([name, value]) => [name, toOneLine(mask(name, value), MAX_NAME)]),
+  );
+  const annotationText = mask('summary', annotations.summary ?? annotations.message ?? annotations.description ?? '');
   const alertText =
     annotationText.trim() === '' ? `alert ${labels.alertname}` : `alert ${labels.alertname}: ${annotationText}`;
-  // Hash the original labels, because the part that truncation removes may be the only difference between two alerts.
-  const key = createHash('sha256').update(toCanonicalJson(labels)).digest('base64url').slice(0, KEY_CHARACTERS);
+  const key = getAlertKey(labels);
   return { key, status, labels: clean, text: toOneLine(alertText, MAX_TEXT), since: instant(Date.parse(startsAt)) };
 }
+
+/** Identifies an alert by its original labels. Masking or truncating them could remove the only difference from another. */
+export const getAlertKey = (labels: Readonly<Record<string, string>>): string =>
+  createHash('sha256').update(toCanonicalJson(labels)).digest('base64url').slice(0, KEY_CHARACTERS);
 
 /** Converts an alert to an event, with the alert's name and all of its labels, for agent triggers to match. */
 export const alertToEvent = ({ labels, text }: Alert): Event => ({

@@ -43,19 +43,23 @@ const MAX_NAMES = 5;
 /** Applies one report to the set of firing alerts. */
 export function applyAlertReport(tracker: AlertTracker, { firing, over }: AlertReport): AlertTracker {
   const next = new Map(tracker.firing);
+  // Thousands of alerts can share one fingerprint, so the keys of each group are copied only once.
+  const changed = new Map<string, Set<string>>();
+  const getKeys = (print: string) => {
+    const keys = changed.get(print) ?? new Set(next.get(print)?.keys);
+    changed.set(print, keys);
+    return keys;
+  };
   for (const { key, violation } of firing) {
-    const known = next.get(violation.fingerprint);
-    if (!known && next.size >= MAX_FIRING) continue;
-    const keys = known?.keys ?? [];
-    next.set(violation.fingerprint, {
-      violation: known?.violation ?? violation,
-      keys: keys.includes(key) ? keys : [...keys, key],
-    });
+    const isKnown = next.has(violation.fingerprint);
+    if (!isKnown && next.size >= MAX_FIRING) continue;
+    if (!isKnown) next.set(violation.fingerprint, { violation, keys: [] });
+    getKeys(violation.fingerprint).add(key);
   }
-  for (const { key, fingerprint: print } of over) {
+  for (const { key, fingerprint: print } of over) getKeys(print).delete(key);
+  for (const [print, keys] of changed) {
     const known = next.get(print);
-    const keys = known?.keys.filter((other) => other !== key) ?? [];
-    if (known && keys.length > 0) next.set(print, { ...known, keys });
+    if (known && keys.size > 0) next.set(print, { ...known, keys: [...keys] });
     else next.delete(print);
   }
   return { ...tracker, firing: next };

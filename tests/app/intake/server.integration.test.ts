@@ -149,8 +149,23 @@ describe('the alert intake', () => {
     expect(reports).toEqual([]);
   });
 
-  it('rejects bodies over 1 MiB, unknown paths and other methods', async () => {
-    expect((await send({ body: 'x'.repeat(1024 * 1024 + 1) })).status).toBe(413);
+  it('accepts a group that is larger than 1 MiB, and logs that the sender truncated it', async () => {
+    const [first] = WEBHOOK.alerts;
+    const generatorURL = `http://prometheus:9090/graph?g0.expr=${'x'.repeat(600)}`;
+    const alerts = Array.from({ length: 1_500 }, (_, at) => ({
+      ...first,
+      generatorURL,
+      labels: { ...first?.labels, region: `${at}` },
+    }));
+    const body = JSON.stringify({ ...WEBHOOK, alerts, truncatedAlerts: 7 });
+    expect(body.length).toBeGreaterThan(1024 * 1024);
+    expect((await send({ body })).status).toBe(200);
+    expect(reports[0]?.firing).toHaveLength(1_500);
+    expect(logged).toEqual([expect.stringContaining('max_alerts')]);
+  });
+
+  it('rejects bodies over 32 MiB, unknown paths and other methods', async () => {
+    expect((await send({ body: 'x'.repeat(32 * 1024 * 1024 + 1) })).status).toBe(413);
     expect((await send({ path: '/' })).status).toBe(404);
     expect((await send({ method: 'GET' })).status).toBe(405);
   });

@@ -92,6 +92,16 @@ describe('event routing', () => {
     expect(runs.map(({ conclusion }) => conclusion)).toEqual(['success', 'failure']);
   });
 
+  it('counts a run once if its webhook is delivered twice', async () => {
+    for (const name of ['passed', 'passed', 'failed']) await github(`github-run-${name}`);
+    expect(JSON.parse(started[0].material[0].text).workflow_runs).toHaveLength(2);
+  });
+
+  it('escalates a code scanning alert, which no bundled agent handles', async () => {
+    const text = JSON.stringify({ action: 'created', alert: { number: 7, rule: { id: 'js/xss' } } });
+    expect(await route({ from: 'github', name: 'code_scanning_alert', text })).toMatchObject({ ticket: 'router/1' });
+  });
+
   it('opens no second ticket for the same problem while the first is open', async () => {
     await github('github-run-failed');
     expect(await github('github-run-failed')).toEqual({

@@ -1,8 +1,14 @@
 import { describe, expect, it } from '@jest/globals';
 import { toolFindings } from '../../../app/cli/doctor/tools.js';
 import type { FleetSubject } from '../../../app/config/subject.js';
+import { createAlertExpiry, listAlerts } from '../../../app/intake/alert-expiry.js';
+import { deliverAlerts } from '../../../app/intake/deliver-alerts.js';
+import { startIntake } from '../../../app/intake/server.js';
 import { parseQuery } from '../../../src/domain/diagnosis/query.js';
+import type { AlertReport } from '../../../src/domain/dispatch/alert.js';
+import { applyAlertReport, NO_ALERTS } from '../../../src/domain/dispatch/alert-tracker.js';
 import type { DiagnosisRule } from '../../../src/subject/diagnosis-rule.js';
+import { parsePromValues } from '../../../src/tools/prometheus-response.js';
 import type { TikvState } from '../../../subjects/tikv/state.js';
 import { assessCandidates, type Reply } from '../../subjects/tikv/rule-hypotheses.js';
 import { healthy, pdStore, withStore } from '../../subjects/tikv/states.js';
@@ -76,6 +82,8 @@ describe("a team's Prometheus and Alertmanager", () => {
         expect(await tell('alertmanager GET /api/v2/alerts')).toBe(
           'e1 alertmanager GET /api/v2/alerts -> 1 alert firing: NODE_disk_write_latency_more_than_16ms 10.0.1.4:9100 (see https://alerts.example.com/#/alerts)',
         );
+        const infinite = await reply(parseQuery('prometheus GET /api/v1/query?query=vector(1)/0')!);
+        expect(parsePromValues(infinite.body ?? '')).toEqual([Number.POSITIVE_INFINITY]);
         const course = await ask(parseQuery('prometheus GET /api/v1/query?query=up[1m:1s]')!);
         expect(course.head).toMatch(/^up\{instance="10\.0\.1\.4:9100",job="nodes"\} 1@\d\d:\d\d:\d\d 1@/);
 
@@ -94,6 +102,73 @@ describe("a team's Prometheus and Alertmanager", () => {
       }),
     120_000,
   );
+
+  it('deliver a group above 1 MiB, and an alert that resolves while it is silenced ends in Medic', async () => {
+    let [tracker, stored, now, alertmanager] = [NO_ALERTS, null as unknown, 0, ''];
+    const receivers = {
+      subjects: new Map([['east', {}]]),
+      deliverUnmatched: async () => [],
+      report: async (report: AlertReport) => {
+        tracker = applyAlertReport(tracker, report);
+      },
+      log: () => {},
+    };
+    const write = async (value: unknown) => {
+      stored = value;
+    };
+    const list = () => listAlerts([{ url: alertmanager }], {});
+    const store = { read: async () => stored, write };
+    const expiry = createAlertExpiry({ store, expireAfterMs: 86_400_000, list, now: () => now, log: () => {} });
+    const listening = { host: '127.0.0.1', port: 0, token: async () => 's3', known: [] };
+    const intake = await startIntake({ ...listening, ...receivers, recordAlerts: expiry.record });
+    const routing = `
+route: { receiver: medic, group_by: [alertname], group_wait: 500ms, group_interval: 2s }
+receivers:
+  - name: medic
+    webhook_configs:
+      - url: http://127.0.0.1:${intake.port}/intake/alertmanager
+        send_resolved: true
+        max_alerts: 10000
+        http_config: { authorization: { credentials: s3 } }
+`;
+    const post = async (path: string, body: object) => {
+      const request = { method: 'POST', headers: { 'content-type': 'application/json' }, body: JSON.stringify(body) };
+      expect((await fetch(`${alertmanager}/api/v2/${path}`, request)).status).toBe(200);
+    };
+    const countFiring = () => [...tracker.firing.values()].flatMap(({ keys }) => keys).length;
+    const sweepLater = async () => {
+      now += 600_000;
+      await expiry.sweep((alerts) => deliverAlerts(alerts, receivers));
+      return countFiring();
+    };
+    const inHours = (hours: number) => new Date(Date.now() + hours * 3_600_000).toISOString();
+    const storm = Array.from({ length: 1_500 }, (_, at) => ({
+      labels: { alertname: 'RegionSlow', cluster: 'east', region: `${at}` },
+      generatorURL: `http://prometheus/graph?g0.expr=${'x'.repeat(800)}`,
+      endsAt: inHours(1),
+    }));
+    const down = { labels: { alertname: 'NodeDown', cluster: 'east' }, startsAt: inHours(-1), endsAt: inHours(1) };
+    const patience = { deadlineMs: 60_000, everyMs: 250, seen: countFiring };
+    await withMonitoring({ instance: 'none', metrics: () => '', rules: 'groups: []', routing }, async (at) => {
+      alertmanager = at.alertmanager;
+      await post('alerts', [...storm, down]);
+      await until('all alerts have arrived', () => countFiring() === 1_501 || undefined, patience);
+
+      const matchers = [{ name: 'alertname', value: 'NodeDown', isRegex: false }];
+      await post('silences', {
+        matchers,
+        startsAt: inHours(0),
+        endsAt: inHours(1),
+        createdBy: 'ana',
+        comment: 'known',
+      });
+      expect([await sweepLater(), await sweepLater()]).toEqual([1_501, 1_501]);
+
+      await post('alerts', [{ ...down, endsAt: inHours(-0.01) }]);
+      await until('the alert has ended', async () => (await list()).keys.size === 1_500 || undefined, patience);
+      expect([await sweepLater(), await sweepLater()]).toEqual([1_501, 1_500]);
+    }).finally(() => intake.close());
+  }, 180_000);
 
   it('are read-only, so writes and unrecognized requests are refused without being sent', async () => {
     let queryCount = 0;

@@ -26,7 +26,11 @@ export interface MonitoringOptions {
   readonly rules: string;
   /** Historical data to load into Prometheus, in OpenMetrics format. If omitted, Prometheus starts empty. */
   readonly history?: string;
+  /** Alertmanager's configuration, as YAML. If omitted, it notifies nobody. */
+  readonly routing?: string;
 }
+
+const NO_ROUTING = 'route: { receiver: nobody }\nreceivers: [{ name: nobody }]\n';
 
 /** Runs `work` with Prometheus and Alertmanager, which are stopped afterwards even if the test fails. */
 export async function withMonitoring(
@@ -57,7 +61,7 @@ export async function withMonitoring(
     const { port } = exporter.address() as AddressInfo;
     await writeFile(join(folder, 'rules.yaml'), options.rules);
     await writeFile(join(folder, 'prometheus.yaml'), buildScrapeConfig({ ...options, port, alerts }));
-    await writeFile(join(folder, 'alertmanager.yaml'), 'route: { receiver: nobody }\nreceivers: [{ name: nobody }]\n');
+    await writeFile(join(folder, 'alertmanager.yaml'), options.routing ?? NO_ROUTING);
     if (options.history) await backfillHistory(join(dirname(prometheus), 'promtool'), folder, options.history);
     await Promise.all([
       start(prometheus, ['--config.file=prometheus.yaml', '--storage.tsdb.path=data'], metrics),

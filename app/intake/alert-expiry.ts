@@ -1,0 +1,91 @@
+import pLimit from 'p-limit';
+import { getAlertKey } from '../../src/agents/events/alertmanager.js';
+import type { WebTool } from '../../src/config/tools.js';
+import { type Alert, getAlertName } from '../../src/domain/dispatch/alert.js';
+import { type AlertListing, applyListing, type FiringAlert, isGone } from '../../src/domain/dispatch/alert-expiry.js';
+import type { SubjectStateStore } from '../../src/subject/type.js';
+import { fetchAllAlerts } from '../../src/tools/alertmanager.js';
+import type { Env } from '../../src/util/env.js';
+
+export interface AlertExpiryOptions {
+  readonly store: SubjectStateStore;
+  /** Time after which an alert ends if it is neither repeated nor listed. */
+  readonly expireAfterMs: number;
+  readonly list: () => Promise<AlertListing>;
+  readonly now: () => number;
+  readonly log: (message: string, fields: Record<string, unknown>) => void;
+}
+
+/** Ends the alerts whose resolution the sender never reports. */
+export interface AlertExpiry {
+  /** Records the alerts of a webhook. Calls that arrive during a write share the next write. */
+  record(alerts: readonly Alert[]): Promise<void>;
+  /** Passes the alerts that have ended to `resolve`, as the sender would. If that rejects, the next sweep retries. */
+  sweep(resolve: (alerts: readonly Alert[]) => Promise<unknown>): Promise<void>;
+}
+
+/** Maximum number of recorded alerts. A further alert is recorded when its sender repeats it and there is room. */
+const MAX_RECORDED = 50_000;
+/** Senders could not repeat their alerts while Medic was down. They retry a failed notification within minutes. */
+const STARTUP_GRACE_MS = 15 * 60_000;
+
+export function createAlertExpiry({ store, expireAfterMs, list, now, log }: AlertExpiryOptions): AlertExpiry {
+  const startedAtMs = now();
+  const oneByOne = pLimit(1);
+  const read = async () => new Map(((await store.read()) ?? []) as [string, FiringAlert][]);
+  const isExpired = ({ seenAtMs }: FiringAlert) =>
+    now() - seenAtMs >= expireAfterMs && now() - startedAtMs >= Math.min(expireAfterMs, STARTUP_GRACE_MS);
+  let waiting: (readonly Alert[])[] = [];
+  let next: Promise<void> | null = null;
+
+  async function recordWaiting(): Promise<void> {
+    const alerts = waiting.flat();
+    [waiting, next] = [[], null];
+    const firing = await read();
+    for (const { key, status, labels, since } of alerts) {
+      if (status === 'resolved') firing.delete(key);
+      else if (firing.has(key) || firing.size < MAX_RECORDED)
+        firing.set(key, { labels, since, seenAtMs: now(), wasListed: firing.get(key)?.wasListed });
+    }
+    await store.write([...firing]);
+  }
+
+  return {
+    async record(alerts) {
+      if (alerts.length === 0) return;
+      waiting.push(alerts);
+      next ??= Promise.resolve().then(() => oneByOne(recordWaiting));
+      await next;
+    },
+    async sweep(resolve) {
+      if ((await read()).size === 0) return;
+      const listing = await list();
+      // Webhooks wait meanwhile, so that an alert that fires again is not cleared after it has been reported.
+      await oneByOne(async () => {
+        const firing = new Map([...(await read())].map(([key, one]) => [key, applyListing(key, one, listing, now())]));
+        const ended = [...firing].filter(([, one]) => isGone(one, now()) || isExpired(one)).map(toResolvedAlert);
+        if (ended.length > 0) {
+          await resolve(ended);
+          log('cleared alerts that their sender no longer reports', { count: ended.length, first: ended[0]?.text });
+        }
+        for (const { key } of ended) firing.delete(key);
+        await store.write([...firing]);
+      });
+    },
+  };
+}
+
+function toResolvedAlert([key, { labels, since }]: readonly [string, FiringAlert]): Alert {
+  const alert = { key, status: 'resolved', labels, since, text: '' } as const;
+  return { ...alert, text: `alert ${getAlertName(alert)}` };
+}
+
+/** Lists the alerts of all these Alertmanagers. Subjects usually share one, which is asked once. */
+export async function listAlerts(alertmanagers: readonly WebTool[], env: Env): Promise<AlertListing> {
+  const distinct = new Map(alertmanagers.map((settings) => [JSON.stringify(settings), settings]));
+  const lists = await Promise.all([...distinct.values()].map((settings) => fetchAllAlerts(settings, env)));
+  return {
+    keys: new Set(lists.flatMap((alerts) => alerts ?? []).map(({ labels }) => getAlertKey(labels))),
+    isComplete: lists.length > 0 && !lists.includes(null),
+  };
+}

@@ -1,0 +1,52 @@
+import {
+  type Alert,
+  type AlertMatchers,
+  type AlertReport,
+  groupAlertsBySubject,
+} from '../../src/domain/dispatch/alert.js';
+import type { IntakeMessage } from './intake-message.js';
+
+/** Where the alerts of a webhook go. */
+export interface AlertReceivers {
+  readonly subjects: AlertMatchers;
+  /** Opens tickets for the alerts that belong to no subject. Rejects if a ticket cannot be opened. */
+  readonly deliverUnmatched: (alerts: readonly Alert[]) => Promise<readonly object[]>;
+  /** Forwards a report to the dispatcher. Rejects if it is unreachable. */
+  readonly report: (report: AlertReport) => Promise<void>;
+  /**
+   * Selects the alerts that are about services. Each other alert goes to the agent whose triggers match it. If omitted,
+   * all alerts are about services.
+   */
+  readonly filterServiceAlerts?: (alerts: readonly Alert[]) => Promise<readonly Alert[]>;
+  /**
+   * Passes a message that is not a service alert to the agent whose triggers match it. Rejects if the agent cannot be
+   * started.
+   */
+  readonly deliver?: (letter: IntakeMessage) => Promise<object>;
+  readonly log: (message: string, fields: Record<string, unknown>) => void;
+}
+
+/** Passes each alert to its subject or agent, and returns a summary for the sender. Rejects if one is unreachable. */
+export async function deliverAlerts(alerts: readonly Alert[], receivers: AlertReceivers): Promise<object> {
+  const ofServices = new Set((await receivers.filterServiceAlerts?.(alerts)) ?? alerts);
+  const { reports, unmatched, ignored } = groupAlertsBySubject([...ofServices], receivers.subjects);
+  for (const { alert, why } of ignored) receivers.log('alert ignored, no ticket opened', { alert, why });
+  for (const report of reports) await receivers.report(report);
+  const agents = [...(await receivers.deliverUnmatched(unmatched))];
+  for (const alert of alerts.filter((one) => !ofServices.has(one)))
+    agents.push({ alert: alert.labels.alertname, ...(await receivers.deliver?.(alertToMessage(alert))) });
+  return { ...countAlerts(reports), ignored, ...(agents.length > 0 && { agents }) };
+}
+
+const alertToMessage = (alert: Alert): IntakeMessage => ({
+  from: 'alertmanager',
+  name: 'alert.json',
+  text: JSON.stringify(alert),
+});
+
+/** Counts alerts as they are reported to the dispatcher, deduplicated by name and node. */
+function countAlerts(reports: readonly AlertReport[]): { readonly active: number; readonly cleared: number } {
+  const active = new Set(reports.flatMap(({ firing }) => firing.map(({ violation }) => violation.fingerprint)));
+  const over = new Set(reports.flatMap((report) => report.over.map(({ fingerprint }) => fingerprint)));
+  return { active: active.size, cleared: [...over].filter((print) => !active.has(print)).length };
+}

@@ -1,0 +1,35 @@
+import type { Alert } from './alert.js';
+
+/**
+ * An alert that its sender reported as firing. Alertmanager sends nothing about an alert that resolves while it is
+ * silenced or inhibited, so Medic has to find out for itself that such an alert has ended.
+ */
+export interface FiringAlert extends Pick<Alert, 'labels' | 'since'> {
+  /** When the sender last repeated the alert, or an Alertmanager last listed it. */
+  readonly seenAtMs: number;
+  /** True once an Alertmanager has listed the alert. Other alerts may come from a sender that Medic cannot query. */
+  readonly wasListed?: boolean;
+  /** Since when every check has found the alert missing from Alertmanager. */
+  readonly missingSinceMs?: number;
+}
+
+/** The alerts that the configured Alertmanagers have now, including silenced and inhibited ones. */
+export interface AlertListing {
+  readonly keys: ReadonlySet<string>;
+  /** False if an Alertmanager did not respond, so that nothing follows from an alert's absence. */
+  readonly isComplete: boolean;
+}
+
+/** A restarted Alertmanager has no alerts until Prometheus sends them again, which it does about once a minute. */
+const MISSING_GRACE_MS = 5 * 60_000;
+
+/** Updates an alert with what the Alertmanagers list now. */
+export function applyListing(key: string, alert: FiringAlert, listing: AlertListing, nowMs: number): FiringAlert {
+  const { missingSinceMs = nowMs, ...rest } = alert;
+  if (listing.keys.has(key)) return { ...rest, seenAtMs: nowMs, wasListed: true };
+  return listing.isComplete && alert.wasListed ? { ...rest, missingSinceMs } : rest;
+}
+
+/** Checks whether Alertmanager no longer has an alert that it once listed. */
+export const isGone = ({ missingSinceMs }: FiringAlert, nowMs: number): boolean =>
+  missingSinceMs !== undefined && nowMs - missingSinceMs >= MISSING_GRACE_MS;

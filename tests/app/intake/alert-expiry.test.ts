@@ -1,0 +1,105 @@
+import { describe, expect, it } from '@jest/globals';
+import { createAlertExpiry } from '../../../app/intake/alert-expiry.js';
+import type { Alert } from '../../../src/domain/dispatch/alert.js';
+import { instant } from '../../../src/domain/ids.js';
+
+const MINUTE = 60_000;
+const HOUR = 60 * MINUTE;
+const DOWN: Alert = {
+  key: 'k',
+  status: 'firing',
+  labels: { alertname: 'NodeDown' },
+  text: 'alert NodeDown',
+  since: instant(0),
+};
+
+function setUp() {
+  let stored = 'null';
+  /** `listed` is `null` while Alertmanager is not responding, or if none is configured. */
+  const world = { now: 0, listed: null as string[] | null, writes: 0 };
+  const start = () =>
+    createAlertExpiry({
+      store: {
+        read: async () => JSON.parse(stored),
+        write: async (value) => {
+          stored = JSON.stringify(value);
+          world.writes += 1;
+        },
+      },
+      expireAfterMs: 25 * HOUR,
+      list: async () => ({ keys: new Set(world.listed), isComplete: world.listed !== null }),
+      now: () => world.now,
+      log: () => {},
+    });
+  const expiry = start();
+  const sweepAfter = async (ms: number, listed: string[] | null = null, by = expiry) => {
+    Object.assign(world, { now: world.now + ms, listed });
+    const ended: Alert[] = [];
+    await by.sweep(async (alerts) => ended.push(...alerts));
+    return ended;
+  };
+  return { world, start, expiry, sweepAfter };
+}
+
+const ENDED = [{ ...DOWN, status: 'resolved' }];
+
+describe('an alert whose resolution is never sent', () => {
+  it('ends, once, after Alertmanager has stopped listing it for five minutes', async () => {
+    const { expiry, sweepAfter } = setUp();
+    await expiry.record([DOWN]);
+    expect(await sweepAfter(MINUTE, ['k'])).toEqual([]);
+    expect(await sweepAfter(MINUTE, [])).toEqual([]);
+    expect(await sweepAfter(4 * MINUTE, [])).toEqual([]);
+    expect(await sweepAfter(MINUTE, [])).toEqual(ENDED);
+    expect(await sweepAfter(30 * HOUR, [])).toEqual([]);
+  });
+
+  it('keeps firing under a long silence, and while Alertmanager is down or has just restarted', async () => {
+    const { expiry, sweepAfter } = setUp();
+    await expiry.record([DOWN]);
+    for (const listed of [['k'], ['k'], ['k'], [], null, null, [], ['k'], []])
+      expect(await sweepAfter(listed?.length ? 20 * HOUR : HOUR, listed)).toEqual([]);
+  });
+
+  it('ends by age alone if no Alertmanager ever listed it, counted from its last repetition', async () => {
+    const { expiry, sweepAfter } = setUp();
+    await expiry.record([DOWN]);
+    expect([await sweepAfter(HOUR, []), await sweepAfter(23 * HOUR, [])]).toEqual([[], []]);
+    await expiry.record([DOWN]);
+    expect(await sweepAfter(24 * HOUR)).toEqual([]);
+    expect(await sweepAfter(HOUR)).toEqual(ENDED);
+  });
+
+  it('survives a restart, after which its sender has time to repeat it', async () => {
+    const { world, start, expiry, sweepAfter } = setUp();
+    await expiry.record([DOWN]);
+    world.now += 48 * HOUR;
+    const restarted = start();
+    expect(await sweepAfter(MINUTE, null, restarted)).toEqual([]);
+    expect(await sweepAfter(15 * MINUTE, null, restarted)).toEqual(ENDED);
+  });
+
+  it('is ended again if the dispatcher was unreachable', async () => {
+    const { world, expiry, sweepAfter } = setUp();
+    await expiry.record([DOWN]);
+    world.now += 25 * HOUR;
+    await expect(expiry.sweep(() => Promise.reject(new Error('unreachable')))).rejects.toThrow('unreachable');
+    expect(await sweepAfter(MINUTE)).toEqual(ENDED);
+  });
+});
+
+describe('recording alerts', () => {
+  it('forgets an alert that its sender resolved', async () => {
+    const { expiry, sweepAfter } = setUp();
+    await expiry.record([DOWN]);
+    await expiry.record([{ ...DOWN, status: 'resolved' }]);
+    expect(await sweepAfter(30 * HOUR)).toEqual([]);
+  });
+
+  it('writes once for webhooks that arrive together', async () => {
+    const { world, expiry, sweepAfter } = setUp();
+    await Promise.all(Array.from({ length: 50 }, (_, at) => expiry.record([{ ...DOWN, key: `${at}` }])));
+    expect(world.writes).toBe(1);
+    expect(await sweepAfter(30 * HOUR)).toHaveLength(50);
+  });
+});
