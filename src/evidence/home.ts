@@ -3,7 +3,7 @@ import { isAbsolute, join } from 'node:path';
 import { MedicError } from '../domain/errors.js';
 import { openFolder } from './folder.js';
 import type { ObjectStore } from './object-store.js';
-import { openBucket, parseBucketUrl } from './s3.js';
+import { type Bucket, openBucket, parseBucketUrl } from './s3.js';
 
 /**
  * Opens the object store of a home directory: either the directory itself or the store that it shares with other
@@ -30,9 +30,19 @@ export function getSharedStoreLocation(home: string): string | null {
 export function openStore(location: string): ObjectStore {
   if (isAbsolute(location)) return openFolder(location);
   const bucket = parseBucketUrl(location, process.env);
-  if (bucket) return openBucket(bucket, process.env);
+  if (bucket) return bucket.credentials ? openBucketOnce(bucket) : openBucket(bucket, process.env);
   throw new MedicError(
     'MEDIC_WORKER_SETUP',
     `\`${location}\` is neither an absolute folder path nor \`s3://bucket/prefix\``,
   );
+}
+
+const openBuckets = new Map<string, ObjectStore>();
+
+/** Shares a bucket's client, so that a role's credentials are not requested again each time the store is opened. */
+function openBucketOnce(bucket: Bucket): ObjectStore {
+  const key = JSON.stringify(bucket);
+  const objects = openBuckets.get(key) ?? openBucket(bucket, process.env);
+  openBuckets.set(key, objects);
+  return objects;
 }

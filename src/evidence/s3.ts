@@ -5,6 +5,7 @@ import { toOneLine } from '../domain/text/plain-text.js';
 import { fetchExternal } from '../host/proxy-fetch.js';
 import type { Env } from '../util/env.js';
 import type { ObjectStore } from './object-store.js';
+import { CREDENTIAL_SOURCES, type CredentialSource, openCredentials } from './s3-credentials.js';
 
 /** A location in an S3-compatible store. */
 export interface Bucket {
@@ -13,20 +14,25 @@ export interface Bucket {
   readonly prefix: string;
   readonly endpoint: string;
   readonly region: string;
+  /** Where credentials come from. Defaults to environment variables. */
+  readonly credentials?: CredentialSource;
   /** Number of names requested per page. Defaults to the store's limit, usually 1,000. */
   readonly pageSize?: number;
 }
 
 /**
  * Parses a URL such as `s3://bucket/prefix?endpoint=http://10.0.1.7:8333&region=eu-west-1`. Returns `null` if the text
- * is not an S3 URL. Omitted values come from AWS_ENDPOINT_URL and AWS_REGION, as in other tools, and otherwise from the
- * AWS defaults.
+ * is not an S3 URL. Omitted values come from the standard AWS environment variables, and otherwise from the AWS
+ * defaults.
+ *
+ * @throws MedicError `MEDIC_WORKER_SETUP` if `credentials` names an unknown source.
  */
 export function parseBucketUrl(text: string, env: Env): Bucket | null {
   const url = URL.canParse(text) ? new URL(text) : null;
   if (url?.protocol !== 's3:' || url.hostname === '') return null;
   const folder = decodeURIComponent(url.pathname).replace(/^\/+|\/+$/g, '');
-  const region = url.searchParams.get('region') ?? env.AWS_REGION ?? 'us-east-1';
+  const region = url.searchParams.get('region') || env.AWS_REGION || env.AWS_DEFAULT_REGION || 'us-east-1';
+  const credentials = parseCredentialSource(url.searchParams.get('credentials'));
   const endpoint =
     url.searchParams.get('endpoint') ??
     env.AWS_ENDPOINT_URL_S3 ??
@@ -37,14 +43,20 @@ export function parseBucketUrl(text: string, env: Env): Bucket | null {
     prefix: folder === '' ? '' : `${folder}/`,
     endpoint: endpoint.replace(/\/+$/, ''),
     region,
+    ...(credentials && { credentials }),
   };
 }
 
-/**
- * Stores objects in a bucket. Credentials come only from AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and
- * AWS_SESSION_TOKEN.
- */
-export function openBucket({ bucket, prefix, endpoint, region, pageSize }: Bucket, env: Env): ObjectStore {
+function parseCredentialSource(name: string | null): CredentialSource | undefined {
+  const source = CREDENTIAL_SOURCES.find((one) => one === name);
+  if (source || name === null) return source;
+  const choices = CREDENTIAL_SOURCES.join(', ');
+  throw new MedicError('MEDIC_WORKER_SETUP', `\`credentials=${name}\` in the store's URL must be one of ${choices}`);
+}
+
+/** Stores objects in a bucket. */
+export function openBucket({ bucket, prefix, endpoint, region, pageSize, ...rest }: Bucket, env: Env): ObjectStore {
+  const credentials = openCredentials(rest.credentials, region, env);
   const getLocation = (name: string) => `s3://${bucket}/${prefix}${name}`;
   const getObjectPath = (name: string) => `${prefix}${name}`.split('/').map(encodeURIComponent).join('/');
 
@@ -57,7 +69,7 @@ export function openBucket({ bucket, prefix, endpoint, region, pageSize }: Bucke
     const answer = await sendWithRetries(() => send(url, request)).catch((error: Error) => {
       throw error instanceof MedicError ? error : createUnreachableError(getLocation(name), getCauseMessage(error));
     });
-    if (answers.includes(answer.status)) return answer;
+    if (answers.includes(answer.status) && getErrorCode(answer) !== 'NoSuchBucket') return answer;
     throw createResponseError(getLocation(name), answer);
   }
 
@@ -65,12 +77,15 @@ export function openBucket({ bucket, prefix, endpoint, region, pageSize }: Bucke
     url: string,
     { method = 'GET', body, headers }: Omit<S3Request, 'path' | 'answers'>,
   ): Promise<S3Response> {
-    const signer = new AwsClient({ ...readCredentials(env), service: 's3', region });
+    const { accessKeyId, secretAccessKey, sessionToken } = await credentials.get();
+    const signer = new AwsClient({ accessKeyId, secretAccessKey, sessionToken, service: 's3', region });
     const signed = await signer.sign(url, { method, ...(headers && { headers }), ...(body !== undefined && { body }) });
     const signal = AbortSignal.timeout(REQUEST_TIMEOUT_MS);
     const request = { method, headers: [...signed.headers], ...(body !== undefined && { body }), signal };
     const response = await fetchExternal(url, request as RequestInit);
-    return { status: response.status, body: Buffer.from(await response.arrayBuffer()) };
+    const answer = { status: response.status, body: Buffer.from(await response.arrayBuffer()) };
+    if (isTokenRejected(answer)) credentials.forget();
+    return { ...answer, retryAfterMs: 1_000 * Number(response.headers.get('retry-after')) };
   }
 
   const objects: ObjectStore = {
@@ -79,7 +94,11 @@ export function openBucket({ bucket, prefix, endpoint, region, pageSize }: Bucke
       const { status, body } = await sendRequest(name, { answers: [200, 404] });
       return status === 200 ? body : null;
     },
-    has: async (name) => (await sendRequest(name, { method: 'HEAD', answers: [200, 404] })).status === 200,
+    async has(name) {
+      // The response to HEAD has no body, so only GET shows whether the object, the bucket or a valid token is missing.
+      const { status } = await sendRequest(name, { method: 'HEAD', answers: [200, 400, 403, 404] });
+      return status === 200 || (await objects.read(name)) !== null;
+    },
     async write(name, body) {
       await sendRequest(name, { method: 'PUT', body, answers: [200] });
     },
@@ -124,12 +143,24 @@ interface S3Request {
 interface S3Response {
   readonly status: number;
   readonly body: Buffer;
+  readonly retryAfterMs?: number;
 }
 
 const REQUEST_TIMEOUT_MS = 15_000;
 const RETRY_DELAYS_MS = [100, 400];
 /** HTTP status for two concurrent creates of the same object, when the winner is not yet known. */
 const HTTP_CONFLICT = 409;
+const HTTP_TOO_MANY_REQUESTS = 429;
+const MAX_RETRY_AFTER_MS = 2_000;
+
+const getErrorCode = ({ status, body }: S3Response): string | undefined =>
+  status < 400 ? undefined : extractXmlTexts(String(body), 'Code')[0];
+
+const isTokenRejected = (answer: S3Response): boolean =>
+  ['ExpiredToken', 'InvalidToken', 'TokenRefreshRequired', 'InvalidAccessKeyId'].includes(getErrorCode(answer) ?? '');
+
+const isTransient = (answer: S3Response): boolean =>
+  answer.status >= 500 || [HTTP_CONFLICT, HTTP_TOO_MANY_REQUESTS].includes(answer.status) || isTokenRejected(answer);
 
 /**
  * Retries transient failures, which S3 stores expect clients to do. A retried `create` may find its own first attempt
@@ -140,20 +171,10 @@ async function sendWithRetries(send: () => Promise<S3Response>): Promise<S3Respo
     const answer = await send().catch((error: unknown) => {
       if (error instanceof MedicError) throw error;
     });
-    if (answer && answer.status < 500 && answer.status !== HTTP_CONFLICT) return answer;
-    await pause(pauseMs);
+    if (answer && !isTransient(answer)) return answer;
+    await pause(Math.max(pauseMs, Math.min(answer?.retryAfterMs || 0, MAX_RETRY_AFTER_MS)));
   }
   return send();
-}
-
-function readCredentials({ AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_SESSION_TOKEN }: Env) {
-  const missing = Object.entries({ AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY }).find(([, value]) => !value);
-  if (missing) throw new MedicError('MEDIC_SECRET_MISSING', `the variable ${missing[0]}`);
-  return {
-    accessKeyId: AWS_ACCESS_KEY_ID ?? '',
-    secretAccessKey: AWS_SECRET_ACCESS_KEY ?? '',
-    ...(AWS_SESSION_TOKEN ? { sessionToken: AWS_SESSION_TOKEN } : {}),
-  };
 }
 
 /** Returns the text of all XML elements that have this name and contain only text. */

@@ -134,6 +134,12 @@ describe('a bucket', () => {
     });
   });
 
+  it('is not mistaken for an empty one if it does not exist', async () => {
+    const missing = openBucket(parseBucketUrl(`s3://mistyped?endpoint=${server.endpoint}`, {}) as Bucket, server.keys);
+    await expect(missing.read('a')).rejects.toThrow('NoSuchBucket');
+    await expect(missing.has('a')).rejects.toThrow('NoSuchBucket');
+  });
+
   it('is identified by a URL, with defaults from the standard AWS environment variables', () => {
     const env = { AWS_REGION: 'eu-west-1', AWS_ENDPOINT_URL: 'http://10.0.1.7:8333/' };
     expect(parseBucketUrl('s3://medic', {})).toEqual({
