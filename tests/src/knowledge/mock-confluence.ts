@@ -9,11 +9,13 @@ interface MockPage {
   value: string;
   number: number;
   message: string | undefined;
+  property?: { id: string; key: string; value: unknown; version: { number: number } };
 }
 
 /**
  * Runs a mock Confluence server under `/wiki`, based on the documentation of both REST APIs. It has one space, OPS (ID
  * 42), and finds pages by title. Each update must increment the version by one, and titles must be unique.
+ * As users of real servers report, a new page gets no version message, and an unchanged body makes no new version.
  */
 export async function withConfluence<T>(
   use: (server: { readonly origin: string; readonly pages: MockPage[] }) => Promise<T>,
@@ -46,6 +48,10 @@ async function handleRequest(pages: MockPage[], request: IncomingMessage, respon
   const isV2 = pathname.startsWith('/wiki/api/v2/');
   if (pathname === '/wiki/api/v2/spaces')
     return void respond(200, { results: query.get('keys') === 'OPS' ? [{ id: '42' }] : [] });
+  const [, owner, name] = /\/(\d+)\/propert(?:y|ies)(?:\/(.+))?$/.exec(pathname) ?? [];
+  const withProperty = pages.find((page) => page.id === owner);
+  if (withProperty)
+    return void respond(...handleProperty(withProperty, { method: request.method, isV2, name, query, sent }));
   const [, id] = /^\/wiki\/(?:rest\/api\/content|api\/v2\/pages)(?:\/(\d+))?$/.exec(pathname) ?? [];
   const space = query.get('spaceKey') ?? (query.get('space-id') === '42' ? 'OPS' : '');
   const there = pages.filter((page) =>
@@ -65,7 +71,7 @@ async function handleRequest(pages: MockPage[], request: IncomingMessage, respon
         parent: isV2 ? sent.parentId : sent.ancestors?.[0]?.id,
         value: extractPageContent(sent, isV2),
         number: 1,
-        message: isV2 ? undefined : sent.version?.message,
+        message: undefined,
       };
       pages.push(page);
       return void respond(200, shown(page));
@@ -74,6 +80,7 @@ async function handleRequest(pages: MockPage[], request: IncomingMessage, respon
       const [page] = there;
       if (!page) return void respond(404, { message: 'no such page' });
       if (sent.version.number !== page.number + 1) return void respond(409, { message: 'version must be one higher' });
+      if (extractPageContent(sent, isV2) === page.value) return void respond(200, shown(page));
       Object.assign(page, {
         value: extractPageContent(sent, isV2),
         number: sent.version.number,
@@ -84,6 +91,29 @@ async function handleRequest(pages: MockPage[], request: IncomingMessage, respon
     default:
       return void respond(405, { message: 'not here' });
   }
+}
+
+interface PropertyRequest {
+  readonly method: string | undefined;
+  readonly isV2: boolean;
+  /** The last part of the path: the property's ID in v2, and its key in v1. */
+  readonly name: string | undefined;
+  readonly query: URLSearchParams;
+  readonly sent: RequestBody;
+}
+
+function handleProperty(page: MockPage, { method, isV2, name, query, sent }: PropertyRequest): [number, object] {
+  const { property } = page;
+  if (method === 'POST') {
+    if (property) return [409, { message: 'the property exists' }];
+    page.property = { id: '900', key: sent.key, value: sent.value, version: { number: 1 } };
+    return [200, page.property];
+  }
+  if (isV2 && method === 'GET') return [200, { results: property?.key === query.get('key') ? [property] : [] }];
+  if (!property || name !== (isV2 ? property.id : property.key)) return [404, { message: 'no such property' }];
+  if (method === 'GET') return [200, property];
+  if (sent.version.number !== property.version.number + 1) return [409, { message: 'version must be one higher' }];
+  return [200, Object.assign(property, { value: sent.value, version: sent.version })];
 }
 
 const isAuthorized = (authorization = ''): boolean =>

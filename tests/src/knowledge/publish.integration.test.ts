@@ -76,13 +76,29 @@ describe.each(['data-center', 'cloud'] as const)('publishing to a mock Confluenc
       ]);
       expect(await publishToConfluence({ ...what, body: 'Better.' }, deps)).toMatchObject({ where: first.where });
       expect(pages.map(({ value }) => value)).toEqual(['<p>Better.</p>\n']);
-      Object.assign(pages[0]!, { message: 'a typing error', value: '<p>By hand.</p>' });
+      Object.assign(pages[0]!, { number: pages[0]!.number + 1, message: 'a typing error', value: '<p>By hand.</p>' });
       await expect(publishToConfluence(what, deps)).rejects.toMatchObject({
         code: 'MEDIC_KNOWLEDGE_UNPUBLISHED',
         message: `the page "${what.title}" was last edited outside Medic; pass --replace to overwrite it`,
       });
       await publishToConfluence(what, { ...deps, whenEdited: 'replace' });
       expect(pages.map(({ value }) => value)).toEqual(['<p>It is back.</p>\n']);
+    }));
+
+  it('recognises its own page however often it is published, and a page from an earlier release', () =>
+    withConfluence(async ({ origin, pages }) => {
+      const place = { url: `${origin}/wiki`, space: 'OPS', kind };
+      const publish = async (body: string) =>
+        (await publishToConfluence({ ...what, body }, { place, token: 'secret', whenEdited: 'refuse' })).note;
+      expect([await publish('a'), await publish('a'), await publish('b')]).toEqual([
+        'new page',
+        'already up to date',
+        'version 2',
+      ]);
+      delete pages[0]!.property;
+      expect(await publish('c')).toBe('version 3');
+      Object.assign(pages[0]!, { property: undefined, message: undefined });
+      await expect(publish('d')).rejects.toMatchObject({ code: 'MEDIC_KNOWLEDGE_UNPUBLISHED' });
     }));
 
   it('reports the error from the server without the token', () =>
