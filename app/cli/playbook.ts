@@ -108,11 +108,35 @@ export async function checkPlaybooks(
   { json, ...places }: PlaybookOptions,
   screen: Screen,
 ): Promise<number> {
+  const configFile = resolveConfigFile(places.config);
+  const { subjects } = await loadMedicConfig(configFile, await knownNames());
+  // medic.yaml has been read, so any configuration error that follows is in a playbook.
+  const findings = await examinePlaybooks(name, { ...places, configFile, subjects }, screen).catch((error: unknown) => {
+    if (!(error instanceof MedicError && error.code.startsWith('MEDIC_CONFIG_'))) throw error;
+    return [fix(name ?? 'playbooks', `${error.code}  ${error.message}`)];
+  });
+  if (json) printJson(screen, 'playbook-check', findings);
+  else
+    printTable(screen, {
+      heads: ['PLAYBOOK', 'STATE', 'SEEN'],
+      rows: findings.map(({ check, state, seen }) => [check, state, seen]),
+    });
+  return findings.some(({ state }) => state === 'fix') ? EXIT.findings : EXIT.ok;
+}
+
+async function examinePlaybooks(
+  name: string | undefined,
+  {
+    configFile,
+    subjects,
+    ...places
+  }: PlaybookOptions & { configFile: string | null; subjects: readonly FleetSubject[] },
+  screen: Screen,
+): Promise<readonly Finding[]> {
   const chosen = name === undefined ? await loadAllPlaybooks(places) : [await findPlaybook(name, places)];
   const plays = chosen.flatMap((playbook) => [...playbook.projects.keys()].map((play) => ({ playbook, play })));
   const ansible = plays.length > 0 ? await ensureAnsible(ansibleSearch(process.env), screen.err) : null;
-  const configFile = resolveConfigFile(places.config);
-  const unusable = await checkPlaybookReferences((await loadMedicConfig(configFile)).subjects, configFile);
+  const unusable = await checkPlaybookReferences(subjects, configFile);
   const findings: Finding[] = [
     ...chosen.flatMap(({ name: called, sha256 }) =>
       unusable.some(({ check }) => check === called) ? [] : [ok(called, shortHash(sha256))],
@@ -132,13 +156,7 @@ export async function checkPlaybooks(
     const check = `${playbook.name}: ${play}`;
     findings.push(exitCode === 0 ? ok(check, ansible?.version ?? '') : fix(check, (all ?? '').trim()));
   }
-  if (json) printJson(screen, 'playbook-check', findings);
-  else
-    printTable(screen, {
-      heads: ['PLAYBOOK', 'STATE', 'SEEN'],
-      rows: findings.map(({ check, state, seen }) => [check, state, seen]),
-    });
-  return findings.some(({ state }) => state === 'fix') ? EXIT.findings : EXIT.ok;
+  return findings;
 }
 
 interface DryRunOptions extends PlaybookOptions {

@@ -1,8 +1,9 @@
 import { posix, relative, sep } from 'node:path';
-import { parseDocument } from 'yaml';
+import { LineCounter, parseDocument } from 'yaml';
 import { type ErrorCode, MedicError } from '../../domain/errors.js';
 import { classify } from '../../policy/classify.js';
 import { findForbiddenLookup, getShortName, isAllowedLookup, leavesFolder } from './lookups.js';
+import { type Positions, recordPositions } from './positions.js';
 import type { Project } from './project.js';
 
 /** A task that a play can reach. */
@@ -18,6 +19,8 @@ type Fields = Readonly<Record<string, unknown>>;
 interface DefinitionLocation {
   readonly file: string;
   readonly role?: string;
+  /** The line, or the line and column, within the file. */
+  readonly position?: string;
 }
 
 /**
@@ -54,6 +57,7 @@ class PlayReader {
   readonly tasks: Task[] = [];
   readonly #project: Project;
   readonly #read = new Set<string>();
+  readonly #positions: Positions = new WeakMap();
 
   constructor(project: Project) {
     this.#project = project;
@@ -64,8 +68,9 @@ class PlayReader {
     if (!Array.isArray(plays) || plays.length === 0) return this.#refuse({ file }, 'the file is not a list of plays');
     for (const play of plays.map(asRecord)) {
       const imported = findField(play, ['import_playbook']);
-      if (imported) this.readPlays(this.#beside({ file }, imported.value));
-      else this.#play(play, { file });
+      const at = { file, position: this.#positions.get(play) };
+      if (imported) this.readPlays(this.#beside(at, imported.value));
+      else this.#play(play, at);
     }
   }
 
@@ -76,16 +81,21 @@ class PlayReader {
   checkLookups(): void {
     for (const [file, content] of this.#project.files) {
       const lookup = content.includes(0) ? null : findForbiddenLookup(content.toString('utf8'));
-      if (lookup) this.#refuse({ file }, `the file runs a lookup on the machine that runs Medic (${lookup})`);
+      if (!lookup) continue;
+      const lines = content.toString('utf8').split('\n');
+      const line = lines.findIndex((text) => findForbiddenLookup(text) === lookup) + 1;
+      const at = { file, ...(line > 0 && { position: `${line}` }) };
+      this.#refuse(at, `the file runs a lookup on the machine that runs Medic (${lookup})`);
     }
   }
 
   #play(play: Fields, at: DefinitionLocation): void {
-    if (play.hosts === undefined) this.#refuse(at, 'a play has no `hosts`');
+    const title = typeof play.name === 'string' ? `the play "${play.name}"` : 'a play';
+    if (play.hosts === undefined) this.#refuse(at, `${title} has no \`hosts\``);
     if (/^(localhost|127\.|::1)/.test(String(play.hosts)))
-      this.#refuse(at, 'a play targets the machine that runs Medic');
-    if (play.vars_prompt !== undefined) this.#refuse(at, 'a play prompts for input (`vars_prompt`)');
-    this.#staysThere(play, at, 'a play');
+      this.#refuse(at, `${title} targets the machine that runs Medic`);
+    if (play.vars_prompt !== undefined) this.#refuse(at, `${title} prompts for input (\`vars_prompt\`)`);
+    this.#staysThere(play, at, title);
     for (const name of [play.vars_files ?? []].flat()) this.#beside(at, name);
     for (const role of asArray(play.roles))
       this.#role(typeof role === 'string' ? role : getRoleName(asRecord(role)), at);
@@ -93,7 +103,7 @@ class PlayReader {
   }
 
   #tasks(list: readonly unknown[], at: DefinitionLocation): void {
-    for (const task of list.map(asRecord)) this.#task(task, at);
+    for (const task of list.map(asRecord)) this.#task(task, { ...at, position: this.#positions.get(task) });
   }
 
   #task(task: Fields, at: DefinitionLocation): void {
@@ -188,13 +198,17 @@ class PlayReader {
     const text = this.#project.files.get(file)?.toString('utf8');
     if (text === undefined) return this.#refuse({ file }, 'the file does not exist');
     // Ansible's custom YAML tags are read as plain text.
-    const document = parseDocument(text, { logLevel: 'silent' });
+    const lines = new LineCounter();
+    const document = parseDocument(text, { logLevel: 'silent', lineCounter: lines });
     const [error] = document.errors;
-    return error ? this.#refuse({ file }, error.message, 'MEDIC_CONFIG_SYNTAX') : document.toJS({ maxAliasCount: 100 });
+    if (error) return this.#refuse({ file }, error.message, 'MEDIC_CONFIG_SYNTAX');
+    const value: unknown = document.toJS({ maxAliasCount: 100 });
+    recordPositions(document.contents, value, { positions: this.#positions, lines });
+    return value;
   }
 
-  #refuse({ file }: DefinitionLocation, why: string, code: ErrorCode = 'MEDIC_CONFIG_INVALID'): never {
-    throw new MedicError(code, `${posix.join(this.#project.folder, file)}  ${why}`);
+  #refuse({ file, position }: DefinitionLocation, why: string, code: ErrorCode = 'MEDIC_CONFIG_INVALID'): never {
+    throw new MedicError(code, `${posix.join(this.#project.folder, file)}${position ? `:${position}` : ''}  ${why}`);
   }
 }
 

@@ -72,6 +72,15 @@ describe('the tasks of a play', () => {
     await expect(read({ 'site.yml': buildPlay(task) })).rejects.toThrow(expectedText);
   });
 
+  it.each([
+    ['a task in a block', '- block:\n    - debug: {}\n    - {command: id, async: 5}', 'site.yml:5:11  '],
+    ['a task in an included file', '- include_tasks: more.yml', 'more.yml:2:3  '],
+    ['a lookup', "- debug: {}\n- debug: {msg: \"{{ lookup('env', 'HOME') }}\"}", 'site.yml:4  '],
+  ])('are rejected with the line of %s', async (_, tasks, place) => {
+    const files = { 'site.yml': buildPlay(tasks), 'more.yml': '- debug: {}\n- reboot: {}\n' };
+    await expect(read(files)).rejects.toThrow(place);
+  });
+
   it('may copy a file that is already on the host', async () => {
     const task = '- {name: n, copy: {src: /etc/a, dest: /etc/b, remote_src: true}}';
     expect(await read({ 'site.yml': buildPlay(task) })).toEqual([{ name: 'n', module: 'copy' }]);
