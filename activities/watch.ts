@@ -28,6 +28,8 @@ export interface WatchDeps {
    * over.
    */
   readonly share?: WatchShare;
+  /** The heartbeat timeout that monitors should use. If omitted, each keeps the one that it was started with. */
+  readonly heartbeatMs?: number;
   /** Called after each sample to update metrics and `medic status`. */
   readonly onSample: (subject: string, at: Instant, reported: boolean, gaps: SampleGaps) => void;
   readonly warn: (message: string, fields: Record<string, unknown>) => void;
@@ -67,10 +69,15 @@ export function createWatchActivities(deps: WatchDeps): WatchActivities {
   return {
     async watch({ subject }) {
       const context = getSubjectContext(deps.subjectContexts, subject);
+      // A monitor outlives the worker that started it, so it has to be told when the setting has changed.
+      const { heartbeatMs } = deps;
+      if (heartbeatMs !== undefined && heartbeatMs !== Context.current().info.heartbeatTimeoutMs)
+        return { heartbeatMs };
       const stop = startHeartbeat(HEARTBEAT_INTERVAL_MS);
       const end = deps.share?.begin(subject);
       try {
         await watchSubject(deps, context, histories);
+        return undefined;
       } finally {
         stop();
         end?.();

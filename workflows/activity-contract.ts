@@ -42,8 +42,10 @@ export interface WatchActivities {
   /**
    * Samples the subject until the activity is cancelled or has taken its configured number of samples. Reports to the
    * dispatcher on every change and once a minute.
+   *
+   * @returns The heartbeat timeout for the following runs, if the worker's setting differs from this run's.
    */
-  watch(input: { readonly subject: string }): Promise<void>;
+  watch(input: { readonly subject: string }): Promise<{ readonly heartbeatMs: number } | undefined>;
 }
 
 /** Short, retried activities for configuration and bookkeeping. */

@@ -11,6 +11,8 @@ export async function patrol(input: MonitorInput): Promise<void> {
     `Monitoring **${input.subject}**. Failed health checks are sent to the dispatcher workflow, which opens tickets.`,
   );
   const { watch } = createWatchActivities(input.watchQueue, input.heartbeatMs);
-  await watch.executeWithOptions({ summary: `monitoring ${input.subject}` }, [{ subject: input.subject }]);
-  await continueAsNew<typeof patrol>(input);
+  const changes = await watch.executeWithOptions({ summary: `monitoring ${input.subject}` }, [
+    { subject: input.subject },
+  ]);
+  await continueAsNew<typeof patrol>({ ...input, ...changes });
 }

@@ -5,6 +5,7 @@ import { CHECK_FIELDS } from '../../src/checks/schema.js';
 import { checkNames, type KnownNames } from '../../src/config/check-names.js';
 import { type ClaudeConfig, ClaudeSection } from '../../src/config/claude.js';
 import { Deploys } from '../../src/config/deploys.js';
+import { Duration } from '../../src/config/duration.js';
 import { resolveFilePaths } from '../../src/config/file-paths.js';
 import { Intake, type IntakeConfig } from '../../src/config/intake.js';
 import { type KnowledgeConfig, KnowledgeConfigSchema } from '../../src/config/knowledge.js';
@@ -30,6 +31,10 @@ export const DEFAULT_CONFIG_FILE = 'medic.yaml';
 /** Returns the absolute path of the default medic.yaml. */
 export const getDefaultConfigFile = (): string => resolve(process.env.MEDIC_CONFIG || DEFAULT_CONFIG_FILE);
 
+const HeartbeatInterval = Duration.refine((ms) => ms >= 3_000 && ms <= 600_000, {
+  error: 'must be between `3s` and `10m`',
+});
+
 /** Builds the schema of medic.yaml, for the subject types that are registered now. */
 export const buildMedicConfigSchema = () =>
   z
@@ -42,6 +47,7 @@ export const buildMedicConfigSchema = () =>
       ...AUTHORITY,
       subjects: buildSubjectsSchema(),
       intake: Intake,
+      heartbeatInterval: HeartbeatInterval.optional(),
       knowledge: KnowledgeConfigSchema,
       tools: Tools.optional(),
       deploys: Deploys,
@@ -67,6 +73,8 @@ export interface MedicConfig {
   readonly subjects: readonly FleetSubject[];
   /** Settings of the intake endpoint. If omitted, no alerts are accepted. */
   readonly intake?: IntakeConfig;
+  /** Interval between each monitor's heartbeats to Temporal. If omitted, it depends on the number of subjects. */
+  readonly heartbeatIntervalMs?: number;
   /**
    * Knowledge base settings. If omitted, `knowledge/` next to medic.yaml is used and no external publishing target is
    * set.
@@ -125,6 +133,7 @@ export function parseMedicConfig(text: YamlText, known: KnownNames = {}): MedicC
     subjects,
     ...(value.claude && { claude: value.claude }),
     ...(intake ? { intake } : {}),
+    ...(value.heartbeatInterval && { heartbeatIntervalMs: value.heartbeatInterval }),
     ...(knowledge ? { knowledge } : {}),
     ...(tools ? { tools } : {}),
     ...(deploys ? { deploys } : {}),

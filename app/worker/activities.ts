@@ -237,12 +237,14 @@ export function createMainActivities(deps: ActivityDeps): MainActivities {
 export const createWatchQueueActivities = (
   { subjectContexts, desk, share, metrics, oversight, log, now }: ActivityDeps,
   coverage: Map<string, Coverage>,
+  heartbeatMs?: number,
 ): WatchActivities =>
   createWatchActivities({
     subjectContexts,
     desk,
     share,
     now,
+    heartbeatMs,
     onSample: (subject, at, reported, gaps) => {
       metrics.recordSample({ subject, at, unknown: gaps.unknown });
       coverage.set(subject, gaps.coverage);

@@ -50,7 +50,7 @@ import { createSelfMonitor } from './self-monitor.js';
 import { readWorkerSettings } from './settings.js';
 import { createSettingsTracker } from './settings-tracker.js';
 import { openSlack, protectSlackFiles } from './slack.js';
-import { getWorkflowCacheSize, watchHeartbeatMs, watchSlots } from './slots.js';
+import { getWorkflowCacheSize, HEARTBEAT_SHARE, watchHeartbeatMs, watchSlots } from './slots.js';
 import { saveAndThrowStartError } from './start-error.js';
 import { createStoreWatch } from './store-watch.js';
 import { openSubjectContexts } from './subject-contexts.js';
@@ -228,16 +228,17 @@ const web =
       warn: (why) => log.warn(why),
     })
     .catch(failStartup));
-const heartbeatMs = watchHeartbeatMs(subjectContexts.size);
+const heartbeatMs = watchHeartbeatMs(subjectContexts.size, (await getConfig()).heartbeatIntervalMs);
 const coverage = new Map<string, Coverage>();
 const watchWorker = await Worker.create({
   ...common,
   ...watchSlots(subjectContexts.size),
-  maxHeartbeatThrottleInterval: 0.6 * heartbeatMs,
+  maxHeartbeatThrottleInterval: HEARTBEAT_SHARE * heartbeatMs,
   taskQueue: watch,
   activities: createWatchQueueActivities(
     { ...activityDeps, subjectContexts: web?.subjectContexts ?? subjectContexts },
     coverage,
+    heartbeatMs,
   ),
 });
 const lists = await serveLists(settings.home, {

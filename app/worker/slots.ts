@@ -27,8 +27,16 @@ const SMALL_FLEET_SIZE = 20;
  * Returns the heartbeat timeout after which a monitoring activity's worker is considered dead. A small fleet gets a
  * shorter timeout, and so faster failover. Another worker must take over within 30 s, and both values allow that even
  * after two consecutive timeouts.
+ *
+ * @param intervalMs - The interval between heartbeats that medic.yaml asks for, which overrides both values.
  */
-export const watchHeartbeatMs = (subjects: number): number => (subjects <= SMALL_FLEET_SIZE ? 5_000 : 12_000);
+export function watchHeartbeatMs(subjects: number, intervalMs?: number): number {
+  if (intervalMs !== undefined) return Math.round(intervalMs / HEARTBEAT_SHARE);
+  return subjects <= SMALL_FLEET_SIZE ? 5_000 : 12_000;
+}
+
+/** The interval between a monitor's heartbeats, as a share of its heartbeat timeout. */
+export const HEARTBEAT_SHARE = 0.6;
 
 /**
  * Returns the workflow cache size. It fits a monitor, a dispatcher and a ticket per subject, so that a fleet-wide
