@@ -1,3 +1,6 @@
+import { relative } from 'node:path';
+import { stripVTControlCharacters } from 'node:util';
+
 /**
  * Returns the test counts of one jest run. A test file that fails to load counts as one failure, and so does a run that
  * produces no report.
@@ -14,6 +17,28 @@ export function countTests(report) {
 /** Formats the last line of a test run's output, which other tools parse. */
 export function formatCounts({ passed, failed, skipped }) {
   return `${passed} passed, ${failed} failed, ${skipped} skipped`;
+}
+
+const MAX_REASON_LENGTH = 300;
+
+/** Returns one line for each failed test, and for each file that failed outside a test. `.ci/run` repeats these lines. */
+export function listFailures(report, root) {
+  return (report?.testResults ?? []).flatMap(({ name, status, message, assertionResults }) => {
+    const file = relative(root, name);
+    const failed = assertionResults.filter((test) => test.status === 'failed');
+    if (failed.length === 0) return status === 'failed' ? [`FAILED ${file}: ${summarise(message)}`] : [];
+    return failed.map(({ title, failureMessages: [first = ''] }) => `FAILED ${file}: ${title}: ${summarise(first)}`);
+  });
+}
+
+/** Shortens a failure to the place in the test and the start of its message. Unchanged lines of a diff are left out. */
+function summarise(failure) {
+  const [message, ...frames] = stripVTControlCharacters(failure).split(/^\s+at /m);
+  const place = frames.map((frame) => /[\w.-]+\.ts:\d+/.exec(frame)?.[0]).find((at) => at && !at.startsWith('until.'));
+  const lines = message.split('\n');
+  const changes = lines.filter((line) => /^[-+] {2,}/.test(line));
+  const reason = (changes.length > 0 ? changes : lines).join(' ').replace(/\s+/g, ' ').trim();
+  return `${place ? `(${place}) ` : ''}${reason.slice(0, MAX_REASON_LENGTH)}`;
 }
 
 /** Checks that at least one test passed and none failed. */

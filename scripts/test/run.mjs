@@ -9,7 +9,7 @@ import { dirname, join } from 'node:path';
 import { rootCertificates } from 'node:tls';
 import { fileURLToPath } from 'node:url';
 import { getBinaryPath } from '../check/tool.mjs';
-import { countTests, formatCounts, isGreen } from './counts.mjs';
+import { countTests, formatCounts, isGreen, listFailures } from './counts.mjs';
 import { formatLeftOut, planRun } from './lanes.mjs';
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '..', '..');
@@ -18,9 +18,11 @@ const { jestArgs, leftOut } = planRun(process.argv.slice(2));
 const folder = mkdtempSync(join(tmpdir(), 'medic-test-'));
 const reportFile = join(folder, 'report.json');
 const exitCode = await runJest(['--json', '--outputFile', reportFile, ...jestArgs]);
-const counts = countTests(existsSync(reportFile) ? JSON.parse(readFileSync(reportFile, 'utf8')) : undefined);
+const report = existsSync(reportFile) ? JSON.parse(readFileSync(reportFile, 'utf8')) : undefined;
+const counts = countTests(report);
 rmSync(folder, { recursive: true });
 
+for (const line of listFailures(report, root)) console.log(line);
 if (leftOut.length > 0) console.log(formatLeftOut(leftOut));
 console.log(formatCounts(counts));
 process.exitCode = exitCode || (isGreen(counts) ? 0 : 1);

@@ -19,7 +19,7 @@ async function runCi(npmCases: string, programs = PROGRAMS) {
   for (const name of UTILITIES) symlinkSync(`/usr/bin/${name}`, join(root, 'bin', name));
   const env = { PATH: join(root, 'bin') };
   const { exitCode, stdout, stderr } = await execa('/bin/bash', ['.ci/run'], { cwd: root, reject: false, env });
-  return { exitCode, lastLine: stdout.split('\n').at(-1), stderr };
+  return { exitCode, lastLine: stdout.split('\n').at(-1), stdout, stderr };
 }
 
 describe('.ci/run', () => {
@@ -30,6 +30,17 @@ describe('.ci/run', () => {
   it('runs the remaining lanes after a lane fails', async () => {
     const result = await runCi("*Ignore*) echo '1 passed, 3 failed, 0 skipped'; exit 1;;");
     expect(result).toMatchObject({ exitCode: 1, lastLine: '7 passed, 3 failed, 3 skipped' });
+  });
+
+  it('repeats every failure just before the total', async () => {
+    const { stdout } = await runCi(
+      "*check) exit 7;;\n*Ignore*) echo 'FAILED a.test.ts: adds: 100% wrong'; echo '1 passed, 1 failed, 0 skipped'; exit 1;;",
+    );
+    expect(stdout.split('\n').slice(-3)).toEqual([
+      'FAILED npm run check: exit code 7',
+      'FAILED a.test.ts: adds: 100% wrong',
+      '7 passed, 2 failed, 3 skipped',
+    ]);
   });
 
   it.each([

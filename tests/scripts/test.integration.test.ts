@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { countTests, formatCounts, isGreen } from '../../scripts/test/counts.mjs';
+import { countTests, formatCounts, isGreen, listFailures } from '../../scripts/test/counts.mjs';
 import { createFixtureRoot, linkPackages, runNode } from './fixture-root.js';
 
 const REPORT = {
@@ -9,6 +9,34 @@ const REPORT = {
   numTodoTests: 1,
   numRuntimeErrorTestSuites: 0,
 };
+
+describe('the list of failures', () => {
+  it('has one line for each failed test or file, with its place and reason', () => {
+    const diff =
+      'Error: expect(received).toEqual(expected)\n\n  Object {\n-   "a": 1,\n+   "a": 2,\n  }\n    at it (/repo/tests/a.test.ts:7:3)';
+    const testResults = [
+      {
+        name: '/repo/tests/a.test.ts',
+        status: 'failed',
+        assertionResults: [
+          { title: 'adds', status: 'failed', failureMessages: [diff] },
+          { title: 'subtracts', status: 'passed', failureMessages: [] },
+        ],
+      },
+      {
+        name: '/repo/tests/b.test.ts',
+        status: 'failed',
+        message: '\u001b[1mCannot find\nmodule',
+        assertionResults: [],
+      },
+      { name: '/repo/tests/c.test.ts', status: 'passed', message: '', assertionResults: [] },
+    ];
+    expect(listFailures({ testResults }, '/repo')).toEqual([
+      'FAILED tests/a.test.ts: adds: (a.test.ts:7) - "a": 1, + "a": 2,',
+      'FAILED tests/b.test.ts: Cannot find module',
+    ]);
+  });
+});
 
 describe('the last line of a test run', () => {
   it('counts skipped and todo tests together', () => {
@@ -64,7 +92,12 @@ export default {
 
   it('runs the default lanes, names the others, and fails if a test or a file failed', async () => {
     const { code, stdout, stderr } = await run();
-    expect(stdout).toBe(
+    const lines = stdout.split('\n');
+    expect(lines.slice(0, 2).sort()).toEqual([
+      'FAILED tests/bad.workflow.test.mjs: bad: Error: bad',
+      expect.stringMatching(/^FAILED tests\/broken.integration.test.mjs: .*Cannot find module/),
+    ]);
+    expect(lines.slice(2).join('\n')).toBe(
       'Lanes not run: e2e (npm run test:e2e), lab (npm run test:lab).\n1 passed, 2 failed, 1 skipped\n',
     );
     expect(stderr).toContain('● bad');
