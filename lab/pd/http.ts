@@ -1,5 +1,5 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
 import { ChangeQueue } from './change-queue.js';
 import type { Forwarder } from './forwarder.js';
 import { buildDialError, NO_LEADER, planRequest, type Request, type RequestPlan } from './forwarding.js';
@@ -41,10 +41,21 @@ interface ServerContext extends HttpOptions {
 
 async function handle(incoming: IncomingMessage, outgoing: ServerResponse, options: ServerContext): Promise<void> {
   const request = parseRequest(incoming);
+  if (request.method === 'GET' && (await hasClientLeft(incoming))) return;
   const planned = await waitForPlan(request, options);
   if (planned.kind === 'forward') return options.forwarder.forward({ incoming, outgoing, to: planned.to });
   const apiRequest = { ...request, body: await readBody(incoming) };
   send(outgoing, await executePlan(planned, apiRequest, options));
+}
+
+/**
+ * Checks whether the client closed the connection behind its request, which takes one more poll of the sockets to see.
+ * A member that served such requests would never catch up after a stall, because each timeout adds a new connection.
+ */
+async function hasClientLeft({ socket }: IncomingMessage): Promise<boolean> {
+  await nextTurn();
+  await nextTurn();
+  return !socket.writable;
 }
 
 /**
