@@ -1,9 +1,10 @@
 import { type ChildProcess, spawn } from 'node:child_process';
-import { chmodSync, constants, copyFileSync, cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { chmodSync, constants, copyFileSync, cpSync, mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { execa } from 'execa';
 import { temporalCli } from '../../app/instance/temporal-cli/provide.js';
+import { removeWhenUnused } from '../support/remove-folder.js';
 import { until } from '../support/until.js';
 
 /**
@@ -79,7 +80,7 @@ export async function createInstallSandbox(): Promise<InstallSandbox> {
     },
     remove: async () => {
       await Promise.all(started.map(stop));
-      rmSync(folder, { recursive: true, force: true });
+      await removeWhenUnused(folder);
     },
   };
 }

@@ -139,14 +139,14 @@ export function withMedic(options: TestMedicOptions = {}): TestMedic {
         stdin: 'ignore',
       }),
     async waitForNextTicket() {
+      let tickets: DispatcherState['tickets'] | undefined;
       const id = await until(
         'a new ticket',
-        async () =>
-          (await getDispatcherState().catch(() => undefined))?.tickets
-            .filter((t) => !t.quiet)
-            .map((t) => t.id)
-            .find((t) => !seen.has(t)),
-        { deadlineMs: WAIT_TIMEOUT_MS, everyMs: POLL_INTERVAL_MS },
+        async () => {
+          tickets = (await getDispatcherState().catch(() => undefined))?.tickets;
+          return tickets?.find(({ quiet, id }) => !quiet && !seen.has(id))?.id;
+        },
+        { deadlineMs: WAIT_TIMEOUT_MS, everyMs: POLL_INTERVAL_MS, seen: () => tickets },
       );
       seen.add(id);
       return id;
@@ -182,7 +182,13 @@ export function withMedic(options: TestMedicOptions = {}): TestMedic {
           return status && isClosed(status.phase as Phase) ? ended() : undefined;
         },
         { deadlineMs: WAIT_TIMEOUT_MS, everyMs: POLL_INTERVAL_MS },
-      );
+      ).catch(async (error: Error) => {
+        const timeline = await getRepository()
+          .timeline(ticket)
+          .catch(() => []);
+        const moves = timeline.flatMap((e) => (e.type === 'moved' ? [`${e.at} ${e.to}: ${e.because}`] : []));
+        throw new Error([error.message, ...moves.reverse()].join('\n'));
+      });
     },
     async killChild(name) {
       const pid = need().processes()[name];

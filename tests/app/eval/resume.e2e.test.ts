@@ -1,10 +1,11 @@
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, it } from '@jest/globals';
 import { execa, type ResultPromise } from 'execa';
 import { compiledFile } from '../../../src/util/package-root.js';
 import { findProcessesMatching } from '../../support/find-processes.js';
+import { removeWhenUnused } from '../../support/remove-folder.js';
 import { until } from '../../support/until.js';
 
 const home = mkdtempSync(join(tmpdir(), 'medic-eval-'));
@@ -24,7 +25,7 @@ const running: ResultPromise[] = [];
 afterAll(async () => {
   for (const one of running) one.kill('SIGTERM');
   await Promise.allSettled(running);
-  rmSync(home, { recursive: true, force: true });
+  await removeWhenUnused(home);
 });
 
 /** Starts the evaluation harness through the CLI, as a user would. */

@@ -34,9 +34,9 @@ describe("a worker's view of the fleet", () => {
     'shows which worker watches each subject, and detects an unwatched subject within a minute',
     () =>
       withMonitors(async (queue) => {
-        const watchers = await until('a watch of the east', async () => {
+        const watchers = await until('a running watch of east, and a scheduled watch of west', async () => {
           const found = await readWatchers(temporal.client, queue);
-          return found.length === 2 && found[0]?.by ? found : undefined;
+          return found.length === 2 && found[0]?.by && found[1]?.since ? found : undefined;
         });
         expect(watchers).toEqual([
           { subject: 'east', by: expect.stringContaining(`${process.pid}@`), since: expect.stringMatching(/^20/) },

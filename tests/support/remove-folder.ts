@@ -1,0 +1,10 @@
+import { rmSync } from 'node:fs';
+import { findProcessesMatching } from './find-processes.js';
+import { until } from './until.js';
+
+/** Removes a folder once no process names it. A child that ends with its parent may write for a moment longer. */
+export async function removeWhenUnused(folder: string): Promise<void> {
+  const listUsers = () => findProcessesMatching(folder);
+  await until(`the processes in ${folder} to end`, () => listUsers().length === 0 || undefined, { seen: listUsers });
+  rmSync(folder, { recursive: true, force: true });
+}
