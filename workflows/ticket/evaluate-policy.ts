@@ -111,9 +111,10 @@ async function evaluateWithRetries(
   pending: PendingProposal,
 ): Promise<PolicyEvaluation | null> {
   let evaluation = await requestPolicyEvaluation(run, pending);
-  const isNew = pending.ruling === null;
-  for (let tries = 0; isNew && tries < MAX_RETRIES && evaluation.ruling.kind === 'unproven'; tries += 1) {
-    if (!patched('unproven-is-decided-again')) break;
+  if (pending.ruling?.kind === 'unproven') return evaluation;
+  const patch = pending.ruling === null ? 'unproven-is-decided-again' : 'unproven-change-is-decided-again';
+  for (let tries = 0; tries < MAX_RETRIES && evaluation.ruling.kind === 'unproven'; tries += 1) {
+    if (!patched(patch)) break;
     const forMs = run.times.proof.windowMs / MAX_RETRIES;
     await waitWithinLimits(run, inbox, { why: `policy cannot decide yet: ${evaluation.ruling.reason}`, forMs });
     if (run.wish) return null;

@@ -16,6 +16,7 @@ import {
   QUERY_STEP,
 } from '../ticket-double.js';
 import { listTransitions, queryStatus, queryTimeline, waitForPhase, withTicket } from '../ticket-run.js';
+import { withVirtualTicket } from '../virtual-ticket.js';
 
 const temporal = withTemporal();
 
@@ -164,6 +165,33 @@ describe('a ticket whose facts or gate change', () => {
       '1 of 3 steps ran; the facts changed; gaps in the picture',
     ]);
   });
+
+  it.each([
+    { unprovenDecisions: 2, phase: 'resolved', acts: 1 },
+    { unprovenDecisions: 99, phase: 'escalated', acts: 0 },
+  ])(
+    'is $phase if the facts change and $unprovenDecisions policy decisions lack data',
+    async ({ unprovenDecisions, phase, acts }) => {
+      const activities = createMockActivities(createActivityCalls());
+      const { judge, act } = activities;
+      let [decisions, ran] = [0, 0];
+      activities.judge = async (input) => {
+        decisions += 1;
+        const isUnproven = decisions > 1 && decisions <= 1 + unprovenDecisions;
+        const decision = await judge(input);
+        return isUnproven ? { ...decision, ruling: { kind: 'unproven', reason: 'a request timed out' } } : decision;
+      };
+      activities.act = async (input) => {
+        if (decisions === 1) return { outcome: 'refused', journal: 'j', reason: 'changed', changes: ['a fact'] };
+        ran += 1;
+        return act(input);
+      };
+      await withVirtualTicket({ activities }, async (ticket) => {
+        await ticket.advance(5_000);
+        expect({ phase: (await ticket.status()).phase, ran }).toEqual({ phase, ran: acts });
+      });
+    },
+  );
 
   it('waits and reports why while the subject is frozen, and acts once it is unfrozen', async () => {
     const counts = createActivityCalls();
