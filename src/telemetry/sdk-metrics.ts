@@ -1,5 +1,5 @@
 import type { BufferedMetricUpdate } from '@temporalio/worker';
-import { Counter, exponentialBuckets, Gauge, Histogram, type Registry } from 'prom-client';
+import { Counter, type CounterConfiguration, exponentialBuckets, Gauge, Histogram, type Registry } from 'prom-client';
 
 /** Source of the SDK's metric updates, which is the `MetricsBuffer` passed to `Runtime.install`. */
 export interface SdkMetricsSource {
@@ -37,8 +37,8 @@ export interface SdkMetricsOptions {
 }
 
 /**
- * Copies the Temporal SDK's metrics into Medic's registry, so that one endpoint serves everything. Names are unchanged
- * (`temporal_request`), except that durations get the suffix `_seconds`.
+ * Copies the Temporal SDK's metrics into Medic's registry, so that one endpoint serves everything. Durations get the suffix
+ * `_seconds`. Counters get `_total`, and are also served under the SDK's own name (`temporal_request`).
  *
  * @returns A function that drains the remaining updates and stops copying.
  */
@@ -83,16 +83,26 @@ function getLabels(attributes: BufferedMetricUpdate['attributes']): Partial<Reco
   return Object.fromEntries(given.map((label) => [label, String(attributes[label])]));
 }
 
+/** Prometheus requires a counter's name to end in `_total`, so the series under the SDK's own name has no type. */
+function createCounters(options: CounterConfiguration<Label>): Counter<Label>[] {
+  if (options.name.endsWith('_total')) return [new Counter(options)];
+  const name = `${options.name}_total`;
+  const untyped = Object.assign(new Counter({ ...options, help: `The same as ${name}.` }), { type: 'untyped' });
+  return [new Counter({ ...options, name }), untyped];
+}
+
 function createSeries(metric: BufferedMetricUpdate['metric'], registry: Registry): Series {
   const inSeconds = metric.unit === 's';
   const name = metric.name.replace(/[^\w:]/g, '_') + (inSeconds ? '_seconds' : '');
   // Workflow code can create metrics with any name, but must not overwrite one of Medic's.
-  if (registry.getSingleMetric(name)) return () => undefined;
+  if (registry.getSingleMetric(name) ?? registry.getSingleMetric(`${name}_total`)) return () => undefined;
   const options = { name, help: metric.description || metric.name, labelNames: LABELS, registers: [registry] };
   switch (metric.kind) {
     case 'counter': {
-      const counter = new Counter(options);
-      return (labels, value) => counter.inc(labels, value);
+      const counters = createCounters(options);
+      return (labels, value) => {
+        for (const counter of counters) counter.inc(labels, value);
+      };
     }
     case 'histogram': {
       const histogram = new Histogram({ ...options, buckets: inSeconds ? DURATION_BUCKETS : SIZE_BUCKETS });

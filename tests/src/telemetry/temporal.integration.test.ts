@@ -105,6 +105,8 @@ describe('the Temporal runtime', () => {
     stop();
     const text = await registry.metrics();
     expect(text).toMatch(/^temporal_request\{.*operation="GetSystemInfo".*\} 1$/m);
+    expect(text).toMatch(/^temporal_request_total\{.*operation="GetSystemInfo".*\} 1$/m);
+    expect(text).toContain('# TYPE temporal_request untyped\n');
     expect(text).toMatch(/^temporal_request_latency_seconds_count\{.*operation="GetSystemInfo".*\} 1$/m);
   });
 
