@@ -24,14 +24,13 @@ export function readTemporalEndpoint({ TEMPORAL_ADDRESS, TEMPORAL_NAMESPACE }: E
 }
 
 export interface TemporalSecurity {
-  readonly tls?: TLSConfig | true;
+  readonly tls?: TLSConfig | boolean;
   readonly apiKey?: string;
 }
 
 /**
  * Returns the security settings for the cluster at TEMPORAL_ADDRESS, from the same variables that the Temporal CLI
- * uses: TEMPORAL_API_KEY, TEMPORAL_TLS, TEMPORAL_TLS_SERVER_CA_CERT_PATH, TEMPORAL_TLS_CLIENT_CERT_PATH,
- * TEMPORAL_TLS_CLIENT_KEY_PATH and TEMPORAL_TLS_SERVER_NAME. Any other address is Medic's own loopback server, which
+ * uses: TEMPORAL_API_KEY, TEMPORAL_TLS and TEMPORAL_TLS_*. Any other address is Medic's own loopback server, which
  * needs none.
  *
  * @throws MedicError `MEDIC_SECRET_MISSING` if a file cannot be read, or `MEDIC_CONFIG_INVALID` if TEMPORAL_TLS is not
@@ -40,7 +39,9 @@ export interface TemporalSecurity {
 export function getTemporalSecurity(address: string, env: Env): TemporalSecurity {
   if (address !== env.TEMPORAL_ADDRESS) return {};
   const apiKey = env.TEMPORAL_API_KEY;
-  const tls = readTlsConfig(env) ?? (isTlsEnabled(env.TEMPORAL_TLS) || apiKey ? true : undefined);
+  const isOn = readTlsSwitch(env.TEMPORAL_TLS);
+  // The SDK turns TLS on for an API key, unless `tls` is `false`.
+  const tls = readTlsConfig(env) ?? (apiKey ? (isOn ?? true) : isOn || undefined);
   return { ...(tls === undefined ? {} : { tls }), ...(apiKey ? { apiKey } : {}) };
 }
 
@@ -64,8 +65,8 @@ const isProxyExempt = (address: string, { no_grpc_proxy, no_proxy }: Env): boole
     .map((host) => host.trim())
     .some((host) => host !== '' && address.replace(/:\d+$/, '').endsWith(host));
 
-function isTlsEnabled(tls: string | undefined): boolean {
-  if (!tls) return false;
+function readTlsSwitch(tls: string | undefined): boolean | undefined {
+  if (!tls) return undefined;
   const isOn = parseBoolean(tls);
   if (isOn !== undefined) return isOn;
   throw new MedicError(
@@ -74,12 +75,12 @@ function isTlsEnabled(tls: string | undefined): boolean {
   );
 }
 
-function readTlsConfig(env: Env): TLSConfig | null {
-  const ca = readOptionalFile(env.TEMPORAL_TLS_SERVER_CA_CERT_PATH);
-  const crt = readOptionalFile(env.TEMPORAL_TLS_CLIENT_CERT_PATH);
-  const key = readOptionalFile(env.TEMPORAL_TLS_CLIENT_KEY_PATH);
+function readTlsConfig(env: Env): TLSConfig | undefined {
+  const ca = readPem(env, 'TEMPORAL_TLS_SERVER_CA_CERT');
+  const crt = readPem(env, 'TEMPORAL_TLS_CLIENT_CERT');
+  const key = readPem(env, 'TEMPORAL_TLS_CLIENT_KEY');
   const name = env.TEMPORAL_TLS_SERVER_NAME;
-  if (!ca && !crt && !key && !name) return null;
+  if (!ca && !crt && !key && !name) return undefined;
   return {
     ...(ca ? { serverRootCACertificate: ca } : {}),
     ...(name ? { serverNameOverride: name } : {}),
@@ -87,8 +88,10 @@ function readTlsConfig(env: Env): TLSConfig | null {
   };
 }
 
-function readOptionalFile(path: string | undefined): Buffer | null {
-  if (!path) return null;
+/** Reads the file that `PREFIX_PATH` names, or the text of `PREFIX_DATA`. */
+function readPem(env: Env, prefix: string): Buffer | null {
+  const [path, data] = [env[`${prefix}_PATH`], env[`${prefix}_DATA`]];
+  if (!path) return data ? Buffer.from(data) : null;
   try {
     return readFileSync(path);
   } catch {

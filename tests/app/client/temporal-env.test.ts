@@ -59,6 +59,25 @@ describe('an external Temporal server', () => {
     expect(getTemporalSecurity(TEMPORAL_ADDRESS, { TEMPORAL_ADDRESS, TEMPORAL_TLS }).tls).toBe(tls);
   });
 
+  it('sends an API key without TLS only if TEMPORAL_TLS is false', () => {
+    const env = { ...CLOUD, TEMPORAL_TLS: 'false' };
+    expect(getTemporalSecurity(CLOUD.TEMPORAL_ADDRESS, env)).toEqual({ tls: false, apiKey: 'k' });
+  });
+
+  it('accepts certificates as text', () => {
+    const { TEMPORAL_ADDRESS } = CLOUD;
+    const env = {
+      TEMPORAL_ADDRESS,
+      TEMPORAL_TLS_SERVER_CA_CERT_DATA: 'ca',
+      TEMPORAL_TLS_CLIENT_CERT_DATA: 'certificate',
+      TEMPORAL_TLS_CLIENT_KEY_DATA: 'key',
+    };
+    expect(getTemporalSecurity(TEMPORAL_ADDRESS, env).tls).toEqual({
+      serverRootCACertificate: Buffer.from('ca'),
+      clientCertPair: { crt: Buffer.from('certificate'), key: Buffer.from('key') },
+    });
+  });
+
   it('rejects an unrecognized TEMPORAL_TLS value instead of disabling TLS', () => {
     const { TEMPORAL_ADDRESS } = CLOUD;
     expect(() => getTemporalSecurity(TEMPORAL_ADDRESS, { TEMPORAL_ADDRESS, TEMPORAL_TLS: 'mtls' })).toThrow(
