@@ -5,6 +5,8 @@ import { listFilesRecursively } from './stamp.mjs';
 const INDENT = /^[ \t]+/gm;
 /** In JavaScript, a space next to one of these characters never separates two tokens that could merge. */
 const INDENT_AND_PADDING = /^[ \t]+|(?<=[{}()[\],;:=?&|]) | (?=[{}()[\],;:=?&|])/gm;
+/** The package has no source map files. */
+const MAP_REFERENCE = /^\/\/# sourceMappingURL=[\w.-]+\.map$/m;
 
 /**
  * Removes indentation and other needless spaces from the compiled files, which makes the package about 15% smaller.
@@ -15,7 +17,7 @@ export function removeSpaces(dist) {
     const code = readFileSync(file, 'utf8');
     const isLiteral = markLiterals(file, code);
     const needless = file.endsWith('.js') ? INDENT_AND_PADDING : INDENT;
-    const compact = code.replace(needless, (spaces, at) => (isLiteral[at] ? spaces : ''));
+    const compact = code.replace(needless, (spaces, at) => (isLiteral[at] ? spaces : '')).replace(MAP_REFERENCE, '');
     if (compact === code) continue;
     // Replace the file atomically, because a running Medic may load it at any moment.
     writeFileSync(`${file}.${process.pid}`, compact);
