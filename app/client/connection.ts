@@ -3,7 +3,8 @@ import { Client, Connection, defaultGrpcRetryOptions, makeGrpcRetryInterceptor }
 import { MedicError } from '../../src/domain/errors.js';
 import { listEnvSecrets } from '../../src/evidence/own-secrets.js';
 import { isLoopback } from '../../src/host/proxy-fetch.js';
-import { createRedactingConverter } from './redact-payloads.js';
+import { createPayloadCodec } from './payload-codec.js';
+import { openKeyring } from './payload-keys.js';
 import { getTemporalSecurity } from './temporal-env.js';
 
 const CALL_TIMEOUT_MS = 15_000;
@@ -43,8 +44,8 @@ export interface ConnectedClient {
 export async function connectClient(options: ConnectOptions): Promise<ConnectedClient> {
   const { namespace } = options;
   const connection = await connect(options);
-  const dataConverter = createRedactingConverter({ known: listEnvSecrets(process.env) });
-  return { connection, client: new Client({ connection, namespace, dataConverter }) };
+  const codec = createPayloadCodec({ known: listEnvSecrets(process.env) }, openKeyring(process.env));
+  return { connection, client: new Client({ connection, namespace, dataConverter: { payloadCodecs: [codec] } }) };
 }
 
 async function connect(options: ConnectOptions): Promise<Connection> {

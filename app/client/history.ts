@@ -4,6 +4,8 @@ import type proto from '@temporalio/proto';
 import { MedicError } from '../../src/domain/errors.js';
 import { type TicketId, ticketWorkflowId } from '../../src/domain/ids.js';
 import type { Archive } from '../../src/evidence/archive.js';
+import { decryptInPlace } from './encrypt-payloads.js';
+import { openKeyring } from './payload-keys.js';
 
 export type History = proto.temporal.api.history.v1.IHistory;
 
@@ -50,16 +52,28 @@ export async function loadEarlierHistories({
   return found;
 }
 
+/** Fetches the history so far, decrypted. Archives and exports therefore stay readable after a key is retired. */
+export async function fetchHistory(client: Client, workflowId: string, runId?: string): Promise<History> {
+  return decrypt(await client.workflow.getHandle(workflowId, runId).fetchHistory());
+}
+
+function decrypt(history: History): History {
+  decryptInPlace(history, openKeyring(process.env));
+  return history;
+}
+
 /** Fetches the history so far as replayable JSON text. The output of `JSON.stringify` cannot be replayed. */
 export async function fetchHistoryText(client: Client, workflowId: string, runId?: string): Promise<string> {
-  return historyToJSON(await client.workflow.getHandle(workflowId, runId).fetchHistory());
+  return historyToJSON(await fetchHistory(client, workflowId, runId));
 }
 
 /**
  * Parses a JSON history from `fetchHistoryText`, the Temporal CLI or the Temporal UI. Throws
- * `MEDIC_HISTORY_UNREADABLE`.
+ * `MEDIC_HISTORY_UNREADABLE`, or `MEDIC_PAYLOAD_UNREADABLE` if it is encrypted with a missing key.
  */
-export function parseHistory(text: string, source: string): History {
+export const parseHistory = (text: string, source: string): History => decrypt(parseHistoryJson(text, source));
+
+function parseHistoryJson(text: string, source: string): History {
   try {
     const history = historyFromJSON(JSON.parse(text));
     if ((history.events ?? []).length > 0) return history;

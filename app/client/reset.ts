@@ -13,7 +13,7 @@ import {
   type TicketReopened,
   type TicketStatus,
 } from '../../workflows/contract.js';
-import { getPreviousRunId, type History } from './history.js';
+import { fetchHistory, getPreviousRunId, type History } from './history.js';
 import { snapshotOpenRun } from './run-snapshot.js';
 
 const { RESET_REAPPLY_EXCLUDE_TYPE_UPDATE: UPDATES, RESET_REAPPLY_EXCLUDE_TYPE_SIGNAL: SIGNALS } =
@@ -97,7 +97,7 @@ async function findResetPoint(client: Client, workflowId: string, turn: number):
   const known: number[] = [];
   let { runId } = await client.workflow.getHandle(workflowId).describe();
   for (let isEarlier = false; ; isEarlier = true) {
-    const history = await client.workflow.getHandle(workflowId, runId).fetchHistory();
+    const history = await fetchHistory(client, workflowId, runId);
     const turns = mapTurnsToEventIds(history);
     const eventId = turns.get(turn);
     if (eventId) return { eventId, runId, isEarlier };

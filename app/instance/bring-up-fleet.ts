@@ -1,4 +1,5 @@
 import type { Client } from '@temporalio/client';
+import type { WebSettings } from '../../src/config/web.js';
 import { type ConnectedClient, connectClient } from '../client/connection.js';
 import type { TemporalEndpoint } from '../client/temporal-env.js';
 import type { FleetSubject } from '../config/subject.js';
@@ -59,13 +60,11 @@ async function startAll(options: FleetOptions, instanceHandle: InstanceHandle): 
   const { instance, supervisor, port, close } = instanceHandle;
   const stage = prepareStage(instance.home, options.stage ?? 'kept');
   const metrics = await port('--metrics-port', 9464, options.ports.metrics);
-  const { temporal, ui, connected } = await startOrJoinTemporal(options, {
+  const { temporal, uiUrl, web, connected } = await startOrJoinTemporal(options, {
     foundation: instanceHandle,
     stage,
     metrics,
   });
-  const uiUrl = ui === null ? null : `http://127.0.0.1:${ui}`;
-  const web = await claimWebSettings(options.web, { home: instance.home, port }, uiUrl);
   await startWorker(supervisor, {
     stage,
     settings: buildWorkerSettings(options, {
@@ -104,8 +103,10 @@ async function startAll(options: FleetOptions, instanceHandle: InstanceHandle): 
 
 interface TemporalConnection {
   readonly temporal: TemporalEndpoint;
-  /** Port of the Temporal UI, or `null` for an external cluster. */
-  readonly ui: number | null;
+  /** Address of the Temporal UI, or `null` for an external cluster. */
+  readonly uiUrl: string | null;
+  /** Medic's web page and the Temporal UI need each other's address. */
+  readonly web: WebSettings | undefined;
   readonly connected: ConnectedClient;
 }
 
@@ -117,8 +118,11 @@ async function startOrJoinTemporal(
     metrics,
   }: { foundation: InstanceHandle; stage: string; metrics: number },
 ): Promise<TemporalConnection> {
-  if (options.temporal)
-    return { temporal: options.temporal, ui: null, connected: await joinTemporal(options.temporal) };
+  const claimWeb = (uiUrl: string | null) => claimWebSettings(options.web, { home: instance.home, port }, uiUrl);
+  if (options.temporal) {
+    const web = await claimWeb(null);
+    return { temporal: options.temporal, uiUrl: null, web, connected: await joinTemporal(options.temporal) };
+  }
   assertHomeNotShared(instance.home);
   const ports: Ports = {
     temporal: await port('--temporal-port', 7233, options.ports.temporal),
@@ -126,8 +130,16 @@ async function startOrJoinTemporal(
     metrics,
   };
   const address = `127.0.0.1:${ports.temporal}`;
-  const connected = await startTemporal(supervisor, { stage, address, ports, report: options.report });
-  return { temporal: { address, namespace: NAMESPACE }, ui: ports.ui, connected };
+  const uiUrl = `http://127.0.0.1:${ports.ui}`;
+  const web = await claimWeb(uiUrl);
+  const connected = await startTemporal(supervisor, {
+    stage,
+    address,
+    ports,
+    webUrl: web?.url,
+    report: options.report,
+  });
+  return { temporal: { address, namespace: NAMESPACE }, uiUrl, web, connected };
 }
 
 /**

@@ -90,7 +90,7 @@ async function startAll(
   const labDir = options.labDir ?? join(stage, 'lab');
   const kind = await (options.type ?? LAB_TYPES[0]).lab();
   const [connected, lab] = await Promise.all([
-    startTemporal(supervisor, { stage, address, ports, report: options.report }),
+    startTemporal(supervisor, { stage, address, ports, webUrl: web?.url, report: options.report }),
     options.labDir ? kind.connect(labDir) : startLab(supervisor, { kind, stage, labDir, options }),
   ]);
   await startWorker(supervisor, {

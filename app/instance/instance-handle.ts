@@ -4,6 +4,7 @@ import { DEFAULT_INTAKE_PORT, type IntakeConfig } from '../../src/config/intake.
 import type { WebConfig } from '../../src/config/web.js';
 import { MedicError } from '../../src/domain/errors.js';
 import type { ProfileName } from '../../src/domain/profile.js';
+import { openKeyring } from '../client/payload-keys.js';
 import type { ContentFiles } from '../config/content.js';
 import type { WorkerSettings } from '../worker/settings.js';
 import { type Instance, openInstance } from './process/instance.js';
@@ -61,6 +62,8 @@ export async function withInstanceHandle<T>(
   start: (foundation: InstanceHandle) => Promise<T>,
   attempt = 1,
 ): Promise<T> {
+  // An invalid key file must stop Medic before it starts anything.
+  openKeyring(process.env)();
   const instance = openInstance({ home });
   const supervisor = createSupervisor({ report });
   const claimed: ClaimedPort[] = [];

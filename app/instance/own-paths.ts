@@ -15,6 +15,7 @@ export const listOwnPaths = (
   ...['policies', 'agents', 'checks', 'dist'].map((folder) => join(packageRoot(), folder)),
   // Anyone who can read a person's private key can approve as that person.
   resolve(process.env.MEDIC_IDENTITY || getDefaultIdentityFile(process.env, getUserHome())),
+  ...(process.env.MEDIC_PAYLOAD_KEYS_FILE ? [resolve(process.env.MEDIC_PAYLOAD_KEYS_FILE)] : []),
   ...(config ? [config] : []),
   ...subjects.flatMap(({ module }) => module ?? []),
 ];

@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import type { Connection } from '@temporalio/client';
 import { msNumberToTs } from '@temporalio/common/lib/time.js';
+import { CODEC_PATH } from '../../src/config/web.js';
 import { type ConnectedClient, connectClient } from '../client/connection.js';
 import { devServerChild } from './process/dev-server.js';
 import type { ChildEvent, Supervisor } from './process/supervisor.js';
@@ -31,12 +32,14 @@ interface StartTemporalOptions {
   readonly stage: string;
   readonly address: string;
   readonly ports: Ports;
+  /** Address of Medic's web page, through which the Temporal UI decrypts payloads. */
+  readonly webUrl?: string;
   readonly report: (event: ChildEvent) => void;
 }
 
 export async function startTemporal(
   supervisor: Supervisor,
-  { stage, address, ports, report }: StartTemporalOptions,
+  { stage, address, ports, webUrl, report }: StartTemporalOptions,
 ): Promise<ConnectedClient> {
   const cli = await temporalCli({
     onProgress: (message) => report({ name: 'temporal', what: 'fetching', words: message }),
@@ -45,6 +48,7 @@ export async function startTemporal(
     cli: cli.path,
     port: ports.temporal,
     uiPort: ports.ui,
+    codecEndpoint: webUrl && process.env.MEDIC_PAYLOAD_KEYS_FILE ? `${webUrl}${CODEC_PATH}` : undefined,
     dbFile: join(stage, 'temporal.db'),
     logFile: join(stage, 'logs', 'temporal.log'),
   });

@@ -1,4 +1,5 @@
 import { Hono } from 'hono';
+import { CODEC_PATH } from '../../src/config/web.js';
 import { MedicError } from '../../src/domain/errors.js';
 import { sanitizeForDisplay } from '../../src/domain/text/clean.js';
 import { withCommandName } from '../../src/util/command-name.js';
@@ -7,9 +8,10 @@ import { API_PREFIX } from './api/route.js';
 import { addAssets } from './assets.js';
 import { identifyCaller } from './auth/callers.js';
 import { createSessions } from './auth/sessions.js';
+import { createCodecRoutes } from './codec.js';
 import type { WebContext, WebDeps, WebEnv } from './deps.js';
 import { getHttpStatus, toPublicError } from './errors.js';
-import { addSecurityHeaders, checkHost, checkOrigin, limitBody, limitRate } from './guards.js';
+import { addSecurityHeaders, checkHost, checkOrigin, isCodecRequest, limitBody, limitRate } from './guards.js';
 import { renderErrorPage, renderLoginPage } from './pages/access.js';
 import { addPages } from './pages/routes.js';
 
@@ -18,9 +20,12 @@ export async function createWebApp(deps: WebDeps): Promise<Hono<WebEnv>> {
   const { settings } = deps;
   const sessions = createSessions(deps);
   const app = new Hono<WebEnv>();
-  app.use(addSecurityHeaders(), checkHost(settings), checkOrigin(settings));
+  const callerGuards = [forbidCaching, await identifyCaller(deps, sessions), limitRate(settings)];
+  app.use(addSecurityHeaders(), checkHost(settings));
+  if (deps.codec) app.route(CODEC_PATH, createCodecRoutes(deps.codec, settings, callerGuards));
+  app.use(checkOrigin(settings));
   await addAssets(app);
-  app.use(forbidCaching, await identifyCaller(deps, sessions), limitRate(settings), limitBody());
+  app.use(...callerGuards, limitBody());
   for (const route of ROUTES)
     app.on(route.method, `${API_PREFIX}${route.path}`, (c) => route.respond(c, { ...deps, sessions }));
   let openApi: object | undefined;
@@ -50,7 +55,7 @@ async function respondWithError(c: WebContext, deps: WebDeps, thrown: Error): Pr
     { code: failure.code, message: withCommandName(message), next: withCommandName(failure.next) },
     { known: deps.secrets },
   );
-  if (c.req.path.startsWith('/api/')) return c.json({ error }, status);
+  if (c.req.path.startsWith('/api/') || isCodecRequest(c)) return c.json({ error }, status);
   const canLogIn = failure.code === 'MEDIC_WEB_LOGIN' && deps.settings.auth === 'passkey';
   return c.html(canLogIn ? renderLoginPage({ isAutomatic: true }) : renderErrorPage(error), status);
 }

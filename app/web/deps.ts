@@ -1,5 +1,6 @@
 import type { Client } from '@temporalio/client';
-import type { Context } from 'hono';
+import type { PayloadCodec } from '@temporalio/common';
+import type { Context, MiddlewareHandler } from 'hono';
 import type { ApiToken, TokenScope, WebSettings } from '../../src/config/web.js';
 import type { Archive } from '../../src/evidence/archive.js';
 import type { ObjectStore } from '../../src/evidence/object-store.js';
@@ -32,6 +33,8 @@ export interface WebDeps {
   readonly readAccess: () => Promise<AccessList>;
   /** Values to mask in everything that is shown. */
   readonly secrets: readonly string[];
+  /** The codec to offer to the Temporal UI. Omitted if there are no payload keys. */
+  readonly codec?: PayloadCodec;
   readonly warn: (message: string) => void;
   readonly now: () => number;
 }
@@ -51,3 +54,4 @@ export interface WebEnv {
 }
 
 export type WebContext = Context<WebEnv>;
+export type Guard = MiddlewareHandler<WebEnv>;

@@ -1,21 +1,20 @@
 import { BlockList, isIP } from 'node:net';
-import type { MiddlewareHandler } from 'hono';
 import { bodyLimit } from 'hono/body-limit';
 import { secureHeaders } from 'hono/secure-headers';
 import { RateLimiterMemory } from 'rate-limiter-flexible';
-import type { WebSettings } from '../../src/config/web.js';
+import { CODEC_PATH, type WebSettings } from '../../src/config/web.js';
 import { MedicError } from '../../src/domain/errors.js';
 import { API_PREFIX } from './api/route.js';
-import type { WebContext, WebEnv } from './deps.js';
-
-type Guard = MiddlewareHandler<WebEnv>;
+import type { Guard, WebContext } from './deps.js';
 
 export const MAX_BODY_BYTES = 32 * 1024;
 
 /** Requests per minute. `public` applies to each address that has not logged in, and the others to each caller. */
-export const RATE_LIMITS = { read: 600, write: 60, audit: 20, public: 60 } as const;
+export const RATE_LIMITS = { read: 600, write: 60, audit: 20, public: 60, codec: 6_000 } as const;
 
 const isRead = (c: WebContext): boolean => c.req.method === 'GET' || c.req.method === 'HEAD';
+
+export const isCodecRequest = (c: WebContext): boolean => c.req.path.startsWith(`${CODEC_PATH}/`);
 
 export const addSecurityHeaders = (): Guard =>
   secureHeaders({
@@ -53,7 +52,7 @@ export function checkHost({ url, listen }: WebSettings): Guard {
 
 /**
  * Refuses requests from other sites (CSRF), except for following a link. Browsers name the origin of each write, and cannot send JSON to another
- * origin without a CORS permission, which is never given.
+ * origin without a CORS permission, which only the codec endpoint gives.
  */
 export const checkOrigin =
   ({ url }: WebSettings): Guard =>
@@ -67,11 +66,11 @@ export const checkOrigin =
     return next();
   };
 
-export const limitBody = (): Guard =>
+export const limitBody = (maxSize = MAX_BODY_BYTES): Guard =>
   bodyLimit({
-    maxSize: MAX_BODY_BYTES,
+    maxSize,
     onError: () => {
-      throw new MedicError('MEDIC_WEB_TOO_LARGE', `the request body is larger than ${MAX_BODY_BYTES} bytes`);
+      throw new MedicError('MEDIC_WEB_TOO_LARGE', `the request body is larger than ${maxSize} bytes`);
     },
   });
 
@@ -83,6 +82,7 @@ export function limitRate({ proxies }: WebSettings): Guard {
     write: createLimiter(RATE_LIMITS.write),
     audit: createLimiter(RATE_LIMITS.audit),
     public: createLimiter(RATE_LIMITS.public),
+    codec: createLimiter(RATE_LIMITS.codec),
   };
   const getAddress = createAddressReader(proxies);
   return async (c, next) => {
@@ -99,6 +99,8 @@ export function limitRate({ proxies }: WebSettings): Guard {
 }
 
 function classifyRequest(c: WebContext): keyof typeof RATE_LIMITS {
+  // The Temporal UI sends one request for each payload that it shows.
+  if (isCodecRequest(c)) return 'codec';
   if (!isRead(c)) return 'write';
   // An export reads the whole archive.
   return c.req.path === `${API_PREFIX}/audit` ? 'audit' : 'read';

@@ -14,7 +14,7 @@ import { createOverviewCache, MAX_OVERVIEW_AGE_MS } from './overview-cache.js';
 import { createSubjectStates } from './subject-states.js';
 
 export interface WebOptions
-  extends Pick<WebDeps, 'settings' | 'client' | 'archive' | 'evidence' | 'secrets' | 'warn' | 'now'> {
+  extends Pick<WebDeps, 'settings' | 'client' | 'archive' | 'evidence' | 'secrets' | 'codec' | 'warn' | 'now'> {
   readonly home: string;
   readonly configFile: string | null;
   readonly subjectContexts: SubjectContexts;

@@ -18,14 +18,16 @@ import { createMetrics } from '../../src/telemetry/metrics.js';
 import { countFailedWorkflowTasks, pumpSdkMetrics, SDK_METRICS_BUFFER } from '../../src/telemetry/sdk-metrics.js';
 import { startTelemetryServer } from '../../src/telemetry/server.js';
 import { buildTemporalRuntimeOptions } from '../../src/telemetry/temporal.js';
+import { compiledFile } from '../../src/util/package-root.js';
 import { getMonitorId, getTaskQueues, WORKFLOWS } from '../../workflows/contract.js';
 import { createInstanceBudget } from '../budget/instance-budget.js';
 import { connectClient } from '../client/connection.js';
 import { createDispatcherClient } from '../client/dispatcher-client.js';
 import { readDispatchersWithHolds } from '../client/dispatcher-states.js';
 import { createOutbox } from '../client/outbox.js';
+import { createPayloadCodec } from '../client/payload-codec.js';
+import { openKeyring } from '../client/payload-keys.js';
 import { countPollers } from '../client/pollers.js';
-import { createRedactingConverter } from '../client/redact-payloads.js';
 import { findStuckWorkflows } from '../client/stuck-workflows.js';
 import { getTemporalProxy, getTemporalSecurity } from '../client/temporal-env.js';
 import { createTicketRepository } from '../client/ticket-repository.js';
@@ -55,6 +57,7 @@ import { saveAndThrowStartError } from './start-error.js';
 import { createStoreWatch } from './store-watch.js';
 import { openSubjectContexts } from './subject-contexts.js';
 import { createEventCounter, createTicketCounter } from './ticket-metrics.js';
+import { startTracing } from './tracing.js';
 
 /**
  * Entry point of a worker process. Runs the workflows and activities of the main queue. The `watch` activity has its
@@ -184,12 +187,18 @@ const native = await NativeConnection.connect({
   ...getTemporalSecurity(settings.address, process.env),
   ...getTemporalProxy(settings.address, process.env),
 });
+const codec = createPayloadCodec({ known: secrets }, openKeyring(process.env));
+const hasKeys = Boolean(process.env.MEDIC_PAYLOAD_KEYS_FILE);
+const tracer = await startTracing({ env: process.env, client, secrets, log });
 const common = {
   connection: native,
   namespace: settings.namespace,
   maxHeartbeatThrottleInterval: HEARTBEAT_THROTTLE_MS,
-  dataConverter: createRedactingConverter({ known: secrets }),
-  interceptors: { activity: [createFailureRedactor({ known: secrets })] },
+  dataConverter: {
+    payloadCodecs: [codec],
+    ...(hasKeys && { failureConverterPath: compiledFile('app/worker/failure-converter.ts') }),
+  },
+  interceptors: { activity: [...(tracer ? [tracer.interceptor] : []), createFailureRedactor({ known: secrets })] },
 };
 const countEvent = createEventCounter(metrics);
 const mainWorker = await Worker.create({
@@ -197,8 +206,9 @@ const mainWorker = await Worker.create({
   taskQueue: main,
   workflowBundle: { codePath: bundlePath },
   activities: createMainActivities(activityDeps),
-  sinks: createNarrativeSink((ticket, event, began) => {
+  sinks: createNarrativeSink((ticket, event, began, run) => {
     countEvent(ticket, event, began);
+    tracer?.onTicketEvent(ticket, event, began, run);
     slack?.onTicketEvent(ticket, event);
     void recordOpenedTicket(settings.stateDir, event);
   }, 'live'),
@@ -224,6 +234,7 @@ const web =
       evidence,
       subjectContexts,
       secrets,
+      codec: hasKeys ? codec : undefined,
       now,
       warn: (why) => log.warn(why),
     })
@@ -289,6 +300,7 @@ const backgroundTasks = Promise.all(
 await running;
 stopped.abort();
 await backgroundTasks;
+await tracer?.close();
 await slack?.close();
 await intake?.close();
 await web?.close();

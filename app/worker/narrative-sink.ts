@@ -1,15 +1,20 @@
 import type { InjectedSinks } from '@temporalio/worker';
+import type { WorkflowInfo } from '@temporalio/workflow';
 import type { NarrativeSinks } from '../../workflows/contract.js';
+
+export type TicketEventListener = (
+  ...args: [...Parameters<NarrativeSinks['story']['event']>, run: Pick<WorkflowInfo, 'firstExecutionRunId'>]
+) => void;
 
 /**
  * Creates the sink for ticket timeline events. With `always`, events are also delivered during replay, which is how
  * `medic replay` prints the timeline.
  */
 export const createNarrativeSink = (
-  onEvent: NarrativeSinks['story']['event'],
+  onEvent: TicketEventListener,
   when: 'live' | 'always',
 ): InjectedSinks<NarrativeSinks> => ({
   story: {
-    event: { fn: (_info, ...eventArgs) => onEvent(...eventArgs), callDuringReplay: when === 'always' },
+    event: { fn: (info, ...eventArgs) => onEvent(...eventArgs, info), callDuringReplay: when === 'always' },
   },
 });

@@ -32,6 +32,7 @@ export async function findDivergedHistories({
   const open = client.workflow.list({ query });
   const options = {
     workflowBundle: { codePath: bundlePath },
+    dataConverter: { payloadCodecs: client.options.loadedDataConverter.payloadCodecs },
     sinks: createNarrativeSink(() => {}, 'live'),
     // Replay in a separate thread that exits afterwards. Replaying in the main thread would leave the Temporal SDK's
     // promise hook installed permanently.

@@ -8,6 +8,9 @@ import { checkUniqueNames, shortNameSchema } from './name.js';
 export const TOKEN_SCOPES = ['read', 'respond', 'audit'] as const;
 export type TokenScope = (typeof TOKEN_SCOPES)[number];
 
+/** The path under which the web server decrypts and encrypts payloads for the Temporal UI. */
+export const CODEC_PATH = '/codec';
+
 const SecureUrl = z.string().refine((text) => URL.canParse(text) && isSecureUrl(text), {
   error: 'must be an https:// URL',
 });

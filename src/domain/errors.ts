@@ -389,6 +389,14 @@ export const ERRORS = {
     next: "Check the node's name with `./medic status`, and the access to its host with `./medic doctor`.",
   },
   MEDIC_HOST_UNKNOWN: { what: 'No host of that name is configured.', next: 'Use a host from the inventory.' },
+  MEDIC_PAYLOAD_KEYS: {
+    what: 'The file that MEDIC_PAYLOAD_KEYS_FILE names is missing or invalid.',
+    next: 'Write one key per line. Create a key with `openssl rand -base64 32`.',
+  },
+  MEDIC_PAYLOAD_UNREADABLE: {
+    what: 'Encrypted data from Temporal cannot be decrypted.',
+    next: "Set MEDIC_PAYLOAD_KEYS_FILE to a file that has the workers' keys, including earlier ones.",
+  },
   MEDIC_HISTORY_UNREADABLE: {
     what: 'The file is not a workflow history.',
     next: 'Pass a JSON history or a ticket id.',

@@ -1,7 +1,10 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { execa } from 'execa';
 import { readLedger } from '../../app/budget/budget-client.js';
-import { ticketWorkflowId } from '../../src/domain/ids.js';
+import { type TicketId, ticketWorkflowId } from '../../src/domain/ids.js';
+import { createArchive } from '../../src/evidence/archive.js';
 import { MESSAGES } from '../../workflows/contract.js';
+import { resolveDebianProgram } from '../support/debian.js';
 import { withMedic } from '../support/medic.js';
 import {
   type MessagesApi,
@@ -9,6 +12,8 @@ import {
   type ScriptedResponse,
   serveMessagesApi,
 } from '../support/messages-api.js';
+import { withCollector } from '../support/otlp-collector.js';
+import { createKey, listKeyIds, withKeyFile } from '../support/payload-keys.js';
 import { hostileClaude, reasonableClaude } from '../support/scripted-models.js';
 import { until } from '../support/until.js';
 
@@ -22,23 +27,49 @@ afterAll(() => api.close());
 /** 100 input tokens at $2 per million, plus 50 output tokens at $10 per million. */
 const CALL_MICROS = 700;
 
+const API_KEY = 'test-key-of-nobody';
+const [FIRST_KEY, SECOND_KEY] = [createKey(), createKey()];
+const keys = withKeyFile('none');
+const collector = withCollector();
+beforeAll(() => {
+  process.env.MEDIC_PAYLOAD_KEYS_FILE = keys.file;
+});
+afterAll(() => {
+  delete process.env.MEDIC_PAYLOAD_KEYS_FILE;
+});
+
 const medic = withMedic({
   stores: 3,
   reasoner: { kind: 'claude' },
-  workerEnv: () => ({ ANTHROPIC_API_KEY: 'test-key-of-nobody', ANTHROPIC_BASE_URL: api.origin }),
+  workerEnv: () => ({
+    ANTHROPIC_API_KEY: API_KEY,
+    ANTHROPIC_BASE_URL: api.origin,
+    OTEL_EXPORTER_OTLP_ENDPOINT: collector.getUrl(),
+    OTEL_BSP_SCHEDULE_DELAY: '500',
+  }),
 });
 
 describe('a worker killed during a model call', () => {
-  it('costs one lost call, which stays fully reserved, and the ticket is still resolved', async () => {
+  let ticket: TicketId;
+  let victim: string;
+
+  // The dispatcher starts without encryption, the ticket starts with one key, and the next worker uses another.
+  beforeAll(async () => {
     await medic.waitUntilIdle();
+    keys.write(FIRST_KEY);
     const requestCount = api.requests.length;
     script = (request, number) => (number === requestCount + 1 ? { kind: 'hangs' } : reasonableClaude(request));
-    const victim = await medic.kill({ pick: 'named', name: 'tikv-1' });
-    const ticket = await medic.waitForNextTicket();
+    victim = await medic.kill({ pick: 'named', name: 'tikv-1' });
+    ticket = await medic.waitForNextTicket();
     await until('the model to be asked', () => (api.requests.length > requestCount ? true : undefined), {
       deadlineMs: 60_000,
     });
+    keys.write(SECOND_KEY, FIRST_KEY);
     await medic.killChild('worker');
+    await medic.result(ticket);
+  }, 240_000);
+
+  it('costs one lost call, which stays fully reserved, and the ticket is still resolved', async () => {
     expect(await medic.result(ticket)).toMatchObject({ phase: 'resolved' });
     expect(medic.journal()).toHaveLength(1);
     expect(await medic.running.lab.inspect(victim)).toMatchObject({ state: 'running' });
@@ -52,6 +83,36 @@ describe('a worker killed during a model call', () => {
     const [month] = Object.values(ledger?.books.months ?? {});
     expect(month).toMatchObject({ spent: CALL_MICROS, reserved: ledger?.open[0]?.micros, calls: 2 });
     expect((await medic.book.status(ticket)).spent.usd).toBeCloseTo(CALL_MICROS / 1e6, 9);
+  });
+
+  it('leaves only encrypted payloads in Temporal, and an archive that needs no key', async () => {
+    const history = await medic.running.client.workflow.getHandle(ticketWorkflowId(ticket)).fetchHistory();
+    expect(new Set(listKeyIds(history))).toEqual(new Set(keys.keyring().all.map(({ id }) => id)));
+    const archived = (await createArchive({ home: medic.home }).load(ticket))?.history;
+    expect(archived).not.toContain('encryption-key-id');
+    const replayed = await medic.runCli('replay', ticket);
+    expect(replayed).toMatchObject({ exitCode: 0, stdout: expect.stringContaining('resolved') });
+  });
+
+  it('exports one trace with the ticket, its activities and its model calls', async () => {
+    const { runId } = await medic.running.client.workflow.getHandle(ticketWorkflowId(ticket)).describe();
+    const listSpans = () => collector.listSpans().filter(({ traceId }) => traceId === runId.replaceAll('-', ''));
+    const root = await until('the ticket span', () => listSpans().find(({ name }) => name === 'ticket'));
+    const think = listSpans().find(({ name }) => name === 'activity think');
+    expect(think?.parentId).toBe(root.id);
+    const children = listSpans().filter(({ parentId }) => parentId === think?.id);
+    expect(children.map(({ name }) => name)).toEqual(['anthropic.messages.create']);
+    expect(collector.getText()).toContain('gen_ai.usage.output_tokens');
+    expect(collector.getText()).not.toContain(API_KEY);
+    expect(collector.getText()).not.toContain('hypothes');
+  });
+
+  it('serves metrics that pass `promtool check metrics`', async () => {
+    const input = await (await fetch(medic.running.metricsUrl)).text();
+    expect(input).toMatch(/^temporal_request\{/m);
+    const promtool = await resolveDebianProgram({ name: 'prometheus', file: 'usr/bin/promtool' });
+    const { exitCode, all } = await execa(promtool, ['check', 'metrics'], { input, all: true, reject: false });
+    expect({ exitCode, all }).toEqual({ exitCode: 0, all: '' });
   }, 240_000);
 });
 

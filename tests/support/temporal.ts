@@ -7,7 +7,8 @@ import { defineSearchAttributeKey, msToTs, SearchAttributeType } from '@temporal
 import { TestWorkflowEnvironment } from '@temporalio/testing';
 import { DefaultLogger, type NativeConnection, Runtime, Worker } from '@temporalio/worker';
 import { HEARTBEAT_THROTTLE_MS } from '../../activities/heartbeats.js';
-import { createRedactingConverter } from '../../app/client/redact-payloads.js';
+import { createPayloadCodec } from '../../app/client/payload-codec.js';
+import { openKeyring } from '../../app/client/payload-keys.js';
 import { ensureSearchAttributes } from '../../app/instance/search-attributes.js';
 import { temporalCli } from '../../app/instance/temporal-cli/provide.js';
 import { workflowBundlePath } from '../../app/replay/replay.js';
@@ -101,7 +102,7 @@ export function withTemporal({ config }: { config?: Readonly<Record<string, stri
         debugMode: true,
         maxHeartbeatThrottleInterval: HEARTBEAT_THROTTLE_MS,
         sinks: createNarrativeSink(() => {}, 'live'),
-        dataConverter: createRedactingConverter({ known }),
+        dataConverter: { payloadCodecs: [createPayloadCodec({ known }, openKeyring({}))] },
         interceptors: { activity: [createFailureRedactor({ known })] },
       });
       return worker.runUntil(work(queue));

@@ -4,8 +4,9 @@ import { connect } from 'node:net';
 import { dirname, resolve } from 'node:path';
 import type { HttpTarget } from '../../../src/config/notify.js';
 import { readSecret, type SecretSource } from '../../../src/config/secret-source.js';
-import { type Finding, fix, formatFindingError, ok, unreachable } from '../../../src/domain/finding.js';
+import { type Finding, fix, formatFindingError, ok, runDoctorCheck, unreachable } from '../../../src/domain/finding.js';
 import type { Env } from '../../../src/util/env.js';
+import { openKeyring } from '../../client/payload-keys.js';
 import { readTemporalEndpoint } from '../../client/temporal-env.js';
 import type { MedicConfig } from '../../config/medic.js';
 import { isTemporalResponding } from '../../instance/process/dev-server.js';
@@ -34,6 +35,7 @@ export async function installationFindings({
   return [
     await evidenceFinding(home),
     ...(await claudeFindings(config.claude ?? {}, { files, env, reach })),
+    ...(env.MEDIC_PAYLOAD_KEYS_FILE ? [await runDoctorCheck('payload keys', () => describePayloadKeys(env))] : []),
     ...(reach === 'files' ? [] : await temporalFindings(env)),
     ...(await Promise.all(
       config.notify.flatMap((target) => (target.type === 'slack-app' ? [] : targetFinding(target, env, reach))),
@@ -52,6 +54,12 @@ async function evidenceFinding(home: string): Promise<Finding> {
   return free < MIN_FREE_BYTES
     ? fix('evidence store', `${freeSpaceText}: free up disk space, or move the home directory`)
     : ok('evidence store', freeSpaceText);
+}
+
+function describePayloadKeys(env: Env): string {
+  const { active, all } = openKeyring(env)();
+  const readable = all.map(({ id }) => id).join(', ') || 'none';
+  return `${active ? `encrypting with ${active.id}` : 'not encrypting'}; keys that can decrypt: ${readable}`;
 }
 
 async function temporalFindings(env: Env): Promise<Finding[]> {

@@ -34,6 +34,8 @@ export interface DevServerOptions {
   readonly port: number;
   /** Port of the web UI. If omitted, the server runs headless. */
   readonly uiPort?: number;
+  /** URL at which the web UI decrypts payloads. */
+  readonly codecEndpoint?: string;
   /** Database file. If omitted, the database is in memory and is lost when the process exits. */
   readonly dbFile?: string;
   /** Namespace to create at startup, unless it is `default`. */
@@ -63,6 +65,7 @@ export function devServerChild(options: DevServerOptions): ChildSpec {
 export function devServerArguments({
   port,
   uiPort,
+  codecEndpoint,
   dbFile,
   namespace,
 }: Omit<DevServerOptions, 'cli' | 'logFile'>): string[] {
@@ -73,6 +76,7 @@ export function devServerArguments({
     ...(uiPort === undefined
       ? ['--headless']
       : ['--ui-ip', LOOPBACK, '--ui-port', String(uiPort), '--ui-disable-news-fetch']),
+    ...(codecEndpoint === undefined ? [] : ['--ui-codec-endpoint', codecEndpoint]),
     ...(dbFile === undefined
       ? []
       : ['--db-filename', dbFile, ...SQLITE_PRAGMAS.flatMap((pragma) => ['--sqlite-pragma', pragma])]),

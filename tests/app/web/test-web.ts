@@ -31,6 +31,7 @@ interface TestWebOptions {
   /** If omitted, only the archive is readable, and any attempt to send something to Temporal is recorded. */
   readonly client?: Client;
   readonly subjects?: readonly string[];
+  readonly codec?: WebDeps['codec'];
 }
 
 interface RequestOptions {
@@ -52,7 +53,7 @@ export function withTestWeb() {
     for (const home of homes) rmSync(home, { recursive: true, force: true });
   });
 
-  return async ({ settings = LOCAL, access, client, subjects = ['tikv'] }: TestWebOptions = {}) => {
+  return async ({ settings = LOCAL, access, client, codec, subjects = ['tikv'] }: TestWebOptions = {}) => {
     const home = mkdtempSync(join(tmpdir(), 'medic-web-'));
     homes.push(home);
     const clock = { aheadMs: 0 };
@@ -67,6 +68,7 @@ export function withTestWeb() {
     };
     const deps: WebDeps = {
       settings,
+      codec,
       client: client ?? ({ options: { namespace: 'default' }, workflow: { getHandle } } as unknown as Client),
       book,
       archive,
@@ -111,7 +113,7 @@ export function withTestWeb() {
         },
         options,
       );
-    return { ...deps, home, clock, contacted, warnings, get, post };
+    return { ...deps, home, clock, contacted, warnings, send, get, post };
   };
 }
 

@@ -1,7 +1,8 @@
 import { describe, expect, it } from '@jest/globals';
 import { defaultPayloadConverter } from '@temporalio/common';
 import fc from 'fast-check';
-import { createRedactingConverter } from '../../../app/client/redact-payloads.js';
+import { createPayloadCodec } from '../../../app/client/payload-codec.js';
+import { openKeyring } from '../../../app/client/payload-keys.js';
 import type { Approval, ProposalResponse } from '../../../src/domain/approval/approval.js';
 import {
   describeRequiredApprovers,
@@ -212,7 +213,7 @@ describe('an answer signed with a passkey', () => {
   const valid = withAssertion(mine.assert(challenge));
 
   it('counts, and survives the redaction of Temporal payloads', async () => {
-    const { payloadCodecs: [codec] = [] } = createRedactingConverter({ known: [] });
+    const codec = createPayloadCodec({ known: [] }, openKeyring({}));
     const [stored] = await codec.encode([defaultPayloadConverter.toPayload(valid)]);
     const received = defaultPayloadConverter.fromPayload(stored);
     expect(await validateApproval(buildContext({}, authority), received)).toEqual({ ok: true });

@@ -1,0 +1,23 @@
+import type { Payload, PayloadCodec } from '@temporalio/common';
+import { type KnownSecrets, maskSecrets } from '../../src/domain/text/clean.js';
+import { createEncryptingCodec } from './encrypt-payloads.js';
+import type { Keyring } from './payload-keys.js';
+
+const decoder = new TextDecoder();
+const encoder = new TextEncoder();
+
+/**
+ * Creates the codec for everything sent to Temporal: arguments, results, signals, updates, memos, summaries and details.
+ * It removes secrets, and then encrypts if the keyring has an active key. Otherwise payloads remain plain JSON.
+ */
+export function createPayloadCodec(secrets: KnownSecrets, keyring: Keyring): PayloadCodec {
+  const { encode, decode } = createEncryptingCodec(keyring);
+  return { encode: async (payloads) => encode(payloads.map((payload) => redactPayload(payload, secrets))), decode };
+}
+
+function redactPayload(payload: Payload, secrets: KnownSecrets): Payload {
+  const { metadata, data } = payload;
+  if (!data || !metadata?.encoding || decoder.decode(metadata.encoding) !== 'json/plain') return payload;
+  const value: unknown = JSON.parse(decoder.decode(data));
+  return { ...payload, data: encoder.encode(JSON.stringify(maskSecrets(value, secrets))) };
+}
