@@ -13,7 +13,8 @@ const MAX_CODEC_BODY_BYTES = 6 * 1024 * 1024;
 
 const Bytes = z.string().transform((text) => Buffer.from(text, 'base64'));
 const CodecRequest = z.object({
-  payloads: z.array(z.object({ metadata: z.record(z.string(), Bytes).nullish(), data: Bytes.nullish() })),
+  // The Temporal CLI leaves out an empty list.
+  payloads: z.array(z.object({ metadata: z.record(z.string(), Bytes).nullish(), data: Bytes.nullish() })).default([]),
 });
 
 /**

@@ -45,6 +45,10 @@ describe('the codec endpoint', () => {
     expect((await post(web, 'encode', PLAIN, { authorization })).code).toBe('MEDIC_WEB_SCOPE');
   });
 
+  it('accepts the empty request that the Temporal CLI sends for a query without arguments', async () => {
+    expect((await post(await createWeb({ codec }), 'encode', {})).json).toEqual({ payloads: [] });
+  });
+
   it('says what is wrong with a request', async () => {
     const web = await createWeb({ codec });
     const foreign = { metadata: { encoding: btoa('binary/encrypted'), 'encryption-key-id': btoa('other') }, data: '' };
