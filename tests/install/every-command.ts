@@ -8,7 +8,8 @@ import { createScreen } from '../../app/cli/screen.js';
 import { until } from '../support/until.js';
 import type { InstallSandbox } from './installed.js';
 
-const WAIT_OPTIONS = { deadlineMs: 120_000, everyMs: 500 };
+/** Each poll starts the CLI, which takes CPU from the lab. */
+const WAIT_OPTIONS = { deadlineMs: 120_000, everyMs: 2_000 };
 
 const program = createProgram({
   screen: createScreen({ stdout: process.stdout, stderr: process.stderr, env: {} }),
