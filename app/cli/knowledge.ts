@@ -4,12 +4,13 @@ import { resolveKnowledgeFolder } from '../../src/config/knowledge.js';
 import { MedicError } from '../../src/domain/errors.js';
 import { instant, parseTicketId, type TicketId } from '../../src/domain/ids.js';
 import { createArchive } from '../../src/evidence/archive.js';
-import { getMetadataText, type KnowledgeDocument, parseKnowledgeDocument } from '../../src/knowledge/document.js';
+import { type KnowledgeDocument, parseKnowledgeDocument } from '../../src/knowledge/document.js';
 import { readFileStart } from '../../src/knowledge/folder.js';
 import { forgetDocument } from '../../src/knowledge/forgotten.js';
 import { createKnowledgeBase, type KnowledgeBase } from '../../src/knowledge/knowledge.js';
 import { formatDaysAgo } from '../../src/knowledge/recall.js';
 import { reviewDocument } from '../../src/knowledge/review.js';
+import { searchWithSavedIndex } from '../../src/knowledge/saved-index.js';
 import { writeUserFile } from '../../src/knowledge/write-user-file.js';
 import { findClosestMatch } from '../../src/util/closest.js';
 import { loadMedicConfig } from '../config/medic.js';
@@ -47,17 +48,11 @@ const MAX_RESULTS = 20;
 /** Implements `medic knowledge search WORDS`. */
 export async function searchKnowledge(searchText: string, options: KnowledgeOptions, screen: Screen): Promise<number> {
   const { folder, knowledge } = await openKnowledge(options);
-  const { search } = await knowledge.read();
+  const indexFile = join(resolve(options.home), 'cache', 'knowledge-index.jsonl');
+  const { found, complaints } = await searchWithSavedIndex(searchText, { folder, knowledge, indexFile });
+  for (const complaint of complaints) screen.err(complaint);
   const now = instant(Date.now());
-  const found = search.find(searchText).slice(0, MAX_RESULTS);
-  const entries = found.map(({ document }) => ({
-    name: document.name,
-    title: document.title,
-    at: document.at,
-    age: formatDaysAgo(document.at, now),
-    cause: getMetadataText(document, 'cause'),
-    outcome: getMetadataText(document, 'outcome'),
-  }));
+  const entries = found.slice(0, MAX_RESULTS).map((one) => ({ ...one, age: formatDaysAgo(one.at, now) }));
   if (options.json) printJson(screen, 'knowledge', entries);
   else if (entries.length > 0)
     printTable(screen, {

@@ -1,16 +1,18 @@
+import { createHash } from 'node:crypto';
+import { statSync } from 'node:fs';
 import { open, readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import pLimit from 'p-limit';
-import { decodeText } from '../config/decode-text.js';
+import { decodeSavedText } from '../config/decode-text.js';
 import { DOCUMENT_EXTENSIONS, type KnowledgeDocument, parseKnowledgeDocument } from './document.js';
 
 /** Maximum number of files read. A larger folder is unlikely to be a team's knowledge base. */
-const MAX_FILES = 5_000;
+const MAX_FILES = 10_000;
 /** Maximum number of bytes read from the start of each file. */
 const MAX_BYTES = 256 * 1024;
 const MAX_DEPTH = 12;
 /** Matches files that describe the folder rather than an incident. */
-const IGNORED_FILES = /^(readme|changelog|license|contributing|template|_.*)\.[a-z]+$/i;
+const IGNORED_FILES = /^(changelog|license|contributing|template|_.*)\.[a-z]+$/i;
 const MAX_CONCURRENT_READS = 16;
 
 /** The contents of a knowledge folder. */
@@ -59,6 +61,17 @@ export function createFolderReader(): (folder: string) => Promise<KnowledgeFolde
   }
 }
 
+/** Returns a hash that changes when a document is added, removed or edited. It blocks, so only commands may call it. */
+export async function fingerprintFolder(folder: string): Promise<string> {
+  const hash = createHash('sha256').update(folder);
+  for (const path of await listFilesRecursively(folder)) {
+    // For thousands of files, this is several times faster than the asynchronous call.
+    const stats = statSync(join(folder, path), { throwIfNoEntry: false });
+    hash.update(`\0${path}\0${stats?.ctimeMs} ${stats?.mtimeMs} ${stats?.size}`);
+  }
+  return hash.digest('hex');
+}
+
 /**
  * Lists relative paths with `/` separators, sorted by name so that the newest dated names come last. Skips hidden
  * folders and symlinks to folders.
@@ -85,17 +98,9 @@ async function listFilesRecursively(folder: string, below = '', depth = 0): Prom
 export async function readFileStart(file: string): Promise<string> {
   const handle = await open(file, 'r');
   try {
-    const { buffer, bytesRead } = await handle.read(Buffer.alloc(MAX_BYTES), 0, MAX_BYTES, 0);
-    return decodeWithFallback(buffer.subarray(0, bytesRead));
+    const { buffer, bytesRead } = await handle.read(Buffer.allocUnsafe(MAX_BYTES), 0, MAX_BYTES, 0);
+    return decodeSavedText(buffer.subarray(0, bytesRead));
   } finally {
     await handle.close();
   }
-}
-
-/** Decodes text. Invalid UTF-8 is assumed to be Windows-1252, as saved by older Windows programs. */
-function decodeWithFallback(bytes: Uint8Array): string {
-  const text = decodeText(bytes);
-  // Ignore the end, where the size limit may have cut a character in two.
-  if (!text.slice(0, -4).includes('\ufffd')) return text;
-  return new TextDecoder('windows-1252').decode(bytes).replaceAll(/\r\n?/g, '\n');
 }

@@ -1,10 +1,12 @@
-import MiniSearch from 'minisearch';
+import MiniSearch, { type AsPlainObject, type Options } from 'minisearch';
 import { getMetadataText, type KnowledgeDocument } from './document.js';
 
 /** Full-text search over documents, best match first. */
 export interface KnowledgeSearch {
   /** Scores are comparable only within one result list. */
   find(words: string): readonly SearchResult[];
+  /** Returns the index as plain data, in which a document's ID is its position. */
+  serialize(): AsPlainObject;
 }
 
 export interface SearchResult {
@@ -16,25 +18,26 @@ export interface SearchResult {
 
 const FIELDS = ['title', 'symptoms', 'cause', 'node', 'cure', 'text'] as const;
 const BOOST = { title: 3, symptoms: 4, cause: 3, node: 4, cure: 1.5, text: 1 };
-/** Maximum indexed text per document, so that a pasted log does not outweigh everything else. */
-const MAX_INDEXED_CHARACTERS = 32 * 1024;
+const MAX_TYPOS = 6;
+const PLAIN_WORD = /^[a-zA-Z\d]+$/;
+
+/** Returns the number of typos allowed in a word. Names such as tikv-2 and tikv-3 must match exactly. */
+const countAllowedTypos = (word: string): number =>
+  /\d/.test(word) || word.length < 6 ? 0 : Math.min(MAX_TYPOS, Math.round(word.length * 0.2));
+
+export const SEARCH_OPTIONS: Options<Record<string, string | number>> = {
+  fields: [...FIELDS],
+  tokenize,
+  processTerm: normalizeTerm,
+  searchOptions: { boost: BOOST, fuzzy: countAllowedTypos, prefix: (word) => word.length > 3 && !/\d/.test(word) },
+};
 
 /**
  * Builds an in-memory index of all documents. The files are the source of truth, and the index is rebuilt when they
  * change.
  */
 export function buildSearchIndex(documents: readonly KnowledgeDocument[]): KnowledgeSearch {
-  const index = new MiniSearch<Record<string, string | number>>({
-    fields: [...FIELDS],
-    tokenize: tokenize,
-    processTerm: normalizeTerm,
-    searchOptions: {
-      boost: BOOST,
-      // No fuzzy matching for names such as tikv-2 and tikv-3, which differ by one character.
-      fuzzy: (term) => (/\d/.test(term) || term.length < 6 ? false : 0.2),
-      prefix: (term) => term.length > 3 && !/\d/.test(term),
-    },
-  });
+  const index = new MiniSearch(SEARCH_OPTIONS);
   index.addAll(documents.map(toIndexEntry));
   return {
     find: (searchText) =>
@@ -42,14 +45,30 @@ export function buildSearchIndex(documents: readonly KnowledgeDocument[]): Knowl
         const document = documents[id as number];
         return document ? [{ document, score, words: queryTerms }] : [];
       }),
+    serialize: () => index.toJSON(),
   };
+}
+
+/** Returns a quick test that accepts every indexed term that a search could match, and few others. */
+export function createTermFilter(searchText: string): (term: string) => boolean {
+  const words = tokenize(searchText)
+    .map(normalizeTerm)
+    .map((word) => ({ word, letters: word.split(''), typos: countAllowedTypos(word) }));
+  return (term) =>
+    words.some(
+      ({ word, letters, typos }) =>
+        term.startsWith(word) ||
+        (typos > 0 &&
+          Math.abs(term.length - word.length) <= typos &&
+          letters.filter((letter) => !term.includes(letter)).length <= typos),
+    );
 }
 
 const toIndexEntry = (document: KnowledgeDocument, id: number) => ({
   id,
   title: document.title,
   ...Object.fromEntries(FIELDS.slice(1, -1).map((field) => [field, getMetadataText(document, field as 'cause')])),
-  text: `${document.name} ${document.head} ${document.body}`.slice(0, MAX_INDEXED_CHARACTERS),
+  text: `${document.name} ${document.head} ${document.body}`,
 });
 
 const WORD_SEGMENTER = new Intl.Segmenter(undefined, { granularity: 'word' });
@@ -57,10 +76,11 @@ const WORD_SEGMENTER = new Intl.Segmenter(undefined, { granularity: 'word' });
 const UNSPACED_SCRIPTS = /[\p{Script=Han}\p{Script=Hiragana}\p{Script=Katakana}\p{Script=Thai}]/u;
 
 /** Tokenizes text. `tikv-2` is indexed as one word and also by its parts, so `tikv` matches it. */
-export function tokenize(text: string): string[] {
+function tokenize(text: string): string[] {
   const names = text.match(/[\p{L}\p{N}][\p{L}\p{N}\p{M}._:/-]*/gu) ?? [];
   return names.flatMap((name) => {
-    const whole = name.replace(/[._:/-]+$/, '');
+    if (PLAIN_WORD.test(name)) return name;
+    const whole = name.replace(/(?<![._:/-])[._:/-]+$/, '');
     if (UNSPACED_SCRIPTS.test(whole))
       return [...WORD_SEGMENTER.segment(whole)].flatMap((part) => (part.isWordLike ? part.segment : []));
     const parts = whole.split(/[._:/-]+/).filter((part) => part.length > 1);
@@ -69,4 +89,6 @@ export function tokenize(text: string): string[] {
 }
 
 /** Removes case and accents from a term. */
-const normalizeTerm = (term: string): string => term.normalize('NFKD').replace(/\p{M}/gu, '').toLowerCase();
+function normalizeTerm(term: string): string {
+  return (PLAIN_WORD.test(term) ? term : term.normalize('NFKD').replace(/\p{M}/gu, '')).toLowerCase();
+}

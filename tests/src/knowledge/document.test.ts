@@ -74,13 +74,15 @@ describe('a directory of hand-written documents', () => {
       'utf16.md': utf16,
       'latin.txt': Buffer.from('# Größe\n\nüberschritten\n', 'latin1'),
       '.git/config.md': '# not this\n',
-      'README.md': '# nor this\n',
+      'CHANGELOG.md': '# nor this\n',
+      'queue/README.md': '# Dead letters\n',
       'picture.png': 'no text',
     };
     const { documents, complaints } = await withKnowledge(files, (knowledge) => knowledge.read());
     expect(documents.map(({ name, title }) => [name, title])).toEqual([
       ['2024/05/windows', 'Disk full'],
       ['latin', 'Größe'],
+      ['queue/README', 'Dead letters'],
       ['utf16', 'Datenträger voll'],
     ]);
     expect(complaints).toEqual([]);
