@@ -12,7 +12,7 @@ import { withStorageErrors } from './storage-errors.js';
 export interface ExamineDeps {
   /** Runs an agent's tools on its serialised input files without blocking other work. */
   readonly run: (
-    asked: { readonly agent: string; readonly packed: string; readonly now: number },
+    asked: { readonly agent: string; readonly packed: string },
     signal?: AbortSignal,
   ) => Promise<AgentReport>;
   readonly evidence: EvidenceStore;
@@ -31,7 +31,7 @@ export function createExamineActivities({ run, evidence, secrets, now }: Examine
       const given = await evidence.get(material);
       const also = await Promise.all(measured.map((one) => loadMeasurement(one, evidence)));
       const packed = also.length > 0 ? packInputFiles([...unpackInputFiles(given), ...also]) : given;
-      const report = await run({ agent, packed, now: began }, getCancellationSignal());
+      const report = await run({ agent, packed }, getCancellationSignal());
       const seen = {
         id,
         at: instant(began),

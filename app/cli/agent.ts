@@ -70,15 +70,14 @@ interface AgentRunResult {
  */
 export async function runAgent(name: string, options: RunAgentOptions, screen: Screen): Promise<number> {
   const tools = await loadAgentTools(name);
-  const { material, gaps } = await readInputFiles(options.input);
-  for (const gap of gaps) screen.err(`could not read: ${gap}`);
+  const material = await readInputFiles(options.input);
   const answer = await withSession<AgentRunResult>({ home: options.home }, async (session) => {
     const { client } = session;
     if (client) return runAsTicket(name, material, { ...options, screen, session: { ...session, client } });
     screen.err(
       `the result is not saved, because ${session.why}. To save it in a ticket, run \`${formatCliCommand('up', options.home)}\` first`,
     );
-    return { ticket: null, report: truncateReport(tools(material, { now: Date.now() })) };
+    return { ticket: null, report: truncateReport(tools(material)) };
   });
   if (options.json) printJson(screen, 'agent-run', answer);
   else printAgentResult(name, answer, screen);

@@ -1,5 +1,6 @@
 import type { Section } from '../../src/domain/render/card.js';
 import { formatCountWithNoun } from '../../src/domain/render/format-values.js';
+import { groupBy } from '../../src/util/group-by.js';
 import { type ReasonerSetup, withInquiry } from '../ask/inquiry.js';
 import type { ReviewFinding, UncheckedItem } from '../review/findings.js';
 import { type Review, reviewSubject } from '../review/review.js';
@@ -65,12 +66,6 @@ function buildSections(result: Review): readonly Section[] {
     ['model', assessment?.split('\n') ?? []],
     ['summary', [`${found} with findings, ${passed} passed, ${notChecked.length} not fully checked`]],
   ];
-}
-
-function groupBy<T>(items: readonly T[], getKey: (item: T) => string): ReadonlyMap<string, readonly T[]> {
-  const groups = new Map<string, readonly T[]>();
-  for (const item of items) groups.set(getKey(item), [...(groups.get(getKey(item)) ?? []), item]);
-  return groups;
 }
 
 const MAX_TARGETS_PER_CHECK = 5;

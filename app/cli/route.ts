@@ -29,8 +29,9 @@ export async function explainRoute(
 ): Promise<number> {
   const [agents, medic] = await Promise.all([loadAgents(), loadMedicConfig(resolveConfigFile(config))]);
   const deploys = listMeasurableDeploys(medic);
-  const { material, gaps } = await readInputFiles(files);
-  for (const gap of gaps) screen.err(`could not read: ${gap}`);
+  const inputFiles = await readInputFiles(files);
+  for (const { name, unread } of inputFiles) if (unread) screen.err(`could not read: ${name}: ${unread}`);
+  const material = inputFiles.filter(({ unread }) => !unread);
   const routes = material.flatMap((file) => {
     const explanations = readEvents(file).map((seen) =>
       buildExplanation(file.name, applyDeployRules(seen, deploys), agents),

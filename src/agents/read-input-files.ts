@@ -1,80 +1,95 @@
 import { readdir, readFile, stat } from 'node:fs/promises';
-import { basename, join, relative } from 'node:path';
-import { text } from 'node:stream/consumers';
-import { decodeText } from '../config/decode-text.js';
+import { dirname, join, relative, resolve, sep } from 'node:path';
+import { decodeSavedText } from '../config/decode-text.js';
 import { MedicError } from '../domain/errors.js';
 import type { InputFile } from './input-file.js';
 
-/** The files that were read, and the reasons that others were skipped. */
-export interface ReadInputFilesResult {
-  readonly material: readonly InputFile[];
-  readonly gaps: readonly string[];
-}
-
-const MAX_FILES = 2_000;
+const MAX_FILES = 20_000;
 const MAX_MIB = 64;
 const MAX_BYTES = MAX_MIB * 1024 ** 2;
-/** Folders to skip, because a project's dependencies and its Git history are never the intended input. */
-const SKIPPED_FOLDERS: ReadonlySet<string> = new Set(['node_modules', '.git']);
+const OVER_SIZE_LIMIT = `skipped: the total input limit is ${MAX_MIB} MiB`;
+/** Folders and files that are never the intended input. */
+const IGNORED_NAMES = /^(?:node_modules|\.git(?:keep|ignore|attributes)?|\.DS_Store|__MACOSX|Thumbs\.db|desktop\.ini)$/;
+const STANDARD_INPUT = '-';
 
 /**
- * Reads files, folders (recursively) and standard input (`-`). Anything beyond 2,000 files or 64 MiB is reported as
- * skipped.
+ * Reads files, folders (recursively) and standard input (`-`). Anything that cannot be read, or is beyond 20,000 files
+ * or 64 MiB, is returned with `unread` set, so that no verdict can overlook it.
  *
  * @throws MedicError `MEDIC_USAGE` if a path does not exist.
  */
-export async function readInputFiles(paths: readonly string[]): Promise<ReadInputFilesResult> {
-  const files = (await Promise.all(paths.map(listFiles))).flat();
+export async function readInputFiles(paths: readonly string[]): Promise<readonly InputFile[]> {
+  const listed = await Promise.all(paths.map(listFiles));
+  const root = findCommonFolder(listed.flatMap(({ folder }) => folder ?? []));
+  const files = [...new Set(listed.flatMap((one) => one.files))];
   const inputFiles: InputFile[] = [];
-  const gaps =
-    files.length > MAX_FILES ? [`${files.length - MAX_FILES} files were skipped: the limit is ${MAX_FILES} files`] : [];
-  let left = MAX_BYTES;
-  for (const { path, name } of files.slice(0, MAX_FILES)) {
-    const read = await readInputFile(path, left);
-    if ('gap' in read) gaps.push(`${name}: ${read.gap}`);
-    else inputFiles.push({ name, text: read.text });
-    left -= 'text' in read ? read.text.length : 0;
+  let bytesLeft = MAX_BYTES;
+  for (const path of files.slice(0, MAX_FILES)) {
+    const name = path === STANDARD_INPUT ? 'standard input' : relative(root, path);
+    try {
+      const bytes = await readBytes(path, bytesLeft);
+      inputFiles.push({ name, text: decode(bytes) });
+      bytesLeft -= bytes.length;
+    } catch (error) {
+      inputFiles.push({ name, text: '', unread: (error as Error).message });
+    }
   }
-  return { material: inputFiles, gaps };
+  if (files.length <= MAX_FILES) return inputFiles;
+  const unread = `skipped: the limit is ${MAX_FILES} files`;
+  return [...inputFiles, { name: `the last ${files.length - MAX_FILES} of ${files.length} files`, text: '', unread }];
 }
 
-interface FileEntry {
-  readonly path: string;
-  readonly name: string;
-}
-
-async function listFiles(path: string): Promise<readonly FileEntry[]> {
-  if (path === '-') return [{ path, name: 'standard input' }];
+async function listFiles(path: string): Promise<{ readonly folder?: string; readonly files: readonly string[] }> {
+  if (path === STANDARD_INPUT) return { files: [path] };
   const found = await stat(path).catch((error: Error) => {
     throw new MedicError('MEDIC_USAGE', `\`--input ${path}\` cannot be read: ${error.message}`);
   });
-  if (!found.isDirectory()) return [{ path, name: basename(path) }];
-  const below = await listFilesRecursively(path);
-  return below.map((file) => ({ path: file, name: relative(path, file) }));
+  const absolute = resolve(path);
+  if (!found.isDirectory()) return { folder: dirname(absolute), files: [absolute] };
+  return { folder: absolute, files: await listFilesRecursively(absolute) };
 }
 
+/** Lists a folder's files and links. A folder that cannot be listed is returned itself, and then fails to be read. */
 async function listFilesRecursively(folder: string): Promise<readonly string[]> {
-  const entries = await readdir(folder, { withFileTypes: true });
-  const kept = entries.filter(({ name }) => !SKIPPED_FOLDERS.has(name)).sort((a, b) => (a.name < b.name ? -1 : 1));
+  const entries = await readdir(folder, { withFileTypes: true }).catch(() => null);
+  if (entries === null) return [folder];
+  const kept = entries.filter(({ name }) => !IGNORED_NAMES.test(name)).sort((a, b) => (a.name < b.name ? -1 : 1));
   const found = await Promise.all(
     kept.map((entry) => {
       const path = join(folder, entry.name);
       if (entry.isDirectory()) return listFilesRecursively(path);
-      return entry.isFile() ? [path] : [];
+      return entry.isFile() || entry.isSymbolicLink() ? [path] : [];
     }),
   );
   return found.flat();
 }
 
-async function readInputFile(
-  path: string,
-  left: number,
-): Promise<{ readonly text: string } | { readonly gap: string }> {
-  if (path === '-') return { text: await text(process.stdin) };
-  const { size } = await stat(path);
-  if (size > left) return { gap: `skipped: the total input limit is ${MAX_MIB} MiB` };
-  const read = decodeText(await readFile(path));
-  return read.includes('\0')
-    ? { gap: 'not a text file; if the file is compressed, decompress it first' }
-    : { text: read };
+/** Returns the deepest folder that contains all the others. Paths below it tell builds and projects apart. */
+function findCommonFolder([first = sep, ...others]: readonly string[]): string {
+  let common = first;
+  for (const folder of others) while (relative(common, folder).split(sep)[0] === '..') common = dirname(common);
+  return common;
+}
+
+async function readBytes(path: string, maxBytes: number): Promise<Buffer> {
+  if (path === STANDARD_INPUT) return readStandardInput(maxBytes);
+  if ((await stat(path)).size > maxBytes) throw new Error(OVER_SIZE_LIMIT);
+  return readFile(path);
+}
+
+async function readStandardInput(maxBytes: number): Promise<Buffer> {
+  const chunks: Buffer[] = [];
+  let size = 0;
+  for await (const chunk of process.stdin as AsyncIterable<Buffer>) {
+    size += chunk.length;
+    if (size > maxBytes) throw new Error(OVER_SIZE_LIMIT);
+    chunks.push(chunk);
+  }
+  return Buffer.concat(chunks);
+}
+
+function decode(bytes: Buffer): string {
+  const text = decodeSavedText(bytes);
+  if (!text.includes('\0')) return text;
+  throw new Error('not a text file; decompress it first, or export a spreadsheet as CSV');
 }

@@ -8,11 +8,9 @@ export interface ThreadData {
   readonly agent: string;
   /** The input files, serialised by `packInputFiles`. */
   readonly packed: string;
-  /** Current time, in epoch milliseconds. */
-  readonly now: number;
 }
 
-const { agent, packed, now } = workerData as ThreadData;
+const { agent, packed } = workerData as ThreadData;
 const tools = getAgentAnalyzer(agent);
 if (!tools) throw new Error(`${agent} has no tools for examining files`);
-parentPort?.postMessage(truncateReport(tools(unpackInputFiles(packed), { now })));
+parentPort?.postMessage(truncateReport(tools(unpackInputFiles(packed))));

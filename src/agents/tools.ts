@@ -1,5 +1,6 @@
 import type { AgentReport } from '../domain/agents/agent-report.js';
 import { examineRuns } from './ci-health/examine.js';
+import { type Analysis, concludeReport } from './conclude.js';
 import { examineCosts } from './cost-monitoring/examine.js';
 import { examineDependencies } from './dependency-triage/examine.js';
 import { examineDeploy } from './deploy-verification/examine.js';
@@ -9,22 +10,29 @@ import type { InputFile } from './input-file.js';
  * The part of an agent's analysis that needs no language model. It is deterministic and costs nothing to run, and a
  * model can build on its result.
  */
-export type AgentAnalyzer = (material: readonly InputFile[], options: AnalyzerOptions) => AgentReport;
+export type AgentAnalyzer = (material: readonly InputFile[]) => AgentReport;
 
-export interface AnalyzerOptions {
-  /** Current time, in epoch milliseconds. */
-  readonly now: number;
-}
-
-const TOOLS: Readonly<Record<string, AgentAnalyzer>> = {
-  'ci-health': examineRuns,
-  'cost-monitoring': examineCosts,
-  'deploy-verification': examineDeploy,
-  'dependency-triage': examineDependencies,
-};
+const TOOLS: ReadonlyMap<string, (files: readonly InputFile[]) => Analysis> = new Map([
+  ['ci-health', examineRuns],
+  ['cost-monitoring', examineCosts],
+  ['deploy-verification', examineDeploy],
+  ['dependency-triage', examineDependencies],
+]);
 
 /**
  * Returns an agent's analysis function, or `undefined` if the agent investigates live services instead of input files.
  */
-export const getAgentAnalyzer = (agent: string): AgentAnalyzer | undefined =>
-  Object.hasOwn(TOOLS, agent) ? TOOLS[agent] : undefined;
+export function getAgentAnalyzer(agent: string): AgentAnalyzer | undefined {
+  const examine = TOOLS.get(agent);
+  if (!examine) return undefined;
+  return (material) => {
+    const analysis = examine(material.filter((file) => describeUnusable(file) === null));
+    const unusable = material.flatMap((file) => describeUnusable(file) ?? []);
+    return concludeReport({ ...analysis, gaps: [...unusable, ...analysis.gaps] });
+  };
+}
+
+function describeUnusable({ name, text, unread }: InputFile): string | null {
+  if (unread !== undefined) return `${name}: ${unread}`;
+  return /\S/.test(text) ? null : `${name}: the file is empty`;
+}

@@ -1,6 +1,6 @@
-import type { AgentReport } from '../../domain/agents/agent-report.js';
 import { formatCountWithNoun } from '../../domain/render/format-values.js';
 import { parseJsonOrUndefined } from '../../domain/text/json.js';
+import { type Analysis, CANNOT_TELL, inconclusive } from '../conclude.js';
 import type { InputFile } from '../input-file.js';
 import { classifyTestHistory, type ResultWithRun } from './classify.js';
 import { type Commit, readCommits } from './commits.js';
@@ -14,58 +14,49 @@ import { readWorkflowRuns } from './workflow-runs.js';
 type Kind = FailureGroup['course']['kind'];
 
 /** Analyses many test runs and reports which tests are broken or flaky, and since which commit. */
-export function examineRuns(inputFiles: readonly InputFile[]): AgentReport {
-  const read = readAll(inputFiles);
-  const histories = buildTestHistories(read.runs, read.commits);
-  const groups = groupFailures(histories).sort((a, b) => rank(a) - rank(b) || b.tests.length - a.tests.length);
-  const findings = groups.map((group) => buildGroupFinding(group, read.commits));
-  const worst = groups[0]?.course.kind;
-  const verdict = read.runs.length === 0 || worst === 'once' ? 'cannot tell' : (worst ?? 'healthy');
-  return {
-    verdict,
-    findings,
-    gaps: read.gaps,
-    needs: verdict === 'healthy' ? 'nobody' : 'person',
-    summary: `${verdict}: ${buildSummary(groups) || describeNoFailures(histories.size, read.runs.length)}`,
-    plan: groups.map((group) => recommendNextStep(group, read.commits)),
-  };
-}
-
-interface ParsedInputs {
-  readonly runs: readonly TestRun[];
-  readonly commits: readonly Commit[];
-  readonly gaps: readonly string[];
-}
-
-function readAll(inputFiles: readonly InputFile[]): ParsedInputs {
+export function examineRuns(inputFiles: readonly InputFile[]): Analysis {
   const read = inputFiles.map(parseInput);
+  const runs = read.flatMap((one) => one.runs ?? []);
+  const commits = read.flatMap((one) => one.commits ?? []);
+  const { histories, notes, ...ordered } = buildTestHistories(runs, commits);
+  const gaps = [...read.flatMap(({ gap }) => gap ?? []), ...runs.flatMap((run) => run.gaps), ...ordered.gaps];
+  if (runs.length === 0) return inconclusive('no test report could be read', { gaps });
+  const groups = groupFailures(histories).sort((a, b) => rank(a) - rank(b) || b.tests.length - a.tests.length);
+  const worst = groups[0]?.course.kind;
+  const tests = runs.reduce((most, run) => Math.max(most, run.passedInSummary ?? 0), histories.size);
+  if (tests === 0 && gaps.length === 0) return inconclusive('the reports show no test that ran', { gaps });
   return {
-    runs: read.flatMap(({ runs }) => runs),
-    commits: read.flatMap(({ commits }) => commits),
-    gaps: read.flatMap(({ gaps }) => gaps),
+    verdict: worst === 'once' ? CANNOT_TELL : (worst ?? 'healthy'),
+    status: worst ? 'attention' : 'clear',
+    reason:
+      buildSummary(groups) || `${formatCountWithNoun(tests, 'test')} in ${formatCountWithNoun(runs.length, 'report')}`,
+    checked: tests,
+    findings: groups.map((group) => buildGroupFinding(group, commits)),
+    plan: groups.map((group) => recommendNextStep(group, commits)),
+    gaps,
+    notes,
   };
 }
 
-function parseInput(one: InputFile): ParsedInputs {
-  const none = { runs: [], commits: [], gaps: [] };
-  if (one.text.trimStart().startsWith('<')) {
-    const run = readJunit(one);
-    if (run === null)
-      return { ...none, gaps: [`${one.name}: the XML has no \`testcase\` element; use the JUnit XML format`] };
-    return {
-      ...none,
-      runs: [run],
-      gaps: run.isCut ? [`${one.name} is truncated: its last tests are missing`] : [],
-    };
+interface ParsedInput {
+  readonly runs?: readonly TestRun[];
+  readonly commits?: readonly Commit[];
+  readonly gap?: string;
+}
+
+function parseInput(file: InputFile): ParsedInput {
+  if (file.text.trimStart().startsWith('<')) {
+    const run = readJunit(file);
+    return run
+      ? { runs: [run] }
+      : { gap: `${file.name}: the XML has no \`testcase\` element; use the JUnit XML format` };
   }
-  const commits = readCommits(one.text);
-  if (commits) return { ...none, commits };
-  const runs = readWorkflowRuns(parseJsonOrUndefined(one.text), one.name);
-  if (runs) return { ...none, runs };
-  const log = readLog(one);
-  return log
-    ? { ...none, runs: [log] }
-    : { ...none, gaps: [`${one.name}: not JUnit XML or a recognized test log format`] };
+  const commits = readCommits(file.text);
+  if (commits) return { commits };
+  const runs = readWorkflowRuns(parseJsonOrUndefined(file.text), file.name);
+  if (runs) return { runs };
+  const log = readLog(file);
+  return log ? { runs: [log] } : { gap: `${file.name}: not JUnit XML or a recognized test log format` };
 }
 
 const KIND_ORDER: readonly Kind[] = ['broken', 'once', 'flaky'];
@@ -73,13 +64,15 @@ const rank = ({ course }: FailureGroup): number => KIND_ORDER.indexOf(course.kin
 
 /** Groups tests that started failing in the same run with the same message, since they likely share a cause. */
 function groupFailures(histories: ReadonlyMap<string, readonly ResultWithRun[]>): FailureGroup[] {
-  const groups = new Map<string, FailureGroup>();
+  const groups = new Map<string, FailureGroup & { tests: string[] }>();
   for (const [test, told] of histories) {
     const course = classifyTestHistory(told);
     if (course.kind === 'passing') continue;
     const [first] = course.failed;
     const key = `${course.kind} ${first?.run.name} ${first?.says.replaceAll(/\d+/g, '#') || test}`;
-    groups.set(key, { course, ...groups.get(key), tests: [...(groups.get(key)?.tests ?? []), test] });
+    const group = groups.get(key) ?? { course, tests: [] };
+    group.tests.push(test);
+    groups.set(key, group);
   }
   return [...groups.values()];
 }
@@ -96,8 +89,3 @@ function buildSummary(groups: readonly FailureGroup[]): string {
     ...(flaky > 0 ? [`${formatCountWithNoun(flaky, 'test')} ${flaky === 1 ? 'is' : 'are'} flaky`] : []),
   ].join(', ');
 }
-
-const describeNoFailures = (tests: number, reports: number): string =>
-  reports === 0
-    ? 'no test report could be read'
-    : `${formatCountWithNoun(tests, 'test')} in ${formatCountWithNoun(reports, 'report')}`;

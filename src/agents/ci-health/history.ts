@@ -1,66 +1,118 @@
+import { groupBy } from '../../util/group-by.js';
 import type { ResultWithRun } from './classify.js';
 import type { Commit } from './commits.js';
-import { isSameCommit } from './commits.js';
-import type { ParsedLog } from './log.js';
-import { BUILD_TEST_NAME } from './log.js';
-import type { TestRun } from './run.js';
+import { groupRunsByJob } from './jobs.js';
+import { BUILD_TEST_NAME, GIT_HASH, type TestResult, type TestRun } from './run.js';
 
-/**
- * Returns each test's results across all runs, oldest first. If the runs span several branches, each branch gets its
- * own history.
- */
-export function buildTestHistories(
-  runs: readonly TestRun[],
-  commits: readonly Commit[],
-): ReadonlyMap<string, readonly ResultWithRun[]> {
-  const branches = new Set(runs.map(({ branch }) => branch));
+export interface TestHistories {
+  /** Each test's results, oldest first. */
+  readonly histories: ReadonlyMap<string, readonly ResultWithRun[]>;
+  readonly gaps: readonly string[];
+  readonly notes: readonly string[];
+}
+
+/** Collects each test's results across all runs. Each branch and each job of a build matrix has its own history. */
+export function buildTestHistories(runs: readonly TestRun[], commits: readonly Commit[]): TestHistories {
+  const commitOrder = new Map(commits.map(({ hash }, at) => [hash.slice(0, SHORT_HASH_CHARS), at]));
+  const branches = groupBy(runs, ({ branch }) => branch);
+  const jobs = [...branches].flatMap(([branch, ofBranch]) =>
+    [...groupRunsByJob(ofBranch)].map(([job, ofJob]) => ({ branch, job, ...followJob(ofJob, commitOrder) })),
+  );
+  const entries = jobs.flatMap(({ branch, job, histories }) =>
+    [...histories].map(([test, history]) => ({
+      test: branches.size > 1 ? `${test} (${branch ?? 'no branch'})` : test,
+      job,
+      history,
+    })),
+  );
+  const named = [...groupBy(entries, ({ test }) => test).values()].flatMap((same) =>
+    same.map(({ test, job, history }) => [same.length > 1 && job ? `${test} (job ${job})` : test, history] as const),
+  );
+  return {
+    histories: new Map(named),
+    gaps: jobs.flatMap(({ gaps }) => gaps),
+    notes: jobs.flatMap(({ notes }) => notes),
+  };
+}
+
+const SHORT_HASH_CHARS = 7;
+
+function followJob(unsorted: readonly TestRun[], commitOrder: ReadonlyMap<string, number>): TestHistories {
+  const { runs, isOrderKnown } = sortRuns(unsorted, commitOrder);
+  const failedInLogs = new Set(runs.filter(({ source }) => source === 'log').flatMap(listFailedTests));
   const histories = new Map<string, ResultWithRun[]>();
-  for (const run of addImplicitPasses(sortRuns(runs, commits)))
-    for (const [test, result] of run.results) {
-      const name = branches.size > 1 ? `${test} (${run.branch ?? 'no branch'})` : test;
-      const history = histories.get(name) ?? [];
+  for (const run of runs)
+    for (const [test, result] of [...run.results, ...listImplicitPasses(run, failedInLogs)]) {
+      const history = histories.get(test) ?? [];
       history.push({ ...result, run });
-      histories.set(name, history);
+      histories.set(test, history);
     }
-  return histories;
+  const last = runs.at(-1) as TestRun;
+  const gaps: string[] = [];
+  if (!isOrderKnown && runs.some((run) => listFailedTests(run).length > 0))
+    gaps.push(`${last.name}: the order of the runs is unknown; add \`git log\` output, or number the files`);
+  if (last.source === 'junit' && last.results.size === 0 && histories.size > 0)
+    gaps.push(`${last.name}: no test ran in the latest run`);
+  return { histories, gaps, notes: dropReplacedFailures(histories, last) };
+}
+
+const listFailedTests = ({ results }: TestRun): string[] =>
+  [...results].flatMap(([test, { outcome }]) => (outcome === 'passed' ? [] : test));
+
+/** Most logs list only failures. If a log is complete, a test that failed in another log counts as passed in it. */
+function listImplicitPasses(run: TestRun, failedInLogs: ReadonlySet<string>): (readonly [string, TestResult])[] {
+  if (run.source !== 'log') return [];
+  const gotToTests = run.results.size > 0 ? [BUILD_TEST_NAME] : [];
+  return (run.passedInSummary === undefined ? gotToTests : [...failedInLogs])
+    .filter((test) => failedInLogs.has(test) && !run.results.has(test))
+    .map((test) => [test, { outcome: 'passed', says: '' }]);
 }
 
 /**
- * Sorts runs by time if every run has one, otherwise by commit order if that is known for every run, and otherwise by
- * file name in natural order.
+ * Removes failing tests that the latest run no longer has, and returns a note for each. Absence alone proves nothing,
+ * because two reports may cover different tests. The latest run must have the tests of the class that failed to load,
+ * or most of the tests that ran with the failed one.
  */
-function sortRuns(runs: readonly TestRun[], commits: readonly Commit[]): readonly TestRun[] {
-  const byTime = runs.map(({ at }) => at);
-  if (!byTime.includes(null)) return sortByKeys(runs, byTime as number[]);
-  const byCommit = runs.map(({ commit }) =>
-    commit === null ? -1 : commits.findIndex(({ hash }) => isSameCommit(hash, commit)),
-  );
-  if (!byCommit.includes(-1)) return sortByKeys(runs, byCommit);
-  return [...runs].sort((a, b) => NATURAL_COLLATOR.compare(a.name, b.name));
+function dropReplacedFailures(histories: Map<string, readonly ResultWithRun[]>, last: TestRun): string[] {
+  if (last.source !== 'junit' || last.gaps.length > 0) return [];
+  const scopes = new Set([...last.results.keys()].flatMap(listScopes));
+  const stale = [...histories].flatMap(([test, history]) => {
+    const result = history.at(-1);
+    return result?.outcome === 'failed' && result.run !== last ? [{ test, ...result }] : [];
+  });
+  const notes: string[] = [];
+  for (const [run, failures] of groupBy(stale, (one) => one.run)) {
+    const others = run.results.size - failures.length;
+    const isCovered = [...run.results.keys()].filter((test) => last.results.has(test)).length > others / 2;
+    for (const { test, scope } of failures) {
+      if (!isCovered && !(scope && scopes.has(scope.replace(/\.py$/, '').replaceAll('/', '.')))) continue;
+      histories.delete(test);
+      notes.push(`${test} failed in ${run.name}, but is no longer run in ${last.name}`);
+    }
+  }
+  return notes;
+}
+
+/** Lists the classes and modules that contain a test, such as `a` and `a.b` for `a.b.c`. */
+function listScopes(test: string): string[] {
+  const dotted = test.replaceAll('/', '.');
+  return [...dotted.matchAll(/[. :]/g)].map(({ index }) => dotted.slice(0, index));
 }
 
 const NATURAL_COLLATOR = new Intl.Collator('en', { numeric: true });
 
-const sortByKeys = (runs: readonly TestRun[], keys: readonly number[]): readonly TestRun[] =>
-  runs
-    .map((run, at) => ({ run, key: keys[at] ?? 0 }))
-    .sort((a, b) => a.key - b.key || NATURAL_COLLATOR.compare(a.run.name, b.run.name))
-    .map(({ run }) => run);
-
 /**
- * Adds implicit passes, because most logs list only failures. If a log shows that tests ran, any test known only from
- * other logs counts as passed.
+ * Sorts runs by time if every run has one, otherwise by commit order if that is known for every run, and otherwise by
+ * file name in natural order. Names that differ only in a commit hash give no order.
  */
-function addImplicitPasses(runs: readonly TestRun[]): readonly TestRun[] {
-  const logs = runs.filter(isLog);
-  const known = new Set(logs.flatMap(({ results }) => [...results.keys()]));
-  return runs.map((run) => {
-    if (!isLog(run)) return run;
-    const silent = [...known].filter((test) => !run.results.has(test) && (run.hasTests || test === BUILD_TEST_NAME));
-    return { ...run, results: new Map([...run.results, ...silent.map((test) => [test, PASSED] as const)]) };
-  });
+function sortRuns(runs: readonly TestRun[], commitOrder: ReadonlyMap<string, number>) {
+  const keys = [
+    runs.map(({ at }) => at ?? undefined),
+    runs.map(({ commit }) => commitOrder.get(commit?.slice(0, SHORT_HASH_CHARS) ?? '')),
+  ].find((candidates) => !candidates.includes(undefined));
+  const keyed = runs.map((run, at) => ({ run, key: keys?.[at] ?? 0, name: run.name.replace(GIT_HASH, '') }));
+  return {
+    runs: keyed.sort((a, b) => a.key - b.key || NATURAL_COLLATOR.compare(a.name, b.name)).map(({ run }) => run),
+    isOrderKnown: keys !== undefined || new Set(keyed.map(({ name }) => name)).size === runs.length,
+  };
 }
-
-const PASSED = { outcome: 'passed', says: '' } as const;
-
-const isLog = (run: TestRun): run is ParsedLog => 'hasTests' in run;

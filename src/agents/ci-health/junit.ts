@@ -1,38 +1,21 @@
 import sax from 'sax';
+import { formatCountWithNoun } from '../../domain/render/format-values.js';
 import { toOneLine } from '../../domain/text/plain-text.js';
 import type { InputFile } from '../input-file.js';
 import { parseTimestamp } from '../series/dates.js';
-import { findGitHash, recordTestResult, type TestResult, type TestRun } from './run.js';
+import {
+  type Attributes,
+  applyOutcome,
+  buildTestCase,
+  CASE_DETAIL_ELEMENT,
+  firstLine,
+  MAX_TEXT_CHARS,
+  normaliseName,
+  OUTCOME_BY_ELEMENT,
+  type TestCase,
+} from './junit-case.js';
+import { BUILD_TEST_NAME, findGitHash, recordTestResult, type TestResult, type TestRun } from './run.js';
 
-/** A parsed JUnit report. `isCut` is true if the file is truncated. */
-export type ParsedJunit = TestRun & { readonly isCut: boolean };
-
-const MAX_TEXT_CHARS = 200;
-/**
- * Child elements that give a test case an outcome other than a plain pass, across all JUnit variants. A later element
- * never overrides a failure.
- */
-const OUTCOME_BY_ELEMENT: Readonly<Record<string, TestResult['outcome'] | 'skipped'>> = {
-  failure: 'failed',
-  error: 'failed',
-  skipped: 'skipped',
-  ignored: 'skipped',
-  disabled: 'skipped',
-  // Maven Surefire uses these elements for a test that passed on a rerun.
-  flakyfailure: 'flaky',
-  flakyerror: 'flaky',
-};
-/** Outcomes for the values of the `status` and `result` attributes, which some tools use instead of a child element. */
-const OUTCOME_BY_STATUS: Readonly<Record<string, TestResult['outcome'] | 'skipped'>> = {
-  failed: 'failed',
-  failure: 'failed',
-  error: 'failed',
-  skipped: 'skipped',
-  ignored: 'skipped',
-  disabled: 'skipped',
-  notrun: 'skipped',
-  suppressed: 'skipped',
-};
 /**
  * Names of the properties in which builds record the commit, author and branch. They are matched in lower case, with
  * non-letters removed.
@@ -40,146 +23,151 @@ const OUTCOME_BY_STATUS: Readonly<Record<string, TestResult['outcome'] | 'skippe
 const COMMIT_PROPERTY = /^(?:.*(?:git)?commit(?:sha|id|hash)?|.*gitsha|githubsha|.*revision|buildvcsnumber|sha)$/;
 const AUTHOR_PROPERTY = /^.*(?:commit|git)author(?:name)?$|^author$/;
 const BRANCH_PROPERTY = /^.*(?:git)?branch(?:name)?$|^githubrefname$|^cicommitrefname$/;
+const SUITE_ELEMENT = /^testsuites?$/;
 
 /**
  * Parses JUnit XML in any dialect, reading malformed XML as far as possible. Returns `null` if it contains no test
- * case.
+ * suite or test case.
  */
-export function readJunit({ name, text }: InputFile): ParsedJunit | null {
+export function readJunit({ name, text }: InputFile): TestRun | null {
   const report = new ReportBuilder();
   const parser = sax.parser(false, { lowercase: true });
   parser.onopentag = ({ name: tag, attributes }) =>
     report.open(stripNamespace(tag), normaliseAttributes(attributes as Record<string, string>));
-  parser.ontext = (text) => report.appendText(text);
-  parser.oncdata = (text) => report.appendText(text);
-  parser.onclosetag = (tag) => report.close(stripNamespace(tag));
-  // Skip malformed XML.
+  parser.ontext = (words) => report.appendText(words);
+  parser.oncdata = (words) => report.appendText(words);
+  parser.onclosetag = () => report.close();
   parser.onerror = () => parser.resume();
   // Builds may concatenate several reports in one file. The wrapper element makes them a single document.
   parser.write('<reports>').write(text);
-  const isCut = report.depth > 1;
+  const isCut = report.elements.length > 1 || !text.trimEnd().endsWith('>');
   parser.close();
-  if (report.cases === 0) return null;
+  report.closeCase();
+  if (!report.isJunit) return null;
   return {
     name,
+    source: 'junit',
     results: report.results,
-    isCut,
-    at: report.begin,
+    gaps: isCut
+      ? [`${name} is truncated: its last tests are missing`]
+      : [...report.problems].slice(0, 1).map((problem) => `${name}: ${problem}`),
+    at: Number.isFinite(report.begin) ? report.begin : null,
     commit: findGitHash(report.property(COMMIT_PROPERTY) ?? '') ?? findGitHash(name),
     by: report.property(AUTHOR_PROPERTY),
     branch: report.property(BRANCH_PROPERTY),
   };
 }
 
+/** An element that is still open, with the counts from the moment at which it was opened. */
+interface OpenElement {
+  readonly tag: string;
+  readonly given: Attributes;
+  readonly cases: number;
+  readonly failures: number;
+}
+
 /** Accumulates a report as its elements are parsed. */
 class ReportBuilder {
   readonly results = new Map<string, TestResult>();
-  cases = 0;
-  depth = 0;
+  readonly elements: OpenElement[] = [];
+  /** Signs that the report has failures which were not read. */
+  readonly problems = new Set<string>();
+  isJunit = false;
+  /** Start time of the earliest suite, in epoch milliseconds. */
+  begin = Infinity;
   private readonly properties = new Map<string, string>();
   private readonly suites: string[] = [];
-  private readonly times: number[] = [];
+  private cases = 0;
+  private failures = 0;
   private current: TestCase | null = null;
   private words = '';
 
   open(tag: string, given: Attributes): void {
-    this.depth += 1;
+    const parent = this.elements.at(-1)?.tag ?? '';
+    this.elements.push({ tag, given, cases: this.cases, failures: this.failures });
     this.words = '';
-    if (tag === 'testsuite') this.openSuite(given);
-    if (tag === 'property' && given.name) this.properties.set(normaliseName(given.name), given.value ?? '');
-    if (tag === 'testcase') this.openCase(given);
-    const outcome = OUTCOME_BY_ELEMENT[tag];
-    if (this.current && outcome) this.current = applyOutcome(this.current, outcome, given.message ?? given.type ?? '');
+    if (SUITE_ELEMENT.test(tag)) this.openSuite(given);
+    else if (tag === 'testcase') this.openCase(given);
+    else if (OUTCOME_BY_ELEMENT.has(tag)) this.openOutcome(tag, given, parent);
+    else if (parent === 'testcase' && !CASE_DETAIL_ELEMENT.test(tag))
+      this.problems.add(`a test case has the unknown element \`${toOneLine(tag, 40)}\``);
   }
 
   appendText(text: string): void {
     if (this.words.length < MAX_TEXT_CHARS) this.words += text;
+    const isBetweenElements = /^test(?:case|suites?)$/.test(this.elements.at(-1)?.tag ?? '');
+    if (isBetweenElements && /[<>]/.test(text)) this.problems.add('the XML is malformed');
   }
 
-  close(tag: string): void {
-    this.depth -= 1;
-    if (tag === 'testsuite') this.suites.pop();
-    if (tag === 'property') this.closeProperty();
-    if (tag === 'testcase') this.closeCase();
-    if (this.current?.says === '' && OUTCOME_BY_ELEMENT[tag])
+  close(): void {
+    const element = this.elements.pop();
+    if (!element) return;
+    const { tag, given } = element;
+    if (SUITE_ELEMENT.test(tag)) this.closeSuite(element);
+    // A value may also be given as text, as in `<property name="commit">9f2c1ab</property>`.
+    if (tag === 'property' && given.name)
+      this.properties.set(normaliseName(given.name), given.value || this.words.trim());
+    if (this.current?.says === '' && OUTCOME_BY_ELEMENT.has(tag))
       this.current = { ...this.current, says: firstLine(this.words) };
+    if (tag === 'testcase' || SUITE_ELEMENT.test(this.elements.at(-1)?.tag ?? '')) this.closeCase();
   }
 
-  /** Start time of the earliest suite in epoch milliseconds, or `null` if no suite has a timestamp. */
-  get begin(): number | null {
-    const at = Math.min(...this.times.filter((time) => !Number.isNaN(time)));
-    return Number.isFinite(at) ? at : null;
+  closeCase(): void {
+    if (!this.current) return;
+    const { test, outcome, says, scope } = this.current;
+    this.current = null;
+    if (outcome === 'unknown') this.problems.add(`${test} has the unknown status \`${says}\``);
+    else if (outcome !== 'skipped') recordTestResult(this.results, test, { outcome, says, scope });
   }
 
   property(names: RegExp): string | null {
     return [...this.properties].find(([key, value]) => names.test(key) && value !== '')?.[1] ?? null;
   }
 
-  private openSuite({ name = '', timestamp }: Attributes): void {
-    this.suites.push(name);
+  private openSuite({ name, timestamp }: Attributes): void {
+    this.isJunit = true;
+    this.suites.push(name || (this.suites.at(-1) ?? ''));
     // Many tools omit the time zone. The timestamps all come from one machine, so their order is still correct.
-    if (timestamp) this.times.push(parseTimestamp(timestamp));
+    const at = parseTimestamp(timestamp ?? '');
+    if (at < this.begin) this.begin = at;
+  }
+
+  /** Compares the totals that a suite states with the elements that it contains. */
+  private closeSuite({ given, cases, failures }: OpenElement): void {
+    this.suites.pop();
+    const count = (attribute: string) => Number(given[attribute]) || 0;
+    const [stated, listed] = [count('failures') + count('errors'), this.failures - failures];
+    if (stated > listed)
+      this.problems.add(`its totals count ${formatCountWithNoun(stated, 'failure')}, but it lists ${listed}`);
+    // Some runners count skipped tests without listing them.
+    if (count('tests') - count('skipped') - count('disabled') > this.cases - cases)
+      this.problems.add(
+        `its totals count ${formatCountWithNoun(count('tests'), 'test')}, but it lists ${this.cases - cases}`,
+      );
   }
 
   private openCase(given: Attributes): void {
-    this.current = buildTestCase(given, this.suites);
+    this.closeCase();
+    this.isJunit = true;
+    this.current = buildTestCase(given, this.suites.at(-1) ?? '');
     this.cases += 1;
+    if (this.current.outcome === 'failed') this.failures += 1;
   }
 
-  /** Handles a value given as element text, as in `<property name="commit">9f2c1ab</property>`. */
-  private closeProperty(): void {
-    const [last] = [...this.properties].slice(-1);
-    if (last?.[1] === '') this.properties.set(last[0], this.words.trim());
+  private openOutcome(tag: string, given: Attributes, parent: string): void {
+    const outcome = OUTCOME_BY_ELEMENT.get(tag) ?? 'failed';
+    if (outcome !== 'skipped') this.failures += 1;
+    if (!this.current && outcome === 'failed') {
+      if (!SUITE_ELEMENT.test(parent)) this.problems.add('a failure is outside any test case or suite');
+      const scope = toOneLine(this.suites.at(-1) ?? '', MAX_TEXT_CHARS);
+      this.current = { test: scope ? `suite ${scope}` : BUILD_TEST_NAME, outcome, says: '', scope };
+      this.cases += 1;
+    }
+    if (this.current) this.current = applyOutcome(this.current, outcome, given.message ?? given.type ?? '');
   }
-
-  private closeCase(): void {
-    if (this.current && this.current.outcome !== 'skipped')
-      recordTestResult(this.results, this.current.test, { outcome: this.current.outcome, says: this.current.says });
-    this.current = null;
-  }
 }
-
-interface TestCase {
-  readonly test: string;
-  readonly outcome: TestResult['outcome'] | 'skipped';
-  readonly says: string;
-}
-
-/** Builds a test case with its full name. Some tools repeat the class in the name, and others omit it. */
-function buildTestCase(
-  { classname, class: named, name = '', status, result }: Attributes,
-  suites: readonly string[],
-): TestCase {
-  const within = classname || named || suites.findLast((suite) => suite !== '') || '';
-  const test = within === '' || name.startsWith(within) ? name : `${within}.${name}`;
-  const state =
-    OUTCOME_BY_STATUS[normaliseName(status ?? '')] ?? OUTCOME_BY_STATUS[normaliseName(result ?? '')] ?? 'passed';
-  return { test: toOneLine(test, MAX_TEXT_CHARS), outcome: state, says: '' };
-}
-
-/**
- * Applies an outcome to a test case. `failed` takes precedence over `flaky`, because it means that the test never
- * passed.
- */
-function applyOutcome(open: TestCase, outcome: TestCase['outcome'], message: string): TestCase {
-  if (open.outcome !== 'failed') return { ...open, outcome, says: firstLine(message) };
-  return open.says === '' ? { ...open, says: firstLine(message) } : open;
-}
-
-type Attributes = Readonly<Record<string, string | undefined>>;
 
 const normaliseAttributes = (given: Record<string, string>): Attributes =>
   Object.fromEntries(Object.entries(given).map(([key, value]) => [stripNamespace(key.toLowerCase()), value]));
 
 const stripNamespace = (name: string): string => name.slice(name.lastIndexOf(':') + 1);
-
-const normaliseName = (name: string): string => name.toLowerCase().replaceAll(/[^a-z]/g, '');
-
-const firstLine = (text: string): string =>
-  toOneLine(
-    text
-      .split('\n')
-      .find((line) => line.trim() !== '')
-      ?.replace(/^(?:[\w$]+\.)+(?=\w+(?:Error|Exception)\b)/, '') ?? '',
-    MAX_TEXT_CHARS,
-  );

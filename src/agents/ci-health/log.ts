@@ -1,95 +1,119 @@
 import { stripVTControlCharacters } from 'node:util';
+import * as z from 'zod';
+import { parseJsonOrUndefined } from '../../domain/text/json.js';
 import { toOneLine } from '../../domain/text/plain-text.js';
 import type { InputFile } from '../input-file.js';
-import { findGitHash, recordTestResult, type TestResult, type TestRun } from './run.js';
+import { BUILD_FAILURES, FAILURE_IN_SUMMARY, POSSIBLE_FAILURE, RUNNERS, type RunnerPatterns } from './log-patterns.js';
+import { BUILD_TEST_NAME, findGitHash, recordTestResult, type TestResult, type TestRun } from './run.js';
 
 const MAX_TEXT_CHARS = 200;
-
-/**
- * Patterns for the one-line results of each test runner. The `says` group captures the failure message, if it is on the
- * same line.
- */
-const RESULT_PATTERNS: readonly { readonly line: RegExp; readonly outcome: TestResult['outcome'] }[] = [
-  // go test
-  { line: /^\s*--- FAIL: (?<test>\S+) \(/, outcome: 'failed' },
-  { line: /^\s*--- PASS: (?<test>\S+) \(/, outcome: 'passed' },
-  // pytest: summary lines, then `-v` output
-  { line: /^(?:FAILED|ERROR) (?<test>\S+::.+?)(?: - (?<says>.*))?$/, outcome: 'failed' },
-  { line: /^(?<test>\S+::.+?) (?:FAILED|ERROR)\b/, outcome: 'failed' },
-  { line: /^(?<test>\S+::.+?) (?:PASSED|XPASS)\b/, outcome: 'passed' },
-  // cargo test
-  { line: /^test (?<test>\S+) \.\.\. FAILED/, outcome: 'failed' },
-  { line: /^test (?<test>\S+) \.\.\. ok/, outcome: 'passed' },
-  // TAP, excluding skipped tests and expected failures
-  { line: /^\s*not ok \d+(?: -)? (?!.*# (?:skip|todo))(?<test>.+)$/i, outcome: 'failed' },
-  { line: /^\s*ok \d+(?: -)? (?!.*# (?:skip|todo))(?<test>.+)$/i, outcome: 'passed' },
-  // Jest and Vitest, which include the suite name only in the list of failures
-  { line: /^\s*● (?!Console)(?<test>.+ › .+)$/, outcome: 'failed' },
-  // Maven's summary
-  { line: /^\[ERROR\]\s+(?<test>[\w$.]+[.»][\w$]+):\d+ ?(?<says>.*)$/, outcome: 'failed' },
-];
-/** Matches a build error other than a test failure. */
-const BUILD_ERROR_PATTERN = /^(?:##\[error\]|::error[^:]*::|(?:fatal|error|ERROR):? )(?<says>.+)$/;
-/** Matches a runner's summary line, which shows that the tests finished, whether or not they passed. */
-const SUMMARY_PATTERN =
-  /^(?:=+ .*\b(?:passed|failed)\b.* in [\d.:]+|(?:ok|FAIL|PASS)\b|test result: |Tests:? |# (?:pass|fail) |1\.\.\d+|\[(?:INFO|ERROR|WARNING)\] Tests run: )/;
-/** Matches the timestamp that CI services prefix to each line. */
-const TIMESTAMP_PATTERN = /^\d{4}-\d\d-\d\dT[\d:.]+Z /;
-
-/**
- * A parsed log. If `hasTests` is true, tests ran, and those that the log does not mention are assumed to have passed.
- */
-export type ParsedLog = TestRun & { readonly hasTests: boolean };
-
-/** Test name under which failures outside any test are recorded. */
-export const BUILD_TEST_NAME = 'the build itself';
+/** Longer lines are cut before matching, which keeps the time per line bounded. */
+const MAX_LINE_CHARS = 1_000;
+/** Matches what GitHub Actions, `gh run view --log`, GitLab, Jenkins and Docker builds put before each line. */
+const LINE_PREFIX =
+  /^(?:(?:[^\t]*\t[^\t]*\t)?\ufeff?\[?(\d{4}-\d\d-\d\dT[\d:.]+Z)\]?(?: \d\d[OE][ +]| |$)|\[\d\d:\d\d:\d\d\] |#\d+ \d+\.\d+ )/;
+const PASSED_COUNT = /\b(\d+) pass(?:ed|ing)\b/;
 
 /** Parses a build log. Returns `null` if it contains neither test output nor an error. */
-export function readLog({ name, text }: InputFile): ParsedLog | null {
-  const lines = stripVTControlCharacters(text).split('\n');
-  const stamp = lines.find((line) => TIMESTAMP_PATTERN.test(line));
-  const results = new Map<string, TestResult>();
-  let hasTests = false;
-  let broke: string | null = null;
-  for (const line of lines.map((each) => each.replace(TIMESTAMP_PATTERN, '').trimEnd())) {
-    const found = parseResultLine(line);
-    if (found) recordTestResult(results, found.test, found);
-    hasTests ||= found !== null || SUMMARY_PATTERN.test(line);
-    broke ??= BUILD_ERROR_PATTERN.exec(line)?.groups?.says ?? null;
-  }
-  if (!hasTests && broke === null) return null;
-  const hasFailed = [...results.values()].some(({ outcome }) => outcome === 'failed');
+export function readLog({ name, text }: InputFile): TestRun | null {
+  const log = new LogReader();
+  for (const line of stripVTControlCharacters(text).split('\n')) log.read(line);
+  const failure = log.buildFailure ?? log.failedSummary ?? log.possibleFailure;
+  const { results } = log;
+  if (!log.hasSummary && log.unfinished.size === 0 && results.size === 0 && failure === null) return null;
   // If any test failed, attribute the error to the tests rather than the build.
-  if (broke !== null && !hasFailed)
-    recordTestResult(results, BUILD_TEST_NAME, { outcome: 'failed', says: toOneLine(broke, MAX_TEXT_CHARS) });
+  const isBuildBroken = failure !== null && ![...results.values()].some(({ outcome }) => outcome === 'failed');
+  if (isBuildBroken) results.set(BUILD_TEST_NAME, { outcome: 'failed', says: describeFailure(failure) });
+  const gap = failure === null ? log.findGap() : null;
+  const isComplete = log.hasSummary && log.unfinished.size === 0 && gap === null && !isBuildBroken;
   return {
     name,
+    source: 'log',
     results,
-    hasTests,
-    at: stamp === undefined ? null : Date.parse(stamp.slice(0, stamp.indexOf(' '))),
-    commit: findCommit(lines) ?? findGitHash(name),
+    gaps: gap === null ? [] : [`${name}: ${gap}`],
+    ...(isComplete && { passedInSummary: log.passedCount }),
+    at: log.at,
+    commit: log.commit ?? findGitHash(name),
     by: null,
     branch: null,
   };
 }
 
-function parseResultLine(line: string): (TestResult & { readonly test: string }) | null {
-  for (const { line: form, outcome } of RESULT_PATTERNS) {
-    const found = form.exec(line)?.groups;
-    if (found?.test)
-      return {
-        test: toOneLine(found.test, MAX_TEXT_CHARS),
-        outcome,
-        says: toOneLine(found.says ?? '', MAX_TEXT_CHARS),
-      };
+const describeFailure = (line: string): string =>
+  toOneLine(line.replace(/^(?:##\[error\]|::error[^:]*::)/, ''), MAX_TEXT_CHARS);
+
+/** One line of `go test -json`. */
+const GoTestEvent = z.object({ Action: z.string(), Output: z.string().optional() });
+
+/** Accumulates what a log shows, line by line. */
+class LogReader {
+  readonly results = new Map<string, TestResult>();
+  /** Runners that have started and have not printed their summary yet. */
+  readonly unfinished = new Set<RunnerPatterns>();
+  hasSummary = false;
+  passedCount = 0;
+  buildFailure: string | null = null;
+  failedSummary: string | null = null;
+  possibleFailure: string | null = null;
+  at: number | null = null;
+  commit: string | null = null;
+  private readonly tap = { planned: 0, reported: 0 };
+  private hasBrokenEvent = false;
+
+  read(raw: string): void {
+    const [prefix = '', stamp] = LINE_PREFIX.exec(raw) ?? [];
+    if (stamp) this.at ??= Date.parse(stamp) || null;
+    const line = this.unwrapGoEvent(raw.slice(prefix.length)).slice(0, MAX_LINE_CHARS).trimEnd();
+    if (line === '') return;
+    if (this.commit === null && COMMIT_LINE.test(line)) this.commit = findGitHash(line);
+    if (BUILD_FAILURES.some((pattern) => pattern.test(line))) this.buildFailure ??= line;
+    if (POSSIBLE_FAILURE.test(line)) this.possibleFailure ??= line;
+    this.tap.planned += Number(/^1\.\.(\d+)/.exec(line)?.[1] ?? 0);
+    if (/^(?:not )?ok \d+\b/.test(line)) this.tap.reported += 1;
+    for (const runner of ALL_RUNNERS) this.readRunnerLine(runner, line);
   }
-  return null;
+
+  /** Returns the reason why a log without failures does not show that its tests passed, or `null` if it does. */
+  findGap(): string | null {
+    const { planned, reported } = this.tap;
+    if (!this.hasSummary || this.unfinished.size > 0 || this.hasBrokenEvent)
+      return "the log is truncated: it ends before the test runner's summary";
+    if (planned !== reported) return `the log announces ${planned} tests, but reports ${reported}`;
+    return this.passedCount === 0 && this.results.size === 0 ? 'the log shows no test that ran' : null;
+  }
+
+  private unwrapGoEvent(line: string): string {
+    if (!/^\{"(?:Time|Action|ImportPath)"/.test(line)) return line;
+    const { data } = GoTestEvent.safeParse(parseJsonOrUndefined(line));
+    this.hasBrokenEvent ||= data === undefined;
+    return data?.Output ?? (data?.Action.endsWith('fail') ? 'FAIL' : '');
+  }
+
+  private readRunnerLine(runner: RunnerPatterns, line: string): void {
+    this.recordResult(runner.failed, 'failed', line);
+    this.recordResult(runner.passed, 'passed', line);
+    if (runner.started?.test(line)) this.unfinished.add(runner);
+    const isSummary = runner.summary.test(line);
+    this.passedCount += Number((runner.count ?? (isSummary ? PASSED_COUNT : null))?.exec(line)?.[1] ?? 0);
+    if (!isSummary) return;
+    this.hasSummary = true;
+    this.unfinished.delete(runner);
+    this.possibleFailure = null;
+    if (FAILURE_IN_SUMMARY.test(line)) this.failedSummary ??= line;
+  }
+
+  private recordResult(patterns: readonly RegExp[] | undefined, outcome: TestResult['outcome'], line: string): void {
+    for (const pattern of patterns ?? []) {
+      const { test, says = '' } = pattern.exec(line)?.groups ?? {};
+      if (test)
+        recordTestResult(this.results, toOneLine(test, MAX_TEXT_CHARS), {
+          outcome,
+          says: toOneLine(says, MAX_TEXT_CHARS),
+        });
+    }
+  }
 }
 
-/** Finds the commit hash in checkout output or build variables. */
-function findCommit(lines: readonly string[]): string | null {
-  const commitLine = lines.find((line) =>
-    /\b(?:HEAD is now at|Checking out|commit(?:_sha| id)?|GITHUB_SHA|GIT_COMMIT)\b/i.test(line),
-  );
-  return commitLine === undefined ? null : findGitHash(commitLine);
-}
+const ALL_RUNNERS = Object.values(RUNNERS);
+/** Matches checkout output and build variables, which contain the commit hash. */
+const COMMIT_LINE = /\b(?:HEAD is now at|Checking out|commit(?:_sha| id)?|GITHUB_SHA|GIT_COMMIT)\b/i;

@@ -10,31 +10,40 @@ export interface TestRun {
   readonly branch: string | null;
   /** Results keyed by test name. */
   readonly results: ReadonlyMap<string, TestResult>;
+  readonly source: 'junit' | 'log' | 'workflow';
+  /** Reasons why the report may not show every failure, such as being truncated. */
+  readonly gaps: readonly string[];
+  /**
+   * Number of passed tests according to a log's summary lines. Set only if the log ran its tests to the end and names
+   * every failure, so that a test which it does not mention has passed.
+   */
+  readonly passedInSummary?: number;
 }
+
+/** Test name under which failures outside any test or suite are recorded. */
+export const BUILD_TEST_NAME = 'the build itself';
 
 /** The result of one test. `flaky` means that it failed and then passed within one run. */
 export interface TestResult {
   readonly outcome: 'passed' | 'failed' | 'flaky';
   /** First line of the failure message. Empty if the test did not fail. */
   readonly says: string;
+  /** Set if a whole class or file failed to load or start. The names of its tests begin with this text. */
+  readonly scope?: string;
 }
 
 /**
  * Records a result. If a test appears twice in one run, the last result wins, except that a pass after a failure counts
  * as flaky.
  */
-export function recordTestResult(results: Map<string, TestResult>, test: string, { outcome, says }: TestResult): void {
+export function recordTestResult(results: Map<string, TestResult>, test: string, result: TestResult): void {
   const before = results.get(test);
   const failedBefore = before !== undefined && before.outcome !== 'passed';
-  if (outcome === 'passed' && failedBefore) results.set(test, { outcome: 'flaky', says: before.says });
-  else results.set(test, { outcome, says });
+  if (result.outcome === 'passed' && failedBefore) results.set(test, { outcome: 'flaky', says: before.says });
+  else results.set(test, result);
 }
 
-/**
- * Finds a git hash in the text. An abbreviated hash must contain both a letter and a digit, which rules out build
- * numbers.
- */
-export const findGitHash = (text: string): string | null =>
-  /(?<![0-9a-z])(?:[0-9a-f]{40}|(?=[0-9]*[a-f])(?=[a-f]*[0-9])[0-9a-f]{7,39})(?![0-9a-z])/i
-    .exec(text)?.[0]
-    .toLowerCase() ?? null;
+/** Matches a git hash. An abbreviated hash must contain both a letter and a digit, which rules out build numbers. */
+export const GIT_HASH = /(?<![0-9a-z])(?:[0-9a-f]{40}|(?=[0-9]*[a-f])(?=[a-f]*[0-9])[0-9a-f]{7,39})(?![0-9a-z])/i;
+
+export const findGitHash = (text: string): string | null => GIT_HASH.exec(text)?.[0].toLowerCase() ?? null;

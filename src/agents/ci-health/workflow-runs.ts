@@ -73,6 +73,9 @@ const OUTCOMES: Readonly<Record<string, TestResult['outcome']>> = {
   startup_failure: 'failed',
 };
 
+/** Conclusions of runs that are unfinished or did not run. */
+const NO_RESULT = ['', 'cancelled', 'skipped', 'neutral', 'stale', 'action_required'];
+
 /**
  * Parses workflow runs from a file's JSON, treating each workflow as a single test. Returns `null` if the JSON is in no
  * known format.
@@ -81,11 +84,15 @@ export function readWorkflowRuns(json: unknown, file: string): readonly TestRun[
   const read = RunListSchema.safeParse(json);
   if (!read.success) return null;
   return read.data.map((run): TestRun => {
-    const outcome = OUTCOMES[(run.conclusion ?? '').toLowerCase()];
+    const conclusion = run.conclusion === undefined ? 'missing' : (run.conclusion ?? '').toLowerCase();
+    const outcome = Object.hasOwn(OUTCOMES, conclusion) ? OUTCOMES[conclusion] : undefined;
+    const isKnown = outcome !== undefined || NO_RESULT.includes(conclusion);
     const test = toOneLine(`workflow ${run.name ?? 'without a name'}`, 200);
     const at = Date.parse(run.run_started_at ?? run.created_at ?? '');
     return {
       name: file,
+      source: 'workflow',
+      gaps: isKnown ? [] : [`${file}: the \`conclusion\` of a run is ${toOneLine(conclusion, 40)}`],
       at: Number.isNaN(at) ? null : at,
       commit: run.head_sha.toLowerCase(),
       by: run.head_commit?.author?.name ?? null,

@@ -1,19 +1,22 @@
 import { median } from '../../util/median.js';
-import { type DailyCosts, getWeekday } from './days.js';
+import { type CostItem, type DailyCosts, getMonthStart, isWeekend, known } from './days.js';
 
-/** A period in which costs rose above the baseline. */
+/** A period in which one service's costs rose above the baseline. */
 export interface CostIncrease {
-  /** Indexes of the period's first and last day. */
+  readonly name: string;
+  readonly per: 'day' | 'month';
+  /** The period's first and last day. */
   readonly from: number;
   readonly to: number;
-  /** Median daily cost before the increase (`usual`) and during it (`now`). */
+  readonly isOngoing: boolean;
+  /** Median cost before the increase (`usual`) and during it (`now`). */
   readonly usual: number;
   readonly now: number;
 }
 
 /** Number of preceding days that form the baseline. */
 const BASELINE_DAYS = 28;
-const MIN_BASELINE_DAYS = 7;
+export const MIN_BASELINE_DAYS = 7;
 /**
  * Thresholds for a cost increase, as a multiple of the baseline's estimated standard deviation and as a fraction of the
  * baseline. Both must be exceeded.
@@ -28,27 +31,72 @@ const MAD_TO_SIGMA = 1.4826;
  * days are compared with other weekend days. The days of an increase are excluded from the baseline, so the increase is
  * reported for as long as it lasts.
  */
-export function findCostIncrease(costs: DailyCosts): CostIncrease | null {
-  const { days } = costs;
+export function findDailyIncrease({ name, from, days }: DailyCosts): CostIncrease | null {
   const usualDays: number[] = [];
-  let found: CostIncrease | null = null as CostIncrease | null;
+  let found: { first: number; last: number; usual: number } | undefined;
   for (const [at, value] of days.entries()) {
+    if (Number.isNaN(value)) continue;
     const before = usualDays.slice(-BASELINE_DAYS);
-    const comparableDays = before.filter((day) => isWeekend(costs, day) === isWeekend(costs, at));
+    const comparableDays = before.filter((day) => isWeekend(from + day) === isWeekend(from + at));
     const compared = (comparableDays.length >= MIN_BASELINE_DAYS ? comparableDays : before).map(
       (day) => days[day] ?? 0,
     );
-    const usual = median(compared);
-    if (before.length < MIN_BASELINE_DAYS || !isAboveBaseline(value, usual, compared)) usualDays.push(at);
-    else if (found && at - found.to <= 2) found = { ...found, to: at, now: median(days.slice(found.from, at + 1)) };
-    else found = { from: at, to: at, usual, now: value };
+    if (before.length < MIN_BASELINE_DAYS || !isAboveBaseline(value, compared)) usualDays.push(at);
+    else if (recursMonthly(days, at) || recursWeekly(days, at)) continue;
+    else if (found && at - found.last <= 2) found.last = at;
+    else found = { first: at, last: at, usual: median(compared) };
   }
-  return found && found.to >= days.length - BASELINE_DAYS ? found : null;
+  if (!found || found.last < days.length - BASELINE_DAYS) return null;
+  const { first, last, usual } = found;
+  const now = median(known(days.slice(first, last + 1)));
+  return {
+    name,
+    per: 'day',
+    from: from + first,
+    to: from + last,
+    isOngoing: known(days.slice(last + 1)).length < 2,
+    usual,
+    now,
+  };
 }
 
-function isAboveBaseline(value: number, usual: number, compared: readonly number[]): boolean {
+function isAboveBaseline(value: number, compared: readonly number[]): boolean {
+  const usual = median(compared);
   const spread = median(compared.map((one) => Math.abs(one - usual))) * MAD_TO_SIGMA;
   return value - usual > Math.max(SPREAD_THRESHOLD * spread, MIN_RELATIVE_RISE * Math.abs(usual));
 }
 
-const isWeekend = (costs: DailyCosts, day: number): boolean => [0, 6].includes(getWeekday(costs, day));
+/** Returns how much more a day cost than the days around it, or 0 if it is no spike. */
+export function measureSpike(days: readonly number[], at: number): number {
+  const [value = 0, around] = [days[at], known(days.slice(Math.max(0, at - 3), at + 4))];
+  return around.length > 1 && isAboveBaseline(value, around) ? value - median(around) : 0;
+}
+
+/** Checks whether the day `earlier` had a spike that is about as high as the one at `at`. */
+const hadSameSpike = (days: readonly number[], at: number, earlier: number): boolean =>
+  measureSpike(days, at) > 0 && measureSpike(days, earlier) * (1 + MIN_RELATIVE_RISE) >= measureSpike(days, at);
+
+/** Checks for a charge that comes once a month, such as tax or a support plan. */
+export const recursMonthly = (days: readonly number[], at: number): boolean =>
+  [28, 29, 30, 31].some((distance) => hadSameSpike(days, at, at - distance));
+
+const recursWeekly = (days: readonly number[], at: number): boolean =>
+  hadSameSpike(days, at, at - 7) && (at < 14 || hadSameSpike(days, at, at - 14));
+
+/** Number of preceding months that form the baseline of a monthly cost. */
+const BASELINE_MONTHS = 6;
+
+/** Returns the median cost of the months before the last of `months`. A month without a row costs 0. */
+export const getUsualMonthlyCost = (costs: CostItem['costs'], months: readonly number[]): number =>
+  median(months.slice(-BASELINE_MONTHS - 1, -1).map((month) => costs.get(month) ?? 0));
+
+/** Compares a monthly cost in the last of `months` with the months before. */
+export function findMonthlyIncrease(
+  { name, costs }: Pick<CostItem, 'name' | 'costs'>,
+  months: readonly number[],
+): CostIncrease | null {
+  const from = months.at(-1) ?? 0;
+  const [usual, now] = [getUsualMonthlyCost(costs, months), costs.get(from) ?? 0];
+  if (months.length < 2 || now - usual <= MIN_RELATIVE_RISE * Math.abs(usual)) return null;
+  return { name, per: 'month', from, to: getMonthStart(from, 1) - 1, isOngoing: true, usual, now };
+}

@@ -1,53 +1,39 @@
-import { mean, type Series } from '../series/series.js';
+export const DAY_MS = 86_400_000;
 
-const DAY_MS = 86_400_000;
-/** Maximum number of days of history. Older days are irrelevant to the current baseline. */
-const MAX_DAYS = 400;
+/** The costs of one service in one account. A day is a number of days since 1970. */
+export interface CostItem {
+  readonly name: string;
+  /** The account, subscription or project. Empty if the bill does not say. */
+  readonly account: string;
+  /** True if each cost covers a whole month. Such costs are stored under the month's first day. */
+  readonly isMonthly: boolean;
+  readonly costs: ReadonlyMap<number, number>;
+}
 
-/** The daily costs (UTC) of one item, with no missing days. */
+/** The costs of one service on consecutive days. */
 export interface DailyCosts {
   readonly name: string;
-  /** Midnight of the first day, in epoch milliseconds. */
+  /** The first day. */
   readonly from: number;
+  /** The cost of each day, or `NaN` if the bill has no data for that day. */
   readonly days: readonly number[];
 }
 
-/**
- * Aggregates a `Series` by day. Values are summed for a `sum` series and averaged for a `level` (gauge) series. A day
- * with no value costs 0.
- */
-export function aggregateByDay({ name, points, kind }: Series): DailyCosts {
-  const days = new Map<number, number[]>();
-  for (const { at, value } of points) {
-    const day = Math.floor(at / DAY_MS);
-    days.set(day, [...(days.get(day) ?? []), value]);
-  }
-  const last = Math.max(...days.keys());
-  const first = Math.max(Math.min(...days.keys()), last - MAX_DAYS + 1);
-  const aggregateCost = (values: readonly number[] = []) =>
-    kind === 'level' ? mean(values) : values.reduce((sum, value) => sum + value, 0);
-  return {
-    name,
-    from: first * DAY_MS,
-    days: Array.from({ length: last - first + 1 }, (_, at) => aggregateCost(days.get(first + at))),
-  };
+/** Formats a day as a date, such as `2026-12-24`. */
+export const formatDay = (day: number): string => new Date(day * DAY_MS).toISOString().slice(0, 10);
+
+export const formatMonth = (day: number): string => formatDay(day).slice(0, 7);
+
+/** Returns the first day of the month that contains `day`, or of a later or earlier month. */
+export function getMonthStart(day: number, monthsLater = 0): number {
+  const date = new Date(day * DAY_MS);
+  return Date.UTC(date.getUTCFullYear(), date.getUTCMonth() + monthsLater, 1) / DAY_MS;
 }
 
-/** Sums all cost series over their combined date range. */
-export function sumDailyCosts(all: readonly DailyCosts[]): DailyCosts {
-  const from = Math.min(...all.map((one) => one.from));
-  const to = Math.max(...all.map(getEndTime));
-  const days = Array.from({ length: Math.round((to - from) / DAY_MS) }, (_, at) =>
-    all.reduce((sum, one) => sum + (one.days[at - Math.round((one.from - from) / DAY_MS)] ?? 0), 0),
-  );
-  return { name: 'all', from, days };
-}
+/** Day 0 was a Thursday. */
+export const isWeekend = (day: number): boolean => day % 7 === 2 || day % 7 === 3;
 
-const getEndTime = ({ from, days }: DailyCosts): number => from + days.length * DAY_MS;
+/** Leaves out the days without data. */
+export const known = (costs: readonly number[]): number[] => costs.filter((cost) => !Number.isNaN(cost));
 
-/** Returns the date of a day index, such as `2026-12-24`. */
-export const formatDay = ({ from }: DailyCosts, index: number): string =>
-  new Date(from + index * DAY_MS).toISOString().slice(0, 10);
-
-/** Returns the day of the week, where 0 is Sunday. */
-export const getWeekday = ({ from }: DailyCosts, index: number): number => new Date(from + index * DAY_MS).getUTCDay();
+export const formatMoney = (amount: number): string => amount.toFixed(2);

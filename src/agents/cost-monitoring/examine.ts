@@ -1,164 +1,165 @@
-import type { AgentReport, Finding } from '../../domain/agents/agent-report.js';
+import type { Finding } from '../../domain/agents/agent-report.js';
 import { formatCountWithNoun } from '../../domain/render/format-values.js';
-import { parseJsonOrUndefined } from '../../domain/text/json.js';
+import { type Analysis, inconclusive } from '../conclude.js';
 import type { InputFile } from '../input-file.js';
-import { parsePrometheusSeries } from '../series/prometheus.js';
-import { mean, type Series } from '../series/series.js';
-import { parseSeriesTable } from '../series/table.js';
-import { readMonthlyBudget, readOwnSpending } from './budget.js';
-import { type CostIncrease, findCostIncrease } from './change.js';
-import { aggregateByDay, type DailyCosts, formatDay, sumDailyCosts } from './days.js';
+import { max, mean, sum } from '../series/series.js';
+import {
+  type CostIncrease,
+  findDailyIncrease,
+  findMonthlyIncrease,
+  getUsualMonthlyCost,
+  MIN_BASELINE_DAYS,
+} from './change.js';
+import { type DailyCosts, formatDay, formatMoney, formatMonth, getMonthStart, known } from './days.js';
+import { type Forecast, forecastMonth } from './forecast.js';
+import type { MergedCosts } from './merge-bills.js';
+import { readCosts } from './read-costs.js';
 
-/** Analyses daily costs and reports what has risen, the forecast for the month, and whether that fits the budget. */
-export function examineCosts(inputFiles: readonly InputFile[]): AgentReport {
-  const { series, month: budget, gaps } = readAll(inputFiles);
-  const costs = series.filter(({ points }) => points.length > 0).map(aggregateByDay);
-  if (costs.length === 0 || !costs.some(({ days }) => days.length >= MIN_DAYS))
-    return insufficientDataReport(costs, gaps);
-  const all = sumDailyCosts(costs);
-  const increases = costs
-    .flatMap((one) => ({ one, change: findCostIncrease(one) }))
-    .flatMap(({ one, change }) => (change && isSignificant(change, all) ? [{ costs: one, change }] : []))
-    .sort((a, b) => getExtraCost(b.change) - getExtraCost(a.change));
-  const forecast = forecastMonth(all);
-  const isOver = budget !== null && forecast.total > budget;
+/** Analyses costs and reports what has risen, the forecast for the month, and whether that fits the budget. */
+export function examineCosts(inputFiles: readonly InputFile[]): Analysis {
+  const { budget, ...costs } = readCosts(inputFiles);
+  const { daily, monthly } = costs;
+  if (daily.length + monthly.length === 0) return inconclusive('no costs could be read', costs);
+  const all = sumServices(daily);
+  const months = listMonths(costs, all);
+  const forecast = forecastMonth(costs, daily.length > 0 ? all.from + all.days.length - 1 : max(months));
+  const isOver = budget !== undefined && forecast.total > budget;
+  const shortage = describeShortHistory(daily, months);
+  if (shortage !== null && !(isOver && forecast.spent > budget)) return inconclusive(shortage, costs);
+  const increases = findIncreases(costs, all, months);
   const verdict = isOver ? 'over budget' : increases.length > 0 ? 'risen' : 'as usual';
-  const summaryParts = [
-    describeForecast(forecast, budget),
-    ...increases.slice(0, 1).map(({ costs: of, change }) => `${of.name} ${describeIncrease(change)}`),
-  ];
+  const lateStart =
+    all.from > getMonthStart(forecast.last) && daily.length > 0
+      ? [`the costs begin on ${formatDay(all.from)}, so the forecast leaves out the start of the month`]
+      : [];
   return {
     verdict,
-    gaps,
-    needs: verdict === 'as usual' ? 'nobody' : 'person',
-    summary: `${verdict}: ${summaryParts.join('; ')}`,
+    status: verdict === 'as usual' ? 'clear' : 'attention',
+    reason: [describeForecast(forecast, budget), ...increases.slice(0, 1).map(describeIncrease)].join('; '),
+    checked: daily.length + monthly.length,
     findings: [...(isOver ? [overBudgetFinding(forecast, budget)] : []), ...increases.map(buildFinding)],
     plan: [
       ...increases.map(recommendNextStep),
       ...(isOver
         ? [
-            `decide by ${forecast.getDateReaching(budget)}: reduce spending, or raise the budget to ${formatMoney(forecast.total)}`,
+            `decide by ${getDateReaching(forecast, budget)}: reduce spending, or raise the budget to ${formatMoney(forecast.total)}`,
           ]
         : []),
     ],
+    gaps: [
+      ...costs.gaps,
+      ...(budget === undefined ? [] : lateStart),
+      ...findPartialMonth(costs, months),
+      ...findShortBills(daily),
+    ],
+    notes: [...costs.notes, ...(budget === undefined ? lateStart : [])],
   };
 }
 
-/** Minimum number of days needed to establish a baseline. */
-const MIN_DAYS = 8;
+/** Adds up all services. The total of a day is unknown if any service's cost is. */
+const sumServices = (daily: readonly DailyCosts[]): DailyCosts => ({
+  name: 'the whole bill',
+  from: daily[0]?.from ?? 0,
+  days: (daily[0]?.days ?? []).map((_, at) => sum(daily.map(({ days }) => days[at] ?? 0))),
+});
 
-interface ParsedInputs {
-  readonly series: readonly Series[];
-  readonly month: number | null;
-  readonly gaps: readonly string[];
+/** Lists the first days of the months for which the input would show a monthly charge. */
+function listMonths({ monthly }: MergedCosts, { from, days }: DailyCosts): number[] {
+  const covered = [...days.keys()].map((at) => from + at).filter((day) => day === getMonthStart(day));
+  return [...new Set([...covered, ...monthly.flatMap(({ costs }) => [...costs.keys()])])].sort((a, b) => a - b);
 }
 
-function readAll(inputFiles: readonly InputFile[]): ParsedInputs {
-  const read = inputFiles.map(parseInput);
-  return {
-    series: read.flatMap(({ series }) => series),
-    month: read.find(({ month }) => month !== null)?.month ?? null,
-    gaps: read.flatMap(({ gaps }) => gaps),
-  };
+function describeShortHistory(daily: readonly DailyCosts[], months: readonly number[]): string | null {
+  if (daily.length === 0)
+    return months.length > 1
+      ? null
+      : 'the costs of one month give no baseline: export costs by day, or add earlier months';
+  const longest = max(daily.map(({ days }) => known(days).length));
+  return longest > MIN_BASELINE_DAYS
+    ? null
+    : `${formatCountWithNoun(longest, 'day')} of data is too little for a baseline`;
 }
 
-function parseInput({ name, text }: InputFile): ParsedInputs {
-  const json = parseJsonOrUndefined(text);
-  const own = readOwnSpending(json);
-  if (own) return { series: [own.series], month: own.month, gaps: [] };
-  const month = readMonthlyBudget(text);
-  if (month !== null) return { series: [], month, gaps: [] };
-  const table = json === undefined ? parseSeriesTable(text) : null;
-  const series = parsePrometheusSeries(json) ?? (table && 'series' in table ? table.series : null);
-  if (series) return { series, month: null, gaps: [] };
-  const why =
-    table && 'gap' in table
-      ? table.gap
-      : 'no daily costs found: expected a table with a date column, or a Prometheus range query result';
-  return { series: [], month: null, gaps: [`${name}: ${why}`] };
+const findShortBills = (daily: readonly DailyCosts[]): string[] =>
+  daily
+    .filter(({ days }) => known(days).length <= MIN_BASELINE_DAYS)
+    .map(({ name }) => `${name} has too few days for a baseline`);
+
+/** Share of the usual cost below which the last month of a monthly report is taken to be incomplete. */
+const MIN_COMPLETE_MONTH_SHARE = 0.85;
+
+/** A monthly report does not say how much of its last month has passed, and a partial month could hide a rise. */
+function findPartialMonth({ daily, monthly }: MergedCosts, months: readonly number[]): string[] {
+  const last = months.at(-1) ?? 0;
+  const usual = sum(monthly.map(({ costs }) => getUsualMonthlyCost(costs, months)));
+  const isPartial =
+    daily.length === 0 && sum(monthly.map(({ costs }) => costs.get(last) ?? 0)) < MIN_COMPLETE_MONTH_SHARE * usual;
+  return isPartial ? [`${formatMonth(last)} may be incomplete: export costs by day`] : [];
 }
 
-function insufficientDataReport(costs: readonly DailyCosts[], gaps: readonly string[]): AgentReport {
-  const longest = Math.max(0, ...costs.map(({ days }) => days.length));
-  const why =
-    costs.length === 0
-      ? 'no costs could be read'
-      : `${formatCountWithNoun(longest, 'day')} of data is too little for a baseline`;
-  return { verdict: 'cannot tell', needs: 'person', summary: `cannot tell: ${why}`, findings: [], plan: [], gaps };
+const DAYS_PER_MONTH = 30;
+
+/** Finds the rises that exceed 1% of the total cost, largest first. Many small rises may only show in the total. */
+function findIncreases({ daily, monthly }: MergedCosts, all: DailyCosts, months: readonly number[]): CostIncrease[] {
+  const monthlyTotal =
+    DAYS_PER_MONTH * mean(known(all.days).slice(-28)) +
+    sum(monthly.map(({ costs }) => getUsualMonthlyCost(costs, months)));
+  const keepSignificant = (found: readonly (CostIncrease | null)[]) =>
+    found
+      .flatMap((one) => (one && getExtraPerMonth(one) > 0.01 * monthlyTotal ? one : []))
+      .sort((a, b) => getExtraPerMonth(b) - getExtraPerMonth(a));
+  const increases = keepSignificant([
+    ...daily.map(findDailyIncrease),
+    ...monthly.map((item) => findMonthlyIncrease(item, months)),
+  ]);
+  return increases.length > 0
+    ? increases
+    : keepSignificant([findDailyIncrease(all)]).filter(({ from, to, isOngoing }) => isOngoing && to > from);
 }
 
-/** Checks whether a rise is significant, meaning that it exceeds 1% of the average total daily cost. */
-const isSignificant = (change: CostIncrease, all: DailyCosts): boolean =>
-  getExtraCost(change) > 0.01 * mean(all.days.slice(-28));
+const getExtraPerMonth = ({ usual, now, per }: CostIncrease): number =>
+  (now - usual) * (per === 'day' ? DAYS_PER_MONTH : 1);
 
-const getExtraCost = ({ usual, now }: CostIncrease): number => now - usual;
+/** Returns the date on which spending reaches `budget`. */
+const getDateReaching = ({ last, spent, perDay }: Forecast, budget: number): string =>
+  formatDay(
+    spent >= budget
+      ? last
+      : Math.min(last + Math.ceil((budget - spent) / Math.max(perDay, 0)), getMonthStart(last, 1) - 1),
+  );
 
-interface Forecast {
-  /** The month, such as `2026-12`. */
-  readonly month: string;
-  readonly spent: number;
-  /** Projected total for the month, if each remaining day costs the average of the last seven days. */
-  readonly total: number;
-  /** Returns the date on which spending reaches `budget`. */
-  readonly getDateReaching: (budget: number) => string;
-}
+const describeForecast = ({ last, total }: Forecast, budget?: number): string =>
+  `the forecast for ${formatMonth(last)} comes to ${formatMoney(total)}${budget === undefined ? '' : ` against a budget of ${formatMoney(budget)}`}`;
 
-function forecastMonth(all: DailyCosts): Forecast {
-  const last = all.days.length - 1;
-  const month = formatDay(all, last).slice(0, 7);
-  const spent = all.days.reduce((sum, value, at) => (formatDay(all, at).startsWith(month) ? sum + value : sum), 0);
-  const daily = mean(all.days.slice(-7));
-  const [year = 0, number = 0] = month.split('-').map(Number);
-  const left = new Date(Date.UTC(year, number, 0)).getUTCDate() - Number(formatDay(all, last).slice(8));
-  const getDateReaching = (budget: number) => formatDay(all, last + Math.max(0, Math.ceil((budget - spent) / daily)));
-  return { month, spent, total: spent + daily * left, getDateReaching };
-}
-
-const formatMoney = (amount: number): string => amount.toFixed(2);
-
-const describeForecast = ({ month, total }: Forecast, budget: number | null): string =>
-  `the forecast for ${month} is ${formatMoney(total)}${budget === null ? '' : ` against a budget of ${formatMoney(budget)}`}`;
-
-const describeIncrease = ({ usual, now }: CostIncrease): string =>
+const describeIncrease = ({ name, usual, now, per }: CostIncrease): string =>
   usual > 0
-    ? `cost ${(now / usual).toFixed(1)} times as much as usual`
-    : `cost ${formatMoney(now)} a day, up from zero`;
+    ? `${name} cost ${(now / usual).toFixed(1)} times as much as usual`
+    : `${name} cost ${formatMoney(now)} a ${per}, up from zero`;
 
-const overBudgetFinding = ({ month, spent, getDateReaching }: Forecast, budget: number): Finding => ({
+const overBudgetFinding = (forecast: Forecast, budget: number): Finding => ({
   kind: 'budget',
-  about: `${month}: ${formatMoney(spent)} of ${formatMoney(budget)} spent`,
+  about: `${formatMonth(forecast.last)}: ${formatMoney(forecast.spent)} of ${formatMoney(budget)} spent`,
   because: [
-    spent > budget
+    forecast.spent > budget
       ? 'the budget is already exceeded'
-      : `the budget runs out on ${getDateReaching(budget)} if spending continues at the rate of the last 7 days`,
+      : `the budget runs out on ${getDateReaching(forecast, budget)} if spending continues at the rate of the last 7 days`,
   ],
 });
 
-interface DetectedIncrease {
-  readonly costs: DailyCosts;
-  readonly change: CostIncrease;
-}
-
-const isOngoing = ({ costs, change }: DetectedIncrease): boolean => change.to >= costs.days.length - 2;
-
-const buildFinding = (increase: DetectedIncrease): Finding => {
-  const { costs, change } = increase;
-  const [from, to] = [formatDay(costs, change.from), formatDay(costs, change.to)];
-  const when = isOngoing(increase) ? `since ${from}` : from === to ? `on ${from}` : `from ${from} to ${to}`;
+function buildFinding(increase: CostIncrease): Finding {
+  const [from, to] = [formatDay(increase.from), formatDay(increase.to)];
+  const when = increase.isOngoing ? `since ${from}` : from === to ? `on ${from}` : `from ${from} to ${to}`;
   return {
     kind: 'risen',
-    about: costs.name,
+    about: increase.name,
     because: [
-      `${formatMoney(change.now)} a day ${when}, usually ${formatMoney(change.usual)}`,
-      `${formatMoney(getExtraCost(change) * 30)} more per month if this continues`,
+      `${formatMoney(increase.now)} a ${increase.per} ${when}, usually ${formatMoney(increase.usual)}`,
+      `${formatMoney(getExtraPerMonth(increase))} more per month if this continues`,
     ],
   };
-};
-
-function recommendNextStep(increase: DetectedIncrease): string {
-  const { costs, change } = increase;
-  const day = formatDay(costs, change.from);
-  return isOngoing(increase)
-    ? `find out what ${costs.name} has been running since ${day}`
-    : `find out what ${costs.name} ran on ${day}; the spike has ended`;
 }
+
+const recommendNextStep = ({ name, from, isOngoing }: CostIncrease): string =>
+  isOngoing
+    ? `find out what ${name} has been running since ${formatDay(from)}`
+    : `find out what ${name} ran on ${formatDay(from)}; the spike has ended`;

@@ -1,3 +1,5 @@
+import { toOneLine } from '../../domain/text/plain-text.js';
+
 /** Severity levels, worst first. `unknown` is used if no report gives one. */
 export const SEVERITIES = ['critical', 'high', 'moderate', 'low', 'unknown'] as const;
 export type Severity = (typeof SEVERITIES)[number];
@@ -25,6 +27,48 @@ export interface Advisory {
   readonly advice: SuggestedFix | null;
 }
 
+/** What one scanner's report says. */
+export interface AuditReport {
+  readonly advisories: readonly Advisory[];
+  /**
+   * How the report relates to a `package-lock.json`. An npm `audit` describes its own project's lock file. `records` are
+   * matched against every lock file. A `scan` lists the installed versions itself.
+   */
+  readonly kind: 'audit' | 'records' | 'scan';
+  /** Reasons why the report may not list every vulnerability. */
+  readonly gaps: readonly string[];
+}
+
+/** Creates an advisory. Whatever the report does not state is unknown. */
+export const createAdvisory = (
+  stated: Pick<Advisory, 'id' | 'title' | 'package' | 'ecosystem'> & Partial<Advisory>,
+): Advisory => ({
+  severity: 'unknown',
+  versions: [],
+  vulnerable: null,
+  fixed: [],
+  isDev: null,
+  chain: null,
+  advice: null,
+  ...stated,
+  title: toOneLine(stated.title, 160),
+});
+
+/** Returns a gap if a report's own totals count more vulnerabilities than were read from it. */
+export const checkTotal = (stated: number, listed: number): string[] =>
+  stated > listed ? [`its totals count ${stated} vulnerabilities, but it lists ${listed}`] : [];
+
+/**
+ * Returns the lower bounds of a range of patched versions. For example, `>=2.6.9 <3.0.0 || >=3.1.0` gives `2.6.9` and
+ * `3.1.0`. The range `<0.0.0` means that there is no fix, and gives an empty list.
+ */
+export const listLowerBounds = (patched: string): string[] =>
+  patched.split('||').flatMap((part) => /\d+\.\d+(?:\.\d+)?[\w.+-]*/.exec(part.replace(/<=?\s*\S+/g, ''))?.[0] ?? []);
+
+/** Returns the versions at which a range of vulnerable versions ends. For example, `<1.4.2` gives `1.4.2`. */
+export const listUpperBounds = (vulnerable: string): string[] =>
+  [...vulnerable.matchAll(/<\s*v?(\d+\.\d+\.\d+[\w.+-]*)/g)].flatMap(([, version]) => version ?? []);
+
 export type SuggestedFix =
   | { readonly kind: 'install'; readonly what: string; readonly isBreaking: boolean }
   /** Update to a newer version within the allowed range. */
@@ -35,7 +79,7 @@ export type SuggestedFix =
 export function parseSeverity(word: string | null | undefined): Severity {
   const plain = (word ?? '').toLowerCase();
   if (plain === 'medium') return 'moderate';
-  if (plain === 'info' || plain === 'none') return 'low';
+  if (plain === 'info' || plain === 'none' || plain === 'negligible') return 'low';
   return SEVERITIES.find((severity) => severity === plain) ?? 'unknown';
 }
 

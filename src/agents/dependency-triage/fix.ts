@@ -1,4 +1,5 @@
 import semver from 'semver';
+import { truncateLines } from '../../domain/agents/agent-report.js';
 import type { Advisory, SuggestedFix } from './advisory.js';
 import type { InstalledPackage } from './lock.js';
 
@@ -39,8 +40,14 @@ export function choosePackageFix(vulnerablePackage: VulnerablePackage, { chain, 
   const { name, ecosystem, version } = vulnerablePackage;
   const advised = vulnerablePackage.advisories.flatMap(({ advice }) => advice ?? []);
   const fixed = findLowestFixedVersion(vulnerablePackage);
-  if (fixed === null || (!lock && advised.length > 0)) return fixFromSuggestion(name, advised);
+  if (fixed === null)
+    return advised.some(({ kind }) => kind !== 'none')
+      ? fixFromSuggestion(name, advised)
+      : describeMissingFix(vulnerablePackage);
+  if (!lock && advised.some(({ kind }) => kind === 'install')) return fixFromSuggestion(name, advised);
   const update = { kind: 'update', to: `${name} ${fixed}`, isBreaking: isBreaking(version, fixed) } as const;
+  if (!lock && advised.length > 0 && advised.every(({ kind }) => kind === 'update'))
+    return { ...update, isBreaking: false, step: `${formatNpmCommand('update', name)}, to get ${fixed} or later` };
   if (ecosystem !== 'npm' || !lock) {
     const [first = name] = chain;
     return {
@@ -58,35 +65,53 @@ export function choosePackageFix(vulnerablePackage: VulnerablePackage, { chain, 
   return { ...update, step: formatNpmCommand('install', `${name}@${fixed}`) };
 }
 
+const MAX_NAMES = 4;
+const NO_FIX_ADVICE = 'replace the package, or document why the vulnerability does not affect you';
+
+/** Describes a package for which at least one vulnerability has no fixed version. */
+function describeMissingFix(vulnerablePackage: VulnerablePackage): PackageFix {
+  const { name, advisories } = vulnerablePackage;
+  const fixable = advisories.filter(({ fixed }) => fixed.length > 0);
+  const partial = findLowestFixedVersion({ ...vulnerablePackage, advisories: fixable });
+  const why =
+    partial === null
+      ? 'no fixed version exists yet'
+      : `${name} ${partial} fixes ${fixable.length} of ${advisories.length} vulnerabilities, and the rest have no fixed version yet`;
+  return { kind: 'none', why: `${why}: ${NO_FIX_ADVICE}` };
+}
+
 const blockedByDependents = (holding: readonly InstalledPackage[], to: string): PackageFix => ({
   kind: 'none',
-  why: `the fix, ${to}, is outside the range allowed by ${holding.map(({ name }) => name).join(', ')}: update each dependent package, or set \`overrides\``,
+  why: `the fix, ${to}, is outside the range allowed by ${truncateLines(
+    holding.map(({ name }) => name),
+    MAX_NAMES,
+  ).join(', ')}: update each dependent package, or set \`overrides\``,
 });
 
 /**
  * Returns the lowest version that fixes all of the package's vulnerabilities, or `null` if any of them has no reported
  * fix.
  */
-function findLowestFixedVersion({ version, advisories }: VulnerablePackage): string | null {
+function findLowestFixedVersion({ version, ecosystem, advisories }: VulnerablePackage): string | null {
   const needed = advisories.map(({ fixed }) => {
     const newer = fixed.filter((one) => version === null || compareVersions(one, version) > 0);
-    return newer.sort(compareVersions)[0];
+    // Some version schemes do not sort this way, but a scanner that names one fixed version has compared them itself.
+    return newer.sort(compareVersions)[0] ?? (fixed.length === 1 && ecosystem !== 'npm' ? fixed[0] : undefined);
   });
   return needed.includes(undefined) ? null : ((needed as string[]).sort(compareVersions).at(-1) ?? null);
 }
 
-/** Compares two versions. Versions from ecosystems other than npm are compared as semver where possible. */
+/** Compares two versions as semver where possible, and otherwise number by number. */
 function compareVersions(a: string, b: string): number {
-  const [left, right] = [semver.parse(a) ?? semver.coerce(a), semver.parse(b) ?? semver.coerce(b)];
-  return left && right ? semver.compare(left, right) : a.localeCompare(b, 'en', { numeric: true });
+  const [left, right] = [semver.parse(a), semver.parse(b)];
+  return left && right
+    ? semver.compare(left, right)
+    : NATURAL_COLLATOR.compare(a.replace(/^v/, ''), b.replace(/^v/, ''));
 }
 
+const NATURAL_COLLATOR = new Intl.Collator('en', { numeric: true });
+
 function fixFromSuggestion(name: string, advised: readonly SuggestedFix[]): PackageFix {
-  if (advised.length === 0 || advised.some(({ kind }) => kind === 'none'))
-    return {
-      kind: 'none',
-      why: 'no fixed version exists yet: replace the package, or document why the vulnerability does not affect you',
-    };
   const installs = advised.flatMap((advice) => (advice.kind === 'install' ? [advice] : []));
   const worst = installs.find((one) => one.isBreaking) ?? installs[0];
   if (!worst)

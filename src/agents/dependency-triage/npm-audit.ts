@@ -1,6 +1,18 @@
 import * as z from 'zod';
 import { toOneLine } from '../../domain/text/plain-text.js';
-import { type Advisory, extractAdvisoryId, parseSeverity, type SuggestedFix } from './advisory.js';
+import { groupBy } from '../../util/group-by.js';
+import { sum } from '../series/series.js';
+import {
+  type Advisory,
+  type AuditReport,
+  checkTotal,
+  createAdvisory,
+  extractAdvisoryId,
+  listLowerBounds,
+  listUpperBounds,
+  parseSeverity,
+  type SuggestedFix,
+} from './advisory.js';
 
 const Text = z
   .string()
@@ -36,14 +48,14 @@ const AuditReportV2Schema = z.object({
   ),
 });
 
-/** Audit output of npm 6 and pnpm. */
+/** Audit output of npm 6, pnpm, and Yarn 2 and 3. */
 const AuditReportV1Schema = z.object({
   actions: z
     .array(
       z.object({
         action: z.string(),
-        module: z.string(),
-        target: z.string().optional(),
+        module: z.string().default(''),
+        target: z.string().nullish(),
         isMajor: z.boolean().default(false),
         resolves: z.array(z.object({ id: z.union([z.string(), z.number()]), dev: z.boolean().default(false) })),
       }),
@@ -58,92 +70,132 @@ const AuditReportV1Schema = z.object({
       severity: z.string(),
       url: Text,
       vulnerable_versions: z.string().default('*'),
-      patched_versions: z.string().default(''),
-      findings: z.array(z.object({ version: z.string(), paths: z.array(z.string()) })).default([]),
+      patched_versions: Text,
+      findings: z
+        .array(z.object({ version: z.string(), paths: z.array(z.string()).default([]), dev: z.boolean().optional() }))
+        .default([]),
     }),
   ),
 });
 
 /** Output of npm when it fails to produce a report. */
 const Failure = z.object({
-  error: z.object({ code: z.string().nullish(), summary: z.string().nullish() }),
+  error: z.object({ code: z.string().nullish(), summary: z.string().nullish(), message: z.string().nullish() }),
   message: z.string().nullish(),
 });
 
-/**
- * Returns the advisories in an npm audit report, or the reason why npm produced none. Returns `null` if the JSON is not
- * npm audit output.
- */
-export function readNpmAudit(json: unknown): readonly Advisory[] | { readonly gap: string } | null {
+/** The totals at the end of a report. */
+const Metadata = z.object({
+  metadata: z.object({
+    vulnerabilities: z.record(z.string(), z.number()),
+    dependencies: z.union([z.number(), z.object({ total: z.number() })]).optional(),
+    totalDependencies: z.number().optional(),
+  }),
+});
+
+/** Parses the output of `npm audit --json` and of tools that share its format. Returns `null` for any other JSON. */
+export function readNpmAudit(json: unknown): AuditReport | null {
   const newer = AuditReportV2Schema.safeParse(json);
-  if (newer.success) return Object.values(newer.data.vulnerabilities).flatMap(parseV2Vulnerability);
+  if (newer.success) {
+    const { vulnerabilities } = newer.data;
+    const entries = Object.values(vulnerabilities);
+    const advisories = entries.flatMap(parseV2Vulnerability);
+    const isExplained = (via: unknown) =>
+      typeof via !== 'string' || (advisories.length > 0 && Object.hasOwn(vulnerabilities, via));
+    const unexplained = entries
+      .filter(({ via }) => !via.some(isExplained))
+      .map(({ name }) => `it lists ${toOneLine(name, 80)} without an advisory`);
+    return { kind: 'audit', advisories, gaps: [...unexplained, ...checkMetadata(json, entries.length)] };
+  }
   const older = AuditReportV1Schema.safeParse(json);
-  if (older.success) return Object.values(older.data.advisories).map((one) => parseV1Advisory(one, older.data.actions));
+  if (older.success) return parseV1Report(older.data, json);
   const failure = Failure.safeParse(json);
-  return failure.success ? { gap: `npm produced no report: ${describeFailure(failure.data)}` } : null;
+  return failure.success
+    ? { kind: 'audit', advisories: [], gaps: [`npm produced no report: ${describeFailure(failure.data)}`] }
+    : null;
+}
+
+function checkMetadata(json: unknown, listed: number): string[] {
+  const { metadata } = Metadata.safeParse(json).data ?? {};
+  if (!metadata) return [];
+  const { total, ...bySeverity } = metadata.vulnerabilities;
+  const audited = typeof metadata.dependencies === 'object' ? metadata.dependencies.total : metadata.totalDependencies;
+  return [
+    ...checkTotal(total ?? sum(Object.values(bySeverity)), listed),
+    ...(audited === 0 && listed === 0 ? ['no package was audited'] : []),
+  ];
 }
 
 const describeFailure = ({ error, message }: z.infer<typeof Failure>): string =>
-  toOneLine([error.code, error.summary || message].filter(Boolean).join(' ') || 'no reason given', 200);
+  toOneLine(
+    [error.code, error.summary || error.message || message].filter(Boolean).join(' ') || 'no reason given',
+    200,
+  );
 
-function parseV2Vulnerability({
-  via,
-  fixAvailable,
-}: z.infer<typeof AuditReportV2Schema>['vulnerabilities'][string]): Advisory[] {
-  return via.flatMap((one) => {
-    if (typeof one === 'string') return [];
-    return {
-      id: extractAdvisoryId(one.url) ?? `${one.source ?? one.url}`,
-      title: toOneLine(one.title, 160),
-      severity: parseSeverity(one.severity),
-      package: one.name,
-      ecosystem: 'npm',
-      versions: [],
-      vulnerable: one.range,
-      fixed: [],
-      isDev: null,
-      chain: null,
-      advice: parseV2Fix(fixAvailable),
-    };
-  });
-}
+type V2Vulnerability = z.infer<typeof AuditReportV2Schema>['vulnerabilities'][string];
 
-function parseV2Fix(fix: z.infer<typeof AuditReportV2Schema>['vulnerabilities'][string]['fixAvailable']): SuggestedFix {
+const parseV2Vulnerability = ({ via, fixAvailable }: V2Vulnerability): Advisory[] =>
+  via.flatMap((one) =>
+    typeof one === 'string'
+      ? []
+      : createAdvisory({
+          id: extractAdvisoryId(one.url) ?? `${one.source ?? one.url}`,
+          title: one.title,
+          severity: parseSeverity(one.severity),
+          package: one.name,
+          ecosystem: 'npm',
+          vulnerable: one.range,
+          fixed: listUpperBounds(one.range),
+          advice: parseV2Fix(fixAvailable),
+        }),
+  );
+
+function parseV2Fix(fix: V2Vulnerability['fixAvailable']): SuggestedFix {
   if (typeof fix === 'boolean') return { kind: fix ? 'update' : 'none' };
   return { kind: 'install', what: `${fix.name}@${fix.version}`, isBreaking: fix.isSemVerMajor };
 }
 
 type AuditReportV1 = z.infer<typeof AuditReportV1Schema>;
 
-function parseV1Advisory(one: AuditReportV1['advisories'][string], actions: AuditReportV1['actions']): Advisory {
-  const action = actions.find(({ resolves }) => resolves.some(({ id }) => `${id}` === `${one.id}`));
-  const path = one.findings[0]?.paths[0]?.split('>');
+function parseV1Report({ actions, advisories }: AuditReportV1, json: unknown): AuditReport {
+  const resolutions = groupBy(
+    actions.flatMap((action) => action.resolves.map((one) => ({ ...one, action }))),
+    ({ id }) => `${id}`,
+  );
+  const entries = Object.values(advisories);
+  const parsed = entries.map((one) => {
+    const own = resolutions.get(`${one.id}`) ?? [];
+    const scopes = own.length > 0 ? own.map(({ dev }) => dev) : one.findings.map(({ dev }) => dev);
+    return createAdvisory({
+      id: extractAdvisoryId(one.url) ?? `${one.id}`,
+      title: one.title,
+      severity: parseSeverity(one.severity),
+      package: one.module_name,
+      ecosystem: 'npm',
+      versions: one.findings.map(({ version }) => version),
+      vulnerable: one.vulnerable_versions,
+      fixed: listLowerBounds(one.patched_versions),
+      isDev: scopes.length === 0 || scopes.includes(undefined) ? null : scopes.every(Boolean),
+      chain:
+        one.findings[0]?.paths[0]
+          ?.split('>')
+          .map((part) => part.trim())
+          .filter((part) => part !== '.') ?? null,
+      advice: own[0] ? parseV1Fix(own[0].action) : null,
+    });
+  });
+  // pnpm starts each path with the project itself, and does not use npm's lock file.
+  const isPnpm = entries.some(({ findings }) => findings.some(({ paths }) => /^\. ?>/.test(paths[0] ?? '')));
+  // These totals count dependency paths, so they only show whether there is any vulnerability.
   return {
-    id: extractAdvisoryId(one.url) ?? `${one.id}`,
-    title: toOneLine(one.title, 160),
-    severity: parseSeverity(one.severity),
-    package: one.module_name,
-    ecosystem: 'npm',
-    versions: one.findings.map(({ version }) => version),
-    vulnerable: one.vulnerable_versions,
-    fixed: listLowerBounds(one.patched_versions),
-    isDev: action?.resolves.every(({ id, dev }) => `${id}` !== `${one.id}` || dev) ?? null,
-    // pnpm starts each path with the project itself.
-    chain: path?.filter((part) => part !== '.') ?? null,
-    advice: action ? parseV1Fix(action) : null,
+    kind: isPnpm ? 'scan' : 'audit',
+    advisories: parsed,
+    gaps: checkMetadata(json, parsed.length > 0 ? Infinity : 0),
   };
 }
 
-function parseV1Fix({ action, module, target, isMajor }: AuditReportV1['actions'][number]): SuggestedFix {
+/** The action `review` says only that the tool cannot apply a fix by itself. */
+function parseV1Fix({ action, module, target, isMajor }: AuditReportV1['actions'][number]): SuggestedFix | null {
   if (action === 'install' && target) return { kind: 'install', what: `${module}@${target}`, isBreaking: isMajor };
-  return { kind: action === 'update' ? 'update' : 'none' };
+  return action === 'update' ? { kind: 'update' } : null;
 }
-
-/**
- * Returns the lower bounds of a range of patched versions. For example, `>=2.6.9 <3.0.0 || >=3.1.0` gives `2.6.9` and
- * `3.1.0`. The range `<0.0.0` means that there is no fix, and gives an empty list.
- */
-const listLowerBounds = (range: string): string[] =>
-  range
-    .split('||')
-    .flatMap((part) => /(?:>=|\^|~|=)?\s*v?(\d+\.\d+\.\d+[\w.+-]*)/.exec(part.replace(/<\s*\S+/g, ''))?.[1] ?? []);

@@ -1,6 +1,13 @@
 import * as z from 'zod';
 import { toOneLine } from '../../domain/text/plain-text.js';
-import { type Advisory, extractAdvisoryId, parseSeverity, type Severity, severityFromScore } from './advisory.js';
+import {
+  type Advisory,
+  type AuditReport,
+  extractAdvisoryId,
+  parseSeverity,
+  type Severity,
+  severityFromScore,
+} from './advisory.js';
 
 const Event = z.object({
   introduced: z.string().optional(),
@@ -27,7 +34,7 @@ const OsvRecordSchema = z.object({
 type OsvRecord = z.infer<typeof OsvRecordSchema>;
 
 /** Output of `osv-scanner --format json`. */
-const Scan = z.object({
+const Scan = z.looseObject({
   results: z
     .array(
       z.object({
@@ -47,7 +54,7 @@ const Scan = z.object({
 
 const OsvRecordListSchema = z.union([
   z.object({ vulns: z.array(OsvRecordSchema) }).transform(({ vulns }) => vulns),
-  z.array(OsvRecordSchema).min(1),
+  z.array(OsvRecordSchema.extend({ affected: z.array(Affected) })).min(1),
   OsvRecordSchema.extend({ affected: z.array(Affected).min(1) }).transform((one) => [one]),
 ]);
 
@@ -55,12 +62,26 @@ const OsvRecordListSchema = z.union([
  * Returns the advisories in a scan, or in raw OSV records that must still be matched against a lock file. Returns
  * `null` if the JSON is neither.
  */
-export function readOsv(json: unknown): readonly Advisory[] | null {
-  const scan = Scan.safeParse(json);
-  if (scan.success) return (scan.data.results ?? []).flatMap(({ packages }) => packages.flatMap(parseScannedPackage));
-  const records = OsvRecordListSchema.safeParse(json);
-  return records.success ? records.data.flatMap(parseRecord) : null;
+export function readOsv(json: unknown): AuditReport | null {
+  const { data: scan } = Scan.safeParse(json);
+  if (scan && (scan.results?.length || Object.keys(scan).every((key) => SCAN_KEY.test(key)))) {
+    const packages = (scan.results ?? []).flatMap((result) => result.packages);
+    const unlisted = packages.filter(({ groups, vulnerabilities }) => groups?.length && vulnerabilities.length === 0);
+    const gaps = unlisted.map((one) => `it lists ${toOneLine(one.package.name, 80)} without an advisory`);
+    return { kind: 'scan', advisories: packages.flatMap(parseScannedPackage), gaps };
+  }
+  const { data: records } = OsvRecordListSchema.safeParse(json);
+  if (!records) return null;
+  const unmatchable = records.filter((record) => isActive(record) && parseRecord(record).length === 0);
+  return {
+    kind: 'records',
+    advisories: records.flatMap(parseRecord),
+    gaps: unmatchable.map(({ id }) => `${toOneLine(id, 80)} names no package`),
+  };
 }
+
+/** Other tools also write an empty `results` list, but with other keys beside it. */
+const SCAN_KEY = /^(?:results|experimental_\w+|image_metadata|license_summary)$/;
 
 type ScannedPackage = NonNullable<z.infer<typeof Scan>['results']>[number]['packages'][number];
 

@@ -1,20 +1,73 @@
 import * as z from 'zod';
-import { parseJsonOrUndefined } from '../../domain/text/json.js';
+import { toOneLine } from '../../domain/text/plain-text.js';
+import { groupBy } from '../../util/group-by.js';
+import { type AuditReport, createAdvisory, extractAdvisoryId, listUpperBounds, parseSeverity } from './advisory.js';
+import { readNpmAudit } from './npm-audit.js';
 
-/** A line of `yarn audit --json` output (yarn 1) that reports a vulnerability. */
-const Line = z.object({
-  type: z.literal('auditAdvisory'),
-  data: z.object({
-    resolution: z.object({ id: z.union([z.string(), z.number()]), dev: z.boolean().default(false) }),
-    advisory: z.looseObject({ id: z.union([z.string(), z.number()]) }),
+/** A line of `yarn audit --json` (Yarn 1). */
+const ClassicLine = z.discriminatedUnion('type', [
+  z.object({ type: z.literal('auditAdvisory'), data: z.object({ advisory: z.looseObject({}) }) }),
+  z.object({
+    type: z.literal('auditSummary'),
+    data: z.looseObject({ vulnerabilities: z.record(z.string(), z.number()) }),
+  }),
+  z.object({ type: z.literal('error'), data: z.string() }),
+  z.object({ type: z.literal(['info', 'warning', 'auditAction', 'activityStart', 'activityTick', 'activityEnd']) }),
+]);
+
+/** A line of `yarn npm audit --json` (Yarn 4). */
+const ModernLine = z.object({
+  value: z.string(),
+  children: z.object({
+    ID: z.union([z.string(), z.number()]),
+    Issue: z.string().default(''),
+    URL: z.string().optional(),
+    Severity: z.string(),
+    'Vulnerable Versions': z.string(),
+    'Tree Versions': z.array(z.string()),
   }),
 });
 
-/** Converts a yarn audit report to the npm 6 format. Returns `undefined` if the text is not a yarn report. */
-export function readYarnAudit(text: string): unknown {
-  const lines = text.split('\n').filter((line) => line.trim() !== '');
-  const parsedLines = lines.flatMap((line) => Line.safeParse(parseJsonOrUndefined(line)).data ?? []);
-  const isSummed = lines.some((line) => /^\{"type":"auditSummary"/.test(line));
-  if (parsedLines.length === 0 && !isSummed) return undefined;
-  return { advisories: Object.fromEntries(parsedLines.map(({ data: { advisory } }) => [advisory.id, advisory])) };
+/** Parses the JSON lines that Yarn 1 and 4 print. Returns `null` if the values are not such lines. */
+export function readYarnAudit(values: readonly unknown[]): AuditReport | null {
+  const classic = values.flatMap((value) => ClassicLine.safeParse(value).data ?? []);
+  const modern = values.flatMap((value) => ModernLine.safeParse(value).data ?? []);
+  if (classic.length + modern.length === 0) return null;
+  const { advisories, gaps } = classic.length > 0 ? readClassic(classic) : { advisories: [], gaps: [] };
+  return {
+    kind: 'scan',
+    advisories: [...advisories, ...modern.map(parseModernLine)],
+    gaps: [
+      ...gaps,
+      ...(classic.length + modern.length < values.length ? ['some lines are not in the format of `yarn audit`'] : []),
+    ],
+  };
 }
+
+/** Yarn 1 prints the parts of an npm 6 report as separate lines, and its totals last. */
+function readClassic(lines: readonly z.infer<typeof ClassicLine>[]): Omit<AuditReport, 'kind'> {
+  const listed = lines.flatMap((line) => (line.type === 'auditAdvisory' ? [line.data.advisory] : []));
+  const distinct = [...groupBy(listed, ({ id }) => id).values()].map(([first]) => first);
+  const summary = lines.findLast((line) => line.type === 'auditSummary');
+  const errors = lines.flatMap((line) => (line.type === 'error' ? `Yarn failed: ${toOneLine(line.data, 200)}` : []));
+  const report = readNpmAudit({ advisories: { ...distinct }, metadata: summary?.data });
+  return {
+    advisories: report?.advisories ?? [],
+    gaps: [
+      ...errors,
+      ...(report?.gaps ?? ['an advisory could not be read']),
+      ...(summary ? [] : ['the report ends before its summary']),
+    ],
+  };
+}
+
+const parseModernLine = ({ value, children }: z.infer<typeof ModernLine>) =>
+  createAdvisory({
+    id: extractAdvisoryId(children.URL) ?? `${children.ID}`,
+    title: children.Issue,
+    severity: parseSeverity(children.Severity),
+    package: value,
+    ecosystem: 'npm',
+    versions: children['Tree Versions'],
+    fixed: listUpperBounds(children['Vulnerable Versions']),
+  });

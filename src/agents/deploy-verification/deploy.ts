@@ -24,7 +24,7 @@ const Name = z.union([z.string(), z.number()]).transform((name) => toOneLine(`${
  * An objective's threshold. It is coerced from a string, because YAML values are parsed as text to keep `revision:
  * 1.20` from becoming a number.
  */
-const Bound = z.coerce.number().optional();
+const Bound = z.coerce.number({ error: 'must be a plain number, without a unit' }).optional();
 
 const Objectives = z.array(
   z
@@ -89,13 +89,22 @@ export const readObjectives = (written: unknown): readonly Objective[] | null =>
  * meant to describe one.
  */
 export function getDeployValidationError(written: unknown): string | null {
-  if (!z.object({ revision: z.unknown() }).safeParse(written).data?.revision) return null;
-  const [issue] = DeployFileSchema.safeParse(written).error?.issues ?? [];
-  return issue ? `\`${issue.path.join('.')}\` ${issue.message}` : null;
+  const { data: fields } = z.record(z.string(), z.unknown()).safeParse(written);
+  if (!fields?.revision && !fields?.objectives) return null;
+  const schema = fields.revision ? DeployFileSchema : z.object({ objectives: Objectives });
+  const [issue] = schema.safeParse(written).error?.issues ?? [];
+  if (issue) return `\`${issue.path.join('.')}\` ${issue.message}`;
+  // Pipelines may add fields of their own, but thresholds under a misspelled key must not be lost.
+  const stray = Object.keys(fields).find(
+    (key) => key !== 'objectives' && /"(?:series|below|above)":/.test(JSON.stringify(fields[key])),
+  );
+  return stray === undefined
+    ? null
+    : `\`${toOneLine(stray, 40)}\` is not a known key: list thresholds under \`objectives\``;
 }
 
 function tryParseYaml(text: string): unknown {
-  if (!/^(?:at|revision|objectives):/m.test(text)) return undefined;
+  if (!/^[ \t]*["']?(?:at|revision|objectives)["']? ?:/m.test(text)) return undefined;
   try {
     return parse(text, { schema: 'failsafe' });
   } catch {

@@ -1,102 +1,123 @@
-import type { AgentReport, Finding } from '../../domain/agents/agent-report.js';
+import { posix } from 'node:path';
+import { type Finding, truncateLines } from '../../domain/agents/agent-report.js';
 import type { Objective } from '../../domain/agents/objective.js';
 import { BAD_DEPLOY } from '../../domain/diagnosis/cause.js';
 import { parseJsonOrUndefined } from '../../domain/text/json.js';
+import { toOneLine } from '../../domain/text/plain-text.js';
+import { type Analysis, inconclusive } from '../conclude.js';
 import type { InputFile } from '../input-file.js';
 import { parsePrometheusSeries } from '../series/prometheus.js';
-import type { Series } from '../series/series.js';
-import { parseSeriesTable } from '../series/table.js';
+import { max, min, type ParsedSeries, type Series } from '../series/series.js';
+import { parseTable } from '../series/table.js';
+import { readTableSeries } from '../series/table-series.js';
+import { describeUnknownFormat } from '../unknown-format.js';
+import { byOutcome } from './comparison.js';
 import { type Deploy, getDeployValidationError, parseJsonOrYaml, readDeploy, readObjectives } from './deploy.js';
 import { evaluateSeries, type SeriesVerdict } from './evaluate-series.js';
 import { type ParsedMeasurement, parseMeasurement } from './measured.js';
 
 /** Decides whether to keep or roll back a deploy, based on metrics from before and after it. */
-export function examineDeploy(inputFiles: readonly InputFile[]): AgentReport {
-  const { deploy, objectives, series, measured, gaps } = readAll(inputFiles);
-  if (!deploy) return inconclusiveReport('no input file gives the time of the deploy', gaps);
-  const seriesVerdicts = [
-    ...series.map((one) => evaluateSeries(one, { ...deploy, objectives: [...deploy.objectives, ...objectives] })),
-    ...measured.flatMap((one) => evaluateMeasurement(one, deploy)),
-  ];
+export function examineDeploy(inputFiles: readonly InputFile[]): Analysis {
+  const read = inputFiles.map((file) => ({ name: file.name, ...parseInput(file) }));
+  const gaps = read.flatMap(({ name, gaps = [] }) => gaps.map((gap) => `${name}: ${gap}`));
+  const notes = read.flatMap(({ name, notes = [] }) => notes.map((note) => `${name}: ${note}`));
+  const deploys = read.flatMap((one) => one.deploy ?? []);
+  const deploy = deploys.find(({ hasFailed }) => hasFailed) ?? deploys[0];
+  if (!deploy) return inconclusive('no input file gives the time of the deploy', { gaps, notes });
+  if (deploys.some(({ revision }) => !revision.startsWith(deploy.revision) && !deploy.revision.startsWith(revision)))
+    return inconclusive('the input describes several deploys: pass one at a time', { gaps, notes });
+  const measured = read.flatMap((one) => one.measured ?? []);
+  const objectives = [...deploys, ...read].flatMap((one) => one.objectives ?? []);
+  const unmeasured = objectives.filter(({ series }) => !measured.some(({ objective }) => objective.series === series));
+  const fromFiles = evaluateFiles(read, unmeasured, deploy);
+  const seriesVerdicts = [...fromFiles.verdicts, ...measured.flatMap((one) => evaluateMeasurement(one, deploy))];
   const verdict = decideVerdict(deploy, seriesVerdicts);
   return {
     verdict,
-    gaps,
-    summary: `${verdict}: ${buildSummary(deploy, seriesVerdicts)}`,
-    needs: verdict === 'keep' ? 'nobody' : 'person',
-    findings: [...seriesVerdicts]
-      .sort((a, b) => VERDICT_ORDER.indexOf(a.says) - VERDICT_ORDER.indexOf(b.says))
-      .map(buildFinding),
+    status: verdict === 'keep' ? 'clear' : 'attention',
+    reason: buildSummary(deploy, seriesVerdicts),
+    checked: seriesVerdicts.length,
+    findings: [...seriesVerdicts].sort(byOutcome).map(buildFinding),
     plan: buildPlan(verdict, deploy),
+    gaps: [...fromFiles.gaps, ...gaps],
+    notes,
     ...(verdict === 'roll back' && {
       remedy: { step: 0, cause: { class: BAD_DEPLOY, target: shortRevision(deploy.revision) } },
     }),
   };
 }
 
+/** Evaluates the series from files. An objective applies to the series named like it, or else to such files. */
+function evaluateFiles(
+  files: readonly { readonly name: string; readonly series?: readonly Series[] }[],
+  objectives: readonly Objective[],
+  { at }: Deploy,
+): { readonly verdicts: readonly SeriesVerdict[]; readonly gaps: readonly string[] } {
+  const all = files.flatMap(({ name, series = [] }) =>
+    series.map((one) => ({ file: name, series: one, objectives: [] as Objective[] })),
+  );
+  const gaps: string[] = [];
+  for (const objective of objectives) {
+    const isNamedLike = (name: string) => simplifyName(name).includes(simplifyName(objective.series));
+    const byName = all.filter(({ series }) => isNamedLike(series.name));
+    const matches = byName.length > 0 ? byName : all.filter(({ file }) => isNamedLike(getFileStem(file)));
+    for (const match of matches) match.objectives.push(objective);
+    if (matches.length === 0) gaps.push(`there is no data for the objective \`${toOneLine(objective.series, 80)}\``);
+  }
+  const until = max(all.map(({ series }) => series.until));
+  return { verdicts: all.map((one) => evaluateSeries(one.series, { at, until, objectives: one.objectives })), gaps };
+}
+
+const simplifyName = (name: string): string => name.toLowerCase().replaceAll(/[\s_-]+/g, '_');
+
+const getFileStem = (name: string): string => posix.parse(name).name;
+
 /** Evaluates a measured objective. An objective that could not be measured counts as unknown, not healthy. */
 function evaluateMeasurement(
   { objective, series, gap, seenAt }: ParsedMeasurement,
-  deploy: Deploy,
+  { at }: Deploy,
 ): readonly SeriesVerdict[] {
-  const objectiveVerdicts: readonly SeriesVerdict[] =
-    gap === undefined
-      ? series.map((one) => evaluateSeries(one, { ...deploy, objectives: [objective] }))
-      : [{ series: objective.series, says: 'unknown', because: gap }];
-  return objectiveVerdicts.map((one) => ({ ...one, ...(seenAt && { seenAt }) }));
+  // The query covers equal periods before and after the deploy.
+  const until = 2 * at - min(series.map(({ points }) => points[0]?.at ?? at));
+  const verdicts: readonly SeriesVerdict[] = [
+    ...series.map((one) => evaluateSeries(one, { at, until, objectives: [objective] })),
+    ...(gap === undefined ? [] : [{ series: objective.series, says: 'unknown', because: gap } as const]),
+  ];
+  return verdicts.map((one) => ({ ...one, ...(seenAt && { seenAt }) }));
 }
 
-const VERDICT_ORDER: readonly SeriesVerdict['says'][] = ['worse', 'unknown', 'well'];
-
-interface ParsedInputs {
-  readonly deploy: Deploy | null;
-  readonly objectives: readonly Objective[];
-  readonly series: readonly Series[];
-  readonly measured: readonly ParsedMeasurement[];
-  readonly gaps: readonly string[];
+interface ParsedInput extends Partial<ParsedSeries> {
+  readonly deploy?: Deploy;
+  readonly objectives?: readonly Objective[];
+  readonly measured?: ParsedMeasurement;
 }
 
-function readAll(inputFiles: readonly InputFile[]): ParsedInputs {
-  const read = inputFiles.map(parseInput);
-  return {
-    deploy: read.find(({ deploy }) => deploy)?.deploy ?? null,
-    objectives: read.flatMap(({ objectives }) => objectives),
-    series: read.flatMap(({ series }) => series),
-    measured: read.flatMap(({ measured }) => measured),
-    gaps: read.flatMap(({ gaps }) => gaps),
-  };
-}
-
-function parseInput(one: InputFile): ParsedInputs {
-  const nothing: ParsedInputs = { deploy: null, objectives: [], series: [], measured: [], gaps: [] };
-  const json = parseJsonOrUndefined(one.text);
-  const written = parseJsonOrYaml(one, json);
-  const deploy = readDeploy(written);
-  if (deploy) return { ...nothing, deploy };
+function parseInput(file: InputFile): ParsedInput {
+  const json = parseJsonOrUndefined(file.text);
+  const written = parseJsonOrYaml(file, json);
   const wrong = getDeployValidationError(written);
-  if (wrong) return { ...nothing, gaps: [`${one.name}: ${wrong}`] };
+  const gaps = wrong ? [wrong] : [];
+  const deploy = readDeploy(written);
+  if (deploy) return { deploy, gaps };
+  if (wrong) return { gaps };
   const objectives = readObjectives(written);
-  if (objectives) return { ...nothing, objectives };
+  if (objectives) return { objectives };
   const measured = parseMeasurement(json);
-  if (measured) return { ...nothing, measured: [measured] };
-  const series = parsePrometheusSeries(json);
-  if (series) return { ...nothing, series };
-  const table = parseSeriesTable(one.text);
-  if (table && 'series' in table) return { ...nothing, series: table.series };
-  const why =
-    table?.gap ??
-    'not a deploy description, a list of objectives, a Prometheus range query result or a table with timestamps';
-  return { ...nothing, gaps: [`${one.name}: ${why}`] };
+  if (measured) return { measured };
+  const fallback = getFileStem(file.name);
+  const table = json === undefined ? parseTable(file.text) : null;
+  const read = table ? readTableSeries(table, fallback) : parsePrometheusSeries(json, { fallback });
+  return (
+    read ?? {
+      gaps: [
+        describeUnknownFormat(
+          file.text,
+          'a deploy description, a list of objectives, a Prometheus range query result or a table with timestamps',
+        ),
+      ],
+    }
+  );
 }
-
-const inconclusiveReport = (why: string, gaps: readonly string[]): AgentReport => ({
-  verdict: 'cannot tell',
-  needs: 'person',
-  summary: `cannot tell: ${why}`,
-  findings: [],
-  plan: [],
-  gaps,
-});
 
 function decideVerdict(
   { hasFailed }: Deploy,
@@ -106,15 +127,18 @@ function decideVerdict(
   return seriesVerdicts.length > 0 && seriesVerdicts.every(({ says }) => says === 'well') ? 'keep' : 'cannot tell';
 }
 
+const MAX_NAMES = 6;
+
 function buildSummary({ revision, hasFailed }: Deploy, seriesVerdicts: readonly SeriesVerdict[]): string {
   if (hasFailed) return `the deploy of ${revision} itself failed`;
   if (seriesVerdicts.length === 0) return `there are no metrics from around the deploy of ${revision}`;
   const names = (outcome: SeriesVerdict['says']) =>
     seriesVerdicts.filter((one) => one.says === outcome).map(({ series }) => series);
   const [worse, unknown] = [names('worse'), names('unknown')];
-  if (worse.length > 0) return `${worse.join(', ')} ${worse.length === 1 ? 'is' : 'are'} worse since ${revision}`;
+  if (worse.length > 0)
+    return `${truncateLines(worse, MAX_NAMES).join(', ')} ${worse.length === 1 ? 'is' : 'are'} worse since ${revision}`;
   if (unknown.length > 0)
-    return `${unknown.join(', ')} ${unknown.length === 1 ? 'does' : 'do'} not show whether ${revision} caused a regression`;
+    return `${truncateLines(unknown, MAX_NAMES).join(', ')} ${unknown.length === 1 ? 'does' : 'do'} not show whether ${revision} caused a regression`;
   return `${revision} caused no regression in ${seriesVerdicts.length === 1 ? seriesVerdicts[0]?.series : `any of ${seriesVerdicts.length} series`}`;
 }
 

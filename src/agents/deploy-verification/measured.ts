@@ -8,7 +8,7 @@ import type { Series } from '../series/series.js';
 /** Parsed measurements for one objective. */
 export interface ParsedMeasurement extends Pick<ObjectiveMeasurement, 'objective' | 'seenAt'> {
   readonly series: readonly Series[];
-  /** The reason that there are no series. Omitted if there is data. */
+  /** The reason why data is missing. Omitted if the data is complete. */
   readonly gap?: string;
 }
 
@@ -49,9 +49,10 @@ export function parseMeasurement(json: unknown): ParsedMeasurement | null {
   const { objective, answer = '', failure, seenAt } = data.measured;
   const commonFields = { objective, ...(seenAt && { seenAt }) };
   if (failure !== undefined) return { ...commonFields, series: [], gap: failure };
-  const series = parsePrometheusSeries(parseJsonOrUndefined(answer), objective.series) ?? [];
+  const { series = [], gaps = [] } =
+    parsePrometheusSeries(parseJsonOrUndefined(answer), { name: objective.series }) ?? {};
   if (series.length === 0) return { ...commonFields, series, gap: 'Prometheus has no data for this objective' };
-  if (series.length <= MAX_SERIES) return { ...commonFields, series };
+  if (series.length <= MAX_SERIES) return { ...commonFields, series, gap: gaps[0] };
   return {
     ...commonFields,
     series: [],

@@ -1,48 +1,95 @@
 /** The order of day and month in dates whose format is ambiguous. */
 export type DayOrder = 'day-first' | 'month-first';
 
-const YEAR_FIRST = /^(\d{4})[-/.](\d{1,2})(?:[-/.](\d{1,2}))?(?:[T ].*)?$/;
-const YEAR_LAST = /^(\d{1,2})([-/.])(\d{1,2})\2(\d{4})(?:[, ].*)?$/;
-const EPOCH = /^\d{10}(?:\d{3})?$/;
-const WITH_MONTH_NAME = /^(?=.*[a-z]{3})[a-z0-9 ,.-]+$/i;
+/** A date and time as written. */
+export interface WrittenTime {
+  /** The date and time in epoch milliseconds, as if they were in UTC. */
+  readonly local: number;
+  /** The time zone's offset from UTC, or `null` if no zone was written. */
+  readonly offsetMs: number | null;
+}
 
-/** Checks whether a cell looks like a date. */
+const DAY_MS = 86_400_000;
+const TIME_OF_DAY =
+  /(?:T|,? +(?:at )?)(\d{1,2}):(\d\d)(?::(\d\d(?:[.,]\d+)?))?\s?([ap]m)?\s?(Z|UTC|GMT)?(?:([+-])(\d\d):?(\d\d)?)?(?: UTC)?$/i;
+const YEAR_FIRST = /^(\d{4})([-/.])(\d{1,2})(?:\2(\d{1,2}))?$/;
+const YEAR_LAST = /^(\d{1,2})([-/.]) ?(\d{1,2})\2 ?(\d{4}|\d\d)$/;
+const WITH_MONTH_NAME =
+  /^(?:\p{L}{2,10}\.?, )?(?:(\d{1,2})(?:st|nd|rd|th|\.)?[ -])?(\p{L}{3,9})\.?[ -](?:(\d{1,2})(?:st|nd|rd|th)?,? )?(\d{4}|\d\d)$/u;
+/** English and German month names. */
+const MONTHS = ['jan', 'feb', 'm[aä]r|mrz', 'apr', 'ma[yi]', 'jun', 'jul', 'aug', 'sep', 'o[ck]t', 'nov', 'de[cz]'].map(
+  (name) => new RegExp(`^(?:${name})`, 'i'),
+);
+const EPOCH = /^1\d{9}(?:\d{3}|\.\d+)?$/;
+const COMPACT = /^(20\d\d)(\d\d)(\d\d)$/;
+/** Excel counts days from the end of 1899. This matches the years 2009 to 2064. */
+const EXCEL_SERIAL = /^[45]\d{4}(?:[.,]\d+)?$/;
+const EXCEL_EPOCH_DAYS = 25_569;
+const MAX_DATE_CHARS = 48;
+
+/** Checks whether a cell is a date in either order of day and month. */
 export const isDate = (cell: string): boolean =>
-  [YEAR_FIRST, YEAR_LAST, EPOCH].some((form) => form.test(cell)) || (WITH_MONTH_NAME.test(cell) && hasYear(cell));
+  (parseDate(cell, 'day-first') ?? parseDate(cell, 'month-first')) !== null;
 
-const hasYear = (cell: string): boolean => /\b\d{4}\b/.test(cell) && !Number.isNaN(Date.parse(`${cell} UTC`));
+/** Checks whether a date is written as a plain number, so that only its column's name can show that it is a date. */
+export const isNumericDate = (cell: string): boolean => /^\d+(?:[.,]\d+)?$/.test(cell);
 
 /** Infers the order of day and month from all cells. Returns `null` if it is ambiguous. */
 export function inferDayOrder(cells: readonly string[]): DayOrder | null {
-  const written = cells.flatMap((cell) => YEAR_LAST.exec(cell) ?? []);
-  if (written.length === 0 || written.includes('.')) return 'day-first';
-  const pairs = cells.flatMap((cell) => {
-    const [, first, , second] = YEAR_LAST.exec(cell) ?? [];
-    return first && second ? [[Number(first), Number(second)] as const] : [];
-  });
-  if (pairs.some(([first]) => first > 12)) return 'day-first';
-  if (pairs.some(([, second]) => second > 12)) return 'month-first';
-  return null;
+  const dates = cells.map((cell) => YEAR_LAST.exec(cell.replace(TIME_OF_DAY, ''))).filter((match) => match !== null);
+  const countDistinct = (group: number) => new Set(dates.map((date) => date[group])).size;
+  // In `26-09-01`, `26-09-02` and so on, the last number is not the year.
+  if (dates[0]?.[4]?.length === 2 && countDistinct(4) > 2 && countDistinct(4) > countDistinct(1)) return null;
+  if (dates.some(([, first]) => Number(first) > 12)) return 'day-first';
+  if (dates.some(([, , , second]) => Number(second) > 12)) return 'month-first';
+  return dates.every(([, first, separator, second]) => separator === '.' || Number(first) === Number(second))
+    ? 'day-first'
+    : null;
 }
 
 /** Checks whether swapping day and month would give a different date. */
-export function isAmbiguousDate(cell: string): boolean {
-  const [, first, , second] = YEAR_LAST.exec(cell) ?? [];
-  return Number(first) !== Number(second);
+export const isAmbiguousDate = (cell: string): boolean =>
+  parseDate(cell, 'day-first')?.local !== parseDate(cell, 'month-first')?.local;
+
+/** Parses a date with an optional time of day. Returns `null` if the cell is anything else. */
+export function parseDate(cell: string, order: DayOrder): WrittenTime | null {
+  if (cell.length > MAX_DATE_CHARS) return null;
+  if (EPOCH.test(cell)) return { local: Number(cell) * (/^\d{13}$/.test(cell) ? 1 : 1000), offsetMs: 0 };
+  if (EXCEL_SERIAL.test(cell))
+    return { local: Math.round((Number(cell.replace(',', '.')) - EXCEL_EPOCH_DAYS) * 86_400) * 1000, offsetMs: null };
+  const [time = '', hours = 0, minutes = 0, seconds = '0', half, utc, sign, zoneHours, zoneMinutes = 0] =
+    TIME_OF_DAY.exec(cell) ?? [];
+  const midnight = parseDay(cell.slice(0, cell.length - time.length), order);
+  if (midnight === null) return null;
+  const hour = half ? (Number(hours) % 12) + (/p/i.test(half) ? 12 : 0) : Number(hours);
+  const offsetMinutes = sign ? Number(`${sign}1`) * (Number(zoneHours) * 60 + Number(zoneMinutes)) : 0;
+  return {
+    local: midnight + (hour * 3600 + Number(minutes) * 60 + Number(seconds.replace(',', '.'))) * 1000,
+    offsetMs: sign || utc ? offsetMinutes * 60_000 : null,
+  };
 }
 
-/** Parses a date to epoch ms. Assumes UTC if there is no time zone. */
-export function parseDate(cell: string, order: DayOrder): number {
-  if (EPOCH.test(cell)) return Number(cell) * (cell.length === 10 ? 1000 : 1);
-  const [, first, , second, year] = YEAR_LAST.exec(cell) ?? [];
-  if (first && second && year) {
-    const [day, month] = order === 'day-first' ? [first, second] : [second, first];
-    return Date.UTC(Number(year), Number(month) - 1, Number(day)) + parseTimeOfDay(cell);
-  }
-  const [, ofYear, ofMonth, ofDay = '1'] = YEAR_FIRST.exec(cell) ?? [];
-  const hasZone = /(?:Z|UTC|\d:?\d\d[+-]\d\d:?\d\d)$/.test(cell);
-  if (ofYear && !hasZone) return Date.UTC(Number(ofYear), Number(ofMonth) - 1, Number(ofDay)) + parseTimeOfDay(cell);
-  return Date.parse(hasZone ? cell : `${cell} UTC`);
+function parseDay(text: string, order: DayOrder): number | null {
+  const [year = 0, month = 0, day = 0] = splitDay(text, order).map(Number);
+  const fullYear = year < 100 ? 2000 + year : year;
+  const at = Date.UTC(fullYear, month - 1, day);
+  const isReal = month >= 1 && month <= 12 && day >= 1 && at + DAY_MS <= Date.UTC(fullYear, month, 1);
+  return isReal && fullYear >= 1970 && fullYear < 2200 ? at : null;
+}
+
+/** Returns the year, month and day, or an empty list. A month without a day stands for its first day. */
+function splitDay(text: string, order: DayOrder): readonly (string | number | undefined)[] {
+  const iso = YEAR_FIRST.exec(text);
+  // `2026.5` is a number.
+  if (iso) return iso[4] === undefined && iso[2] === '.' ? [] : [iso[1], iso[3], iso[4] ?? 1];
+  const [, first, , second, year] = YEAR_LAST.exec(text) ?? [];
+  if (year) return order === 'day-first' ? [year, second, first] : [year, first, second];
+  const [, dayBefore, name, dayAfter, namedYear = ''] = WITH_MONTH_NAME.exec(text) ?? [];
+  const day = dayBefore ?? dayAfter;
+  // `Sep 26` may be a day or a month.
+  if (name && (day || namedYear.length === 4))
+    return [namedYear, MONTHS.findIndex((month) => month.test(name)) + 1, day ?? 1];
+  return COMPACT.exec(text)?.slice(1) ?? [];
 }
 
 /**
@@ -51,13 +98,6 @@ export function parseDate(cell: string, order: DayOrder): number {
  */
 export function parseTimestamp(text: string): number {
   const moment = text.trim();
-  const hasZone = /(?:Z|UTC|GMT|[+-]\d\d:?\d\d)$/i.test(moment);
+  const hasZone = /(?:Z|UTC|GMT|:\d\d(?:\.\d+)? ?[+-]\d\d:?\d\d)$/i.test(moment);
   return Date.parse(hasZone ? moment : `${moment.replace(' ', 'T')}Z`);
-}
-
-/** Returns the cell's time of day, in ms since midnight. */
-function parseTimeOfDay(cell: string): number {
-  const [, hours = 0, minutes = 0, seconds = 0] = /(\d{1,2}):(\d\d)(?::(\d\d))?/.exec(cell) ?? [];
-  const hour = (Number(hours) % 12) + (/pm$/i.test(cell) ? 12 : 0);
-  return ((/[ap]m$/i.test(cell) ? hour : Number(hours)) * 3600 + Number(minutes) * 60 + Number(seconds)) * 1000;
 }

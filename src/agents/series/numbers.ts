@@ -1,27 +1,45 @@
+import type { Unit } from './series.js';
+
 /** The decimal separator. */
 export type DecimalSeparator = '.' | ',';
 
-/**
- * A number in spreadsheet format, which may have a currency, spaces or separators for thousands, and parentheses for
- * negative values.
- */
-const NUMBER = /^\(?[-+]?\d[\d.,]*(?:e[-+]?\d+)?\)?$/i;
-
-/** Strips the currency and whitespace from a cell. Returns `null` if the cell is not a number. */
-export function extractDigits(cell: string): string | null {
-  const bare = cell
-    .replaceAll(/[\s\u00a0\u202f']/g, '')
-    .replace(/^([-+(]*)(?:[$€£¥]|[A-Z]{3}\$?)/, '$1')
-    .replace(/(?:[$€£¥]|[A-Z]{3})(\)?)$/, '$1');
-  return NUMBER.test(bare) ? bare : null;
+/** A number as a spreadsheet or dashboard shows it. */
+export interface WrittenNumber {
+  /** The digits, with their separators and exponent. */
+  readonly digits: string;
+  readonly isNegative: boolean;
+  /** The currency or unit, such as `€` or `ms`. Empty if there is none. */
+  readonly symbol: string;
 }
 
+const CURRENCY = '[A-Z]{0,3}\\p{Sc}|[A-Z]{3}';
+const NUMBER = new RegExp(
+  `^(?<before>[-+(]*)(?<currency>${CURRENCY})?(?<between>[-(]?)(?<digits>(?:\\d+(?:[.,]\\d{2,3})*(?:[.,]\\d+)?|[.,]\\d+)(?:[eE][-+]?\\d+)?)(?<unit>[\\p{L}\\p{Sc}%°/][\\p{L}\\p{Sc}/.]{0,11})?(?<after>[-)]?)$`,
+  'u',
+);
+const PLAIN_NUMBER = /^\d+(?:\.\d+)?$/;
+const MAX_NUMBER_CHARS = 64;
+
+/** Splits a cell into its digits, sign and unit. Returns `null` if the cell is not a number. */
+export function splitNumber(cell: string): WrittenNumber | null {
+  if (PLAIN_NUMBER.test(cell)) return { digits: cell, isNegative: false, symbol: '' };
+  if (cell.length > MAX_NUMBER_CHARS) return null;
+  const groups = NUMBER.exec(cell.replaceAll(/[\s'’]/g, '').replace(/[−–]/, '-'))?.groups;
+  if (!groups?.digits) return null;
+  const { before, currency, between, digits, unit, after } = groups;
+  return { digits, isNegative: /[-(]/.test(`${before}${between}${after}`), symbol: currency ?? unit ?? '' };
+}
+
+export const isCurrency = (symbol: string): boolean =>
+  /^(?:[A-Z]{0,3}\p{Sc}|[A-Z]{3}|kr\.?|zł|Kč|Fr\.?)$/u.test(symbol);
+
 /** Infers the decimal separator from all the numbers. Returns `null` if it is ambiguous. */
-export function inferDecimalSeparator(numbers: readonly string[]): DecimalSeparator | null {
+export function inferDecimalSeparator(numbers: readonly string[], delimiter: string): DecimalSeparator | null {
   const votes = new Set(numbers.flatMap(guessSeparator));
-  if (votes.size === 1) return [...votes][0] ?? null;
-  const isOpen = votes.size > 1 || numbers.some((number) => /[.,]/.test(number));
-  return isOpen ? null : '.';
+  if (votes.size > 0) return votes.size === 1 ? ([...votes][0] ?? null) : null;
+  // Programs that write a decimal comma do not also separate cells with commas.
+  const open = delimiter === ',' ? /,/ : /[.,]/;
+  return numbers.some((number) => open.test(number)) ? null : '.';
 }
 
 function guessSeparator(number: string): DecimalSeparator[] {
@@ -33,11 +51,40 @@ function guessSeparator(number: string): DecimalSeparator[] {
   if (separators.includes(other)) return [last];
   if (separators.length > 1) return [other];
   // `1.234` is ambiguous, but `0.234` and `12.5` are not.
-  return /^[-+(]*[1-9]\d{0,2}[.,]\d{3}\)?$/.test(number) ? [] : [last];
+  return /^[1-9]\d{0,2}[.,]\d{3}$/.test(number) ? [] : [last];
 }
 
-export function parseLocalizedNumber(digits: string, decimal: DecimalSeparator): number {
-  const plain = digits.replaceAll(decimal === '.' ? ',' : '.', '').replace(',', '.');
-  const value = Number(plain.replaceAll(/[()+]/g, ''));
-  return digits.startsWith('(') ? -value : value;
+export function parseLocalizedNumber({ digits, isNegative }: WrittenNumber, decimal: DecimalSeparator): number {
+  const value = Number(digits.replaceAll(decimal === '.' ? ',' : '.', '').replace(',', '.'));
+  return isNegative ? -value : value;
+}
+
+/** The units between which dashboards switch within one column, by dimension. */
+const SCALES: Readonly<Record<string, Readonly<Record<string, number>>>> = {
+  time: {
+    ns: 1e-9,
+    µs: 1e-6,
+    μs: 1e-6,
+    us: 1e-6,
+    ms: 1e-3,
+    s: 1,
+    sec: 1,
+    min: 60,
+    mins: 60,
+    h: 3600,
+    hour: 3600,
+    hours: 3600,
+  },
+  bytes: { B: 1, kB: 1e3, KB: 1e3, MB: 1e6, GB: 1e9, TB: 1e12, KiB: 2 ** 10, MiB: 2 ** 20, GiB: 2 ** 30, TiB: 2 ** 40 },
+  percent: { '%': 0.01 },
+  count: { '': 1, k: 1e3, K: 1e3, M: 1e6, Mil: 1e6, Bil: 1e9 },
+};
+
+/** Looks up a unit. Units convert into each other only within a dimension, and an unknown unit is its own dimension. */
+export function describeUnit(symbol: string): Unit & { readonly dimension: string } {
+  const [, amount = symbol, rate = ''] = /^(.+)(\/s)$/.exec(symbol) ?? [];
+  for (const [dimension, scales] of Object.entries(SCALES))
+    if (Object.hasOwn(scales, amount)) return { symbol, scale: scales[amount] ?? 1, dimension: `${dimension}${rate}` };
+  const [, prefix, base] = /^([KM])([a-z]+(?:\/s)?)$/.exec(symbol) ?? [];
+  return { symbol, scale: prefix ? (SCALES.count?.[prefix] ?? 1) : 1, dimension: base ?? symbol };
 }

@@ -1,145 +1,141 @@
 import Papa from 'papaparse';
 import { toOneLine } from '../../domain/text/plain-text.js';
-import { type DayOrder, inferDayOrder, isAmbiguousDate, isDate, parseDate } from './dates.js';
-import { type DecimalSeparator, extractDigits, inferDecimalSeparator, parseLocalizedNumber } from './numbers.js';
-import type { Point, Series } from './series.js';
+import { isDate, isNumericDate } from './dates.js';
+import { splitNumber } from './numbers.js';
+import { max } from './series.js';
 
-/** The series in a table, or a message that explains why the table cannot be read. */
-export type ParseTableResult = { readonly series: readonly Series[] } | { readonly gap: string };
-
-/** Header patterns that select the right column when there are several candidates. */
-const AMOUNT_HEADER = /cost|amount|charge|spend|spent|price|kosten|betrag|value/i;
-const NAME_HEADER = /service|product|project|category|resource|team|account|name|sku/i;
-
-/**
- * Parses a table that has a date column, with any delimiter and any leading rows. Each numeric column becomes a series.
- * If dates repeat, the rows are instead grouped by a name column, such as the service, with one series per name.
- *
- * @returns `null` if the text is not such a table.
- */
-export function parseSeriesTable(text: string): ParseTableResult | null {
-  const { data } = Papa.parse<string[]>(text, { skipEmptyLines: 'greedy' });
-  const rows = data.map((row) => row.map(normalizeCell));
-  const dates = findDateColumn(rows);
-  if (dates === null) return null;
-  const body = rows.filter((row) => isDate(row[dates] ?? ''));
-  const days = body.map((row) => row[dates] ?? '');
-  const columns = splitColumns(rows, body).filter(({ at }) => at !== dates);
-  const names = new Set(days).size < days.length ? findNameColumn(columns) : null;
-  const amounts = names ? pickAmountColumn(columns) : listAmountColumns(columns);
-  const order = inferDayOrder(days);
-  const decimal = inferDecimalSeparator(
-    amounts.flatMap(({ cells }) => cells.flatMap((cell) => extractDigits(cell) ?? [])),
-  );
-  const gap = describeAmbiguity({ days, order, amounts, decimal });
-  if (order === null || decimal === null || gap !== null) return { gap: gap ?? 'the table cannot be parsed' };
-  const times = days.map((day) => parseDate(day, order));
-  const numbers = ({ cells }: Column) => cells.map((cell) => parseLocalizedNumber(extractDigits(cell) ?? '0', decimal));
-  if (names) return { series: amounts.flatMap((amount) => groupSeriesByName(names.cells, times, numbers(amount))) };
-  return { series: amounts.map((amount) => buildSeries(amount.head, times, numbers(amount))) };
+/** A CSV or TSV file that has at least one column of dates. */
+export interface Table {
+  readonly columns: readonly Column[];
+  /** The rows below the header. */
+  readonly rows: readonly Row[];
+  readonly delimiter: string;
+  /** Signs that the file is truncated or damaged. */
+  readonly gaps: readonly string[];
 }
 
-/** Trims a cell and replaces common placeholders for a missing value with an empty string. */
-const normalizeCell = (cell: string): string => (/^(?:-|n\/?a|nan|null|none)$/i.test(cell.trim()) ? '' : cell.trim());
+export type Row = readonly string[];
 
-/** Returns a message that tells the user what to reformat, or `null` if the table is unambiguous. */
-function describeAmbiguity({
-  days,
-  order,
-  amounts,
-  decimal,
-}: {
-  readonly days: readonly string[];
-  readonly order: DayOrder | null;
-  readonly amounts: readonly Column[];
-  readonly decimal: DecimalSeparator | null;
-}): string | null {
-  if (order === null)
-    return `${days.find(isAmbiguousDate)} is ambiguous (day or month first): write dates as 2026-12-24`;
-  if (amounts.length === 0)
-    return 'cannot find the amount column: no column is numeric, or several are and none is named `cost`';
-  for (const { head, cells } of amounts) {
-    const strange = cells.find((cell) => cell !== '' && extractDigits(cell) === null);
-    if (strange !== undefined) return `\`${toOneLine(strange, 40)}\` in the ${head} column is not a number`;
-  }
-  const open = amounts.flatMap(({ cells }) => cells).find((cell) => /[.,]/.test(cell));
-  return decimal === null ? `${open} is ambiguous: write the number without a thousands separator` : null;
-}
-
-/** Finds the column in which more than half of the rows contain a date. */
-function findDateColumn(rows: readonly (readonly string[])[]): number | null {
-  const width = Math.max(0, ...rows.map(({ length }) => length));
-  const counts = Array.from({ length: width }, (_, at) => rows.filter((row) => isDate(row[at] ?? '')).length);
-  const maxCount = Math.max(0, ...counts);
-  return width > 1 && maxCount > 1 && maxCount > rows.length / 2 ? counts.indexOf(maxCount) : null;
-}
-
-interface Column {
-  readonly at: number;
+export interface Column {
+  readonly index: number;
   readonly head: string;
-  readonly cells: readonly string[];
+  /** What most of the column's cells contain. */
+  readonly type: 'date' | 'number' | 'text' | 'empty';
+}
+
+const DELIMITERS = ['\t', ';', ',', '|'];
+/** Number of leading rows in which the header is expected. */
+const HEAD_ROWS = 60;
+const HEAD_CHARS = 256 * 1024;
+/** Number of non-empty cells that decide a column's type. */
+const TYPE_SAMPLE_SIZE = 200;
+const DATE_HEAD = /date|day|time|month|period|datum|zeit|monat|^(?:tag|ts)$/i;
+const MISSING_VALUE = /^(?:[-–—]|#?n\/?a|nan|null|none|undefined|no data)$/i;
+
+/** Parses a table with any delimiter and any rows above its header. Returns `null` if the text is not such a table. */
+export function parseTable(text: string): Table | null {
+  const delimiter = detectDelimiter(text.slice(0, HEAD_CHARS));
+  if (delimiter === null) return null;
+  const { rows: written, errors } = splitRows(text, delimiter);
+  const all = transposeIfDatesRunAcross(written);
+  const headIndex = findHeader(all);
+  const heads = all[headIndex] ?? [];
+  const rows = all.slice(headIndex + 1);
+  const width = heads.length || max(rows.slice(0, HEAD_ROWS).map(({ length }) => length));
+  const columns = Array.from({ length: width }, (_, index) => {
+    const head = toOneLine(heads[index] || `column ${index + 1}`, 160);
+    return { index, head, type: detectType(rows, index, heads[index] ?? 'time') };
+  });
+  if (!columns.some(({ type }) => type === 'date')) return null;
+  const overfull = rows.find((row) => row.slice(width).some((cell) => cell !== ''));
+  const gaps = [
+    ...(errors.length > 0 ? ['a quoted cell is not closed properly, so the file is truncated or damaged'] : []),
+    ...(overfull ? [`the row ${quoteRow(overfull)} has more cells than the header`] : []),
+    ...(!/[\n"]\s*$/.test(text.slice(-80)) && isLastRowCut(rows) ? ['the file is truncated within its last row'] : []),
+  ];
+  return { columns, rows, delimiter, gaps };
+}
+
+/** Returns a row's cell in a column. A missing value, such as `n/a`, is returned as an empty string. */
+export function getCell(row: Row, { index }: Pick<Column, 'index'>): string {
+  const cell = row[index] ?? '';
+  return MISSING_VALUE.test(cell) ? '' : cell;
+}
+
+export const quoteRow = (row: Row): string => `\`${toOneLine(row.join(', '), 60)}\``;
+
+function splitRows(text: string, delimiter: string, preview = 0) {
+  // Excel reads a first line such as `sep=;` as the delimiter.
+  const body = text.replace(/^"?sep=.*\n/, '');
+  const { data, errors } = Papa.parse<string[]>(body, {
+    delimiter,
+    preview,
+    skipEmptyLines: 'greedy',
+    transform: (cell) => cell.trim(),
+  });
+  return { rows: data, errors };
+}
+
+/** Chooses the delimiter that separates a date from other cells in the most rows. */
+function detectDelimiter(start: string): string | null {
+  const scores = DELIMITERS.map((delimiter) => {
+    const dated = splitRows(start, delimiter, HEAD_ROWS).rows.filter((row) => row.length > 1 && row.some(isDate));
+    return dated.length + (dated.some((row) => row.some(isNumber) || row.filter(isDate).length > 2) ? 0.5 : 0);
+  });
+  return max(scores) >= 1.5 ? (DELIMITERS[scores.indexOf(max(scores))] ?? null) : null;
+}
+
+const isNumber = (cell: string): boolean => splitNumber(cell) !== null;
+const isWrittenDate = (cell: string): boolean => !isNumericDate(cell) && isDate(cell);
+
+/** Turns a table with one column per date, such as a pivot table, into one with one row per date. */
+function transposeIfDatesRunAcross(rows: readonly Row[]): readonly Row[] {
+  const start = rows
+    .slice(0, HEAD_ROWS)
+    .findIndex((row) => row.filter(isWrittenDate).length > Math.max(2, row.length / 2));
+  const [dates, next] = [rows[start], rows[start + 1]];
+  if (!dates || !next || next.some(isWrittenDate) || rows[start - 1]?.length === dates.length) return rows;
+  const below = rows.slice(start);
+  return dates.map((_, index) => below.map((row) => row[index] ?? ''));
 }
 
 /**
- * Splits the table's data rows into columns. Of the rows above the data, the one with the most distinct cells is the
- * header, which rules out title and unit rows.
+ * Finds the header among the rows above the first data row. It has the most distinct cells, which rules out titles and
+ * units. Returns -1 if the table has no header.
  */
-function splitColumns(rows: readonly (readonly string[])[], body: readonly (readonly string[])[]): Column[] {
-  const above = rows.slice(0, rows.indexOf(body[0] ?? []));
-  const wordy = above.filter((row) => row.slice(1).every((cell) => extractDigits(cell) === null));
-  const heads = wordy.sort((a, b) => new Set(b).size - new Set(a).size)[0] ?? [];
-  const width = Math.max(...body.map(({ length }) => length));
-  return Array.from({ length: width }, (_, at) => ({
-    at,
-    head: toOneLine(heads[at] || `column ${at + 1}`, 80),
-    cells: body.map((row) => row[at] ?? ''),
-  }));
-}
-
-/** Returns the columns in which most non-empty cells are numbers. */
-const filterNumericColumns = (columns: readonly Column[]): readonly Column[] =>
-  columns.filter(({ cells }) => {
-    const filled = cells.filter((cell) => cell !== '');
-    return filled.filter((cell) => extractDigits(cell) !== null).length > filled.length / 2;
+function findHeader(rows: readonly Row[]): number {
+  const isData = (row: Row) =>
+    row.some((cell, at) => isDate(cell) && row.some((other, index) => index !== at && isNumber(other)));
+  const top = rows.slice(0, HEAD_ROWS);
+  const above = top.slice(0, top.findIndex(isData));
+  const scores = above.map((row) => {
+    const cells = row.filter((cell) => cell !== '');
+    if (cells.length < 2 && row[0] !== '') return 0;
+    if (cells.some(isDate) || (/total|summe/i.test(row[0] ?? '') && cells.some(isNumber))) return 0;
+    return new Set(cells).size + (cells.some((cell) => DATE_HEAD.test(cell)) ? 0.5 : 0);
   });
-
-/** Returns all numeric columns. Columns with totals are dropped as redundant if there are other numeric columns. */
-function listAmountColumns(columns: readonly Column[]): readonly Column[] {
-  const numbers = filterNumericColumns(columns);
-  const parts = numbers.filter(({ head }) => !/total|summe/i.test(head));
-  return parts.length > 0 ? parts : numbers;
+  return max(scores) > 0 ? scores.lastIndexOf(max(scores)) : -1;
 }
 
-/** Returns the amount column for a table with a name column, or no column if the choice is ambiguous. */
-function pickAmountColumn(columns: readonly Column[]): readonly Column[] {
-  const numbers = filterNumericColumns(columns);
-  const [called] = numbers.filter(({ head }) => AMOUNT_HEADER.test(head));
-  return called ? [called] : numbers.length === 1 ? numbers : [];
+function detectType(rows: readonly Row[], index: number, head: string): Column['type'] {
+  const cells: string[] = [];
+  for (const row of rows) {
+    const cell = getCell(row, { index });
+    if (cell !== '' && cells.push(cell) === TYPE_SAMPLE_SIZE) break;
+  }
+  if (cells.length === 0) return 'empty';
+  const mostAre = (test: (cell: string) => boolean) => cells.filter(test).length > cells.length / 2;
+  if (mostAre(index === 0 || DATE_HEAD.test(head) ? isDate : isWrittenDate)) return 'date';
+  return mostAre(isNumber) ? 'number' : 'text';
 }
 
-function findNameColumn(columns: readonly Column[]): Column | null {
-  const textColumns = columns.filter((column) => !filterNumericColumns([column]).includes(column));
-  const named = textColumns.filter(({ head, cells }) => NAME_HEADER.test(head) && new Set(cells).size > 1);
-  return named[0] ?? textColumns.find(({ cells }) => new Set(cells).size > 1) ?? null;
-}
-
-function groupSeriesByName(names: readonly string[], times: readonly number[], values: readonly number[]): Series[] {
-  const rows = names.map((name, at) => ({
-    name: name || 'unnamed',
-    at: times[at] ?? 0,
-    value: values[at] ?? 0,
-  }));
-  return [...new Set(rows.map(({ name }) => name))].map((name) => {
-    const own = rows.filter((row) => row.name === name);
-    return buildSeries(
-      name,
-      own.map(({ at }) => at),
-      own.map(({ value }) => value),
-    );
-  });
-}
-
-function buildSeries(name: string, times: readonly number[], values: readonly number[]): Series {
-  const points = times.map((at, index): Point => ({ at, value: values[index] ?? 0 }));
-  return { name: toOneLine(name, 160), points: points.sort((a, b) => a.at - b.at), kind: 'sum' };
+/** Checks whether the last row stops short of the form that all the rows before it share. */
+function isLastRowCut(rows: readonly Row[]): boolean {
+  const [last, earlier] = [rows.at(-1) ?? [], rows.slice(-HEAD_ROWS, -1)];
+  if (earlier.length < 2 || (last.length === 1 && !/^\d/.test(last[0] ?? ''))) return false;
+  if (earlier.every(({ length }) => length > last.length)) return true;
+  const getEnding = (row: Row) => /^$|[.,]\d*\D*$|\D*$/.exec(row.at(-1) ?? '')?.[0].replaceAll(/\d/g, '0') ?? '';
+  const [usual = '', ...others] = new Set(earlier.map(getEnding));
+  if (last.at(-1) === '') return earlier.every((row) => row.at(-1) !== '');
+  return others.length === 0 && usual !== getEnding(last) && usual.startsWith(getEnding(last));
 }

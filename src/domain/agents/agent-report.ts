@@ -14,6 +14,8 @@ export interface AgentReport {
   readonly plan: readonly string[];
   /** Inputs that could not be read or evaluated, with the reasons. */
   readonly gaps: readonly string[];
+  /** How the input was interpreted, such as which columns were used. Omitted if there is nothing to say. */
+  readonly notes?: readonly string[];
   /** The step of the plan that Medic can carry out itself. Omitted if there is none. */
   readonly remedy?: Remedy;
 }
@@ -51,6 +53,7 @@ export const truncateReport = (report: AgentReport): AgentReport => ({
   ],
   plan: truncateLines(report.plan, MAX_STEPS),
   gaps: truncateLines(report.gaps, MAX_GAPS),
+  ...(report.notes && { notes: truncateLines(report.notes, MAX_GAPS) }),
 });
 
 /** Truncates a list to `limit` lines, the last of which counts the omitted ones. */
@@ -62,10 +65,11 @@ export const formatReportLines = (report: AgentReport): readonly string[] =>
   formatReportSections(report).flatMap(([name, lines]) => lines.map((line) => `${name}: ${line}`));
 
 /** Formats a report as named sections for display. */
-export const formatReportSections = ({ findings, plan, gaps }: AgentReport): readonly ReportSection[] => [
+export const formatReportSections = ({ findings, plan, gaps, notes = [] }: AgentReport): readonly ReportSection[] => [
   ...findings.map(({ kind, about, because }): ReportSection => [kind, [about, ...because]]),
   ...(plan.length > 0 ? [['plan', plan.map((step, at) => `${at + 1}. ${step}`)] satisfies ReportSection] : []),
   ...(gaps.length > 0 ? [['not read', gaps] satisfies ReportSection] : []),
+  ...(notes.length > 0 ? [['notes', notes] satisfies ReportSection] : []),
 ];
 
 type ReportSection = readonly [name: string, lines: readonly string[]];

@@ -1,12 +1,11 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { contentFiles } from '../../../app/config/content.js';
 import { openAgentReasoners } from '../../../app/worker/agent-reasoners.js';
-import { examineRuns } from '../../../src/agents/ci-health/examine.js';
 import type { ReasonerInput } from '../../../src/domain/diagnosis/reasoner-input.js';
 import { evidenceId, instant, ticketId } from '../../../src/domain/ids.js';
 import { describeEvidence } from '../../../src/evidence/describe.js';
 import { createMemoryStore, createMockBudget } from '../../src/reasoner/claude/fixtures.js';
-import { readAgentFixture } from '../../support/agent-input.js';
+import { readAgentFixture, runAgent } from '../../support/agent-input.js';
 import { firstAttempt } from '../../support/first-attempt.js';
 import {
   buildToolCall,
@@ -38,7 +37,7 @@ async function explainFindings(budget: ReturnType<typeof createMockBudget>) {
     { id: evidenceId(1), at, host: 'given', call: null, exit: 0, durationMs: 0, body: JSON.stringify(inputFiles) },
     { store: evidence, known: [] },
   );
-  const report = examineRuns(inputFiles);
+  const report = runAgent('ci-health', inputFiles);
   const call = { kind: 'shell', host: 'medic', command: 'agent run ci-health' } as const;
   const found = await describeEvidence(
     { id: evidenceId(2), at, host: 'ci-health', call, exit: 0, durationMs: 1, body: JSON.stringify(report, null, 2) },

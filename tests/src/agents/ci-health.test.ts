@@ -1,6 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { examineRuns } from '../../../src/agents/ci-health/examine.js';
-import { readAgentFixture } from '../../support/agent-input.js';
+import { readAgentFixture, runAgent } from '../../support/agent-input.js';
 
 /** Input that could not be read, by fixture. All other fixtures were read completely. */
 const GAPS: Readonly<Record<string, readonly string[]>> = {
@@ -71,7 +70,7 @@ describe('CI health', () => {
     ],
     ['odd-wrong-files', 'cannot tell: no test report could be read', [], []],
   ])('concludes from %s: %s', async (name, summary, findings, plan) => {
-    const report = examineRuns(await readAgentFixture('ci-health', name));
+    const report = runAgent('ci-health', await readAgentFixture('ci-health', name));
     expect(report.summary).toBe(summary);
     expect(report.findings.map(({ kind, about }) => `${kind} ${about}`)).toEqual(findings);
     expect(report.plan).toEqual(plan);

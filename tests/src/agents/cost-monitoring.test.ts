@@ -1,41 +1,40 @@
 import { describe, expect, it } from '@jest/globals';
-import { examineCosts } from '../../../src/agents/cost-monitoring/examine.js';
-import { readAgentFixture } from '../../support/agent-input.js';
+import { readAgentFixture, runAgent } from '../../support/agent-input.js';
 
 /** Each expected conclusion was written before the agent was run on the files. */
 describe('cost monitoring', () => {
   it.each([
     [
       'aws-cost-explorer',
-      'risen: the forecast for 2026-12 is 6837.89; EC2-Instances($) cost 3.2 times as much as usual',
+      'risen: the forecast for 2026-12 comes to 6837.89; EC2-Instances($) cost 3.2 times as much as usual',
       ['risen EC2-Instances($)'],
       ['find out what EC2-Instances($) has been running since 2026-12-15'],
     ],
-    ['long-in-budget', 'as usual: the forecast for 2026-12 is 479.57 against a budget of 500.00', [], []],
+    ['long-in-budget', 'as usual: the forecast for 2026-12 comes to 479.57 against a budget of 500.00', [], []],
     [
       'prometheus-over',
-      'over budget: the forecast for 2026-12 is 372.00 against a budget of 300.00',
+      'over budget: the forecast for 2026-12 comes to 372.00 against a budget of 300.00',
       ['budget 2026-12: 120.00 of 300.00 spent'],
       ['decide by 2026-12-25: reduce spending, or raise the budget to 372.00'],
     ],
     [
       'medic-itself',
-      'risen: the forecast for 2026-12 is 36.40 against a budget of 50.00; Medic cost 8.0 times as much as usual',
+      'risen: the forecast for 2026-12 comes to 36.40 against a budget of 50.00; Medic cost 8.0 times as much as usual',
       ['risen Medic'],
       ['find out what Medic has been running since 2026-12-16'],
     ],
     ['too-short', 'cannot tell: 3 days of data is too little for a baseline', [], []],
-    ['odd-german', 'as usual: the forecast for 2026-12 is 41349.86', [], []],
+    ['odd-german', 'as usual: the forecast for 2026-12 comes to 41349.86', [], []],
     ['odd-which-month', 'cannot tell: no costs could be read', [], []],
-    ['odd-weekends', 'as usual: the forecast for 2026-12 is 2220.29', [], []],
+    ['odd-weekends', 'as usual: the forecast for 2026-12 comes to 2220.29', [], []],
     [
       'odd-spike',
-      'risen: the forecast for 2026-12 is 2495.00; web cost 36.3 times as much as usual',
+      'risen: the forecast for 2026-12 comes to 2495.00; web cost 36.3 times as much as usual',
       ['risen web'],
       ['find out what web ran on 2026-12-05; the spike has ended'],
     ],
   ])('concludes from %s: %s', async (name, summary, findings, plan) => {
-    const report = examineCosts(await readAgentFixture('cost-monitoring', name));
+    const report = runAgent('cost-monitoring', await readAgentFixture('cost-monitoring', name));
     expect(report.summary).toBe(summary);
     expect(report.findings.map(({ kind, about }) => `${kind} ${about}`)).toEqual(findings);
     expect(report.plan).toEqual(plan);

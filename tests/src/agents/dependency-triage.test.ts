@@ -1,6 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { examineDependencies } from '../../../src/agents/dependency-triage/examine.js';
-import { readAgentFixture } from '../../support/agent-input.js';
+import { readAgentFixture, runAgent } from '../../support/agent-input.js';
 
 /** Each expected conclusion was written before the agent was run on the files. */
 describe('dependency triage', () => {
@@ -59,7 +58,7 @@ describe('dependency triage', () => {
       ['update gulp to a version that pulls in braces 2.3.1, then test: this may be a breaking change'],
     ],
   ])('concludes from %s: %s', async (name, summary, findings, plan) => {
-    const report = examineDependencies(await readAgentFixture('dependency-triage', name));
+    const report = runAgent('dependency-triage', await readAgentFixture('dependency-triage', name));
     expect(report.summary).toBe(summary);
     expect(report.findings.map(({ kind, about }) => `${kind} ${about}`)).toEqual(findings);
     expect(report.plan).toEqual(plan);

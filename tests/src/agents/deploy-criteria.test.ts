@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { getDeployCriteria } from '../../../src/agents/deploy-verification/deploy-criteria.js';
-import { examineDeploy } from '../../../src/agents/deploy-verification/examine.js';
 import type { DeployRule } from '../../../src/domain/agents/deploy-rule.js';
+import { runAgent } from '../../support/agent-input.js';
 
 const AT = Date.parse('2026-12-24T10:00:00Z');
 const buildRule = (series: string, part: Partial<DeployRule> = {}): DeployRule => ({
@@ -57,7 +57,7 @@ describe('the objectives for a deploy', () => {
 });
 
 it('reports the error in an invalid deploy file', () => {
-  const listGaps = (text: string) => examineDeploy([{ name: 'deploy.yaml', text }]).gaps;
+  const listGaps = (text: string) => runAgent('deploy-verification', [{ name: 'deploy.yaml', text }]).gaps;
   expect(listGaps('at: this morning\nrevision: 1.20\n')).toEqual([
     'deploy.yaml: `at` must be a time like `2026-12-24T10:00:00Z`',
   ]);

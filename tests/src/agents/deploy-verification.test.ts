@@ -1,6 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { examineDeploy } from '../../../src/agents/deploy-verification/examine.js';
-import { readAgentFixture } from '../../support/agent-input.js';
+import { readAgentFixture, runAgent } from '../../support/agent-input.js';
 
 const REDEPLOY_ADVICE = ['redeploy 77ab01c', 'find out what 9f2c1ab changed before deploying it again'];
 const MEASURE_LONGER_ADVICE = ['measure for longer or define objectives, then run the check again'];
@@ -62,7 +61,7 @@ describe('deploy verification', () => {
     ],
     ['odd-no-deploy', 'cannot tell: no input file gives the time of the deploy', [], []],
   ])('concludes from %s: %s', async (name, summary, findings, plan) => {
-    const report = examineDeploy(await readAgentFixture('deploy-verification', name));
+    const report = runAgent('deploy-verification', await readAgentFixture('deploy-verification', name));
     expect(report.summary).toBe(summary);
     expect(report.findings.map(({ kind, about }) => `${kind} ${about}`)).toEqual(findings);
     expect(report.plan).toEqual(plan);

@@ -3,8 +3,14 @@ import { loadAgents } from '../../../app/agents/agents.js';
 import { readEvents } from '../../../src/agents/events/read-event.js';
 import { routeEvent } from '../../../src/domain/dispatch/route.js';
 import { readAgentFixture } from '../../support/agent-input.js';
+import { SCANS } from './inputs.js';
 
 describe('a submitted file', () => {
+  it.each(Object.entries(SCANS))('from %s is routed to dependency-triage', async (_tool, { vulnerable }) => {
+    const [seen] = readEvents({ name: 'report.json', text: vulnerable });
+    expect(seen && 'event' in seen && routeEvent(seen.event, await loadAgents()).agent).toBe('dependency-triage');
+  });
+
   it.each([
     ['ci-health', 'surefire-broken', 'ci-health'],
     ['ci-health', 'odd-go-logs', 'ci-health'],

@@ -1,0 +1,102 @@
+import { posix } from 'node:path';
+import { groupBy } from '../../util/group-by.js';
+import { GIT_HASH, type TestRun } from './run.js';
+
+/*
+ * Reports do not say which job of a build matrix wrote them, but their paths do. A job's name is what remains of a path
+ * after removing whatever identifies the build, so `202-5d6e7f8/py39.xml` belongs to the job `py39`.
+ */
+
+/** Parts of a path that always identify a build: a commit with an optional attempt, a date, or a build number. */
+const BUILD_ID = `${GIT_HASH.source}(?:-\\d(?![\\d]|\\.\\d))?|\\d{4}-\\d\\d-\\d\\d(?:[T_ -]\\d\\d[:-]?\\d\\d(?:[:-]?\\d\\d)?Z?)?|(?<![a-z])(?:build|run|attempt|retry|pipeline)[-_ #]?\\d+`;
+/** Parts that always identify a job: a version, or a number after the name of a platform or shard. */
+const JOB_ID =
+  '(?<![a-z])(?:py|pypy|python|node|nodejs|java|jdk|go|ruby|php|net|dotnet|gcc|clang|ubuntu|debian|macos|windows|win|x|arm|amd|pg|postgres|mysql|shard|part|chunk|group|worker)[-_ (]*\\d[\\d.]*(?<!\\.)|\\d+(?:\\.\\d+)+';
+const PATH_PART = new RegExp(`(?<build>${BUILD_ID})|(?<job>${JOB_ID})|(?<number>\\d+)|[^]`, 'gi');
+
+/** Reports that started at least this far apart come from different builds. */
+const MIN_BUILD_DISTANCE_MS = 60 * 60_000;
+
+/** A report's path, taken apart. */
+interface ParsedPath {
+  readonly run: TestRun;
+  /** The path with `\0` in place of each plain number, and without the parts that always identify a build. */
+  readonly template: string;
+  readonly buildId: string;
+  /** The plain numbers, each of which may identify either a build or a job. */
+  readonly numbers: readonly string[];
+}
+
+/** Groups runs by the job that produced them. */
+export function groupRunsByJob(runs: readonly TestRun[]): ReadonlyMap<string, readonly TestRun[]> {
+  const paths = runs.filter(({ source }) => source !== 'workflow').map(parsePath);
+  const jobs = new Map([...groupBy(paths, ({ template }) => template).values()].flatMap(nameJobs));
+  // Builds may also have free-form names, as in `monday/junit.xml` or `monday.xml`.
+  const byFileName = groupBy(jobs.keys(), (run) => posix.basename(jobs.get(run) ?? ''));
+  for (const [job, group] of [...byFileName, ['', [...jobs.keys()]] as const]) {
+    const haveOwnNames = new Set(group.map((run) => jobs.get(run))).size === group.length;
+    if (group.length > 1 && haveOwnNames && areSeparateBuilds(group)) for (const run of group) jobs.set(run, job);
+  }
+  return groupBy(runs, (run) => jobs.get(run) ?? '');
+}
+
+function parsePath(run: TestRun): ParsedPath {
+  const numbers: string[] = [];
+  let [template, buildId] = ['', ''];
+  for (const { 0: part, groups = {} } of run.name.replace(/\.[a-z]+$/i, '').matchAll(PATH_PART)) {
+    if (groups.number) numbers.push(part);
+    if (groups.build) buildId += part;
+    else template += groups.number ? '\0' : part;
+  }
+  return { run, template, buildId, numbers };
+}
+
+/** Names the jobs of paths that differ only in numbers. A number belongs to the job if several builds have it. */
+function nameJobs(paths: readonly ParsedPath[]): (readonly [TestRun, string])[] {
+  const getBuild = chooseBuildKey(paths);
+  const buildsByNumber = new Map<string, Set<string>>();
+  for (const path of paths)
+    for (const [at, number] of path.numbers.entries()) {
+      const key = `${at} ${number}`;
+      buildsByNumber.set(key, (buildsByNumber.get(key) ?? new Set<string>()).add(getBuild(path)));
+    }
+  return paths.map(({ run, template, numbers }) => {
+    const kept = numbers.map((number, at) => ((buildsByNumber.get(`${at} ${number}`)?.size ?? 0) > 1 ? number : ''));
+    const job = template.replaceAll('\0', () => kept.shift() ?? '');
+    return [run, job.split('/').map(trimPunctuation).filter(Boolean).join('/')];
+  });
+}
+
+const trimPunctuation = (text: string): string => text.replace(/^[-_. ]+|[-_. ]+$/g, '');
+
+/**
+ * Chooses the part of the paths that identifies the build. Among the numbers that vary, this is the one whose reports
+ * are closest together in time, or else the first.
+ */
+function chooseBuildKey(paths: readonly ParsedPath[]): (path: ParsedPath) => string {
+  const varies = (getKey: (path: ParsedPath) => string) => new Set(paths.map(getKey)).size > 1;
+  const byBuildId = ({ buildId }: ParsedPath) => buildId;
+  if (varies(byBuildId)) return byBuildId;
+  const candidates = (paths[0]?.numbers ?? [])
+    .map((_, at) => (path: ParsedPath) => path.numbers[at] ?? '')
+    .filter(varies);
+  const measureSpread = (getKey: (path: ParsedPath) => string) =>
+    [...groupBy(paths, getKey).values()].reduce((widest, group) => {
+      const times = sortTimes(group.map(({ run }) => run));
+      return Math.max(widest, (times.at(-1) ?? 0) - (times[0] ?? 0));
+    }, 0);
+  return candidates.sort((a, b) => measureSpread(a) - measureSpread(b))[0] ?? byBuildId;
+}
+
+const sortTimes = (runs: readonly TestRun[]): number[] => runs.flatMap(({ at }) => at ?? []).sort((a, b) => a - b);
+
+/** Checks whether the commits or the times show that no two of the runs belong to the same build. */
+function areSeparateBuilds(runs: readonly TestRun[]): boolean {
+  const commits = runs.flatMap(({ commit }) => commit ?? []);
+  if (commits.length === runs.length) return new Set(commits).size === runs.length;
+  const times = sortTimes(runs);
+  return (
+    times.length === runs.length &&
+    times.every((at, index) => at - (times[index - 1] ?? -Infinity) >= MIN_BUILD_DISTANCE_MS)
+  );
+}

@@ -1,0 +1,116 @@
+/** The lines that one test runner prints. Every pattern is matched against one line without its CI prefix. */
+export interface RunnerPatterns {
+  /** Lines that name a failed test in the group `test`, and optionally its message in `says`. */
+  readonly failed?: readonly RegExp[];
+  /** Lines that name a passed test in the group `test`. */
+  readonly passed?: readonly RegExp[];
+  /** A line which shows that tests have started. The log is truncated unless a summary follows it. */
+  readonly started?: RegExp;
+  /** The line that ends a run of tests. */
+  readonly summary: RegExp;
+  /** Captures the number of tests in a summary. @default the number before `passed` or `passing` */
+  readonly count?: RegExp;
+}
+
+export const RUNNERS: Readonly<Record<string, RunnerPatterns>> = {
+  go: {
+    failed: [/^\s*--- FAIL: (?<test>\S+)/, /^FAIL\s+(?<test>\S+) \[(?<says>(?:build|setup) failed)\]/],
+    passed: [/^\s*--- PASS: (?<test>\S+) \(/, /^ok\s+(?<test>\S+)\s+(?:[\d.]+ ?s|\(cached\))(?!.*no tests to run)/],
+    started: /^=== RUN /,
+    summary: /^(?:(?:ok|FAIL)\s+\S+\s+(?:[\d.]+ ?s|\(cached\)|\[)|PASS$|FAIL$)/,
+  },
+  pytest: {
+    failed: [
+      /^(?:FAILED|ERROR) (?<test>[^\s:]+(?:::.+?|\.py))(?: - (?<says>.*))?$/,
+      /^(?<test>[^\s:]+::.+?) (?:FAILED|ERROR)\b/,
+    ],
+    passed: [/^(?<test>[^\s:]+::.+?) (?:PASSED|XPASS)\b/],
+    started: /^=+ test session starts =+$|^[.sxXFE]+ +\[ *\d+%\]$/,
+    summary: /^(?:=+ )?(?:no tests ran|\d+ [a-z ]+(?:, \d+ [a-z ]+)*) in [\d.]+ ?s/,
+  },
+  unittest: {
+    failed: [/^(?:FAIL|ERROR): (?<test>\w+ \([\w.]+\))/],
+    started: /^Ran \d+ tests? in /,
+    summary: /^(?:OK|FAILED|NO TESTS RAN)(?: \([a-z ]+=.*\))?$/,
+    count: /^Ran (\d+) tests? in /,
+  },
+  cargo: {
+    failed: [/^test (?<test>.+?) \.\.\. FAILED/, /^\s+FAIL \[ *[\d.]+s\] (?:\(.*?\) )?(?<test>.+)$/],
+    passed: [/^test (?<test>.+?) \.\.\. ok/],
+    started: /^running \d+ tests?$|^\s+(?:Running (?:unittests|tests\/)|Doc-tests )/,
+    summary: /^test result: .* \d+ failed|^\s+Summary \[.*\] \d+ tests? run: /,
+  },
+  tap: {
+    failed: [/^\s*not ok \d+(?: -)? (?!.*# (?:skip|todo))(?<test>.+)$/i],
+    passed: [/^\s*ok \d+(?: -)? (?!.*# (?:skip|todo))(?<test>.+)$/i],
+    summary: /^1\.\.\d+|^[#ℹ] (?:pass|fail|cancelled) +\d+$/,
+    count: /^[#ℹ] pass +(\d+)/,
+  },
+  jest: {
+    failed: [
+      /^ {2}● (?!Console$|Test suite failed to run|.*(?:Warning|Error):?$)(?<test>.+)$/,
+      /^ FAIL {2}(?<test>\S+ > .+)$/,
+    ],
+    started: /^ ?(?:PASS|FAIL) +\S+\.[cm]?[jt]sx?\b|^ RUN +v\d|^Test Suites: /,
+    summary: /^ *Tests(?::.* \d+ total$| {2,}\d.*\(\d+\)$)/,
+  },
+  maven: {
+    failed: [
+      /^\[ERROR\] {2,}(?<test>[\w$.]+[.»][\w$]+):\d+ ?(?<says>.*)$/,
+      // With reruns, the test's name is on a line of its own.
+      /^\[ERROR\] (?<test>[\w$]+(?:\.[\w$]+)+)$/,
+    ],
+    started: /^(?:\[INFO\] )?Running [\w$]+(?:\.[\w$]+)+$/,
+    summary: /^(?:\[[A-Z]+\] )?Tests run: \d+, Failures: \d+, Errors: \d+/,
+    count: /Tests run: (\d+), Failures: \d+, Errors: \d+, Skipped: (?!\1\b)\d+$/,
+  },
+  mavenBuild: {
+    started: /^\[INFO\] (?:Scanning for projects| T E S T S)/,
+    summary: /^\[INFO\] BUILD (?:SUCCESS|FAILURE)/,
+  },
+  gradle: { failed: [/^(?<test>\S.* > .+) FAILED$/], summary: /^\d+ tests? completed, / },
+  mocha: { summary: /^ {2}\d+ (?:passing|failing|passed|failed|flaky)(?: \(.*\))?$/ },
+  ruby: {
+    failed: [/^rspec \S+ # (?<test>.+)$/],
+    summary: /^\d+ (?:examples?|runs?|tests?), (?:\d+ assertions?, )?\d+ failures?/,
+    count: /^(\d+) (?:examples?|runs?|tests?), /,
+  },
+  dotnet: {
+    failed: [/^ {2}Failed (?<test>.+) \[[<\d].*\]$/],
+    summary: /^(?:Passed|Failed)! +- Failed: /,
+    count: /^Passed! .* Passed: +(\d+)/,
+  },
+  phpunit: { summary: /^OK \(\d+ tests?, |^Tests: \d+, Assertions: /, count: /^(?:OK \(|Tests: )(\d+)(?: tests?)?, / },
+  ctest: { summary: /^\d+% tests passed, \d+ tests failed/, count: /^100% tests passed.* out of (\d+)/ },
+  googletest: {
+    failed: [/^\[ {2}FAILED {2}\] (?<test>[\w/]+\.[\w/]+)/],
+    started: /^\[ RUN {6}\] /,
+    summary: /^\[ {2}PASSED {2}\] \d+ test/,
+    count: /^\[ {2}PASSED {2}\] (\d+) test/,
+  },
+};
+
+/** Matches a summary that counts at least one failure. */
+export const FAILURE_IN_SUMMARY =
+  /\b[1-9]\d* (?:tests )?(?:failed|failing|failures?|errors?|flaky|timed out)\b|\b(?:Failures|Errors|Failed|Flakes): +[1-9]|^[#ℹ] (?:fail|cancelled) +[1-9]|^FAIL|FAILED|BUILD FAILURE/;
+
+/** Lines that show a failed build, whatever else the log says. */
+export const BUILD_FAILURES: readonly RegExp[] = [
+  // Compilers
+  /^\S+\.go:\d+:\d+: |^error(?:\[E\d+\]|: (?:could not compile|test failed))|^\S+ (?:- )?(?:fatal )?error(?: [A-Z]+\d+)?: /,
+  /^\[ERROR\] (?:COMPILATION ERROR|Failed to execute goal)/,
+  // Crashes
+  /^(?:panic: |fatal error: |FATAL ERROR: |Fatal Python error|WARNING: DATA RACE|INTERNALERROR>|Bail out!)/,
+  /^Killed$|Segmentation fault|\(core dumped\)|^!+ (?:Interrupted|KeyboardInterrupt)/,
+  // Runners, outside any test
+  /^ {2}● Test suite failed to run|^ ?FAIL\s|^ *(?:Test Suites:|Test Files|Errors) +[1-9]\d* (?:failed|error)|^\s*not ok\b(?!.*# (?:SKIP|TODO|skip|todo))/,
+  /^(?:FAILURES|ERRORS)!$|^Jest: .* threshold .* not met|^Test Run (?:Failed|Aborted)/,
+  // Build tools and CI services
+  /^(?:BUILD FAILED|FAILURE: Build failed|Build FAILED|npm (?:ERR!|error) |make(?:\[\d+\])?: \*\*\* |\s*ELIFECYCLE )/,
+  /^(?:##\[error\]|::error\b|ERROR: Job failed|Finished: (?:FAILURE|ABORTED|UNSTABLE))/,
+  /^(?:exit status|.{0,60}(?:[Ee]xited|failed|completed) with (?:exit )?(?:code|status)(?: exit status)?:?) [1-9]\d*\.?$/,
+];
+
+/** Matches an error that a passing test may also print. It counts only if no summary follows it. */
+export const POSSIBLE_FAILURE =
+  /^(?:(?:fatal|error|ERROR|\w*Error):? \S|\[ERROR\] \S|Traceback \(most recent call last\))/;

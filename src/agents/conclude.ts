@@ -1,0 +1,52 @@
+import type { AgentReport } from '../domain/agents/agent-report.js';
+
+/** What an agent found in the input that it could read. Only {@link concludeReport} turns this into a report. */
+export interface Analysis extends Pick<AgentReport, 'verdict' | 'findings' | 'plan' | 'gaps' | 'notes' | 'remedy'> {
+  /**
+   * What the verdict claims. `clear` claims that nothing is wrong, and `minor` that nothing serious is. `attention`
+   * makes no such claim.
+   */
+  readonly status: 'clear' | 'minor' | 'attention';
+  /** The reason for the verdict, in one line. */
+  readonly reason: string;
+  /** Number of tests, series, cost items or reports that the verdict is based on. */
+  readonly checked: number;
+}
+
+export const CANNOT_TELL = 'cannot tell';
+
+/** Creates the analysis for input that supports no verdict. */
+export const inconclusive = (reason: string, { gaps, notes }: Pick<Analysis, 'gaps' | 'notes'>): Analysis => ({
+  verdict: CANNOT_TELL,
+  status: 'attention',
+  reason,
+  checked: 0,
+  findings: [],
+  plan: [],
+  gaps,
+  notes,
+});
+
+/**
+ * Builds an agent's report. A reassuring verdict needs positive and complete evidence, so it becomes `cannot tell` if
+ * nothing was checked or any input has a gap. A problem that was found is reported regardless of gaps.
+ */
+export function concludeReport({ status, reason, checked, notes = [], ...analysis }: Analysis): AgentReport {
+  const gaps = [...new Set(analysis.gaps)];
+  const doubt = status === 'attention' ? null : findDoubt(checked, gaps);
+  const verdict = doubt === null ? analysis.verdict : CANNOT_TELL;
+  return {
+    ...analysis,
+    verdict,
+    needs: status === 'clear' && doubt === null ? 'nobody' : 'person',
+    summary: `${verdict}: ${doubt ?? reason}`,
+    plan: [...new Set(analysis.plan)],
+    gaps,
+    ...(notes.length > 0 && { notes: [...new Set(notes)] }),
+  };
+}
+
+function findDoubt(checked: number, [first, ...others]: readonly string[]): string | null {
+  if (first === undefined) return checked > 0 ? null : 'the input contains no results';
+  return `the evidence is incomplete: ${first}${others.length > 0 ? ` (and ${others.length} more)` : ''}`;
+}

@@ -1,0 +1,160 @@
+import type { Column, Table } from '../series/table.js';
+import { type Refusal, TOTAL_LABEL } from '../series/table-values.js';
+import type { CostSettings } from './budget.js';
+
+/** The columns of a bill that are used, and what each one means. */
+export interface BillColumns {
+  /** The provider's format, such as `AWS CUR`. Omitted for any other table. */
+  readonly format?: string;
+  readonly date: Column;
+  /** Either one column of costs, or one for each service. */
+  readonly costs: readonly Column[];
+  readonly service?: Column;
+  /** The end of the period that a row covers. */
+  readonly end?: Column;
+  readonly account?: Column;
+  readonly currency?: Column;
+  /** A column that states the sum of `costs`. */
+  readonly total?: Column;
+}
+
+/** Header names in order of preference, in lower case and without punctuation. */
+type Names = readonly string[];
+
+/** A provider's export. A table has this format if it has a date, a cost and one of the `marks`. */
+interface Format extends Readonly<Record<'date' | 'cost' | 'service' | 'marks', Names>> {
+  readonly name: string;
+  readonly end?: Names;
+}
+
+const FORMATS: readonly Format[] = [
+  {
+    name: 'FOCUS',
+    marks: ['chargeperiodstart'],
+    date: ['chargeperiodstart'],
+    end: ['chargeperiodend'],
+    cost: ['billedcost', 'effectivecost'],
+    service: ['servicename', 'servicecategory'],
+  },
+  {
+    name: 'AWS CUR',
+    marks: ['lineitemusagestartdate', 'unblendedcost'],
+    date: ['lineitemusagestartdate', 'usagestartdate'],
+    end: ['lineitemusageenddate', 'usageenddate'],
+    cost: ['lineitemunblendedcost', 'unblendedcost', 'lineitemnetunblendedcost', 'lineitemblendedcost'],
+    service: ['lineitemproductcode', 'productproductname', 'productservicecode', 'productname'],
+  },
+  {
+    name: 'Google Cloud',
+    marks: ['servicedescription', 'skudescription', 'usagestarttime'],
+    date: ['usagestarttime', 'usagestartdate', 'date', 'month'],
+    end: ['usageendtime', 'usageenddate'],
+    cost: ['subtotal', 'cost', 'unroundedcost'],
+    service: ['servicedescription', 'skudescription', 'projectname'],
+  },
+  {
+    name: 'Azure',
+    marks: ['metercategory', 'costinbillingcurrency', 'pretaxcost', 'costusd', 'consumedservice'],
+    date: ['date', 'usagedate', 'usagedatetime', 'billingmonth'],
+    cost: ['costinbillingcurrency', 'pretaxcost', 'cost', 'costinusd', 'costusd'],
+    service: ['metercategory', 'servicename', 'consumedservice', 'resourcegroupname', 'resourcegroup'],
+  },
+];
+
+const ACCOUNT: Names = [
+  'subaccountid',
+  'lineitemusageaccountid',
+  'subscriptionid',
+  'subscriptionguid',
+  'subscriptionname',
+  'projectid',
+  'accountid',
+  'account',
+];
+const CURRENCY: Names = ['billingcurrency', 'billingcurrencycode', 'lineitemcurrencycode', 'currency', 'currencycode'];
+
+const COST_WORD = /cost|amount|charge|spend|spent|kosten|betrag/i;
+/** Matches the headers of numbers that are not money spent. */
+const NOT_A_COST =
+  /\b(?:quantity|qty|menge|anzahl|units?|hours|count|requests|rate|ids?|number|year|budget|forecast|cumulative|accumulated|percent|change)\b|%|usage amount|cost cent|kostenstelle/i;
+/** Matches the words of a header that says how a cost was calculated, but not what it is for. */
+const MEASURE_WORD =
+  /\b(?:costs?|amount|charges?|spend|spent|price|value|kosten|betrag|(?:un)?blended|amorti[sz]ed|net|gross|netto|brutto|list|effective|billed|actual|daily|unrounded|in|usd|eur|gbp|jpy|chf|cad|aud|inr)\b/gi;
+const SERVICE_HEADS = [/service|dienst/i, /product|category/i, /project|team|resource|account|name|sku/i];
+
+/** Chooses the columns to read. Refuses, and says how to settle it, if several columns could be the date or the cost. */
+export function chooseBillColumns(table: Table, chosen: CostSettings['columns'] = {}): BillColumns | Refusal {
+  const find = (names: Names = []) =>
+    names.flatMap((name) => table.columns.find(({ head }) => listSpellings(head).includes(name)) ?? [])[0];
+  const [date, cost, service] = [chosen.date, chosen.cost, chosen.service].map((name) =>
+    table.columns.find(({ head }) => head.toLowerCase() === name?.toLowerCase()),
+  );
+  const common = { account: find(ACCOUNT), currency: find(CURRENCY) };
+  const format = FORMATS.find((one) => find(one.marks) && find(one.date) && find(one.cost));
+  const dates = date ? [date] : format ? [find(format.date) as Column] : listDateCandidates(table);
+  if (dates.length !== 1 || !dates[0]) return ask('date', dates);
+  if (format)
+    return {
+      ...common,
+      format: format.name,
+      date: dates[0],
+      end: find(format.end),
+      costs: [cost ?? (find(format.cost) as Column)],
+      service: service ?? find(format.service),
+    };
+  const label = service ?? findServiceColumn(table, dates[0], common.currency);
+  const costs = cost ? { costs: [cost] } : chooseCostColumns(table, label !== undefined);
+  return 'refusal' in costs ? costs : { ...common, ...costs, date: dates[0], service: label };
+}
+
+/** Azure's translated headers end with the English name in parentheses, and Google's with the currency. */
+const listSpellings = (head: string): readonly string[] =>
+  [head.replace(/\(.*\)/, ''), /\((\w+)\)$/.exec(head)?.[1] ?? ''].map((name) =>
+    name.toLowerCase().replaceAll(/[^a-z]/g, ''),
+  );
+
+const toWords = ({ head }: Column): string => head.replaceAll(/([a-z])([A-Z])/g, '$1 $2').replaceAll(/[_/.]/g, ' ');
+
+const ask = (role: string, candidates: readonly Column[]): Refusal => ({
+  refusal: `cannot tell which column is the ${role}${candidates.length > 0 ? ` (${candidates.map(({ head }) => `\`${head}\``).join(' or ')})` : ''}: name it in budget.yaml, as \`columns: { ${role}: NAME }\``,
+});
+
+function listDateCandidates({ columns }: Table): readonly Column[] {
+  const dates = columns.filter(({ type }) => type === 'date');
+  const likely = dates.filter(
+    (column) => !/\b(?:end|to|until|bill|billing|invoice|export|due|month)\b/i.test(toWords(column)),
+  );
+  return likely.length > 0 ? likely : dates;
+}
+
+/** Finds the column that names what each row is for. A table with one row for each date has none. */
+function findServiceColumn({ columns, rows }: Table, date: Column, currency?: Column): Column | undefined {
+  const countDistinct = ({ index }: Column) => new Set(rows.map((row) => row[index])).size;
+  const texts = columns.filter((column) => column.type === 'text' && column !== currency);
+  if (texts.length === 0 || countDistinct(date) === rows.length) return undefined;
+  const varying = texts.filter((column) => countDistinct(column) > 1);
+  return [
+    ...SERVICE_HEADS.flatMap((pattern) => varying.filter(({ head }) => pattern.test(head))),
+    ...varying,
+    ...texts,
+  ][0];
+}
+
+function chooseCostColumns(table: Table, hasServiceColumn: boolean): Pick<BillColumns, 'costs' | 'total'> | Refusal {
+  const numbers = table.columns.filter(({ type }) => type === 'number');
+  // Cost Explorer ends each header with the currency, and service names may contain any word.
+  const amounts = numbers.filter((column) => /\(\p{Sc}\)$/u.test(column.head) || !NOT_A_COST.test(toWords(column)));
+  const totals = amounts.filter((column) => TOTAL_LABEL.test(toWords(column)));
+  const parts = amounts.filter((column) => !totals.includes(column));
+  const measures = parts.filter(
+    (column) => !/[\p{L}\d]/u.test(toWords(column).replaceAll(MEASURE_WORD, '')) && /\p{L}/u.test(column.head),
+  );
+  const pickOne = (candidates: readonly Column[]) => {
+    const named = candidates.filter(({ head }) => COST_WORD.test(head));
+    const costs = named.length > 0 && totals.length === 0 ? named : candidates;
+    return costs.length === 1 ? { costs } : ask('cost', costs.length > 0 ? costs : numbers);
+  };
+  if (hasServiceColumn || parts.length === 0) return pickOne(amounts);
+  if (measures.length > 0) return pickOne([...measures, ...totals]);
+  return { costs: parts, ...(totals.length === 1 && { total: totals[0] }) };
+}

@@ -1,0 +1,129 @@
+import { formatCountWithNoun } from '../../domain/render/format-values.js';
+import { groupBy } from '../../util/group-by.js';
+import { max, min } from '../series/series.js';
+import type { Bill } from './bill.js';
+import type { CostSettings } from './budget.js';
+import { type CostItem, type DailyCosts, formatDay } from './days.js';
+
+export interface NamedBill extends Bill {
+  readonly file: string;
+}
+
+/** The costs of all files, by service. */
+export interface MergedCosts {
+  readonly daily: readonly DailyCosts[];
+  readonly monthly: readonly Pick<CostItem, 'name' | 'costs'>[];
+  readonly gaps: readonly string[];
+  readonly notes: readonly string[];
+}
+
+/** Maximum number of days of history. Older days are irrelevant to the current baseline. */
+const MAX_DAYS = 400;
+/** Providers report a day's costs up to this many days late. */
+const MAX_REPORTING_DELAY_DAYS = 3;
+
+const listDays = (items: readonly CostItem[]): Set<number> => new Set(items.flatMap(({ costs }) => [...costs.keys()]));
+const getKey = ({ isMonthly, account, name }: CostItem): string => `${isMonthly}\0${account}\0${name}`;
+
+/** Combines bills. Days that several downloads of one bill have in common count once. */
+export function mergeBills(bills: readonly NamedBill[], overlap: CostSettings['overlap']): MergedCosts {
+  const merged = new Map<string, CostItem & { readonly costs: Map<number, number> }>();
+  const [gaps, notes]: [string[], string[]] = [[], []];
+  const oldestFirst = bills
+    .map((bill) => ({ ...bill, last: max(listDays(bill.items)) }))
+    .sort((a, b) => a.last - b.last);
+  for (const { file, items } of oldestFirst) {
+    const { days, isSameBill } = findOverlap(items, merged);
+    const replaces = overlap ? overlap === 'latest' : isSameBill;
+    const shared = `${file}: ${formatCountWithNoun(days, 'day')} also in another file`;
+    if (days > 0 && !overlap && !isSameBill)
+      gaps.push(
+        `${shared} with different costs, which were added: confirm with \`overlap: add\` in budget.yaml, or set \`overlap: latest\``,
+      );
+    else if (days > 0) notes.push(`${shared}, ${replaces ? 'counted once' : 'added up'}`);
+    for (const item of items) {
+      const target = merged.get(getKey(item)) ?? { ...item, costs: new Map<number, number>() };
+      for (const [day, cost] of item.costs) target.costs.set(day, cost + (replaces ? 0 : (target.costs.get(day) ?? 0)));
+      merged.set(getKey(item), target);
+    }
+  }
+  const items = [...merged.values()];
+  const daily = toDailyCosts(sumByName(items.filter(({ isMonthly }) => !isMonthly)), bills);
+  return {
+    daily: daily.costs,
+    monthly: sumByName(items.filter(({ isMonthly }) => isMonthly)),
+    gaps: [...gaps, ...daily.gaps],
+    notes,
+  };
+}
+
+/** Two files are downloads of one bill if most of the costs that both have are equal. Recent days may be revised. */
+function findOverlap(items: readonly CostItem[], merged: ReadonlyMap<string, CostItem>) {
+  const shared = items.flatMap((item) => {
+    const earlier = merged.get(getKey(item))?.costs;
+    return [...item.costs].flatMap(([day, cost]) => {
+      const other = earlier?.get(day);
+      return other === undefined || (other === 0 && cost === 0)
+        ? []
+        : { day, isEqual: Math.abs(other - cost) <= 0.001 * Math.abs(cost) };
+    });
+  });
+  return {
+    days: new Set(shared.map(({ day }) => day)).size,
+    isSameBill: shared.filter(({ isEqual }) => isEqual).length >= shared.length / 2,
+  };
+}
+
+const sumByName = (items: readonly CostItem[]): Pick<CostItem, 'name' | 'costs'>[] =>
+  [...groupBy(items, ({ name }) => name)].map(([name, same]) => {
+    const costs = new Map<number, number>();
+    for (const item of same) for (const [day, cost] of item.costs) costs.set(day, (costs.get(day) ?? 0) + cost);
+    return { name, costs };
+  });
+
+/** The files that share services, and so come from one provider, with the days on which they have any cost. */
+interface Source {
+  readonly file: string;
+  readonly days: Set<number>;
+}
+
+/**
+ * Lays out all services over the same days. A service without a row costs 0 on a day that its bill covers, so a new
+ * service shows as a rise. A day that its bill does not cover is unknown.
+ */
+function toDailyCosts(services: MergedCosts['monthly'], bills: readonly NamedBill[]) {
+  const sources = new Map<string, Source>();
+  for (const { file, items: all } of bills) {
+    const items = all.filter(({ isMonthly }) => !isMonthly);
+    const source = items.flatMap(({ name }) => sources.get(name) ?? [])[0] ?? { file, days: new Set<number>() };
+    for (const day of listDays(items)) source.days.add(day);
+    for (const { name } of items) if (!sources.has(name)) sources.set(name, source);
+  }
+  const distinct = [...new Set(sources.values())];
+  const last = max(distinct.map(({ days }) => max(days)));
+  const from = Math.max(min(distinct.map(({ days }) => min(days))), last - MAX_DAYS + 1);
+  const costs = services.map(({ name, costs: byDay }): DailyCosts => {
+    const covered = sources.get(name)?.days;
+    const getCost = (day: number) => byDay.get(day) ?? (covered?.has(day) ? 0 : Number.NaN);
+    return { name, from, days: Array.from({ length: last - from + 1 }, (_, at) => getCost(from + at)) };
+  });
+  return { costs, gaps: distinct.flatMap((source) => describeMissingDays(source, last)) };
+}
+
+/** Only missing days within this period can change the verdict. */
+const RECENT_DAYS = 31;
+
+function describeMissingDays({ file, days }: Source, last: number): string[] {
+  const [first, end] = [min(days), max(days)];
+  if (end < last - MAX_REPORTING_DELAY_DAYS)
+    return [`${file}: the costs end on ${formatDay(end)}, but others go on to ${formatDay(last)}`];
+  const missing = Array.from({ length: RECENT_DAYS }, (_, at) => end - at).filter(
+    (day) => day > first && !days.has(day),
+  );
+  const earliest = missing.at(-1);
+  return earliest === undefined
+    ? []
+    : [
+        `${file}: no costs for ${formatCountWithNoun(missing.length, 'day')}, the first being ${formatDay(earliest)}; write 0 if nothing was spent`,
+      ];
+}

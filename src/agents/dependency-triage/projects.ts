@@ -1,0 +1,115 @@
+import { posix } from 'node:path';
+import { groupBy } from '../../util/group-by.js';
+import type { InputFile } from '../input-file.js';
+import { describeUnknownFormat } from '../unknown-format.js';
+import type { AuditReport } from './advisory.js';
+import { splitJsonValues } from './json-values.js';
+import { type Lockfile, readLockfile } from './lock.js';
+import { readAuditReport } from './read-report.js';
+
+/** The reports that describe one project, and its lock file if there is one. */
+export interface Project {
+  /** Empty if the input has only one project. */
+  readonly name: string;
+  readonly reports: readonly NamedReport[];
+  readonly lock: Lockfile | null;
+}
+
+type NamedReport = AuditReport & { readonly file: string };
+
+/** A file that lists a project's dependencies. `lock` is `null` unless it is a `package-lock.json`. */
+interface Manifest {
+  readonly file: string;
+  readonly lock: Lockfile | null;
+}
+
+/** Matches the manifests that need not be parsed, because reports for them name the installed versions. */
+const OTHER_MANIFEST =
+  /^(?:package\.json|yarn\.lock|pnpm-lock\.yaml|Cargo\.(?:lock|toml)|go\.(?:mod|sum)|requirements[\w-]*\.txt|(?:poetry|uv|Pipfile)\.lock|pyproject\.toml)$/;
+const EXPECTED =
+  'a package-lock.json or a JSON report of npm, pnpm, Yarn, OSV, Trivy, pip-audit, cargo-audit or govulncheck';
+
+/** Reads the input files and pairs each report with its own project's lock file. */
+export function readProjects(inputFiles: readonly InputFile[]) {
+  const { reports, manifests, gaps } = sortFiles(inputFiles);
+  const locks = groupBy(
+    manifests.filter(({ lock }) => lock),
+    ({ file }) => posix.dirname(file),
+  );
+  const reportsByFolder = groupBy(reports, ({ file }) => posix.dirname(file));
+  const pairs = reports.flatMap((report): { report: NamedReport; manifest?: Manifest }[] => {
+    const own =
+      report.kind === 'records' ? [...locks.values()].flat() : findOwnLock(report.file, locks, reportsByFolder);
+    return own.length > 0 ? own.map((manifest) => ({ report, manifest })) : [{ report }];
+  });
+  const paired = new Set(pairs.map(({ manifest }) => manifest));
+  const auditedFolders = new Set(pairs.map(({ report, manifest }) => posix.dirname((manifest ?? report).file)));
+  const unaudited = manifests.filter((one) =>
+    one.lock ? !paired.has(one) : !auditedFolders.has(posix.dirname(one.file)),
+  );
+  const groups = groupBy(pairs, ({ report, manifest }) => manifest ?? posix.dirname(report.file));
+  const projects = [...groups].map(
+    ([key, group]): Project => ({
+      name: groups.size === 1 ? '' : nameProject(key, locks),
+      reports: group.map(({ report }) => report),
+      lock: typeof key === 'string' ? null : key.lock,
+    }),
+  );
+  return {
+    projects,
+    hasLockFile: manifests.length > 0,
+    gaps: [
+      ...gaps,
+      ...(reports.length > 0 ? unaudited.map(({ file }) => `${file}: there is no report for this project`) : []),
+    ],
+    notes: pairs.flatMap(({ report, manifest }) =>
+      manifest && report.kind === 'audit' ? `${report.file} was compared with ${manifest.file}` : [],
+    ),
+  };
+}
+
+function sortFiles(inputFiles: readonly InputFile[]) {
+  const [reports, manifests, gaps]: [NamedReport[], Manifest[], string[]] = [[], [], []];
+  for (const { name: file, text } of inputFiles) {
+    const json = splitJsonValues(text);
+    const lock = json.values.length === 1 && json.isComplete ? readLockfile(json.values[0]) : null;
+    const report = lock ? null : readAuditReport(json);
+    if (report) for (const gap of report.gaps) gaps.push(`${file}: ${gap}`);
+    if (report && (report.advisories.length > 0 || report.gaps.length === 0)) reports.push({ ...report, file });
+    else if (lock || OTHER_MANIFEST.test(posix.basename(file))) manifests.push({ file, lock });
+    else if (!report)
+      gaps.push(`${file}: ${describeUnknownFormat(json.isComplete && json.values.length > 0 ? '' : text, EXPECTED)}`);
+  }
+  return { reports, manifests, gaps };
+}
+
+/**
+ * Finds a report's lock file in the report's folder, or in a folder above that has no report of its own. Among several
+ * in one folder, the names must match, as in `web-audit.json` and `web-package-lock.json`.
+ */
+function findOwnLock(
+  report: string,
+  locks: ReadonlyMap<string, readonly Manifest[]>,
+  reports: ReadonlyMap<string, unknown>,
+): readonly Manifest[] {
+  const own = posix.dirname(report);
+  for (let folder = own; folder === own || !reports.has(folder); folder = posix.dirname(folder)) {
+    const candidates = locks.get(folder) ?? [];
+    if (candidates.length > 1)
+      return candidates.filter(({ file }) => getProjectWords(file) === getProjectWords(report)).slice(0, 1);
+    if (candidates.length === 1 || folder === posix.dirname(folder)) return candidates;
+  }
+  return [];
+}
+
+const getProjectWords = (file: string): string =>
+  posix
+    .parse(file)
+    .name.toLowerCase()
+    .replaceAll(/package|lock|shrinkwrap|npm|audit|report|[\W_]/g, '');
+
+function nameProject(key: Manifest | string, locks: ReadonlyMap<string, readonly Manifest[]>): string {
+  const folder = typeof key === 'string' ? key : posix.dirname(key.file);
+  if (typeof key !== 'string' && (locks.get(folder)?.length ?? 0) > 1) return key.file;
+  return folder === '.' ? '' : folder;
+}

@@ -1,0 +1,35 @@
+import type { AuditReport } from './advisory.js';
+import { readGovulncheck } from './govulncheck.js';
+import type { JsonValues } from './json-values.js';
+import { readNpmAudit } from './npm-audit.js';
+import { readOsv } from './osv.js';
+import { readCargoAudit, readPipAudit, readTrivy } from './scanners.js';
+import { readYarnAudit } from './yarn-audit.js';
+
+const DOCUMENT_READERS = [readNpmAudit, readOsv, readTrivy, readPipAudit, readCargoAudit];
+
+/** Parses a vulnerability report in any known format. Returns `null` if the JSON is in none of them. */
+export function readAuditReport({ values, isComplete }: JsonValues): AuditReport | null {
+  const report = readYarnAudit(values) ?? readGovulncheck(values) ?? readDocuments(values);
+  return report && !isComplete
+    ? { ...report, gaps: ['part of the JSON is truncated or invalid', ...report.gaps] }
+    : report;
+}
+
+/** Reads one report, or several that were appended to the same file. */
+function readDocuments(values: readonly unknown[]): AuditReport | null {
+  const reports = values.flatMap(
+    (json) => DOCUMENT_READERS.reduce<AuditReport | null>((found, read) => found ?? read(json), null) ?? [],
+  );
+  const [first] = reports;
+  if (!first || values.length === 1) return first ?? null;
+  return {
+    // Appended audits come from different projects, so no one lock file can rule them out.
+    kind: reports.every(({ kind }) => kind === 'records') ? 'records' : 'scan',
+    advisories: reports.flatMap(({ advisories }) => advisories),
+    gaps: [
+      ...reports.flatMap(({ gaps }) => gaps),
+      ...(reports.length < values.length ? ['part of the JSON is not a known report'] : []),
+    ],
+  };
+}

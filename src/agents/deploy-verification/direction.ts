@@ -1,0 +1,33 @@
+/** The direction in which a metric gets worse: 1 if higher is worse, -1 if lower is worse, and 0 if unknown. */
+export type BadDirection = 1 | -1 | 0;
+
+const BAD_WORD =
+  /^(?:errs?|errors?|fail\w*|fehler\w*|5xx|5\d\d|exceptions?|panics?|latency|latencies|duration|p\d{2,3}|delay|lag|restarts?|crash\w*|oom\w*|timeouts?|queue|backlog|saturation|retry|retries|dropped|rejected|miss(?:es)?|down|downtime|un(?:available|availability|healthy|ready|successful|reachable))$/;
+const GOOD_WORD = /^(?:success\w*|succeeded|avail\w*|up|uptime|throughput|ready|healthy|hits?|apdex)$/;
+/** Words that can reverse the meaning of a name, as in `error_budget_remaining` or `seconds_since_last_success`. */
+const REVERSING_WORD =
+  /^(?:no|non|not|without|free|budget|remaining|left|since|last|until|between|timestamp|limit|capacity|processed|consumers|workers|false|unknown)$/;
+/** Matches the labels that give the outcome which a series counts. */
+const OUTCOME_LABEL = /\b\w*(?:status|code|result|outcome|condition|state|phase)="([^"]*)"/g;
+
+/** Infers the bad direction from the whole words in a series name. A name with mixed signals gives no direction. */
+export function inferBadDirection(name: string): BadDirection {
+  const [metric = ''] = name.split('{');
+  const outcomes = splitWords([...name.matchAll(OUTCOME_LABEL)].map(([, value]) => value).join(' '));
+  const words = splitWords(metric);
+  if ([...words, ...outcomes].some((word) => REVERSING_WORD.test(word))) return 0;
+  // These series of a histogram count requests, whatever the histogram measures.
+  const isRequestCount = /(?:seconds|duration|latency)_(?:count|bucket|sum)$/.test(metric);
+  const telling =
+    !isRequestCount && words.some((word) => BAD_WORD.test(word) || GOOD_WORD.test(word)) ? words : outcomes;
+  const [isBad, isGood] = [BAD_WORD, GOOD_WORD].map((pattern) => telling.some((word) => pattern.test(word)));
+  return isBad === isGood ? 0 : isBad ? 1 : -1;
+}
+
+const splitWords = (text: string): string[] =>
+  text
+    .replaceAll(/([a-z])([A-Z])/g, '$1 $2')
+    .toLowerCase()
+    .replaceAll(/not[ _-]?(ready|available|healthy)/g, 'un$1')
+    .replaceAll(/response[ _-]time/g, 'latency')
+    .split(/[^\p{L}\d]+/u);

@@ -1,0 +1,131 @@
+import { median } from '../../util/median.js';
+import { max, mean, min, sum } from '../series/series.js';
+import {
+  byOutcome,
+  type Comparison,
+  countTrailing,
+  describeMedians,
+  formatValue,
+  type Judgement,
+  MIN_OUTAGE_POINTS,
+} from './comparison.js';
+import { type BadDirection, inferBadDirection } from './direction.js';
+import { computeShift, isSignificant, Z_THRESHOLD } from './shift.js';
+
+/** A change that one test found. */
+interface Change {
+  readonly direction: 1 | -1;
+  readonly text: string;
+  /** False for a change that has ended or is too small a sample, which a person must judge. */
+  readonly isLasting: boolean;
+}
+
+/** Judges a series that has no objective, by looking for any change in its level, its total or its extremes. */
+export function judgeChange(comparison: Comparison): Judgement {
+  if (!comparison.before.every(Number.isFinite))
+    return { says: 'unknown', because: 'some values before the deploy are infinite; define an objective' };
+  const bad = inferBadDirection(comparison.name);
+  const scaled = bad === -1 ? measureFromFullSuccess(comparison) : comparison;
+  const changes = [findLevelChange, findCountChange, findHighValues, findLowValues, findRecentChange].flatMap(
+    (find) => find(scaled, comparison) ?? [],
+  );
+  const [worst] = changes.map((change) => judge(change, bad, scaled)).sort(byOutcome);
+  return worst ?? { says: 'well', because: `no clear change: ${describeMedians(comparison)}` };
+}
+
+function judge({ direction, text, isLasting }: Change, bad: BadDirection, { before }: Comparison): Judgement {
+  if (bad === 0) return { says: 'unknown', because: `${text}; define an objective to say if higher or lower is worse` };
+  if (bad !== direction) return { says: 'well', because: `${isLasting ? 'better' : 'not worse'}: ${text}` };
+  if (hasRegressedBeforeDeploy(before, bad))
+    return { says: 'unknown', because: `${text}, but the metric was already getting worse before the deploy` };
+  return { says: isLasting ? 'worse' : 'unknown', because: text };
+}
+
+/** Failure share below which a success ratio counts as perfect, so that rounding noise is no change. */
+const NEGLIGIBLE_FAILURE_SHARE = 0.001;
+
+/**
+ * Expresses a success ratio as its distance from 1, or from 100 for a percentage. A fall from 99.9% to 95% is a small
+ * relative change, but means 50 times as many failures.
+ */
+function measureFromFullSuccess(comparison: Comparison): Comparison {
+  const { before, after } = comparison;
+  const full = [1, 100].find((top) => median(before) > 0.9 * top && max([...before, ...after]) <= top);
+  if (full === undefined) return comparison;
+  const shift = (values: readonly number[]) => values.map((value) => value - full * (1 + NEGLIGIBLE_FAILURE_SHARE));
+  return { ...comparison, before: shift(before), after: shift(after) };
+}
+
+/** A test of the `scaled` values. Its message uses the values as `written`. */
+type ChangeTest = (scaled: Comparison, written: Comparison) => Change | null;
+
+const findLevelChange: ChangeTest = ({ before, after }, written) => {
+  const shift = computeShift(before, after);
+  if (!isSignificant(shift)) return null;
+  return {
+    direction: shift.z > 0 ? 1 : -1,
+    isLasting: true,
+    text: `${describeMedians(written)}, a statistically significant change`,
+  };
+};
+
+const MIN_RECENT_POINTS = 8;
+
+/** Finds a change that began late, and so has not moved the median of the whole period. */
+const findRecentChange: ChangeTest = ({ before, after }, written) => {
+  const count = Math.max(MIN_RECENT_POINTS, Math.floor(after.length / 4));
+  const shift = computeShift(before, after.slice(-count));
+  if (!isSignificant(shift)) return null;
+  const medians = describeMedians({ ...written, after: written.after.slice(-count) });
+  return { direction: shift.z > 0 ? 1 : -1, isLasting: true, text: `${medians}, in the last ${count} values` };
+};
+
+/** Number of events, such as restarts, that shows a regression if there were none before. */
+const MIN_NEW_EVENTS = 3;
+
+/** Finds a rise in events that are too rare to move the median. */
+const findCountChange: ChangeTest = ({ kind, before, after }, written) => {
+  if (kind !== 'sum' && median(before) !== 0) return null;
+  const [expected, counted] = [mean(before) * after.length, sum(after)];
+  if (counted <= 2 * expected) return null;
+  // For events that arrive at random, the variance of a count equals the count.
+  const z = (counted - expected) / Math.sqrt(counted + expected);
+  if (expected > 0 && z < Z_THRESHOLD - 1) return null;
+  const isLasting = kind === 'sum' && (expected === 0 ? counted >= MIN_NEW_EVENTS : z >= Z_THRESHOLD);
+  const isSpread = after.filter((value) => value > 0).length >= MIN_NEW_EVENTS;
+  const text = `a total of ${formatValue(sum(before), written)} before, ${formatValue(counted, written)} after`;
+  return { direction: 1, isLasting: isLasting && isSpread, text };
+};
+
+const findHighValues: ChangeTest = (scaled, written) => findExtremes(scaled, written, 1);
+const findLowValues: ChangeTest = (scaled, written) => findExtremes(scaled, written, -1);
+
+/** Finds spikes and outages, which are values far outside the range that the series had before the deploy. */
+function findExtremes({ before, after }: Comparison, written: Comparison, direction: 1 | -1): Change | null {
+  const edge = direction === 1 ? max(before) : min(before);
+  const movesTowardsZero = direction * edge < 0;
+  const margin = Math.max(max(before) - min(before), Math.abs(edge) * (movesTowardsZero ? 0.2 : 0.5));
+  const isExtreme = (value: number) => direction * (value - edge) > margin;
+  const count = after.filter(isExtreme).length;
+  if (count === 0) return null;
+  const trailing = countTrailing(after, isExtreme);
+  const [usual, peak] = [median(written.before), (direction === 1 ? max : min)(written.after)].map((value) =>
+    formatValue(value, written),
+  );
+  return {
+    direction,
+    isLasting: trailing >= MIN_OUTAGE_POINTS,
+    text: `${usual} before, but reaching ${peak} in ${count} of ${after.length} values after${trailing > 0 ? ', including the latest' : ''}`,
+  };
+}
+
+/**
+ * Checks whether the regression began before the deploy, by running the rank-sum test on the two halves of the window
+ * before the deploy.
+ */
+function hasRegressedBeforeDeploy(before: readonly number[], bad: number): boolean {
+  const half = Math.floor(before.length / 2);
+  const shift = computeShift(before.slice(0, half), before.slice(half));
+  // Half as many samples give a smaller z-score, so the threshold is lowered.
+  return isSignificant(shift, Z_THRESHOLD / Math.SQRT2) && bad * shift.z > 0;
+}

@@ -1,0 +1,70 @@
+import type { Objective } from '../../domain/agents/objective.js';
+import { median } from '../../util/median.js';
+import { max } from '../series/series.js';
+import {
+  type Comparison,
+  countTrailing,
+  describeMedians,
+  formatValue,
+  type Judgement,
+  MIN_OUTAGE_POINTS,
+} from './comparison.js';
+import { computeShift, isSignificant } from './shift.js';
+
+/**
+ * Judges a series against an objective. If the values have a unit such as `ms` or `%`, the threshold may be in that
+ * unit or in the base unit, so both readings are tried.
+ */
+export function judgeObjective(comparison: Comparison, objective: Objective): Judgement {
+  const asWritten = judgeBounds(comparison, objective);
+  const scale = comparison.unit?.scale ?? 1;
+  if (scale === 1) return asWritten;
+  const convert = (bound?: number) => (bound === undefined ? undefined : bound / scale);
+  const inBaseUnit = judgeBounds(comparison, { below: convert(objective.below), above: convert(objective.above) });
+  const readings = [asWritten, inBaseUnit];
+  const [worse, well] = ['worse', 'well'].map((outcome) => readings.find(({ says }) => says === outcome));
+  if (worse || !well || asWritten.says === inBaseUnit.says) return worse ?? asWritten;
+  const other = well === asWritten ? inBaseUnit : asWritten;
+  if (!other.wasMissedBefore) return other;
+  if (!isSignificant(computeShift(comparison.before, comparison.after))) return well;
+  return {
+    says: 'unknown',
+    because: `${describeMedians(comparison)}; the objective may or may not be in ${comparison.unit?.symbol}: export the values without a unit`,
+  };
+}
+
+type Bounds = Pick<Objective, 'below' | 'above'>;
+
+function judgeBounds(
+  comparison: Comparison,
+  { below, above }: Bounds,
+): Judgement & { readonly wasMissedBefore?: true } {
+  const { before, after } = comparison;
+  /** Returns how far a value is beyond the objective. The result is negative if the value meets it. */
+  const getExcess = (value: number) =>
+    Math.max(below === undefined ? -Infinity : value - below, above === undefined ? -Infinity : above - value);
+  const misses = (value: number) => getExcess(value) >= 0;
+  const formatBound = (word: string, bound?: number) =>
+    bound === undefined
+      ? []
+      : `${word} ${Number(bound.toPrecision(12))}${comparison.unit ? ` ${comparison.unit.symbol}` : ''}`;
+  const text = `${describeMedians(comparison)}; the objective is ${[formatBound('above', above), formatBound('below', below)].flat().join(' and ')}`;
+  if (misses(median(after)))
+    return misses(median(before))
+      ? { says: 'unknown', because: `${text}, and was already missed before the deploy`, wasMissedBefore: true }
+      : { says: 'worse', because: text };
+  const [missedBefore, missedAfter] = [before.filter(misses), after.filter(misses)];
+  const trailing = countTrailing(after, misses);
+  if (trailing >= MIN_OUTAGE_POINTS)
+    return {
+      says: trailing > 2 * missedBefore.length ? 'worse' : 'unknown',
+      because: `${text}, and the last ${trailing} values miss it, ending at ${formatValue(after.at(-1) ?? 0, comparison)}`,
+    };
+  const isMoreFrequent = missedAfter.length / after.length > (2 * missedBefore.length) / before.length;
+  const isMoreSevere = max(missedAfter.map(getExcess)) > 3 * max(missedBefore.map(getExcess));
+  if (!isMoreFrequent && !isMoreSevere) return { says: 'well', because: text };
+  return {
+    says: 'unknown',
+    because: `${text}, but ${missedAfter.length} of ${after.length} values miss it, compared with ${missedBefore.length} before the deploy`,
+  };
+}

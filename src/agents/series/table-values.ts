@@ -1,0 +1,134 @@
+import { toOneLine } from '../../domain/text/plain-text.js';
+import { type DayOrder, inferDayOrder, isAmbiguousDate, parseDate, type WrittenTime } from './dates.js';
+import {
+  describeUnit,
+  inferDecimalSeparator,
+  isCurrency,
+  parseLocalizedNumber,
+  splitNumber,
+  type WrittenNumber,
+} from './numbers.js';
+import type { Unit } from './series.js';
+import { type Column, getCell, quoteRow, type Row, type Table } from './table.js';
+
+/** The reason why a table cannot be read, which tells the user what to change. */
+export interface Refusal {
+  readonly refusal: string;
+}
+
+/** The rows of a table that have a date. */
+export interface DatedRows {
+  readonly rows: readonly Row[];
+  /** The time of each row. */
+  readonly times: readonly WrittenTime[];
+  readonly order: DayOrder;
+  /** Rows without a date that are labelled as a total. */
+  readonly totals: readonly Row[];
+  readonly gaps: readonly string[];
+}
+
+export const TOTAL_LABEL = /\b(?:(?:sub|grand ?)?totals?|sum|summe|gesamt\w*)\b/i;
+
+/**
+ * Reads a column of dates. A row of data without a valid date is reported as a gap.
+ *
+ * @param defaultOrder - The order of day and month to assume if the dates do not show it.
+ */
+export function readDatedRows(table: Table, column: Column, defaultOrder?: DayOrder): DatedRows | Refusal {
+  const cells = [...new Set(table.rows.map((row) => getCell(row, column)))];
+  const order = inferDayOrder(cells) ?? defaultOrder;
+  if (!order)
+    return {
+      refusal: `${cells.find(isAmbiguousDate) ?? cells[0]} is ambiguous (day or month first): write dates as 2026-12-24`,
+    };
+  const parsed = new Map(cells.map((cell) => [cell, parseDate(cell, order)]));
+  const [rows, times, totals, undated]: [Row[], WrittenTime[], Row[], Row[]] = [[], [], [], []];
+  const gaps = [...table.gaps];
+  for (const [at, row] of table.rows.entries()) {
+    const time = parsed.get(getCell(row, column));
+    if (time) {
+      rows.push(row);
+      times.push(time);
+    } else if (row.some((cell) => TOTAL_LABEL.test(cell)) && row[column.index] !== column.head) totals.push(row);
+    else if (looksLikeData(row)) undated.push(row);
+    else if (
+      row[column.index] === column.head &&
+      goesBackInTime(times, parsed.get(getCell(table.rows[at + 1] ?? [], column)))
+    )
+      gaps.push('the header is repeated and the dates start again: pass each download as a file of its own');
+  }
+  if (undated[0])
+    gaps.push(
+      `the row ${quoteRow(undated[0])}${undated.length > 1 ? ` and ${undated.length - 1} more` : ''} had no valid date`,
+    );
+  return { rows, times, order, totals, gaps };
+}
+
+/** Tells rows of data from units, repeated headers and footnotes. */
+const looksLikeData = (row: Row): boolean => row.some((cell) => /^\d/.test(cell) || splitNumber(cell) !== null);
+
+const goesBackInTime = (times: readonly WrittenTime[], next: WrittenTime | null | undefined): boolean =>
+  Boolean(next) && times.at(-1) !== undefined && (next?.local ?? 0) < (times.at(-1)?.local ?? 0);
+
+/** The numbers in one column. */
+export interface NumberColumn {
+  readonly column: Column;
+  /** One value for each row, or `NaN` for an empty cell. */
+  readonly values: readonly number[];
+  /** The unit or currency of the values. Omitted for plain numbers. */
+  readonly unit?: Unit;
+}
+
+/** Reads columns of numbers, which share one decimal separator. Each column is converted to the first unit in it. */
+export function readNumberColumns(
+  rows: readonly Row[],
+  columns: readonly Column[],
+  delimiter: string,
+): readonly NumberColumn[] | Refusal {
+  const written = new Map<string, WrittenNumber>();
+  for (const column of columns)
+    for (const row of rows) {
+      const cell = getCell(row, column);
+      if (cell === '' || written.has(cell) || INFINITY.test(cell)) continue;
+      const number = splitNumber(cell);
+      if (!number) return { refusal: `\`${toOneLine(cell, 40)}\` in the ${column.head} column is not a number` };
+      written.set(cell, number);
+    }
+  const digits = [...written.values()].map((number) => number.digits);
+  const decimal = inferDecimalSeparator(digits, delimiter);
+  if (decimal === null)
+    return {
+      refusal: `${digits.find((one) => one.includes(',')) ?? digits.find((one) => one.includes('.'))} is ambiguous: write the number without a thousands separator`,
+    };
+  const read: NumberColumn[] = [];
+  for (const column of columns) {
+    const cells = rows.map((row) => getCell(row, column));
+    const units = listUnits(cells.map((cell) => written.get(cell)));
+    const [unit, ...others] = units.values();
+    const foreign = others.find(({ dimension }) => dimension !== unit?.dimension);
+    if (foreign)
+      return {
+        refusal: `the ${column.head} column mixes the units ${[unit, foreign].map((one) => `\`${one?.symbol || 'none'}\``).join(' and ')}`,
+      };
+    const values = cells.map((cell) => {
+      const number = written.get(cell);
+      if (!number) return cell === '' ? Number.NaN : Infinity * (cell.startsWith('-') ? -1 : 1);
+      return (
+        (parseLocalizedNumber(number, decimal) * ((units.get(number.symbol) ?? unit)?.scale ?? 1)) / (unit?.scale ?? 1)
+      );
+    });
+    read.push({ column, values, ...(unit?.symbol && { unit }) });
+  }
+  return read;
+}
+
+const INFINITY = /^[-+]?(?:inf(?:inity)?|∞)$/i;
+
+/** Lists the units by symbol. Zero needs no unit, and a currency sign need not be repeated in every cell. */
+function listUnits(numbers: readonly (WrittenNumber | undefined)[]) {
+  const symbols = new Set(
+    numbers.flatMap((number) => (number && (number.symbol || /[1-9]/.test(number.digits)) ? number.symbol : [])),
+  );
+  if ([...symbols].some(isCurrency)) symbols.delete('');
+  return new Map([...symbols].map((symbol) => [symbol, describeUnit(symbol)]));
+}

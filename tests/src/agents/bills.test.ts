@@ -1,0 +1,154 @@
+import { describe, expect, it } from '@jest/globals';
+import { decodeSavedText } from '../../../src/config/decode-text.js';
+import { runAgent } from '../../support/agent-input.js';
+import { bill, november } from './inputs.js';
+
+const examine = (files: Readonly<Record<string, string>>) => runAgent('cost-monitoring', files);
+const USUAL = 'as usual: the forecast for 2026-11 comes to 300.00';
+const flat = (range?: [number, number], cost = 10) => bill('Date,Compute', (date) => `${date},${cost}`, range);
+
+describe("a provider's export", () => {
+  it.each([
+    [
+      'FOCUS',
+      'BillingPeriodStart,ListCost,ChargePeriodStart,BilledCost,ServiceName',
+      '2026-11-01,99,DATE 00:00:00,COST,NAME',
+      'BilledCost',
+    ],
+    [
+      'AWS CUR',
+      'lineItem/UsageAmount,lineItem/UsageStartDate,lineItem/ProductCode,lineItem/UnblendedCost',
+      '24,DATET00:00:00Z,NAME,COST',
+      'lineItem/UnblendedCost',
+    ],
+    [
+      'AWS CUR',
+      'line_item_usage_start_date,line_item_product_code,line_item_unblended_cost',
+      'DATE,NAME,COST',
+      'line_item_unblended_cost',
+    ],
+    [
+      'Azure',
+      'Date,Kategorie (MeterCategory),EffectivePrice,CostInUsd,CostInBillingCurrency',
+      'DATE,NAME,0.2,99,COST',
+      'CostInBillingCurrency',
+    ],
+    [
+      'Google Cloud',
+      'Date,Service description,Usage amount,List cost ($),Subtotal ($)',
+      'DATE,NAME,7,99,COST',
+      'Subtotal ($)',
+    ],
+  ])('from %s is read by the columns of %s', (format, head, row, costColumn) => {
+    const fill = (date: string, name: string, cost: number) =>
+      row.replace('DATE', date).replace('NAME', name).replace('COST', `${cost}`);
+    const report = examine({
+      'a.csv': bill(head, (date, day) => [fill(date, 'Disks', 10), ...(day > 13 ? [fill(date, 'GPUs', 100)] : [])]),
+    });
+    expect(report.summary).toBe(
+      'risen: the forecast for 2026-11 comes to 2000.00; GPUs cost 100.00 a day, up from zero',
+    );
+    expect(report.notes?.[0]).toContain(`${format} export`);
+    expect(report.notes?.[0]).toContain(`cost from \`${costColumn}\``);
+  });
+
+  it('counts a row that covers the month once', () => {
+    const rows = (date: string, day: number) => [
+      `${date},${november(day + 1)},Disks,10`,
+      ...(date.endsWith('-01') ? [`${date},${november(day + 30)},Tax,50`] : []),
+    ];
+    const report = examine({
+      'a.csv': bill('ChargePeriodStart,ChargePeriodEnd,ServiceName,BilledCost', rows, [-30, 3]),
+    });
+    expect(report.summary).toBe('as usual: the forecast for 2026-11 comes to 350.00');
+  });
+});
+
+describe('a table of costs', () => {
+  it.each([
+    ['two-digit years', bill('Date,Cost', (_, day) => `11/${day}/26,10`)],
+    ['month names', bill('Date,Cost', (_, day) => `${day}-Nov-26,$10.00`)],
+    ['dates as numbers', bill('UsageDate,Cost', (date) => `${date.replaceAll('-', '')},10`)],
+    ['a time zone', bill('Date,Cost', (date) => `${date}T00:00:00+09:00,10`)],
+    ['a quantity', bill('Date,Quantity,Compute', (date) => `${date},500,10`)],
+    ['a quantity for each service', bill('Day,Service,Hours,Cost', (date) => [`${date},db,24,4`, `${date},web,24,6`])],
+    ['a column of totals', bill('Day,Web,Total\n-,USD,USD', (date) => `${date},10,10`)],
+    [
+      'a total for each day',
+      bill('Date,Service,Cost', (date) => [`${date},db,4`, `${date},web,6`, `${date},Total,10`]),
+    ],
+    [
+      'Windows-1252',
+      decodeSavedText(
+        Buffer.from(
+          bill('Datum;Gebühr', (_, day) => `${day}.11.2026;10,00 \x80`),
+          'latin1',
+        ),
+      ),
+    ],
+    [
+      'dates across',
+      `Service,${Array.from({ length: 20 }, (_, at) => november(at + 1))}\nCompute${',10'.repeat(20)}\n`,
+    ],
+  ])('gives the same result with %s', (_what, text) => {
+    expect(examine({ 'a.csv': text }).summary).toBe(USUAL);
+  });
+
+  it.each([
+    [`${flat()}Total,900\n`, 'states 900.00, but the costs add up to 200.00'],
+    [flat().replace('2026-11-12,10\n', ''), 'no costs for 1 day'],
+    [flat().replace('2026-11-20', '2026-11-32'), '2026-11-32'],
+    [bill('Date,Cost,Currency', (date, day) => `${date},10,${day > 9 ? 'EUR' : 'USD'}`), 'several currencies'],
+  ])('is not as usual if it is incomplete or inconsistent: %#', (text, reason) => {
+    expect(examine({ 'a.csv': text })).toMatchObject({
+      verdict: 'cannot tell',
+      summary: expect.stringContaining(reason),
+    });
+  });
+
+  it('asks which column is the cost, and takes the answer from the budget file', () => {
+    const costs = { 'a.csv': bill('Date,List cost,Net cost', (date) => `${date},12,10`) };
+    expect(examine(costs).gaps).toEqual([expect.stringContaining('`List cost` or `Net cost`')]);
+    expect(examine({ ...costs, 'budget.yaml': 'columns: { cost: Net cost }' }).summary).toBe(USUAL);
+  });
+
+  it.each([
+    [900, 'as usual'],
+    [2000, 'risen'],
+    [300, 'cannot tell'],
+  ])('with monthly rows of 900 and then %d is %s', (last, verdict) => {
+    expect(examine({ 'a.csv': `Month,Cost\n2026-09,900\n2026-10,900\n2026-11,${last}\n` }).verdict).toBe(verdict);
+  });
+
+  it('expects a monthly charge, unless it has grown', () => {
+    const withTax = (latest: number) =>
+      bill(
+        'Date,Compute,Tax',
+        (date, day) => `${date},10,${day === 1 ? latest : date.endsWith('-01') ? 50 : ''}`,
+        [-60, 4],
+      );
+    expect(examine({ 'a.csv': withTax(50) }).summary).toBe('as usual: the forecast for 2026-11 comes to 350.00');
+    expect(examine({ 'a.csv': withTax(500) }).verdict).toBe('risen');
+  });
+});
+
+describe('several files with the same days', () => {
+  it('count once if they are downloads of one bill, and the later one corrects the earlier', () => {
+    const early = flat([1, 12]).replace('2026-11-12,10', '2026-11-12,3');
+    expect(examine({ 'a.csv': flat([5, 20]), 'b.csv': early })).toMatchObject({
+      summary: USUAL,
+      notes: expect.arrayContaining([expect.stringContaining('counted once')]),
+    });
+  });
+
+  it('are added if they are for different accounts', () => {
+    const ofAccount = (id: string) => bill('Date,SubscriptionId,CostInBillingCurrency', (date) => `${date},${id},5`);
+    expect(examine({ 'a.csv': ofAccount('east'), 'b.csv': ofAccount('west') }).summary).toBe(USUAL);
+  });
+
+  it('need a decision if their costs differ', () => {
+    const files = { 'a.csv': flat(undefined, 4), 'b.csv': flat(undefined, 6) };
+    expect(examine(files).summary).toMatch(/^cannot tell: .*`overlap: add`/);
+    expect(examine({ ...files, 'budget.yaml': 'overlap: add' }).summary).toBe(USUAL);
+  });
+});

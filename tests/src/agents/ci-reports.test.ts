@@ -1,0 +1,108 @@
+import { describe, expect, it } from '@jest/globals';
+import { runAgent } from '../../support/agent-input.js';
+import { junit, LOGS } from './inputs.js';
+
+const examine = (files: Readonly<Record<string, string>>) => runAgent('ci-health', files);
+const listFindings = (files: Readonly<Record<string, string>>) =>
+  examine(files).findings.map(({ kind, about }) => `${kind} ${about}`);
+const [PASS, FAIL] = [junit(['Cart.sums']), junit(['Cart.sums!'])];
+
+describe('a test log', () => {
+  it.each(Object.entries(LOGS))('from %s names its failure, and shows a later fix', (_runner, { red, green }) => {
+    expect(listFindings({ '1.log': green, '2.log': red, '3.log': red })).toEqual([
+      expect.stringMatching(/^broken .*sum/i),
+    ]);
+    expect(examine({ '1.log': red, '2.log': red, '3.log': green }).verdict).toBe('healthy');
+  });
+
+  it.each([
+    'FAIL\tshop/price [build failed]',
+    'panic: nil map',
+    'error[E0425]: cannot find value `total`',
+    "src/cart.ts(3,1): error TS2304: Cannot find name 'total'.",
+    'ERROR tests/test_price.py - ImportError',
+    '  ● Test suite failed to run',
+    '  1 failing',
+    'make: *** [Makefile:4: test] Error 2',
+    '##[error]Process completed with exit code 137.',
+    '{"Action":"fail","Package":"shop/price"}',
+  ])('is red if other tests pass beside `%s`', (line) => {
+    expect(listFindings({ 'build.log': `${line}\n${LOGS.go?.green}` })).toEqual([expect.stringMatching(/^once /)]);
+  });
+
+  it.each(['no tests ran in 0.01s\n', '3 skipped in 0.01s\n', 'ok  \tshop/cart\t0.01s [no tests to run]\n'])(
+    'is not healthy if it says %j',
+    (log) => {
+      expect(examine({ 'build.log': log }).verdict).toBe('cannot tell');
+    },
+  );
+});
+
+describe('a JUnit report', () => {
+  it('counts an error of a whole suite', () => {
+    const report = `<testsuites>${PASS}<testsuite name="Price" errors="1"><error message="no such class"/></testsuite></testsuites>`;
+    expect(examine({ 'a.xml': report }).findings).toMatchObject([
+      { about: 'suite Price', because: expect.arrayContaining(['message: no such class']) },
+    ]);
+  });
+
+  it.each([
+    [PASS.replace('failures="0"', 'failures="2"'), 'count 2 failures, but it lists 0'],
+    [PASS.replace('tests="1"', 'tests="5"'), 'count 5 tests, but it lists 1'],
+    [PASS.replace('name="sums"', 'name="sums" status="odd"'), 'unknown status `odd`'],
+    [PASS.replace('</testcase>', '<skipped/></testcase>'), 'no test that ran'],
+  ])('is not healthy if it proves nothing: %#', (report, reason) => {
+    expect(examine({ 'a.xml': report })).toMatchObject({
+      verdict: 'cannot tell',
+      summary: expect.stringContaining(reason),
+    });
+  });
+
+  it('gives each step of the plan once', () => {
+    expect(examine({ 'a.xml': junit(['Cart.adds!', 'Cart.sums!']) }).plan).toHaveLength(1);
+  });
+});
+
+describe('a history of builds', () => {
+  it.each([
+    ['BUILD/JOB.xml', 'linux', 'windows'],
+    ['JOB/BUILD.xml', '3.12', '3.9'],
+    ['BUILD/JOB/junit.xml', 'node18', 'node20'],
+    ['results-BUILD-JOB.xml', '17', '21'],
+  ])('keeps the jobs of a matrix apart in %s', (layout, broken, fine) => {
+    const files = [101, 102, 103].flatMap((build) =>
+      [broken, fine].map((job) => [
+        layout.replace('BUILD', `${build}`).replace('JOB', job),
+        job === broken && build > 101 ? FAIL : PASS,
+      ]),
+    );
+    expect(listFindings(Object.fromEntries(files))).toEqual([
+      expect.stringMatching(new RegExp(`^broken Cart.sums \\(job .*${broken}`)),
+    ]);
+  });
+
+  it("does not take another job's pass for a fix", () => {
+    expect(examine({ 'linux.xml': FAIL, 'windows.xml': PASS }).needs).toBe('person');
+  });
+
+  it('follows freely named builds by their times', () => {
+    const onDay = (day: number, test: string) => junit([test], `timestamp="2026-12-0${day}T08:00:00"`);
+    expect(examine({ 'monday.xml': onDay(7, 'Cart.sums!'), 'tuesday.xml': onDay(8, 'Cart.sums') }).verdict).toBe(
+      'healthy',
+    );
+  });
+
+  it('does not guess the order of commits', () => {
+    expect(examine({ '1a2b3c4.xml': FAIL, 'f00ba12.xml': PASS }).summary).toContain('the order of the runs is unknown');
+  });
+
+  it('forgets a file that failed to load once its tests run, but not because other tests run', () => {
+    const unloadable = '<testsuite name="pytest"><testcase classname="" name="Cart"><error/></testcase></testsuite>';
+    expect(examine({ '1.xml': unloadable, '2.xml': PASS })).toMatchObject({
+      verdict: 'healthy',
+      notes: [expect.stringContaining('1.xml')],
+    });
+    expect(examine({ '1.xml': unloadable, '2.xml': junit(['Price.rounds']) }).needs).toBe('person');
+    expect(examine({ '1.xml': FAIL, '2.xml': junit(['Cart.adds']) }).needs).toBe('person');
+  });
+});
