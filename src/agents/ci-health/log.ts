@@ -59,12 +59,22 @@ class LogReader {
   commit: string | null = null;
   private readonly tap = { planned: 0, reported: 0 };
   private hasBrokenEvent = false;
+  private isEmptyPackage = false;
 
   read(raw: string): void {
     const [prefix = '', stamp] = LINE_PREFIX.exec(raw) ?? [];
     if (stamp) this.at ??= Date.parse(stamp) || null;
-    const line = this.unwrapGoEvent(raw.slice(prefix.length)).slice(0, MAX_LINE_CHARS).trimEnd();
-    if (line === '') return;
+    const line = this.unwrapGoEvent(raw.slice(prefix.length))
+      .slice(0, MAX_LINE_CHARS)
+      .replaceAll('\u00a0', ' ')
+      .trimEnd();
+    // Older Go versions print `ok` for a package without tests, after this warning.
+    if (line === 'testing: warning: no tests to run') this.isEmptyPackage = true;
+    else if (this.isEmptyPackage && /^ok\s/.test(line)) this.isEmptyPackage = false;
+    else if (line !== '') this.readLine(line);
+  }
+
+  private readLine(line: string): void {
     if (this.commit === null && COMMIT_LINE.test(line)) this.commit = findGitHash(line);
     if (BUILD_FAILURES.some((pattern) => pattern.test(line))) this.buildFailure ??= line;
     if (POSSIBLE_FAILURE.test(line)) this.possibleFailure ??= line;

@@ -127,11 +127,12 @@ function listDateCandidates({ columns }: Table): readonly Column[] {
   return likely.length > 0 ? likely : dates;
 }
 
-/** Finds the column that names what each row is for. A table with one row for each date has none. */
+/** Finds the column that names what each row is for. A table with one row for each date rarely has one. */
 function findServiceColumn({ columns, rows }: Table, date: Column, currency?: Column): Column | undefined {
   const countDistinct = ({ index }: Column) => new Set(rows.map((row) => row[index])).size;
   const texts = columns.filter((column) => column.type === 'text' && column !== currency);
-  if (texts.length === 0 || countDistinct(date) === rows.length) return undefined;
+  if (texts.length === 0) return undefined;
+  if (countDistinct(date) === rows.length) return texts.find(({ head }) => /^service(?: ?name)?$/i.test(head));
   const varying = texts.filter((column) => countDistinct(column) > 1);
   return [
     ...SERVICE_HEADS.flatMap((pattern) => varying.filter(({ head }) => pattern.test(head))),

@@ -11,6 +11,7 @@ import {
   readDatedRows,
   readNumberColumns,
 } from '../series/table-values.js';
+import { checkBill, TOTAL_NAME } from './bill-checks.js';
 import { type BillColumns, chooseBillColumns } from './bill-columns.js';
 import type { CostSettings } from './budget.js';
 import { type CostItem, DAY_MS, getMonthStart } from './days.js';
@@ -42,6 +43,8 @@ export function seriesToBill({ series, gaps }: ParsedSeries): Bill {
   return { items, currencies: [], gaps, notes: [] };
 }
 
+const MAX_SERVICES = 5_000;
+
 /** Reads a table of costs. */
 export function readBill(table: Table, settings: CostSettings): Bill {
   const columns = chooseBillColumns(table, settings.columns);
@@ -57,10 +60,15 @@ export function readBill(table: Table, settings: CostSettings): Bill {
   if (foreign) return unreadableBill(`\`${foreign}\` is not a currency: write the costs as plain numbers`);
   const inHeads = columns.costs.flatMap(({ head }) => /\((\p{Sc}|USD|EUR|GBP)\)$/u.exec(head)?.[1] ?? []);
   const written = currency ? dated.rows.map((row) => getCell(row, currency)) : [...symbols, ...inHeads];
+  const items = collectItems(columns, dated, costs);
+  if (new Set(items.map(({ name }) => name)).size > MAX_SERVICES)
+    return unreadableBill(
+      `the limit is ${MAX_SERVICES} services: choose a coarser column in budget.yaml, as \`columns: { service: NAME }\``,
+    );
   return {
-    items: collectItems(columns, dated, costs),
+    items,
     currencies: [...new Set(written)].filter((one) => one !== ''),
-    gaps: [...dated.gaps, ...checkTotals(columns, dated, amounts), ...listUnreadColumns(table, columns)],
+    gaps: [...dated.gaps, ...checkBill(table, columns, dated, amounts)],
     notes: [describeColumns(columns)],
   };
 }
@@ -75,15 +83,15 @@ const readAmounts = (
 
 /** Rows that cover more than this are charges for a whole month. */
 const MAX_DAILY_SPAN_MS = 2 * DAY_MS;
-const TOTAL_NAME = /^(?:(?:grand |sub)?total|sum|summe|gesamt)(?: costs?)?\W*$/i;
 
 function collectItems(
   { service, account, end }: BillColumns,
   dated: DatedRows,
   costs: readonly NumberColumn[],
 ): CostItem[] {
-  // A bill's days are those of its own time zone.
-  const days = dated.times.map(({ local }) => Math.floor(local / DAY_MS));
+  // A bill's days are those of its own time zone, unless its rows are UTC days that were converted to another zone.
+  const inUtc = dated.times.map(({ local, offsetMs }) => (local - (offsetMs ?? 0)) / DAY_MS);
+  const days = inUtc.every(Number.isInteger) ? inUtc : dated.times.map(({ local }) => Math.floor(local / DAY_MS));
   const isMonthly = findMonthlyRows(dated, days, end);
   const items = new Map<string, CostItem & { readonly costs: Map<number, number> }>();
   const getText = (row: Row, column?: Column) => (column ? getCell(row, column) : '');
@@ -130,34 +138,6 @@ function findMonthlyRows(
   });
   return (at) => isMonthly[at] ?? false;
 }
-
-/** Compares the totals that the table states with the sum of its cells, allowing for rounding. */
-function checkTotals(
-  { costs, total }: BillColumns,
-  { rows, totals }: DatedRows,
-  amounts: readonly NumberColumn[],
-): string[] {
-  const add = ({ values }: NumberColumn) => sum(values.slice(0, rows.length).filter(Number.isFinite));
-  const compare = (what: string, stated: number, actual: number) =>
-    Math.abs(stated - actual) > 0.005 * Math.abs(stated) + 0.005 * rows.length * costs.length
-      ? [`${what} states ${stated.toFixed(2)}, but the costs add up to ${actual.toFixed(2)}`]
-      : [];
-  const totalColumn = total && amounts.at(-1);
-  return [
-    ...(totalColumn ? compare(`the ${total.head} column`, add(totalColumn), sum(amounts.slice(0, -1).map(add))) : []),
-    ...(totals.length === 1
-      ? amounts.flatMap((one) => compare(`the total of ${one.column.head}`, one.values.at(-1) ?? Number.NaN, add(one)))
-      : []),
-  ].slice(0, 1);
-}
-
-/** In a table with a column for each service, a column of text with digits may be a service in an unknown notation. */
-const listUnreadColumns = ({ columns, rows }: Table, { format, service, account }: BillColumns): string[] =>
-  (format || service ? [] : columns).flatMap((column) => {
-    const cells = column.type === 'text' && column !== account ? rows.map((row) => getCell(row, column)) : [];
-    const cell = cells.find((one) => /^(?:\W{0,3}\d|#)/.test(one));
-    return cell === undefined ? [] : `\`${toOneLine(cell, 40)}\` in the ${column.head} column is not a number`;
-  });
 
 function describeColumns({ format, date, costs, service }: BillColumns): string {
   const quoted = costs.map(({ head }) => `\`${head}\``);

@@ -66,6 +66,17 @@ function isAboveBaseline(value: number, compared: readonly number[]): boolean {
   return value - usual > Math.max(SPREAD_THRESHOLD * spread, MIN_RELATIVE_RISE * Math.abs(usual));
 }
 
+/** Finds steady growth, which the baseline follows, by comparing the last week with one up to four weeks earlier. */
+export function findGradualIncrease({ name, from, days }: DailyCosts): CostIncrease | null {
+  const start = days.length - 7;
+  const earlierStart = start - Math.min(BASELINE_DAYS, start - (start % 7));
+  const [earlier, latest] = [days.slice(earlierStart, earlierStart + 7), days.slice(start)];
+  if (start < 7 || !latest.every((value, at) => value > (1 + MIN_RELATIVE_RISE) * Math.abs(earlier[at] ?? Number.NaN)))
+    return null;
+  const period = { from: from + earlierStart + 7, to: from + days.length - 1, isOngoing: true };
+  return { name, per: 'day', ...period, usual: median(earlier), now: median(latest) };
+}
+
 /** Returns how much more a day cost than the days around it, or 0 if it is no spike. */
 export function measureSpike(days: readonly number[], at: number): number {
   const [value = 0, around] = [days[at], known(days.slice(Math.max(0, at - 3), at + 4))];

@@ -29,7 +29,8 @@ const ModernLine = z.object({
 });
 
 /** Parses the JSON lines that Yarn 1 and 4 print. Returns `null` if the values are not such lines. */
-export function readYarnAudit(values: readonly unknown[]): AuditReport | null {
+export function readYarnAudit(json: readonly unknown[]): AuditReport | null {
+  const values = json.flat();
   const classic = values.flatMap((value) => ClassicLine.safeParse(value).data ?? []);
   const modern = values.flatMap((value) => ModernLine.safeParse(value).data ?? []);
   if (classic.length + modern.length === 0) return null;

@@ -70,6 +70,7 @@ describe('a table of costs', () => {
     ['month names', bill('Date,Cost', (_, day) => `${day}-Nov-26,$10.00`)],
     ['dates as numbers', bill('UsageDate,Cost', (date) => `${date.replaceAll('-', '')},10`)],
     ['a time zone', bill('Date,Cost', (date) => `${date}T00:00:00+09:00,10`)],
+    ['UTC days in another zone', bill('Date,Cost', (_, day) => `${november(day - 1)}T19:00:00-05:00,10`)],
     ['a quantity', bill('Date,Quantity,Compute', (date) => `${date},500,10`)],
     ['a quantity for each service', bill('Day,Service,Hours,Cost', (date) => [`${date},db,24,4`, `${date},web,24,6`])],
     ['a column of totals', bill('Day,Web,Total\n-,USD,USD', (date) => `${date},10,10`)],
@@ -96,6 +97,11 @@ describe('a table of costs', () => {
 
   it.each([
     [`${flat()}Total,900\n`, 'states 900.00, but the costs add up to 200.00'],
+    [
+      bill('Date,Service,Cost', (date) => [`${date},db,4`, `${date},Total,10`]),
+      'states 200.00, but the costs add up to 80.00',
+    ],
+    [bill('Date,Service,Cost', (date, day) => [`${date},db,4`, `${date},web,${day === 20 ? '' : 6}`]), 'has no cost'],
     [flat().replace('2026-11-12,10\n', ''), 'no costs for 1 day'],
     [flat().replace('2026-11-20', '2026-11-32'), '2026-11-32'],
     [bill('Date,Cost,Currency', (date, day) => `${date},10,${day > 9 ? 'EUR' : 'USD'}`), 'several currencies'],
@@ -118,6 +124,12 @@ describe('a table of costs', () => {
     [300, 'cannot tell'],
   ])('with monthly rows of 900 and then %d is %s', (last, verdict) => {
     expect(examine({ 'a.csv': `Month,Cost\n2026-09,900\n2026-10,900\n2026-11,${last}\n` }).verdict).toBe(verdict);
+  });
+
+  it('shows steady growth as a rise', () => {
+    expect(examine({ 'a.csv': bill('Date,Compute', (date, day) => `${date},${100 + 4 * day}`, [1, 28]) }).verdict).toBe(
+      'risen',
+    );
   });
 
   it('expects a monthly charge, unless it has grown', () => {

@@ -8,6 +8,22 @@ const listFindings = (files: Readonly<Record<string, string>>) =>
 const [PASS, FAIL] = [junit(['Cart.sums']), junit(['Cart.sums!'])];
 
 describe('a test log', () => {
+  it.each([
+    ['Vitest', '      Tests  2 passed (2)', '      Tests  1 failed | 1 passed (2)'],
+    ['Mocha', '  2 passing (5ms)', '  1 passing (5ms)\n  1 failing'],
+    [
+      'dotnet',
+      'Passed!  - Failed:     0, Passed:     2, Total:     2',
+      'Failed!  - Failed:     1, Passed:     1, Total:     2',
+    ],
+    ['PHPUnit', 'OK (2 tests, 3 assertions)', 'Tests: 2, Assertions: 3, Failures: 1.'],
+    ['CTest', '100% tests passed, 0 tests failed out of 2', '50% tests passed, 1 tests failed out of 2'],
+    ['GoogleTest', '[  PASSED  ] 2 tests.', '[  PASSED  ] 1 test.\n[  FAILED  ] Cart.Sums'],
+  ])('from %s is judged by its summary', (_runner, green, red) => {
+    expect(examine({ 'build.log': green }).summary).toBe('healthy: 2 tests in 1 report');
+    expect(listFindings({ 'build.log': red })).toHaveLength(1);
+  });
+
   it.each(Object.entries(LOGS))('from %s names its failure, and shows a later fix', (_runner, { red, green }) => {
     expect(listFindings({ '1.log': green, '2.log': red, '3.log': red })).toEqual([
       expect.stringMatching(/^broken .*sum/i),

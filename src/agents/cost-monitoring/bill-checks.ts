@@ -1,0 +1,58 @@
+import { toOneLine } from '../../domain/text/plain-text.js';
+import { sum } from '../series/series.js';
+import { getCell, quoteRow, type Row, type Table } from '../series/table.js';
+import type { DatedRows, NumberColumn } from '../series/table-values.js';
+import type { BillColumns } from './bill-columns.js';
+
+/** Matches a service name that stands for the sum of the other rows. */
+export const TOTAL_NAME = /^(?:(?:grand |sub)?total|sum|summe|gesamt)(?: costs?)?\W*$/i;
+
+/** Looks for signs that some of a bill's costs are missing or were not read. */
+export const checkBill = (
+  table: Table,
+  columns: BillColumns,
+  dated: DatedRows,
+  amounts: readonly NumberColumn[],
+): string[] => [
+  ...checkTotals(columns, dated, amounts),
+  ...findEmptyCost(columns, dated.rows),
+  ...listUnreadColumns(table, columns),
+];
+
+/** Compares the totals that the table states with the sum of its cells, allowing for rounding. */
+function checkTotals(
+  { costs, total, service }: BillColumns,
+  { rows, totals }: DatedRows,
+  amounts: readonly NumberColumn[],
+): string[] {
+  const add = ({ values }: NumberColumn) => sum(values.slice(0, rows.length).filter(Number.isFinite));
+  const compare = (what: string, stated: number, actual: number) =>
+    Math.abs(stated - actual) > 0.005 * Math.abs(stated) + 0.005 * rows.length * costs.length
+      ? [`${what} states ${stated.toFixed(2)}, but the costs add up to ${actual.toFixed(2)}`]
+      : [];
+  const isTotalRow = rows.map((row) => service !== undefined && TOTAL_NAME.test(getCell(row, service)));
+  const addRows = (areTotals: boolean) =>
+    sum(amounts[0]?.values.filter((value, at) => isTotalRow[at] === areTotals && Number.isFinite(value)) ?? []);
+  if (isTotalRow.includes(true)) return compare('the sum of the `Total` rows', addRows(true), addRows(false));
+  const totalColumn = total && amounts.at(-1);
+  return [
+    ...(totalColumn ? compare(`the ${total.head} column`, add(totalColumn), sum(amounts.slice(0, -1).map(add))) : []),
+    ...(totals.length === 1
+      ? amounts.flatMap((one) => compare(`the total of ${one.column.head}`, one.values.at(-1) ?? Number.NaN, add(one)))
+      : []),
+  ].slice(0, 1);
+}
+
+/** An empty cell is no charge in a table with a column for each service, but a row for one service must have a cost. */
+function findEmptyCost({ service, costs: [cost] }: BillColumns, rows: readonly Row[]): string[] {
+  const row = service && cost && rows.find((one) => getCell(one, cost) === '');
+  return row ? [`the row ${quoteRow(row)} has no cost`] : [];
+}
+
+/** In a table with a column for each service, a column of text with digits may be a service in an unknown notation. */
+const listUnreadColumns = ({ columns, rows }: Table, { format, service, account }: BillColumns): string[] =>
+  (format || service ? [] : columns).flatMap((column) => {
+    const cells = column.type === 'text' && column !== account ? rows.map((row) => getCell(row, column)) : [];
+    const cell = cells.find((one) => /^(?:\W{0,3}\d|#)/.test(one));
+    return cell === undefined ? [] : `\`${toOneLine(cell, 40)}\` in the ${column.head} column is not a number`;
+  });
