@@ -8,9 +8,7 @@ import { type KnowledgeDocument, parseKnowledgeDocument } from '../../src/knowle
 import { readFileStart } from '../../src/knowledge/folder.js';
 import { forgetDocument } from '../../src/knowledge/forgotten.js';
 import { createKnowledgeBase, type KnowledgeBase } from '../../src/knowledge/knowledge.js';
-import { formatDaysAgo } from '../../src/knowledge/recall.js';
 import { reviewDocument } from '../../src/knowledge/review.js';
-import { searchWithSavedIndex } from '../../src/knowledge/saved-index.js';
 import { writeUserFile } from '../../src/knowledge/write-user-file.js';
 import { findClosestMatch } from '../../src/util/closest.js';
 import { loadMedicConfig } from '../config/medic.js';
@@ -41,27 +39,6 @@ export async function openKnowledge({ home, config }: KnowledgeOptions): Promise
   const otherwise = existsSync(ofUp) || !existsSync(ofDemo) ? ofUp : ofDemo;
   const folder = resolveKnowledgeFolder(await loadMedicConfig(file), { configFile: file, otherwise });
   return { folder, knowledge: createKnowledgeBase(async () => folder) };
-}
-
-const MAX_RESULTS = 20;
-
-/** Implements `medic knowledge search WORDS`. */
-export async function searchKnowledge(searchText: string, options: KnowledgeOptions, screen: Screen): Promise<number> {
-  const { folder, knowledge } = await openKnowledge(options);
-  const indexFile = join(resolve(options.home), 'cache', 'knowledge-index.jsonl');
-  const { found, complaints } = await searchWithSavedIndex(searchText, { folder, knowledge, indexFile });
-  for (const complaint of complaints) screen.err(complaint);
-  const now = instant(Date.now());
-  const entries = found.slice(0, MAX_RESULTS).map((one) => ({ ...one, age: formatDaysAgo(one.at, now) }));
-  if (options.json) printJson(screen, 'knowledge', entries);
-  else if (entries.length > 0)
-    printTable(screen, {
-      heads: ['DOCUMENT', 'WHEN', 'CAUSE', 'OUTCOME', 'TITLE'],
-      rows: entries.map((one) => [one.name, one.age, one.cause, one.outcome, one.title]),
-      cut: ['CAUSE', 'OUTCOME', 'DOCUMENT'],
-    });
-  else screen.err(`no documents in ${folder} match these words`);
-  return EXIT.ok;
 }
 
 /** Implements `medic knowledge add FILE` and `medic knowledge add TICKET`. */

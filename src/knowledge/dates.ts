@@ -1,4 +1,4 @@
-import { type Instant, instant } from '../domain/ids.js';
+import { type Instant, instant, msBetween } from '../domain/ids.js';
 
 /** A parsed date. `ambiguous` if the day and month could be swapped, and `null` if the text is not a date. */
 export type ParsedDate = { readonly at: Instant } | 'ambiguous' | null;
@@ -62,4 +62,15 @@ export function findDateInPath(path: string): Instant | null {
   );
   const last = dates.findLast((date) => date !== null && date !== 'ambiguous');
   return typeof last === 'object' && last !== null ? last.at : null;
+}
+
+const DAY_MS = 86_400_000;
+
+/** Formats an age, such as `4 days ago`. */
+export function formatDaysAgo(at: Instant | null, now: Instant): string {
+  if (at === null) return 'date unknown:';
+  const days = Math.floor(msBetween(at, now) / DAY_MS);
+  if (days < 1) return 'today';
+  if (days < 60) return days === 1 ? '1 day ago' : `${days} days ago`;
+  return days < 730 ? `${Math.floor(days / 30)} months ago` : `${Math.floor(days / 365)} years ago`;
 }

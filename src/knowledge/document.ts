@@ -2,6 +2,7 @@ import { parseDocument } from 'yaml';
 import type { Instant } from '../domain/ids.js';
 import { toOneLine } from '../domain/text/plain-text.js';
 import { findDateInPath, parseHumanDate } from './dates.js';
+import { DOCUMENT_EXTENSIONS } from './folder-files.js';
 import { findMetadataField, type MetadataField } from './metadata-fields.js';
 
 /** A runbook or post-mortem file: its text, and the metadata found in its front matter, headings and first lines. */
@@ -21,9 +22,6 @@ export interface KnowledgeDocument {
   /** Parsing problems, one line each. */
   readonly complaints: readonly string[];
 }
-
-/** Extensions of the files that are read. */
-export const DOCUMENT_EXTENSIONS = /\.(md|markdown|mdown|txt)$/i;
 
 const MAX_VALUE_LENGTH = 300;
 /**

@@ -1,18 +1,14 @@
-import { createHash } from 'node:crypto';
-import { statSync } from 'node:fs';
-import { open, readdir, stat } from 'node:fs/promises';
+import { open, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import pLimit from 'p-limit';
 import { decodeSavedText } from '../config/decode-text.js';
-import { DOCUMENT_EXTENSIONS, type KnowledgeDocument, parseKnowledgeDocument } from './document.js';
+import { type KnowledgeDocument, parseKnowledgeDocument } from './document.js';
+import { listDocumentFiles } from './folder-files.js';
 
 /** Maximum number of files read. A larger folder is unlikely to be a team's knowledge base. */
 const MAX_FILES = 10_000;
 /** Maximum number of bytes read from the start of each file. */
 const MAX_BYTES = 256 * 1024;
-const MAX_DEPTH = 12;
-/** Matches files that describe the folder rather than an incident. */
-const IGNORED_FILES = /^(changelog|license|contributing|template|_.*)\.[a-z]+$/i;
 const MAX_CONCURRENT_READS = 16;
 
 /** The contents of a knowledge folder. */
@@ -27,7 +23,7 @@ export function createFolderReader(): (folder: string) => Promise<KnowledgeFolde
   const kept = new Map<string, { readonly version: string; readonly document: KnowledgeDocument }>();
   const some = pLimit(MAX_CONCURRENT_READS);
   return async (folder) => {
-    const found = await listFilesRecursively(folder);
+    const found = await listDocumentFiles(folder);
     const complaints: string[] =
       found.length > MAX_FILES ? [`only ${MAX_FILES} of ${found.length} files were read`] : [];
     const documents = await Promise.all(
@@ -59,39 +55,6 @@ export function createFolderReader(): (folder: string) => Promise<KnowledgeFolde
     kept.set(file, { version, document: whole });
     return whole;
   }
-}
-
-/** Returns a hash that changes when a document is added, removed or edited. It blocks, so only commands may call it. */
-export async function fingerprintFolder(folder: string): Promise<string> {
-  const hash = createHash('sha256').update(folder);
-  for (const path of await listFilesRecursively(folder)) {
-    // For thousands of files, this is several times faster than the asynchronous call.
-    const stats = statSync(join(folder, path), { throwIfNoEntry: false });
-    hash.update(`\0${path}\0${stats?.ctimeMs} ${stats?.mtimeMs} ${stats?.size}`);
-  }
-  return hash.digest('hex');
-}
-
-/**
- * Lists relative paths with `/` separators, sorted by name so that the newest dated names come last. Skips hidden
- * folders and symlinks to folders.
- */
-async function listFilesRecursively(folder: string, below = '', depth = 0): Promise<string[]> {
-  const entries = await readdir(join(folder, below), { withFileTypes: true }).catch(
-    (failure: NodeJS.ErrnoException) => {
-      if (failure.code === 'ENOENT' || failure.code === 'ENOTDIR') return [];
-      throw failure;
-    },
-  );
-  const found = entries
-    .filter(({ name }) => !name.startsWith('.') && name !== 'node_modules')
-    .sort((a, b) => a.name.localeCompare(b.name))
-    .map(async (entry) => {
-      const path = below === '' ? entry.name : `${below}/${entry.name}`;
-      if (entry.isDirectory()) return depth < MAX_DEPTH ? listFilesRecursively(folder, path, depth + 1) : [];
-      return DOCUMENT_EXTENSIONS.test(entry.name) && !IGNORED_FILES.test(entry.name) ? [path] : [];
-    });
-  return (await Promise.all(found)).flat();
 }
 
 /** Reads the start of a file as text, detecting its encoding. */

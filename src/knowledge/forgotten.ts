@@ -1,7 +1,7 @@
-import { join } from 'node:path';
 import { stringify } from 'yaml';
 import * as z from 'zod';
 import { parseYaml, readConfigText } from '../config/yaml-file.js';
+import { getForgottenFile } from './folder-files.js';
 import { writeUserFile } from './write-user-file.js';
 
 const Entry = z
@@ -14,8 +14,6 @@ const Entries = z.array(Entry);
  * removing the entry restores it.
  */
 export type ForgottenEntry = z.infer<typeof Entry>;
-
-const getForgottenFile = (folder: string): string => join(folder, 'forgotten.yaml');
 
 /**
  * Reads the list of excluded documents. Throws `MEDIC_CONFIG_*` with line and column, so that a typo cannot silently

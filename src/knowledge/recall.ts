@@ -9,6 +9,7 @@ import {
 import { type Instant, msBetween, type Target } from '../domain/ids.js';
 import type { Violation } from '../domain/monitor/violation.js';
 import { toOneLine } from '../domain/text/plain-text.js';
+import { formatDaysAgo } from './dates.js';
 import { getMetadataText, type KnowledgeDocument } from './document.js';
 import { getDocumentCause, type KnownCause } from './incident.js';
 import type { KnowledgeSearch } from './search.js';
@@ -223,15 +224,6 @@ function describeMatch({ isSameSymptom, isSameNode, likeness, words }: Match): s
   if (likeness === 0) return 'the same cause';
   const shared = words.toSorted((a, b) => b.length - a.length).slice(0, MAX_SHARED_WORDS);
   return `${isSameNode ? 'the same node, and ' : 'only '}words in common: ${shared.join(', ')}`;
-}
-
-/** Formats an age, such as `4 days ago`. */
-export function formatDaysAgo(at: Instant | null, now: Instant): string {
-  if (at === null) return 'date unknown:';
-  const days = Math.floor(msBetween(at, now) / DAY_MS);
-  if (days < 1) return 'today';
-  if (days < 60) return days === 1 ? '1 day ago' : `${days} days ago`;
-  return days < 730 ? `${Math.floor(days / 30)} months ago` : `${Math.floor(days / 365)} years ago`;
 }
 
 /** Returns the start of the text, skipping headings and tables. */

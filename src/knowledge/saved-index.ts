@@ -1,33 +1,48 @@
 import { readFile } from 'node:fs/promises';
 import MiniSearch, { type AsPlainObject } from 'minisearch';
-import { getMetadataText, type KnowledgeDocument } from './document.js';
-import { fingerprintFolder } from './folder.js';
-import { readForgotten } from './forgotten.js';
+import type { KnowledgeDocument } from './document.js';
+import { fingerprintFolder } from './folder-files.js';
 import type { KnowledgeBase } from './knowledge.js';
-import { createTermFilter, SEARCH_OPTIONS } from './search.js';
+import { createTermFilter, SEARCH_OPTIONS } from './search-terms.js';
 import { writeUserFile } from './write-user-file.js';
 
 /*
- * A command runs in a new process, so it keeps the search index in a file. The first line is the folder's fingerprint,
- * the second is the `Header`, and each further line holds the postings of one term. A search parses only the lines of
- * the terms that it could match.
+ * A command runs in a new process, so it keeps the search index in a file. The file has one JSON value per line: the
+ * `Source`, the `Header`, a summary of each document, and the postings of each term. A search parses only the terms
+ * that it could match and the documents that it shows.
  */
 
 /** What a list of search results shows about a document. */
-export interface DocumentSummary extends Pick<KnowledgeDocument, 'name' | 'title' | 'at'> {
+interface DocumentSummary extends Pick<KnowledgeDocument, 'name' | 'title' | 'at'> {
   readonly cause: string;
   readonly outcome: string;
 }
 
 export interface SearchAnswer {
-  /** The matching documents, best first. */
+  readonly folder: string;
+  /** The best matches, best first. */
   readonly found: readonly DocumentSummary[];
   /** Problems, such as files that were not read. */
   readonly complaints: readonly string[];
 }
 
+export interface SavedIndexOptions {
+  readonly indexFile: string;
+  /** A text that changes whenever `open` could return another folder. */
+  readonly settings: string;
+  /** Opens the knowledge base. It is called only if the index must be rebuilt. */
+  readonly open: () => Promise<{ readonly folder: string; readonly knowledge: Pick<KnowledgeBase, 'read'> }>;
+}
+
+/** What an index was built from. */
+interface Source {
+  readonly version: number;
+  readonly settings: string;
+  readonly folder: string;
+  readonly fingerprint: string;
+}
+
 interface Header {
-  readonly documents: readonly DocumentSummary[];
   readonly terms: readonly string[];
   readonly statistics: Omit<AsPlainObject, 'index'>;
 }
@@ -36,55 +51,72 @@ interface Header {
 const INDEX_VERSION = 1;
 /** A smaller folder is indexed quickly enough on every search. */
 const MIN_DOCUMENTS_TO_SAVE = 100;
-const NEWLINE = 0x0a;
+const MAX_RESULTS = 20;
+const FIRST_DOCUMENT_LINE = 2;
 
-/** Searches a knowledge folder through the index in `indexFile`, which is rebuilt if any file in the folder has changed. */
-export async function searchWithSavedIndex(
-  searchText: string,
-  {
-    folder,
-    knowledge,
-    indexFile,
-  }: { readonly folder: string; readonly knowledge: KnowledgeBase; readonly indexFile: string },
-): Promise<SearchAnswer> {
-  const [files, forgotten] = await Promise.all([fingerprintFolder(folder), readForgotten(folder)]);
-  const fingerprint = JSON.stringify([INDEX_VERSION, files, forgotten.map(({ name }) => name)]);
+/** Searches the knowledge base through a saved index, which is rebuilt if any document has changed. */
+export async function searchWithSavedIndex(searchText: string, options: SavedIndexOptions): Promise<SearchAnswer> {
   // The file is only a cache, so it is rebuilt whatever is wrong with it.
-  const saved = await readFile(indexFile)
-    .then((bytes) => searchSaved(bytes, fingerprint, searchText))
-    .catch(() => null);
-  if (saved) return saved;
+  const saved = await searchSaved(searchText, options).catch(() => null);
+  return saved ?? searchAndSave(searchText, options);
+}
+
+async function searchSaved(
+  searchText: string,
+  { indexFile, settings }: SavedIndexOptions,
+): Promise<SearchAnswer | null> {
+  const bytes = await readFile(indexFile);
+  // Latin-1 has one character per byte, so these are byte offsets.
+  const [text, starts] = [bytes.toString('latin1'), [0]];
+  for (let end = text.indexOf('\n'); end >= 0; end = text.indexOf('\n', end + 1)) starts.push(end + 1);
+  const readLine = (line: number): unknown => JSON.parse(bytes.toString('utf8', starts[line], starts[line + 1]));
+  const { folder, ...source } = readLine(0) as Source;
+  if (source.version !== INDEX_VERSION || source.settings !== settings) return null;
+  if (source.fingerprint !== (await fingerprintFolder(folder))) return null;
+  const { terms, statistics } = readLine(1) as Header;
+  const firstTermLine = FIRST_DOCUMENT_LINE + statistics.documentCount;
+  if (starts.length !== firstTermLine + terms.length + 1) return null;
+  const mayMatch = createTermFilter(searchText);
+  const index: AsPlainObject['index'] = [];
+  terms.forEach((term, at) => {
+    if (mayMatch(term)) index.push([term, readLine(firstTermLine + at) as AsPlainObject['index'][number][1]]);
+  });
+  const results = MiniSearch.loadJS({ ...statistics, index }, SEARCH_OPTIONS).search(searchText);
+  const found = results
+    .slice(0, MAX_RESULTS)
+    .map(({ id }) => readLine(FIRST_DOCUMENT_LINE + Number(id)) as DocumentSummary);
+  return { folder, found, complaints: [] };
+}
+
+async function searchAndSave(
+  searchText: string,
+  { indexFile, settings, open }: SavedIndexOptions,
+): Promise<SearchAnswer> {
+  const { folder, knowledge } = await open();
+  // The fingerprint is taken first, so that an edit during indexing makes the index outdated.
+  const fingerprint = await fingerprintFolder(folder).catch(() => null);
   const { documents, search, complaints } = await knowledge.read();
-  const found = search.find(searchText).map(({ document }) => summarize(document));
-  if (documents.length < MIN_DOCUMENTS_TO_SAVE || complaints.length > 0) return { found, complaints };
+  const found = search
+    .find(searchText)
+    .slice(0, MAX_RESULTS)
+    .map(({ document }) => summarize(document));
+  if (fingerprint === null || documents.length < MIN_DOCUMENTS_TO_SAVE || complaints.length > 0)
+    return { folder, found, complaints };
   const { index, ...statistics } = search.serialize();
-  const header: Header = { documents: documents.map(summarize), terms: index.map(([term]) => term), statistics };
-  const lines = [fingerprint, JSON.stringify(header), ...index.map(([, postings]) => JSON.stringify(postings)), ''];
-  const failure = await writeUserFile(indexFile, lines.join('\n')).then(
+  const source: Source = { version: INDEX_VERSION, settings, folder, fingerprint };
+  const header: Header = { terms: index.map(([term]) => term), statistics };
+  const lines = [source, header, ...documents.map(summarize), ...index.map(([, postings]) => postings)];
+  const failure = await writeUserFile(indexFile, lines.map((line) => `${JSON.stringify(line)}\n`).join('')).then(
     () => [],
     (error: Error) => [`the search index could not be saved: ${error.message}`],
   );
-  return { found, complaints: failure };
+  return { folder, found, complaints: failure };
 }
 
-const summarize = (document: KnowledgeDocument): DocumentSummary => ({
-  name: document.name,
-  title: document.title,
-  at: document.at,
-  cause: getMetadataText(document, 'cause'),
-  outcome: getMetadataText(document, 'outcome'),
+const summarize = ({ name, title, at, facts: { cause = [], outcome = [] } }: KnowledgeDocument): DocumentSummary => ({
+  name,
+  title,
+  at,
+  cause: cause.join(', '),
+  outcome: outcome.join(', '),
 });
-
-function searchSaved(bytes: Buffer, fingerprint: string, searchText: string): SearchAnswer | null {
-  const starts = [0];
-  for (let end = bytes.indexOf(NEWLINE); end >= 0; end = bytes.indexOf(NEWLINE, end + 1)) starts.push(end + 1);
-  const readLine = (line: number) => bytes.toString('utf8', starts[line], starts[line + 1]).trimEnd();
-  if (readLine(0) !== fingerprint) return null;
-  const { documents, terms, statistics } = JSON.parse(readLine(1)) as Header;
-  if (starts.length !== terms.length + 3) return null;
-  const mayMatch = createTermFilter(searchText);
-  const index: AsPlainObject['index'] = [];
-  for (const [at, term] of terms.entries()) if (mayMatch(term)) index.push([term, JSON.parse(readLine(at + 2))]);
-  const results = MiniSearch.loadJS({ ...statistics, index }, SEARCH_OPTIONS).search(searchText);
-  return { found: results.flatMap(({ id }) => documents[id as number] ?? []), complaints: [] };
-}

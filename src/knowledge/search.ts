@@ -1,5 +1,6 @@
-import MiniSearch, { type AsPlainObject, type Options } from 'minisearch';
+import MiniSearch, { type AsPlainObject } from 'minisearch';
 import { getMetadataText, type KnowledgeDocument } from './document.js';
+import { FIELDS, SEARCH_OPTIONS } from './search-terms.js';
 
 /** Full-text search over documents, best match first. */
 export interface KnowledgeSearch {
@@ -15,22 +16,6 @@ export interface SearchResult {
   /** The words of the query that the document matched. */
   readonly words: readonly string[];
 }
-
-const FIELDS = ['title', 'symptoms', 'cause', 'node', 'cure', 'text'] as const;
-const BOOST = { title: 3, symptoms: 4, cause: 3, node: 4, cure: 1.5, text: 1 };
-const MAX_TYPOS = 6;
-const PLAIN_WORD = /^[a-zA-Z\d]+$/;
-
-/** Returns the number of typos allowed in a word. Names such as tikv-2 and tikv-3 must match exactly. */
-const countAllowedTypos = (word: string): number =>
-  /\d/.test(word) || word.length < 6 ? 0 : Math.min(MAX_TYPOS, Math.round(word.length * 0.2));
-
-export const SEARCH_OPTIONS: Options<Record<string, string | number>> = {
-  fields: [...FIELDS],
-  tokenize,
-  processTerm: normalizeTerm,
-  searchOptions: { boost: BOOST, fuzzy: countAllowedTypos, prefix: (word) => word.length > 3 && !/\d/.test(word) },
-};
 
 /**
  * Builds an in-memory index of all documents. The files are the source of truth, and the index is rebuilt when they
@@ -49,46 +34,9 @@ export function buildSearchIndex(documents: readonly KnowledgeDocument[]): Knowl
   };
 }
 
-/** Returns a quick test that accepts every indexed term that a search could match, and few others. */
-export function createTermFilter(searchText: string): (term: string) => boolean {
-  const words = tokenize(searchText)
-    .map(normalizeTerm)
-    .map((word) => ({ word, letters: word.split(''), typos: countAllowedTypos(word) }));
-  return (term) =>
-    words.some(
-      ({ word, letters, typos }) =>
-        term.startsWith(word) ||
-        (typos > 0 &&
-          Math.abs(term.length - word.length) <= typos &&
-          letters.filter((letter) => !term.includes(letter)).length <= typos),
-    );
-}
-
 const toIndexEntry = (document: KnowledgeDocument, id: number) => ({
   id,
   title: document.title,
   ...Object.fromEntries(FIELDS.slice(1, -1).map((field) => [field, getMetadataText(document, field as 'cause')])),
   text: `${document.name} ${document.head} ${document.body}`,
 });
-
-const WORD_SEGMENTER = new Intl.Segmenter(undefined, { granularity: 'word' });
-/** Scripts that do not put spaces between words. */
-const UNSPACED_SCRIPTS = /[\p{Script=Han}\p{Script=Hiragana}\p{Script=Katakana}\p{Script=Thai}]/u;
-
-/** Tokenizes text. `tikv-2` is indexed as one word and also by its parts, so `tikv` matches it. */
-function tokenize(text: string): string[] {
-  const names = text.match(/[\p{L}\p{N}][\p{L}\p{N}\p{M}._:/-]*/gu) ?? [];
-  return names.flatMap((name) => {
-    if (PLAIN_WORD.test(name)) return name;
-    const whole = name.replace(/(?<![._:/-])[._:/-]+$/, '');
-    if (UNSPACED_SCRIPTS.test(whole))
-      return [...WORD_SEGMENTER.segment(whole)].flatMap((part) => (part.isWordLike ? part.segment : []));
-    const parts = whole.split(/[._:/-]+/).filter((part) => part.length > 1);
-    return parts.length > 1 || parts[0] !== whole ? [whole, ...parts] : [whole];
-  });
-}
-
-/** Removes case and accents from a term. */
-function normalizeTerm(term: string): string {
-  return (PLAIN_WORD.test(term) ? term : term.normalize('NFKD').replace(/\p{M}/gu, '')).toLowerCase();
-}

@@ -12,7 +12,7 @@ export function addKnowledgeCommands(parent: ParentCommand, { screen, done }: Co
     .addOption(homeOption())
     .addOption(jsonOption())
     .action(async (searchTerms, options) => {
-      const { searchKnowledge } = await import('../knowledge.js');
+      const { searchKnowledge } = await import('../knowledge-search.js');
       done(await searchKnowledge(searchTerms.join(' '), options, screen));
     });
   knowledge

@@ -31,8 +31,8 @@ const withSearch = (
         return knowledge.read();
       };
       const { found } = await searchWithSavedIndex(words, {
-        folder,
-        knowledge: { ...knowledge, read },
+        settings: '',
+        open: async () => ({ folder, knowledge: { read } }),
         indexFile: join(folder, '.index'),
       });
       return { names: found.map(({ name }) => name), hasRead };
@@ -47,17 +47,22 @@ describe('the saved search index', () => {
       const { search: full } = await knowledge.read();
       for (const words of ['restart node-12', 'dashbord', 'FAIL'])
         expect(await search(words)).toEqual({
-          names: full.find(words).map(({ document }) => document.name),
+          names: full
+            .find(words)
+            .slice(0, 20)
+            .map(({ document }) => document.name),
           hasRead: false,
         });
     }));
 
-  it('is rebuilt after a document changes, or if it is damaged', () =>
+  it('is rebuilt after a document is changed or forgotten, or if it is damaged', () =>
     withSearch(async (search, folder) => {
       await search('quorum');
       await writeFile(join(folder, 'page-3.md'), '# Lost quorum\n');
       expect(await search('quorum')).toEqual({ names: ['page-3'], hasRead: true });
       await writeFile(join(folder, '.index'), 'damaged');
       expect(await search('quorum')).toEqual({ names: ['page-3'], hasRead: true });
+      await writeFile(join(folder, 'forgotten.yaml'), '- { name: page-3, by: ana, at: today, reason: outdated }\n');
+      expect(await search('quorum')).toEqual({ names: [], hasRead: true });
     }));
 });

@@ -1,0 +1,50 @@
+import { createHash } from 'node:crypto';
+import { statSync } from 'node:fs';
+import { readdir } from 'node:fs/promises';
+import { join } from 'node:path';
+
+/** Extensions of the files that are read. */
+export const DOCUMENT_EXTENSIONS = /\.(md|markdown|mdown|txt)$/i;
+
+const MAX_DEPTH = 12;
+/** Matches files that describe the folder rather than an incident. */
+const IGNORED_FILES = /^(changelog|license|contributing|template|_.*)\.[a-z]+$/i;
+
+export const getForgottenFile = (folder: string): string => join(folder, 'forgotten.yaml');
+
+/**
+ * Lists relative paths with `/` separators, sorted by name so that the newest dated names come last. Skips hidden
+ * folders and symlinks to folders.
+ */
+export async function listDocumentFiles(folder: string, below = '', depth = 0): Promise<string[]> {
+  const entries = await readdir(join(folder, below), { withFileTypes: true }).catch(
+    (failure: NodeJS.ErrnoException) => {
+      if (failure.code === 'ENOENT' || failure.code === 'ENOTDIR') return [];
+      throw failure;
+    },
+  );
+  const found = entries
+    .filter(({ name }) => !name.startsWith('.') && name !== 'node_modules')
+    .sort((a, b) => a.name.localeCompare(b.name))
+    .map(async (entry) => {
+      const path = below === '' ? entry.name : `${below}/${entry.name}`;
+      if (entry.isDirectory()) return depth < MAX_DEPTH ? listDocumentFiles(folder, path, depth + 1) : [];
+      return DOCUMENT_EXTENSIONS.test(entry.name) && !IGNORED_FILES.test(entry.name) ? [path] : [];
+    });
+  return (await Promise.all(found)).flat();
+}
+
+/**
+ * Returns a hash that changes when a document is added, removed, edited or forgotten. It blocks, which is several times
+ * faster for thousands of files, so only commands may call it.
+ */
+export async function fingerprintFolder(folder: string): Promise<string> {
+  const files = [getForgottenFile(folder), ...(await listDocumentFiles(folder)).map((path) => `${folder}/${path}`)];
+  return createHash('sha256').update(files.map(describeFileVersion).join('\0')).digest('hex');
+}
+
+/** Returns a text that changes when the file does. */
+export function describeFileVersion(path: string): string {
+  const stats = statSync(path, { throwIfNoEntry: false });
+  return `${path} ${stats?.ctimeMs} ${stats?.mtimeMs} ${stats?.size}`;
+}
