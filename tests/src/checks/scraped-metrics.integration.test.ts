@@ -10,8 +10,9 @@ const scrape = (at: number, job = 'tikv') => ({
 });
 const ERRORS = { metric: { __name__: 'errors', type: 'write', ...TARGET }, value: [NOW, '7'] };
 
-async function read(result: unknown, status = 200) {
-  const server = await serveHttp((_, response) => response.writeHead(status).end(JSON.stringify({ data: { result } })));
+async function read(result: unknown, status = 200, warnings: string[] = []) {
+  const body = JSON.stringify({ data: { result }, warnings });
+  const server = await serveHttp((_, response) => response.writeHead(status).end(body));
   const needs = { fields: new Set(['errors']), needsText: false };
   const request = { needs, timeoutMs: 30_000, signal: new AbortController().signal };
   try {
@@ -37,4 +38,8 @@ it.each([
   ['returns something else', 'a login page', 200],
 ])('leaves the read to the node itself if Prometheus %s', async (_, result, status) => {
   expect(await read(result, status)).toBeNull();
+});
+
+it('leaves the read to the node itself if the result is partial', async () => {
+  expect(await read([ERRORS, scrape(NOW)], 200, ['store eu-1 is unreachable'])).toBeNull();
 });
