@@ -51,20 +51,30 @@ function parsePath(run: TestRun): ParsedPath {
   return { run, template, buildId, numbers };
 }
 
-/** Names the jobs of paths that differ only in numbers. A number belongs to the job if several builds have it. */
+/** Names the jobs of paths that differ only in numbers. A position belongs to the job if builds share a number there. */
 function nameJobs(paths: readonly ParsedPath[]): (readonly [TestRun, string])[] {
   const getBuild = chooseBuildKey(paths);
-  const buildsByNumber = new Map<string, Set<string>>();
-  for (const path of paths)
-    for (const [at, number] of path.numbers.entries()) {
-      const key = `${at} ${number}`;
-      buildsByNumber.set(key, (buildsByNumber.get(key) ?? new Set<string>()).add(getBuild(path)));
-    }
+  const isJobNumber = (paths[0]?.numbers ?? []).map((_, at) => {
+    const groups = [...groupBy(paths, ({ numbers }) => numbers[at]).values()];
+    return groups.some((same) => new Set(same.map(getBuild)).size > 1) || areConcurrentVersions(paths, at);
+  });
   return paths.map(({ run, template, numbers }) => {
-    const kept = numbers.map((number, at) => ((buildsByNumber.get(`${at} ${number}`)?.size ?? 0) > 1 ? number : ''));
+    const kept = numbers.map((number, at) => (isJobNumber[at] ? number : ''));
     const job = template.replaceAll('\0', () => kept.shift() ?? '');
     return [run, job.split('/').map(trimPunctuation).filter(Boolean).join('/')];
   });
+}
+
+/** The jobs of one build start within this time of each other. */
+const MAX_JOB_DISTANCE_MS = 60_000;
+
+/** Recognises the jobs of a single build, as in `junit-18.xml` and `junit-20.xml`. Builds are numbered without holes. */
+function areConcurrentVersions(paths: readonly ParsedPath[], at: number): boolean {
+  const versions = paths.map(({ numbers }) => Number(numbers[at])).sort((a, b) => a - b);
+  const times = sortTimes(paths.map(({ run }) => run));
+  const [lowest = 0, highest = 0] = [versions[0], versions.at(-1)];
+  const areConcurrent = times.length === paths.length && (times.at(-1) ?? 0) - (times[0] ?? 0) < MAX_JOB_DISTANCE_MS;
+  return areConcurrent && highest < 100 && highest - lowest >= paths.length;
 }
 
 const trimPunctuation = (text: string): string => text.replace(/^[-_. ]+|[-_. ]+$/g, '');

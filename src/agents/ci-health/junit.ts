@@ -77,6 +77,7 @@ class ReportBuilder {
   begin = Infinity;
   private readonly properties = new Map<string, string>();
   private readonly suites: string[] = [];
+  private readonly firstSuites = new Map<string, string>();
   private cases = 0;
   private failures = 0;
   private current: TestCase | null = null;
@@ -117,7 +118,15 @@ class ReportBuilder {
     const { test, outcome, says, scope } = this.current;
     this.current = null;
     if (outcome === 'unknown') this.problems.add(`${test} has the unknown status \`${says}\``);
-    else if (outcome !== 'skipped') recordTestResult(this.results, test, { outcome, says, scope });
+    else if (outcome !== 'skipped') recordTestResult(this.results, this.qualify(test), { outcome, says, scope });
+  }
+
+  /** A merged report has the same test in one suite for each job. Later ones are told apart by the suite's name. */
+  private qualify(test: string): string {
+    const suite = this.suites.at(-1) ?? '';
+    const first = this.firstSuites.get(test) ?? suite;
+    this.firstSuites.set(test, first);
+    return first === suite ? test : `${test} (${toOneLine(suite, MAX_TEXT_CHARS)})`;
   }
 
   property(names: RegExp): string | null {

@@ -92,11 +92,15 @@ export const RUNNERS: Readonly<Record<string, RunnerPatterns>> = {
 
 /** Matches a summary that counts at least one failure. */
 export const FAILURE_IN_SUMMARY =
-  /\b[1-9]\d* (?:tests )?(?:failed|failing|failures?|errors?|flaky|timed out)\b|\b(?:Failures|Errors|Failed|Flakes): +[1-9]|^[#ℹ] (?:fail|cancelled) +[1-9]|^FAIL|FAILED|BUILD FAILURE/;
+  /\b[1-9]\d* (?:tests )?(?:failed|failing|failures?|errors?|timed out)\b|\b(?:Failures|Errors|Failed): +[1-9]|^[#ℹ] (?:fail|cancelled) +[1-9]|^FAIL|FAILED|BUILD FAILURE/;
+
+/** Matches a summary that counts tests which passed only on a retry. */
+export const RETRY_IN_SUMMARY = /\b[1-9]\d* (?:flaky|reruns?)\b|\bFlakes: [1-9]/;
 
 /** Lines that show a failed build, whatever else the log says. */
 export const BUILD_FAILURES: readonly RegExp[] = [
-  // Compilers
+  // Compilers and linters
+  /^vet: |^✖ \d+ problems? \([1-9]/,
   /^\S+\.go:\d+:\d+: |^error(?:\[E\d+\]|: (?:could not compile|test failed))|^\S+ (?:- )?(?:fatal )?error(?: [A-Z]+\d+)?: /,
   /^\[ERROR\] (?:COMPILATION ERROR|Failed to execute goal)/,
   // Crashes
@@ -105,6 +109,8 @@ export const BUILD_FAILURES: readonly RegExp[] = [
   // Runners, outside any test
   /^ {2}● Test suite failed to run|^ ?FAIL\s|^ *(?:Test Suites:|Test Files|Errors) +[1-9]\d* (?:failed|error)|^\s*not ok\b(?!.*# (?:SKIP|TODO|skip|todo))/,
   /^(?:FAILURES|ERRORS)!$|^Jest: .* threshold .* not met|^Test Run (?:Failed|Aborted)/,
+  // Runners behind a prefix, such as a monorepo tool's
+  /\b[1-9]\d* failed(?:,| \|) .{0,40}\d (?:passed|total)\b|\d passed[,;] [1-9]\d* failed|--- FAIL: |Tests run: \d+, Failures: (?:[1-9]|\d+, Errors: [1-9])/,
   // Build tools and CI services
   /^(?:BUILD FAILED|FAILURE: Build failed|Build FAILED|npm (?:ERR!|error) |make(?:\[\d+\])?: \*\*\* |\s*ELIFECYCLE )/,
   /^(?:##\[error\]|::error\b|ERROR: Job failed|Finished: (?:FAILURE|ABORTED|UNSTABLE))/,

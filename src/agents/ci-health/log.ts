@@ -3,7 +3,14 @@ import * as z from 'zod';
 import { parseJsonOrUndefined } from '../../domain/text/json.js';
 import { toOneLine } from '../../domain/text/plain-text.js';
 import type { InputFile } from '../input-file.js';
-import { BUILD_FAILURES, FAILURE_IN_SUMMARY, POSSIBLE_FAILURE, RUNNERS, type RunnerPatterns } from './log-patterns.js';
+import {
+  BUILD_FAILURES,
+  FAILURE_IN_SUMMARY,
+  POSSIBLE_FAILURE,
+  RETRY_IN_SUMMARY,
+  RUNNERS,
+  type RunnerPatterns,
+} from './log-patterns.js';
 import { BUILD_TEST_NAME, findGitHash, recordTestResult, type TestResult, type TestRun } from './run.js';
 
 const MAX_TEXT_CHARS = 200;
@@ -110,6 +117,8 @@ class LogReader {
     this.unfinished.delete(runner);
     this.possibleFailure = null;
     if (FAILURE_IN_SUMMARY.test(line)) this.failedSummary ??= line;
+    else if (RETRY_IN_SUMMARY.test(line))
+      this.results.set('a retried test', { outcome: 'flaky', says: toOneLine(line, MAX_TEXT_CHARS) });
   }
 
   private recordResult(patterns: readonly RegExp[] | undefined, outcome: TestResult['outcome'], line: string): void {

@@ -16,8 +16,21 @@ export const checkBill = (
 ): string[] => [
   ...checkTotals(columns, dated, amounts),
   ...findEmptyCost(columns, dated.rows),
+  ...findJoinedDownloads(dated),
   ...listUnreadColumns(table, columns),
 ];
+
+/** A table whose dates start again more often than this is sorted by something else. */
+const MAX_JOINED_DOWNLOADS = 5;
+
+/** Finds overlapping downloads in one file, where the dates go back to a row that the file already has. */
+function findJoinedDownloads({ rows, times }: DatedRows): string[] {
+  const restarts = [...times.keys()].filter((at) => (times[at]?.local ?? 0) < (times[at - 1]?.local ?? 0));
+  if (restarts.length > MAX_JOINED_DOWNLOADS) return [];
+  const isRepeat = (at: number) => rows.findIndex((row) => row.every((cell, index) => cell === rows[at]?.[index])) < at;
+  const repeated = rows[restarts.find(isRepeat) ?? -1];
+  return repeated ? [`the rows repeat from ${quoteRow(repeated)}: pass each download as a file of its own`] : [];
+}
 
 /** Compares the totals that the table states with the sum of its cells, allowing for rounding. */
 function checkTotals(

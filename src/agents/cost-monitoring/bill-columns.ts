@@ -143,8 +143,13 @@ function findServiceColumn({ columns, rows }: Table, date: Column, currency?: Co
 
 function chooseCostColumns(table: Table, hasServiceColumn: boolean): Pick<BillColumns, 'costs' | 'total'> | Refusal {
   const numbers = table.columns.filter(({ type }) => type === 'number');
+  const hasQuantity = numbers.some(({ head }) => /quantity|qty|menge|usage|hours|units/i.test(head));
   // Cost Explorer ends each header with the currency, and service names may contain any word.
-  const amounts = numbers.filter((column) => /\(\p{Sc}\)$/u.test(column.head) || !NOT_A_COST.test(toWords(column)));
+  const amounts = numbers.filter(
+    (column) =>
+      /\(\p{Sc}\)$/u.test(column.head) ||
+      !(NOT_A_COST.test(toWords(column)) || (hasQuantity && /price|preis/i.test(column.head))),
+  );
   const totals = amounts.filter((column) => TOTAL_LABEL.test(toWords(column)));
   const parts = amounts.filter((column) => !totals.includes(column));
   const measures = parts.filter(

@@ -46,19 +46,23 @@ interface OlderPackage {
   dependencies?: Record<string, OlderPackage>;
 }
 
-const OlderPackage: z.ZodType<OlderPackage> = z.lazy(() =>
+/** Deeper nesting is refused, because parsing it would overflow the stack. */
+const MAX_NESTING = 50;
+
+const createOlderPackageSchema = (depth: number): z.ZodType<OlderPackage> =>
   z.object({
     version: z.string(),
     dev: z.boolean().default(false),
     requires: z.union([z.boolean(), z.record(z.string(), z.string())]).optional(),
-    dependencies: z.record(z.string(), OlderPackage).optional(),
-  }),
-);
+    dependencies: z
+      .record(z.string(), depth < MAX_NESTING ? z.lazy(() => createOlderPackageSchema(depth + 1)) : z.never())
+      .optional(),
+  });
 
 /** Lock file format of npm 5 and 6. */
 const LockfileV1Schema = z.object({
   lockfileVersion: z.literal(1),
-  dependencies: z.record(z.string(), OlderPackage).default({}),
+  dependencies: z.record(z.string(), createOlderPackageSchema(1)).default({}),
 });
 
 /** Parses the installed packages from a lock file. Returns `null` if it is not an npm lock file. */

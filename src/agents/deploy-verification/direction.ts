@@ -7,6 +7,9 @@ const GOOD_WORD = /^(?:success\w*|succeeded|avail\w*|up|uptime|throughput|ready|
 /** Words that can reverse the meaning of a name, as in `error_budget_remaining` or `seconds_since_last_success`. */
 const REVERSING_WORD =
   /^(?:no|non|not|without|free|budget|remaining|left|since|last|until|between|timestamp|limit|capacity|processed|consumers|workers|false|unknown)$/;
+/** Words beside which more of a good thing may be bad, as in `time_to_ready_seconds` or `throttle_hits`. */
+const DOUBTFUL_WORD =
+  /^(?:time|seconds|ms|milliseconds|age|wait\w*|throttl\w*|block\w*|ratelimit\w*|quota|scale|backed)$/;
 /** Matches the labels that give the outcome which a series counts. */
 const OUTCOME_LABEL = /\b\w*(?:status|code|result|outcome|condition|state|phase)="([^"]*)"/g;
 
@@ -21,7 +24,8 @@ export function inferBadDirection(name: string): BadDirection {
   const telling =
     !isRequestCount && words.some((word) => BAD_WORD.test(word) || GOOD_WORD.test(word)) ? words : outcomes;
   const [isBad, isGood] = [BAD_WORD, GOOD_WORD].map((pattern) => telling.some((word) => pattern.test(word)));
-  return isBad === isGood ? 0 : isBad ? 1 : -1;
+  if (isBad) return isGood ? 0 : 1;
+  return isGood && !words.some((word) => DOUBTFUL_WORD.test(word)) ? -1 : 0;
 }
 
 const splitWords = (text: string): string[] =>

@@ -1,6 +1,6 @@
 import type { Objective } from '../../domain/agents/objective.js';
 import { median } from '../../util/median.js';
-import { max, type Series } from '../series/series.js';
+import { max, type Series, sum } from '../series/series.js';
 import { byOutcome, type Comparison, type Judgement } from './comparison.js';
 import { judgeChange } from './judge-change.js';
 import { judgeObjective } from './judge-objective.js';
@@ -60,8 +60,17 @@ function compare({ points, ...series }: Series, at: number, windowMs: number): C
   return { ...series, before: before.map(({ value }) => value), after: after.map(({ value }) => value) };
 }
 
-const judge = (comparison: Comparison, objectives: readonly Objective[]): Judgement =>
-  objectives.map((objective) => judgeObjective(comparison, objective)).sort(byOutcome)[0] ?? judgeChange(comparison);
+function judge(comparison: Comparison, objectives: readonly Objective[]): Judgement {
+  const [judgement] = objectives.map((objective) => judgeObjective(comparison, objective)).sort(byOutcome);
+  if (!judgement) return judgeChange(comparison);
+  // An objective limits a counter's increase per step, but its author may have meant the whole period.
+  const isTotalAbove =
+    comparison.kind === 'sum' && objectives.some(({ below = Infinity }) => sum(comparison.after) >= below);
+  const change = judgement.says === 'well' && isTotalAbove ? judgeChange(comparison) : null;
+  return change?.says === 'worse'
+    ? { says: 'unknown', because: `${change.because}; only the increase per step meets the objective` }
+    : judgement;
+}
 
 /** Describes a period after the deploy without values. A service that is down often reports nothing at all. */
 function describeSilence({ points }: Series, { at, until }: Evaluation): string | null {

@@ -24,6 +24,13 @@ interface Change {
 export function judgeChange(comparison: Comparison): Judgement {
   if (!comparison.before.every(Number.isFinite))
     return { says: 'unknown', because: 'some values before the deploy are infinite; define an objective' };
+  if (
+    /latency|duration/i.test(comparison.name) &&
+    median(comparison.before) > 0 &&
+    comparison.after.at(-1) === 0 &&
+    !comparison.before.includes(0)
+  )
+    return { says: 'unknown', because: 'the latest value is 0, which usually means that there are no requests' };
   const bad = inferBadDirection(comparison.name);
   const scaled = bad === -1 ? measureFromFullSuccess(comparison) : comparison;
   const changes = [findLevelChange, findCountChange, findHighValues, findLowValues, findRecentChange].flatMap(

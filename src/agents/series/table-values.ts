@@ -44,18 +44,13 @@ export function readDatedRows(table: Table, column: Column, defaultOrder?: DayOr
   const parsed = new Map(cells.map((cell) => [cell, parseDate(cell, order)]));
   const [rows, times, totals, undated]: [Row[], WrittenTime[], Row[], Row[]] = [[], [], [], []];
   const gaps = [...table.gaps];
-  for (const [at, row] of table.rows.entries()) {
+  for (const row of table.rows) {
     const time = parsed.get(getCell(row, column));
     if (time) {
       rows.push(row);
       times.push(time);
     } else if (row.some((cell) => TOTAL_LABEL.test(cell)) && row[column.index] !== column.head) totals.push(row);
     else if (looksLikeData(row)) undated.push(row);
-    else if (
-      row[column.index] === column.head &&
-      goesBackInTime(times, parsed.get(getCell(table.rows[at + 1] ?? [], column)))
-    )
-      gaps.push('the header is repeated and the dates start again: pass each download as a file of its own');
   }
   if (undated[0])
     gaps.push(
@@ -66,9 +61,6 @@ export function readDatedRows(table: Table, column: Column, defaultOrder?: DayOr
 
 /** Tells rows of data from units, repeated headers and footnotes. */
 const looksLikeData = (row: Row): boolean => row.some((cell) => /^\d/.test(cell) || splitNumber(cell) !== null);
-
-const goesBackInTime = (times: readonly WrittenTime[], next: WrittenTime | null | undefined): boolean =>
-  Boolean(next) && times.at(-1) !== undefined && (next?.local ?? 0) < (times.at(-1)?.local ?? 0);
 
 /** The numbers in one column. */
 export interface NumberColumn {

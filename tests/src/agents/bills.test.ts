@@ -102,6 +102,7 @@ describe('a table of costs', () => {
       'states 200.00, but the costs add up to 80.00',
     ],
     [bill('Date,Service,Cost', (date, day) => [`${date},db,4`, `${date},web,${day === 20 ? '' : 6}`]), 'has no cost'],
+    [`${flat([1, 12])}${flat([5, 20])}`, 'the rows repeat from `2026-11-05, 10`'],
     [flat().replace('2026-11-12,10\n', ''), 'no costs for 1 day'],
     [flat().replace('2026-11-20', '2026-11-32'), '2026-11-32'],
     [bill('Date,Cost,Currency', (date, day) => `${date},10,${day > 9 ? 'EUR' : 'USD'}`), 'several currencies'],
@@ -110,6 +111,12 @@ describe('a table of costs', () => {
       verdict: 'cannot tell',
       summary: expect.stringContaining(reason),
     });
+  });
+
+  it('does not take the price of one unit for the cost', () => {
+    expect(examine({ 'a.csv': bill('Date,Price,Quantity', (date) => `${date},2,5`) }).gaps).toEqual([
+      expect.stringContaining('which column is the cost'),
+    ]);
   });
 
   it('asks which column is the cost, and takes the answer from the budget file', () => {

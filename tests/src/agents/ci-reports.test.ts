@@ -34,6 +34,8 @@ describe('a test log', () => {
   it.each([
     'FAIL\tshop/price [build failed]',
     'panic: nil map',
+    'vet: cart.go:3:2: undefined: total',
+    'web:test: Tests:       1 failed, 2 passed, 3 total',
     'error[E0425]: cannot find value `total`',
     "src/cart.ts(3,1): error TS2304: Cannot find name 'total'.",
     'ERROR tests/test_price.py - ImportError',
@@ -99,6 +101,20 @@ describe('a history of builds', () => {
 
   it("does not take another job's pass for a fix", () => {
     expect(examine({ 'linux.xml': FAIL, 'windows.xml': PASS }).needs).toBe('person');
+    expect(examine({ '1/t-18.xml': PASS, '2/t-18.xml': PASS, '2/t-20.xml': FAIL, '2/t-22.xml': PASS }).needs).toBe(
+      'person',
+    );
+    const started = (test: string) => junit([test], 'timestamp="2026-12-07T08:00:00"');
+    expect(examine({ 't-18.xml': started('Cart.sums!'), 't-20.xml': started('Cart.sums') }).needs).toBe('person');
+  });
+
+  it('keeps the jobs in a merged report apart', () => {
+    const merged = `<testsuites>${FAIL.replace('shop', 'linux')}${PASS.replace('shop', 'windows')}</testsuites>`;
+    expect(listFindings({ '1.xml': merged, '2.xml': merged })).toEqual(['broken Cart.sums']);
+  });
+
+  it('is flaky if a log counts a retry', () => {
+    expect(examine({ '1.log': '5 passed, 1 rerun in 1.20s' }).verdict).toBe('flaky');
   });
 
   it('follows freely named builds by their times', () => {

@@ -15,6 +15,8 @@ describe('a series without an objective', () => {
     ['availability', 'falls a little', change(0.999, 0.97), 'roll back'],
     ['availability', 'stays', change(0.999, 0.999), 'keep'],
     ['error_budget_remaining', 'falls', change(0.9, 0.1), 'cannot tell'],
+    ['time_to_ready_seconds', 'rises', change(10, 90), 'cannot tell'],
+    ['latency', 'falls to zero', change(0.2, 0), 'cannot tell'],
     ['feature_flags', 'falls', change(9, 1), 'cannot tell'],
     ['restarts_total', 'rises now and then', (step) => Math.max(0, Math.floor(step / 5)), 'roll back'],
     ['restarts_total', 'stays', () => 3, 'keep'],
@@ -53,6 +55,11 @@ describe('an objective', () => {
     expect(examine({ 'latency.json': rangeQuery({}, change(0.29, 0.31)) }, LATENCY_OBJECTIVE).verdict).toBe(
       'roll back',
     );
+  });
+
+  it('does not hide a counter that stays below it only per step', () => {
+    const restarts = rangeQuery({ __name__: 'restarts_total' }, (step) => Math.max(0, Math.floor(step / 4)));
+    expect(examine({ 'a.json': restarts }, '{ series: restarts, below: 3 }').verdict).toBe('cannot tell');
   });
 
   it('needs data of its own, and all of it', () => {
