@@ -16,7 +16,6 @@ export const checkBill = (
 ): string[] => [
   ...checkTotals(columns, dated, amounts),
   ...findEmptyCost(columns, dated.rows),
-  ...findJoinedDownloads(dated),
   ...listUnreadColumns(table, columns),
 ];
 
@@ -24,12 +23,12 @@ export const checkBill = (
 const MAX_JOINED_DOWNLOADS = 5;
 
 /** Finds overlapping downloads in one file, where the dates go back to a row that the file already has. */
-function findJoinedDownloads({ rows, times }: DatedRows): string[] {
+export function findJoinedDownloads({ rows, times }: DatedRows): string | null {
   const restarts = [...times.keys()].filter((at) => (times[at]?.local ?? 0) < (times[at - 1]?.local ?? 0));
-  if (restarts.length > MAX_JOINED_DOWNLOADS) return [];
+  if (restarts.length > MAX_JOINED_DOWNLOADS) return null;
   const isRepeat = (at: number) => rows.findIndex((row) => row.every((cell, index) => cell === rows[at]?.[index])) < at;
   const repeated = rows[restarts.find(isRepeat) ?? -1];
-  return repeated ? [`the rows repeat from ${quoteRow(repeated)}: pass each download as a file of its own`] : [];
+  return repeated ? `the rows repeat from ${quoteRow(repeated)}: pass each download as a file of its own` : null;
 }
 
 /** Compares the totals that the table states with the sum of its cells, allowing for rounding. */

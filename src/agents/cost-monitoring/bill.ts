@@ -11,7 +11,7 @@ import {
   readDatedRows,
   readNumberColumns,
 } from '../series/table-values.js';
-import { checkBill, TOTAL_NAME } from './bill-checks.js';
+import { checkBill, findJoinedDownloads, TOTAL_NAME } from './bill-checks.js';
 import { type BillColumns, chooseBillColumns } from './bill-columns.js';
 import type { CostSettings } from './budget.js';
 import { type CostItem, DAY_MS, getMonthStart } from './days.js';
@@ -51,6 +51,8 @@ export function readBill(table: Table, settings: CostSettings): Bill {
   if ('refusal' in columns) return unreadableBill(columns.refusal);
   const dated = readDatedRows(table, columns.date, columns.format === 'Azure' ? 'month-first' : undefined);
   if ('refusal' in dated) return unreadableBill(dated.refusal);
+  const overlap = findJoinedDownloads(dated);
+  if (overlap) return unreadableBill(overlap);
   const amounts = readAmounts(table, columns, dated);
   if ('refusal' in amounts) return unreadableBill(amounts.refusal);
   const costs = amounts.slice(0, columns.costs.length);

@@ -109,7 +109,7 @@ describe('a table of costs', () => {
   ])('is not as usual if it is incomplete or inconsistent: %#', (text, reason) => {
     expect(examine({ 'a.csv': text })).toMatchObject({
       verdict: 'cannot tell',
-      summary: expect.stringContaining(reason),
+      gaps: expect.arrayContaining([expect.stringContaining(reason)]),
     });
   });
 
