@@ -75,14 +75,17 @@ function measureWorkload({ agent, what, usualSize, verdict, generate }: Workload
 const measureSearch = () =>
   withFolder((home, write) => {
     writeKnowledgePages(PAGES, (path, text) => write(join('knowledge', path), text));
-    const search = () =>
-      runMedic(['knowledge', 'search', 'replica', 'lagging', 'node-4321', '--home', home], 'page-4321');
-    const first = search();
-    const later = Array.from({ length: SEARCH_RUNS }, search);
+    const search = (words: string) => runMedic(['knowledge', 'search', words, '--home', home], 'page-4321');
+    const measureIndexed = (words: string) => {
+      const runs = Array.from({ length: SEARCH_RUNS }, () => search(words));
+      return { wallMs: median(runs.map(({ wallMs }) => wallMs)), cpuMs: median(runs.map(({ cpuMs }) => cpuMs)) };
+    };
+    // Every page has the words `replica`, `lagging` and `node`, so the last search must rank all pages.
     return {
       pages: PAGES,
-      first,
-      indexed: { wallMs: median(later.map(({ wallMs }) => wallMs)), cpuMs: median(later.map(({ cpuMs }) => cpuMs)) },
+      first: search('4321'),
+      rareWord: measureIndexed('4321'),
+      commonWords: measureIndexed('replica lagging node-4321'),
     };
   });
 
@@ -90,7 +93,7 @@ const { values } = parseArgs({ options: { out: { type: 'string', default: 'bench
 const [agents, search] = [WORKLOADS.map(measureWorkload), measureSearch()];
 const passes =
   agents.every(({ cpuRatio, memoryRatio }) => Math.max(cpuRatio, memoryRatio) <= FACTOR) &&
-  search.indexed.cpuMs < SEARCH_BOUND_MS;
+  Math.max(search.rareWord.cpuMs, search.commonWords.cpuMs) < SEARCH_BOUND_MS;
 const result = {
   bench: 'agent-inputs',
   at: new Date().toISOString(),
