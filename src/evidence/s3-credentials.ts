@@ -1,3 +1,4 @@
+import pTimeout from 'p-timeout';
 import { MedicError } from '../domain/errors.js';
 import { toOneLine } from '../domain/text/plain-text.js';
 import type { Env } from '../util/env.js';
@@ -29,19 +30,28 @@ const RENEW_BEFORE_MS = 5 * 60_000;
 const REREAD_MS = 60_000;
 /** The SDK waits only 1 s by default, which a busy machine can exceed. */
 const SOURCE_TIMEOUT_MS = 5_000;
+/** Calls to STS have no timeout of their own. */
+const LOOKUP_TIMEOUT_MS = 30_000;
 
 /** Opens a source of credentials. Without one, they come from AWS_ACCESS_KEY_ID and its companions. */
 export function openCredentials(source: CredentialSource | undefined, region: string, env: Env): CredentialCache {
   if (source === undefined) return { get: async () => readVariables(env), forget: () => {} };
   let current: Promise<Credentials> | null = null;
+  let last: Credentials | null = null;
   let renewAtMs = 0;
   const renew = async () => {
     renewAtMs = Number.POSITIVE_INFINITY;
     try {
-      const credentials = await (await createProvider(source, region, env))();
+      const provider = await createProvider(source, region, env);
+      const credentials = await pTimeout(provider(), { milliseconds: LOOKUP_TIMEOUT_MS });
+      last = credentials;
       renewAtMs = credentials.expiration ? credentials.expiration.getTime() - RENEW_BEFORE_MS : Date.now() + REREAD_MS;
       return credentials;
     } catch (error) {
+      if (last?.expiration && last.expiration.getTime() > Date.now()) {
+        renewAtMs = Math.min(Date.now() + REREAD_MS, last.expiration.getTime());
+        return last;
+      }
       renewAtMs = 0;
       const why = toOneLine((error as Error).message, 300);
       throw new MedicError('MEDIC_SECRET_MISSING', `the AWS credentials from \`${source}\`: ${why}`);
@@ -53,7 +63,7 @@ export function openCredentials(source: CredentialSource | undefined, region: st
       return current;
     },
     forget() {
-      current = null;
+      [current, last] = [null, null];
     },
   };
 }

@@ -81,7 +81,14 @@ export function openBucket({ bucket, prefix, endpoint, region, pageSize, ...rest
     const signer = new AwsClient({ accessKeyId, secretAccessKey, sessionToken, service: 's3', region });
     const signed = await signer.sign(url, { method, ...(headers && { headers }), ...(body !== undefined && { body }) });
     const signal = AbortSignal.timeout(REQUEST_TIMEOUT_MS);
-    const request = { method, headers: [...signed.headers], ...(body !== undefined && { body }), signal };
+    // A redirect would take the session token to another host.
+    const request = {
+      method,
+      headers: [...signed.headers],
+      ...(body !== undefined && { body }),
+      signal,
+      redirect: 'manual',
+    };
     const response = await fetchExternal(url, request as RequestInit);
     const answer = { status: response.status, body: Buffer.from(await response.arrayBuffer()) };
     if (isTokenRejected(answer)) credentials.forget();

@@ -4,9 +4,12 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
 import { openBucket, parseBucketUrl } from '../../../src/evidence/s3.js';
 import { serveHttp, type TestServer } from '../../support/http-server.js';
+import { allowOnlyLoopback } from '../../support/loopback-only.js';
 import { withFiles } from '../playbooks/folder.js';
 
 const KEYS = { AWS_ACCESS_KEY_ID: 'key', AWS_SECRET_ACCESS_KEY: 'dummy' };
+allowOnlyLoopback();
+
 const HOUR = 3_600_000;
 
 /** A mock that serves the bucket, STS under `/sts` and a container's credentials under `/role`. */
@@ -16,9 +19,11 @@ let errors: [status: number, code: string][];
 /** The session token of each request to the bucket. */
 let tokens: unknown[];
 let issued: number;
+/** Lifetime of new credentials. If it is negative, none are issued. */
 let lifetimeMs: number;
 
 function issueCredentials(path: string, answer: ServerResponse): void {
+  if (lifetimeMs < 0) return void answer.writeHead(403).end();
   issued += 1;
   const Expiration = new Date(Date.now() + lifetimeMs).toISOString();
   const keys = { AccessKeyId: 'key', SecretAccessKey: 'dummy', Expiration };
@@ -34,7 +39,9 @@ beforeAll(async () => {
     if (!url.startsWith('/medic/')) return issueCredentials(url, answer);
     tokens.push(headers['x-amz-security-token']);
     const [status, code] = errors.shift() ?? [200];
-    answer.writeHead(status).end(code ? `<Error><Code>${code}</Code></Error>` : 'content');
+    answer
+      .writeHead(status, { location: `${server.origin}/medic/elsewhere` })
+      .end(code ? `<Error><Code>${code}</Code></Error>` : 'content');
   });
 });
 afterAll(() => server.close());
@@ -85,6 +92,21 @@ describe("a bucket's credentials", () => {
     await Promise.all([bucket.read('a'), bucket.read('b')]);
     await bucket.read('c');
     expect(tokens).toEqual(['session-1', 'session-2', 'session-2', 'session-2']);
+  });
+
+  it('stay in use until they expire if the renewal fails', async () => {
+    lifetimeMs = 240_000;
+    const bucket = openWithContainerRole();
+    await bucket.read('a');
+    lifetimeMs = -1;
+    await bucket.read('a');
+    expect(tokens).toEqual(['session-1', 'session-1']);
+  });
+
+  it('do not follow a redirect', async () => {
+    errors = [[307, 'TemporaryRedirect']];
+    await expect(openWithContainerRole().read('a')).rejects.toThrow('HTTP 307');
+    expect(tokens).toEqual(['session-1']);
   });
 
   it('can be exchanged for a web identity token', () =>
