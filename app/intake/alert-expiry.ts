@@ -2,7 +2,14 @@ import pLimit from 'p-limit';
 import { getAlertKey } from '../../src/agents/events/alertmanager.js';
 import type { WebTool } from '../../src/config/tools.js';
 import { type Alert, getAlertName } from '../../src/domain/dispatch/alert.js';
-import { type AlertListing, applyListing, type FiringAlert, isGone } from '../../src/domain/dispatch/alert-expiry.js';
+import {
+  type AlertListing,
+  applyListing,
+  endsByAge,
+  type FiringAlert,
+  isGone,
+  type TrackedAlert,
+} from '../../src/domain/dispatch/alert-expiry.js';
 import type { SubjectStateStore } from '../../src/subject/type.js';
 import { fetchAllAlerts } from '../../src/tools/alertmanager.js';
 import type { Env } from '../../src/util/env.js';
@@ -16,12 +23,16 @@ export interface AlertExpiryOptions {
   readonly log: (message: string, fields: Record<string, unknown>) => void;
 }
 
+export type EndedAlert = Alert & Pick<FiringAlert, 'tracked'>;
+
 /** Ends the alerts whose resolution the sender never reports. */
 export interface AlertExpiry {
+  /** Records the alerts that were firing before Medic recorded any. Does nothing after the first time. */
+  adopt(listTracked: () => Promise<readonly (TrackedAlert & Pick<Alert, 'key' | 'since'>)[]>): Promise<void>;
   /** Records the alerts of a webhook. Calls that arrive during a write share the next write. */
   record(alerts: readonly Alert[]): Promise<void>;
   /** Passes the alerts that have ended to `resolve`, as the sender would. If that rejects, the next sweep retries. */
-  sweep(resolve: (alerts: readonly Alert[]) => Promise<unknown>): Promise<void>;
+  sweep(resolve: (alerts: readonly EndedAlert[]) => Promise<unknown>): Promise<void>;
 }
 
 /** Maximum number of recorded alerts. A further alert is recorded when its sender repeats it and there is room. */
@@ -51,6 +62,13 @@ export function createAlertExpiry({ store, expireAfterMs, list, now, log }: Aler
   }
 
   return {
+    async adopt(listTracked) {
+      if ((await store.read()) !== null) return;
+      const alerts = (await listTracked()).slice(0, MAX_RECORDED);
+      await store.write(
+        alerts.map(({ key, since, ...tracked }) => [key, { labels: {}, since, seenAtMs: now(), tracked }]),
+      );
+    },
     async record(alerts) {
       if (alerts.length === 0) return;
       waiting.push(alerts);
@@ -60,32 +78,40 @@ export function createAlertExpiry({ store, expireAfterMs, list, now, log }: Aler
     async sweep(resolve) {
       if ((await read()).size === 0) return;
       const listing = await list();
+      if (listing.state === 'failed') log('no alert can expire, because an Alertmanager is not responding', {});
       // Webhooks wait meanwhile, so that an alert that fires again is not cleared after it has been reported.
       await oneByOne(async () => {
-        const firing = new Map([...(await read())].map(([key, one]) => [key, applyListing(key, one, listing, now())]));
-        const ended = [...firing].filter(([, one]) => isGone(one, now()) || isExpired(one)).map(toResolvedAlert);
+        const before = await read();
+        const firing = new Map([...before].map(([key, one]) => [key, applyListing(key, one, listing, now())]));
+        const hasEnded = (one: FiringAlert) => isGone(one, now()) || (endsByAge(one, listing) && isExpired(one));
+        const ended = [...firing].filter(([, one]) => hasEnded(one)).map(toResolvedAlert);
         if (ended.length > 0) {
           await resolve(ended);
           log('cleared alerts that their sender no longer reports', { count: ended.length, first: ended[0]?.text });
         }
         for (const { key } of ended) firing.delete(key);
-        await store.write([...firing]);
+        // A needless write could undo what another worker has just recorded.
+        if ([...before].some(([key, one]) => !isSameState(one, firing.get(key)))) await store.write([...firing]);
       });
     },
   };
 }
 
-function toResolvedAlert([key, { labels, since }]: readonly [string, FiringAlert]): Alert {
+const isSameState = (before: FiringAlert, after: FiringAlert | undefined): boolean =>
+  after !== undefined && after.wasListed === before.wasListed && after.missingSinceMs === before.missingSinceMs;
+
+function toResolvedAlert([key, { labels, since, tracked }]: readonly [string, FiringAlert]): EndedAlert {
   const alert = { key, status: 'resolved', labels, since, text: '' } as const;
-  return { ...alert, text: `alert ${getAlertName(alert)}` };
+  return { ...alert, text: tracked?.fingerprint ?? `alert ${getAlertName(alert)}`, ...(tracked && { tracked }) };
 }
 
 /** Lists the alerts of all these Alertmanagers. Subjects usually share one, which is asked once. */
 export async function listAlerts(alertmanagers: readonly WebTool[], env: Env): Promise<AlertListing> {
   const distinct = new Map(alertmanagers.map((settings) => [JSON.stringify(settings), settings]));
+  if (distinct.size === 0) return { keys: new Set(), state: 'none' };
   const lists = await Promise.all([...distinct.values()].map((settings) => fetchAllAlerts(settings, env)));
   return {
     keys: new Set(lists.flatMap((alerts) => alerts ?? []).map(({ labels }) => getAlertKey(labels))),
-    isComplete: lists.length > 0 && !lists.includes(null),
+    state: lists.includes(null) ? 'failed' : 'complete',
   };
 }

@@ -8,7 +8,7 @@ import {
   isAlertSummary,
   NO_ALERTS,
 } from '../../src/domain/dispatch/alert-tracker.js';
-import type { Violation } from '../../src/domain/monitor/violation.js';
+import { ALERT_PREFIX, type Violation } from '../../src/domain/monitor/violation.js';
 import type { SubjectStateStore } from '../../src/subject/type.js';
 
 export interface AlertTrackerOptions {
@@ -77,6 +77,15 @@ function createSubjectTracker(subject: string, options: AlertTrackerOptions): (r
     next ??= Promise.resolve().then(() => oneByOne(takeAll));
     return next;
   };
+}
+
+/** Lists a subject's firing alerts, except for PagerDuty incidents, whose end is always reported. */
+export async function listTrackedAlerts(subject: string, store: SubjectStateStore) {
+  return [...restoreAlertState(await store.read()).firing]
+    .filter(([, { violation }]) => !violation.invariant.startsWith(`${ALERT_PREFIX}pagerduty-`))
+    .flatMap(([fingerprint, { violation, keys }]) =>
+      keys.map((key) => ({ key, since: violation.since, subject, fingerprint })),
+    );
 }
 
 /** Maximum number of resolved alerts in one message to the dispatcher. */

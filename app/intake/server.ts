@@ -1,6 +1,8 @@
 import { createServer, type IncomingHttpHeaders, type IncomingMessage, type ServerResponse } from 'node:http';
+import pTimeout from 'p-timeout';
 import { parseWebhookInBatches } from '../../src/agents/events/alertmanager.js';
 import { decodeText } from '../../src/config/decode-text.js';
+import type { Alert } from '../../src/domain/dispatch/alert.js';
 import { MedicError } from '../../src/domain/errors.js';
 import { type ListeningServer, listen } from '../../src/telemetry/listen.js';
 import type { AlertExpiry } from './alert-expiry.js';
@@ -23,10 +25,14 @@ export interface IntakeOptions extends AlertReceivers {
   readonly recordAlerts?: AlertExpiry['record'];
   /** Stores a GitHub webhook that cannot be delivered now. If omitted, the request fails. */
   readonly spool?: Spool['add'];
+  /** Time after which a webhook that is still waiting for delivery is stored. */
+  readonly spoolAfterMs?: number;
 }
 
 const MIB = 1024 ** 2;
 const REQUEST_TIMEOUT_MS = 10_000;
+/** GitHub waits 10 s for a response. */
+const SPOOL_AFTER_MS = 7_000;
 
 /** An intake endpoint: its size limit, authentication and handler. */
 interface IntakeEndpoint {
@@ -74,6 +80,8 @@ interface Reply {
 
 const errorReply = (status: number, error: string): Reply => ({ status, body: { error } });
 
+const UNAVAILABLE = errorReply(503, 'the message cannot be accepted right now; retry the request');
+
 async function handleRequest(request: IncomingMessage, options: IntakeOptions): Promise<Reply> {
   const url = new URL(request.url ?? '/', 'http://intake');
   const open = Object.entries(ENDPOINTS).filter(([, { signer }]) => signer === undefined || options.signers?.[signer]);
@@ -93,11 +101,16 @@ async function handleAlerts({ body }: IntakeRequest, options: IntakeOptions): Pr
   if (!read.ok) return errorReply(400, read.why);
   const { alerts, truncated } = read;
   if (truncated > 0) options.log('the sender left alerts out of a webhook because of its `max_alerts`', { truncated });
+  // An alert must open its ticket even if the disk is full.
+  const record = (wanted: Alert['status']) =>
+    options
+      .recordAlerts?.(alerts.filter(({ status }) => status === wanted))
+      .catch((error: unknown) => options.log('failed to record alerts for expiry', { error: String(error) }));
   try {
     // An alert is recorded for as long as a ticket may have it, so that it can expire even if this request fails.
-    await options.recordAlerts?.(alerts.filter(({ status }) => status === 'firing'));
+    await record('firing');
     const summary = await deliverAlerts(alerts, options);
-    await options.recordAlerts?.(alerts.filter(({ status }) => status === 'resolved'));
+    await record('resolved');
     return { status: 200, body: summary };
   } catch (error) {
     options.log('failed to send alerts to the dispatcher', { error: String(error) });
@@ -111,8 +124,14 @@ async function handleGithub({ headers, body }: IntakeRequest, options: IntakeOpt
   const isForm = headers['content-type']?.startsWith('application/x-www-form-urlencoded') ?? false;
   const json = isForm ? (new URLSearchParams(text).get('payload') ?? text) : text;
   const message = { from: 'github', name: `${headers['x-github-event'] ?? 'unknown'}`, text: json } as const;
-  const reply = await deliver(message, options);
-  if (reply.status === 200 || !options.spool) return reply;
+  const delivery = deliver(message, options);
+  if (!options.spool) return delivery;
+  // If a slow delivery succeeds after all, the stored copy is a duplicate.
+  const reply = await pTimeout(delivery, {
+    milliseconds: options.spoolAfterMs ?? SPOOL_AFTER_MS,
+    fallback: () => UNAVAILABLE,
+  });
+  if (reply.status === 200) return reply;
   // GitHub never repeats a failed delivery.
   try {
     await options.spool(message);
@@ -142,7 +161,7 @@ async function deliver(intakeMessage: IntakeMessage, { deliver: give, log }: Int
     return { status: 200, body: (await give?.(intakeMessage)) ?? {} };
   } catch (error) {
     log('failed to deliver a message to an agent', { from: intakeMessage.from, error: String(error) });
-    return errorReply(503, 'the message cannot be accepted right now; retry the request');
+    return UNAVAILABLE;
   }
 }
 

@@ -21,8 +21,8 @@ import { type DispatcherPort, MESSAGES, type StopSignal } from '../../workflows/
 import { type AgentRunDeps, startAgentRun } from '../agents/agent-run.js';
 import { loadAgents } from '../agents/agents.js';
 import { hasEnded } from '../client/has-ended.js';
-import { createAlertExpiry, listAlerts } from '../intake/alert-expiry.js';
-import { createAlertTracker } from '../intake/alert-tracker.js';
+import { createAlertExpiry, type EndedAlert, listAlerts } from '../intake/alert-expiry.js';
+import { createAlertTracker, listTrackedAlerts } from '../intake/alert-tracker.js';
 import { type AlertReceivers, deliverAlerts } from '../intake/deliver-alerts.js';
 import { type IntakeOptions, startIntake } from '../intake/server.js';
 import { openSpool } from '../intake/spool.js';
@@ -57,8 +57,9 @@ export interface OpenIntakeOptions {
 export async function openIntake(options: OpenIntakeOptions): Promise<ListeningServer | null> {
   const { intake, home, subjectContexts, desk, log, now } = options;
   if (!intake) return null;
+  const getStateStore = (subject: string) => openJsonStore(home, `alerts/${subject}.json`);
   const take = createAlertTracker({
-    getStateStore: (subject) => openJsonStore(home, `alerts/${subject}.json`),
+    getStateStore,
     isShared: getSharedStoreLocation(home) !== null,
     report: (subject, alertUpdate) => desk.report(buildAlertReport(subject, alertUpdate, now())),
     storeAlertList: (lines) => storeAlertLines(lines, options),
@@ -99,6 +100,11 @@ export async function openIntake(options: OpenIntakeOptions): Promise<ListeningS
     now,
     log: receivers.log,
   });
+  const listTracked = () =>
+    Promise.all([...subjects.keys()].map((name) => listTrackedAlerts(name, getStateStore(name))));
+  await expiry
+    .adopt(async () => (await listTracked()).flat())
+    .catch((error: unknown) => log.warn({ error: String(error) }, 'alerts from before the upgrade will not expire'));
   const spool = openSpool({ home, known, now, log: receivers.log });
   const server = await startIntake({
     ...intake.listen,
@@ -110,7 +116,7 @@ export async function openIntake(options: OpenIntakeOptions): Promise<ListeningS
     spool: spool.add,
   });
   const stopped = new AbortController();
-  const chores = [() => spool.drain(routing.deliver), () => expiry.sweep((alerts) => deliverAlerts(alerts, receivers))];
+  const chores = [() => spool.drain(routing.deliver), () => expiry.sweep((alerts) => endAlerts(alerts, receivers))];
   for (const chore of chores) void repeat(chore, stopped.signal, log);
   log.info({ listen: `${intake.listen.host}:${server.port}` }, 'listening for alerts');
   return {
@@ -120,6 +126,17 @@ export async function openIntake(options: OpenIntakeOptions): Promise<ListeningS
       return server.close();
     },
   };
+}
+
+async function endAlerts(alerts: readonly EndedAlert[], receivers: AlertReceivers): Promise<void> {
+  const reports = alerts.flatMap(({ key, tracked }) =>
+    tracked ? { subject: tracked.subject, firing: [], over: [{ key, fingerprint: tracked.fingerprint }] } : [],
+  );
+  await Promise.all(reports.filter(({ subject }) => receivers.subjects.has(subject)).map(receivers.report));
+  await deliverAlerts(
+    alerts.filter(({ tracked }) => !tracked),
+    receivers,
+  );
 }
 
 async function repeat(chore: () => Promise<void>, signal: AbortSignal, log: Logger): Promise<void> {

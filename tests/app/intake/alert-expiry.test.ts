@@ -1,5 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { createAlertExpiry } from '../../../app/intake/alert-expiry.js';
+import { listTrackedAlerts } from '../../../app/intake/alert-tracker.js';
 import type { Alert } from '../../../src/domain/dispatch/alert.js';
 import { instant } from '../../../src/domain/ids.js';
 
@@ -13,10 +14,11 @@ const DOWN: Alert = {
   since: instant(0),
 };
 
+type Listed = string[] | 'failed' | 'none';
+
 function setUp() {
   let stored = 'null';
-  /** `listed` is `null` while Alertmanager is not responding, or if none is configured. */
-  const world = { now: 0, listed: null as string[] | null, writes: 0 };
+  const world = { now: 0, listed: 'none' as Listed, writes: 0 };
   const start = () =>
     createAlertExpiry({
       store: {
@@ -27,12 +29,15 @@ function setUp() {
         },
       },
       expireAfterMs: 25 * HOUR,
-      list: async () => ({ keys: new Set(world.listed), isComplete: world.listed !== null }),
+      list: async () =>
+        typeof world.listed === 'string'
+          ? { keys: new Set(), state: world.listed }
+          : { keys: new Set(world.listed), state: 'complete' },
       now: () => world.now,
       log: () => {},
     });
   const expiry = start();
-  const sweepAfter = async (ms: number, listed: string[] | null = null, by = expiry) => {
+  const sweepAfter = async (ms: number, listed: Listed = 'none', by = expiry) => {
     Object.assign(world, { now: world.now + ms, listed });
     const ended: Alert[] = [];
     await by.sweep(async (alerts) => ended.push(...alerts));
@@ -57,8 +62,8 @@ describe('an alert whose resolution is never sent', () => {
   it('keeps firing under a long silence, and while Alertmanager is down or has just restarted', async () => {
     const { expiry, sweepAfter } = setUp();
     await expiry.record([DOWN]);
-    for (const listed of [['k'], ['k'], ['k'], [], null, null, [], ['k'], []])
-      expect(await sweepAfter(listed?.length ? 20 * HOUR : HOUR, listed)).toEqual([]);
+    for (const listed of [['k'], ['k'], ['k'], [], 'failed', 'failed', [], ['k'], []] as Listed[])
+      expect(await sweepAfter(listed.length > 0 ? 20 * HOUR : HOUR, listed)).toEqual([]);
   });
 
   it('ends by age alone if no Alertmanager ever listed it, counted from its last repetition', async () => {
@@ -75,8 +80,8 @@ describe('an alert whose resolution is never sent', () => {
     await expiry.record([DOWN]);
     world.now += 48 * HOUR;
     const restarted = start();
-    expect(await sweepAfter(MINUTE, null, restarted)).toEqual([]);
-    expect(await sweepAfter(15 * MINUTE, null, restarted)).toEqual(ENDED);
+    expect(await sweepAfter(MINUTE, 'none', restarted)).toEqual([]);
+    expect(await sweepAfter(15 * MINUTE, 'none', restarted)).toEqual(ENDED);
   });
 
   it('is ended again if the dispatcher was unreachable', async () => {
@@ -88,7 +93,34 @@ describe('an alert whose resolution is never sent', () => {
   });
 });
 
+describe('an alert from before the upgrade', () => {
+  const stored = (check: string) => [
+    `tikv/${check}`,
+    { violation: { invariant: check, since: DOWN.since }, keys: [`key of ${check}`] },
+  ];
+  const tracker = {
+    read: async () => ({ firing: [stored('alert:NodeDown'), stored('alert:pagerduty-Q1')], told: [] }),
+  };
+
+  it('expires, unless it is a PagerDuty incident, and is adopted only once', async () => {
+    const { expiry, sweepAfter } = setUp();
+    await expiry.adopt(() => listTrackedAlerts('tikv', tracker));
+    expect(await sweepAfter(24 * HOUR)).toEqual([]);
+    const tracked = { subject: 'tikv', fingerprint: 'tikv/alert:NodeDown' };
+    expect(await sweepAfter(HOUR)).toMatchObject([{ key: 'key of alert:NodeDown', tracked }]);
+    await expiry.adopt(() => listTrackedAlerts('tikv', tracker));
+    expect(await sweepAfter(30 * HOUR)).toEqual([]);
+  });
+});
+
 describe('recording alerts', () => {
+  it('writes nothing while no alert changes, so that other workers lose no update', async () => {
+    const { world, expiry, sweepAfter } = setUp();
+    await expiry.record([DOWN]);
+    for (const listed of [['k'], ['k'], 'failed', ['k']] as Listed[]) await sweepAfter(MINUTE, listed);
+    expect(world.writes).toBe(2);
+  });
+
   it('forgets an alert that its sender resolved', async () => {
     const { expiry, sweepAfter } = setUp();
     await expiry.record([DOWN]);

@@ -8,7 +8,7 @@ import { withFiles } from '../../src/playbooks/folder.js';
 const refuse = () => Promise.reject(new Error('deadline exceeded'));
 
 /** Sends a GitHub webhook to an intake that cannot reach Temporal. Returns the status. */
-async function sendDuringOutage(spool: Spool['add'], body: string): Promise<number> {
+async function sendDuringOutage(spool: Spool['add'], body: string, deliver = refuse): Promise<number> {
   const intake = await startIntake({
     host: '127.0.0.1',
     port: 0,
@@ -18,8 +18,9 @@ async function sendDuringOutage(spool: Spool['add'], body: string): Promise<numb
     subjects: new Map(),
     deliverUnmatched: refuse,
     report: refuse,
-    deliver: refuse,
+    deliver,
     spool,
+    spoolAfterMs: 50,
     log: () => {},
   });
   try {
@@ -55,6 +56,12 @@ describe('a GitHub webhook that cannot be delivered', () => {
       expect(await drain(open())).toEqual([]);
     }));
 
+  it('is stored before GitHub gives up if Temporal hangs', () =>
+    withSpool(async (open) => {
+      expect(await sendDuringOutage(open().add, '1', () => new Promise(() => {}))).toBe(202);
+      expect(await drain(open())).toEqual(['github push 1']);
+    }));
+
   it('is dropped if it still fails after a day', () =>
     withSpool(async (open, clock) => {
       await open().add({ from: 'github', name: 'push', text: '1' });
@@ -67,4 +74,22 @@ describe('a GitHub webhook that cannot be delivered', () => {
   it('gets 503 if it cannot be stored either', async () => {
     expect(await sendDuringOutage(refuse, '{}')).toBe(503);
   });
+});
+
+it('delivers an alert that cannot be recorded for expiry', async () => {
+  const delivered: unknown[] = [];
+  const intake = await startIntake({
+    ...{ host: '127.0.0.1', port: 0, token: async () => 's3', known: [], subjects: new Map(), report: refuse },
+    deliverUnmatched: async (alerts) => {
+      delivered.push(...alerts);
+      return [];
+    },
+    recordAlerts: () => Promise.reject(new Error('ENOSPC')),
+    log: () => {},
+  });
+  const alert = { status: 'firing', labels: { alertname: 'Down' }, annotations: {}, startsAt: '2030-01-01T00:00:00Z' };
+  const request = { headers: { authorization: 'Bearer s3' }, body: JSON.stringify({ version: '4', alerts: [alert] }) };
+  const url = `http://127.0.0.1:${intake.port}/intake/alertmanager`;
+  const { status } = await fetch(url, { method: 'POST', ...request }).finally(() => intake.close());
+  expect({ status, delivered }).toMatchObject({ status: 200, delivered: [{ labels: alert.labels }] });
 });
