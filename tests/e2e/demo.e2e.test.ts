@@ -1,4 +1,4 @@
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
@@ -14,9 +14,13 @@ import { until } from '../support/until.js';
 
 /** The demos run one after another in the same home directory. */
 const home = mkdtempSync(join(tmpdir(), 'medic-demo-'));
+const configFile = join(home, 'gateway.yaml');
 let api: MessagesApi;
 beforeAll(async () => {
   api = await serveMessagesApi(reasonableClaude);
+  const platform = { type: 'gateway', url: api.origin, authToken: { file: 'gateway.key' } };
+  writeFileSync(join(home, 'gateway.key'), 'sk-ant-test-key-of-nobody');
+  writeFileSync(configFile, JSON.stringify({ version: 1, claude: { platform } }));
 });
 afterAll(async () => {
   await api.close();
@@ -32,9 +36,8 @@ const medic = (args: readonly string[], env: NodeJS.ProcessEnv = {}) =>
     env,
   });
 
-/** Runs Medic with an API key and a mock Messages API. */
-const medicWithKey = (...args: string[]) =>
-  medic(args, { ANTHROPIC_API_KEY: 'sk-ant-test-key-of-nobody', ANTHROPIC_BASE_URL: api.origin });
+/** Runs Medic with a medic.yaml that selects the mock Messages API as a gateway. */
+const medicWithKey = (...args: string[]) => medic(args, { MEDIC_CONFIG: configFile });
 
 /** Runs a demo, asserts that it exits with 0 and an empty stderr, and returns its output and summary. */
 async function demo(run: typeof medicWithKey): Promise<{ stdout: string; summary: DemoSummary }> {
@@ -114,7 +117,7 @@ describe('a demo with an API key', () => {
       reasoner: 'claude',
     });
     expect(summary.looks).toBeLessThanOrEqual(10);
-    expect(stdout).toContain('reasoner claude');
+    expect(stdout).toContain('reasoner claude via gateway');
     expect(turns).toBeGreaterThanOrEqual(1);
     expect(api.requests.length).toBe(turns);
     expect(api.requests[0]?.headers.authorization).toBe('Bearer sk-ant-test-key-of-nobody');

@@ -69,4 +69,4 @@ export function estimateWorstCaseMicros(
 }
 
 /** Rounds up, ignoring floating-point error from prices such as 0.1. */
-const roundUp = (micros: number): number => Math.ceil(micros - 1e-6);
+const roundUp = (micros: number): number => Math.max(0, Math.ceil(micros - 1e-6));

@@ -214,6 +214,26 @@ describe('a tool call that was not constrained by strict mode', () => {
   });
 });
 
+describe('a weak model', () => {
+  // This is how a model of 135 million parameters behaved on llama.cpp's server.
+  it('that writes until it is cut off, and never calls a tool, ends in an escalation at no cost', async () => {
+    const prices = { 'claude-test': [{ from: '2026-01-01', input: 0, output: 0, cacheWrite: 0, cacheRead: 0 }] };
+    const { claude, getOutcomes } = await setUp(
+      (_, number) => ({
+        kind: 'says',
+        content: [{ type: 'text', text: 'The store is a store. '.repeat(50) }],
+        stop: number === 1 ? 'max_tokens' : 'end_turn',
+      }),
+      { prices },
+    );
+    expect(await runTurn(claude)).toMatchObject({
+      nextStep: { kind: 'escalate', why: expect.stringContaining('no tool was called') },
+      usage: { usd: 0, outputTokens: 4 * 50 },
+    });
+    expect(getOutcomes()).toEqual(Array(4).fill({ kind: 'used', micros: 0 }));
+  });
+});
+
 describe('tracing', () => {
   it.each([true, false])('records a call without its prompt or response (stream: %s)', async (stream) => {
     const exporter = new InMemorySpanExporter();
