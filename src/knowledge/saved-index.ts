@@ -44,6 +44,8 @@ interface Source {
 
 interface Header {
   readonly terms: readonly string[];
+  /** The length of each line after the header. */
+  readonly lineBytes: readonly number[];
   readonly statistics: Omit<AsPlainObject, 'index'>;
 }
 
@@ -66,16 +68,16 @@ async function searchSaved(
   { indexFile, settings }: SavedIndexOptions,
 ): Promise<SearchAnswer | null> {
   const bytes = await readFile(indexFile);
-  // Latin-1 has one character per byte, so these are byte offsets.
-  const [text, starts] = [bytes.toString('latin1'), [0]];
-  for (let end = text.indexOf('\n'); end >= 0; end = text.indexOf('\n', end + 1)) starts.push(end + 1);
+  const headerStart = bytes.indexOf('\n') + 1;
+  const starts = [0, headerStart, bytes.indexOf('\n', headerStart) + 1];
   const readLine = (line: number): unknown => JSON.parse(bytes.toString('utf8', starts[line], starts[line + 1]));
   const { folder, ...source } = readLine(0) as Source;
   if (source.version !== INDEX_VERSION || source.settings !== settings) return null;
   if (source.fingerprint !== (await fingerprintFolder(folder))) return null;
-  const { terms, statistics } = readLine(1) as Header;
+  const { terms, statistics, lineBytes } = readLine(1) as Header;
+  for (const length of lineBytes) starts.push((starts[starts.length - 1] ?? 0) + length);
   const firstTermLine = FIRST_DOCUMENT_LINE + statistics.documentCount;
-  if (starts.length !== firstTermLine + terms.length + 1) return null;
+  if (starts.at(-1) !== bytes.length) return null;
   const mayMatch = createTermFilter(searchText);
   const index: AsPlainObject['index'] = [];
   terms.forEach((term, at) => {
@@ -104,14 +106,18 @@ async function searchAndSave(
     return { folder, found, complaints };
   const { index, ...statistics } = search.serialize();
   const source: Source = { version: INDEX_VERSION, settings, folder, fingerprint };
-  const header: Header = { terms: index.map(([term]) => term), statistics };
-  const lines = [source, header, ...documents.map(summarize), ...index.map(([, postings]) => postings)];
-  const failure = await writeUserFile(indexFile, lines.map((line) => `${JSON.stringify(line)}\n`).join('')).then(
-    () => [],
-    (error: Error) => [`the search index could not be saved: ${error.message}`],
-  );
-  return { folder, found, complaints: failure };
+  const lines = [...documents.map(summarize), ...index.map(([, postings]) => postings)].map(toLine);
+  const lineBytes = lines.map((line) => Buffer.byteLength(line));
+  const header: Header = { terms: index.map(([term]) => term), lineBytes, statistics };
+  try {
+    await writeUserFile(indexFile, toLine(source) + toLine(header) + lines.join(''));
+  } catch (error) {
+    return { folder, found, complaints: [`the search index could not be saved: ${(error as Error).message}`] };
+  }
+  return { folder, found, complaints };
 }
+
+const toLine = (value: unknown): string => `${JSON.stringify(value)}\n`;
 
 const summarize = ({ name, title, at, facts: { cause = [], outcome = [] } }: KnowledgeDocument): DocumentSummary => ({
   name,

@@ -20,15 +20,19 @@ export const SEARCH_OPTIONS: Options<Record<string, string | number>> = {
 export function createTermFilter(searchText: string): (term: string) => boolean {
   const words = tokenize(searchText)
     .map(normalizeTerm)
-    .map((word) => ({ word, letters: word.split(''), typos: countAllowedTypos(word) }));
+    .map((word) => ({ word, typos: countAllowedTypos(word) }));
   return (term) =>
     words.some(
-      ({ word, letters, typos }) =>
+      ({ word, typos }) =>
         term.startsWith(word) ||
-        (typos > 0 &&
-          Math.abs(term.length - word.length) <= typos &&
-          letters.filter((letter) => !term.includes(letter)).length <= typos),
+        (typos > 0 && Math.abs(term.length - word.length) <= typos && lacksFewLetters(term, word, typos)),
     );
+}
+
+function lacksFewLetters(term: string, word: string, limit: number): boolean {
+  let missing = 0;
+  for (let at = 0; at < word.length && missing <= limit; at += 1) if (!term.includes(word.charAt(at))) missing += 1;
+  return missing <= limit;
 }
 
 const WORD_SEGMENTER = new Intl.Segmenter(undefined, { granularity: 'word' });
@@ -48,7 +52,17 @@ function tokenize(text: string): string[] {
   });
 }
 
-/** Removes case and accents from a term. */
+/**
+ * Starts the term for a name with several parts. A search for `node` then finds `node-17` by its first part, and need
+ * not visit thousands of such names as words that begin with `node`.
+ */
+const COMPOUND_MARK = '#';
+
+/** Removes case and accents from a term, and marks it if it has several parts. */
 function normalizeTerm(term: string): string {
-  return (PLAIN_WORD.test(term) ? term : term.normalize('NFKD').replace(/\p{M}/gu, '')).toLowerCase();
+  if (PLAIN_WORD.test(term)) return term.toLowerCase();
+  const plain = term.normalize('NFKD').replace(/\p{M}/gu, '').toLowerCase();
+  return /[._:/-]/.test(plain) ? `${COMPOUND_MARK}${plain}` : plain;
 }
+
+export const termToWord = (term: string): string => term.replace(COMPOUND_MARK, '');

@@ -1,6 +1,6 @@
 import MiniSearch, { type AsPlainObject } from 'minisearch';
 import { getMetadataText, type KnowledgeDocument } from './document.js';
-import { FIELDS, SEARCH_OPTIONS } from './search-terms.js';
+import { FIELDS, SEARCH_OPTIONS, termToWord } from './search-terms.js';
 
 /** Full-text search over documents, best match first. */
 export interface KnowledgeSearch {
@@ -28,7 +28,7 @@ export function buildSearchIndex(documents: readonly KnowledgeDocument[]): Knowl
     find: (searchText) =>
       index.search(searchText).flatMap(({ id, score, queryTerms }) => {
         const document = documents[id as number];
-        return document ? [{ document, score, words: queryTerms }] : [];
+        return document ? [{ document, score, words: queryTerms.map(termToWord) }] : [];
       }),
     serialize: () => index.toJSON(),
   };
