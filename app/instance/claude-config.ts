@@ -16,8 +16,12 @@ export async function findClaudeConfig({
   readonly home: string;
   readonly config?: string;
 }): Promise<ClaudeConfig> {
-  const running = (await readRunningSettings(home))?.claude;
-  if (running && Object.keys(running).length > 0) return running;
+  const running = await readRunningSettings(home);
+  if (running?.claude && Object.keys(running.claude).length > 0) return running.claude;
   const named = config || process.env.MEDIC_CONFIG;
-  return named || existsSync(DEFAULT_CONFIG_FILE) ? loadClaudeConfig(resolve(named || DEFAULT_CONFIG_FILE)) : {};
+  const own =
+    named || existsSync(DEFAULT_CONFIG_FILE) ? await loadClaudeConfig(resolve(named || DEFAULT_CONFIG_FILE)) : {};
+  // A running Medic without a `claude` section has the default ceilings, and a command spends from its budget.
+  const { budgetFile: _, ...withDefaultCeilings } = own;
+  return running ? withDefaultCeilings : own;
 }

@@ -1,4 +1,4 @@
-import { existsSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { MedicError } from '../../src/domain/errors.js';
 import { readWorkerSettings, type WorkerSettings } from '../worker/settings.js';
@@ -9,15 +9,13 @@ export async function readRunningSettings(home: string): Promise<WorkerSettings 
   const instance = tryReadInstance(home);
   if (!instance) return null;
   // There can be two settings files: the one in the demo's folder, and one from `medic up`. Either may be left over
-  // from an earlier run. The current file is the one whose metrics port matches the running instance's.
-  const workerSettings = ['.', 'demo']
+  // from an earlier run. The running instance wrote the newer one.
+  const [newest] = ['.', 'demo']
     .map((stage) => join(resolve(home), stage, 'worker.json'))
-    .filter((file) => existsSync(file));
-  return (
-    (await Promise.all(workerSettings.map(readWorkerSettings))).find(
-      ({ metricsPort }) => metricsPort === instance.ports.metrics,
-    ) ?? null
-  );
+    .filter((file) => existsSync(file))
+    .sort((a, b) => statSync(b).mtimeMs - statSync(a).mtimeMs);
+  const settings = newest === undefined ? null : await readWorkerSettings(newest);
+  return settings?.metricsPort === instance.ports.metrics ? settings : null;
 }
 
 function tryReadInstance(home: string): RunningInstance | null {

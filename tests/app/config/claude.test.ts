@@ -1,4 +1,4 @@
-import { writeFileSync } from 'node:fs';
+import { mkdirSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
 import { claudeFindings } from '../../../app/cli/doctor/claude.js';
@@ -113,6 +113,24 @@ describe('the default reasoner', () => {
     expect(await selectReasoner({ home, config, reasoner: { kind: 'rules' } }, {})).toMatchObject({
       reasoner: { kind: 'rules' },
     });
+  });
+
+  it("keeps a running demo's default ceilings, whatever an earlier run or the command's own file says", async () => {
+    utimesSync(write('worker.json', JSON.stringify(buildSettings({ budgetFile }))), 0, 0);
+    mkdirSync(join(home, 'demo'));
+    write('demo/worker.json', JSON.stringify(buildSettings(undefined)));
+    const instance = openInstance({ home });
+    try {
+      instance.publish({ ...temporal, taskQueuePrefix: 'medic', ports: { metrics: 1 }, processes: {} });
+      const { claude } = await selectReasoner(
+        { home, config: writeConfig(`{ ${GATEWAY}, budgetFile: budget.yaml }`) },
+        {},
+      );
+      expect(claude).toEqual({ platform: expect.objectContaining({ type: 'gateway' }) });
+    } finally {
+      instance.close();
+      rmSync(join(home, 'demo'), { recursive: true });
+    }
   });
 
   it('uses the platform of the running instance in any folder', async () => {

@@ -2,7 +2,13 @@ import { AnthropicBedrock, AnthropicBedrockMantle } from '@anthropic-ai/bedrock-
 import type { PlatformConfigOf } from '../../../config/claude.js';
 import { readSecret } from '../../../config/secret-source.js';
 import type { Env } from '../../../util/env.js';
-import { buildClientOptions, type ModelPlatform, REGIONAL_PRICE_FACTOR, RELEASE_DATES } from './platform.js';
+import {
+  buildClientOptions,
+  cancelCustomHeaders,
+  type ModelPlatform,
+  REGIONAL_PRICE_FACTOR,
+  RELEASE_DATES,
+} from './platform.js';
 
 type BedrockConfig = PlatformConfigOf<'bedrock'>;
 
@@ -56,7 +62,12 @@ export function createBedrockPlatform(
     credentialsAdvice: "Check the AWS credentials, their IAM policy, and the account's access to the model.",
     async connect(timeoutMs) {
       const Client = config.endpoint === 'mantle' ? AnthropicBedrockMantle : AnthropicBedrock;
-      const options = { ...buildClientOptions(timeoutMs), awsRegion: config.region, baseURL: config.url };
+      const options = {
+        ...buildClientOptions(timeoutMs),
+        awsRegion: config.region,
+        baseURL: config.url,
+        defaultHeaders: cancelCustomHeaders(),
+      };
       if (apiKeySource) {
         const apiKey = await readSecret(apiKeySource, env);
         return { messages: new Client({ ...options, apiKey }).messages, secrets: [apiKey] };

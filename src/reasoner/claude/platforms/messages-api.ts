@@ -2,7 +2,7 @@ import Anthropic from '@anthropic-ai/sdk';
 import type { PlatformConfigOf } from '../../../config/claude.js';
 import { readSecret } from '../../../config/secret-source.js';
 import type { Env } from '../../../util/env.js';
-import { buildClientOptions, type ModelPlatform } from './platform.js';
+import { buildClientOptions, cancelCustomHeaders, type ModelPlatform } from './platform.js';
 
 const LIST_NAMES_AND_PRICES = { getModelId: (model: string) => model, getPriceFactor: () => 1 };
 
@@ -46,6 +46,7 @@ export function createGatewayPlatform(config: PlatformConfigOf<'gateway'>, env: 
         // Without a key the SDK would look for Anthropic credentials and send them. The headers below replace this one.
         apiKey: 'unused',
         defaultHeaders: {
+          ...cancelCustomHeaders(),
           'x-api-key': apiKey ?? null,
           authorization: authToken ? `Bearer ${authToken}` : null,
           ...Object.fromEntries(headers.map(({ name, value }) => [name.toLowerCase(), value])),

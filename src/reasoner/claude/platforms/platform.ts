@@ -30,7 +30,20 @@ export interface ModelConnection {
  * SDK's tracing stays at its default, which records neither prompts nor responses.
  */
 export const buildClientOptions = (timeoutMs: number) =>
-  ({ maxRetries: 0, timeout: timeoutMs, streamIdleTimeout: null, fetch: fetchExternal }) satisfies ClientOptions;
+  ({
+    maxRetries: 0,
+    timeout: timeoutMs,
+    streamIdleTimeout: null,
+    fetch: fetchExternal,
+    // A redirect would take the credentials and the prompt to another host.
+    fetchOptions: { redirect: 'manual' },
+  }) satisfies ClientOptions;
+
+/** Cancels ANTHROPIC_CUSTOM_HEADERS, which every client would send, although it may hold a secret for Anthropic's API. */
+export function cancelCustomHeaders(): Record<string, undefined> {
+  const lines = (process.env.ANTHROPIC_CUSTOM_HEADERS ?? '').split('\n').filter((line) => line.includes(':'));
+  return Object.fromEntries(lines.map((line) => [line.slice(0, line.indexOf(':')).trim(), undefined]));
+}
 
 /** Both clouds charge 10% more for a call that must stay in one region or geography. */
 export const REGIONAL_PRICE_FACTOR = 1.1;

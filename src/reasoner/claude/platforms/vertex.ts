@@ -3,7 +3,13 @@ import { type AuthClient, GoogleAuth, OAuth2Client } from 'google-auth-library';
 import type { PlatformConfigOf } from '../../../config/claude.js';
 import { readSecret } from '../../../config/secret-source.js';
 import type { Env } from '../../../util/env.js';
-import { buildClientOptions, type ModelPlatform, REGIONAL_PRICE_FACTOR, RELEASE_DATES } from './platform.js';
+import {
+  buildClientOptions,
+  cancelCustomHeaders,
+  type ModelPlatform,
+  REGIONAL_PRICE_FACTOR,
+  RELEASE_DATES,
+} from './platform.js';
 
 /**
  * Creates the Google Vertex AI platform.
@@ -33,7 +39,14 @@ export function createVertexPlatform(
       // The SDK ignores its own `accessToken` option, and looks for default credentials unless it has an `authClient`.
       const authClient = await getAuthClient();
       const { token } = await authClient.getAccessToken();
-      const options = { ...buildClientOptions(timeoutMs), projectId: project, region, baseURL: url, authClient };
+      const options = {
+        ...buildClientOptions(timeoutMs),
+        projectId: project,
+        region,
+        baseURL: url,
+        authClient,
+        defaultHeaders: cancelCustomHeaders(),
+      };
       return { messages: new AnthropicVertex(options).messages, secrets: token ? [token] : [] };
     },
   };

@@ -15,7 +15,7 @@ import {
 } from '../../../support/messages-api.js';
 import { createTemporaryFolder } from '../../instance/process/temporary.js';
 
-const KEYS = ['ANTHROPIC_API_KEY', 'ANTHROPIC_BASE_URL'] as const;
+const KEYS = ['ANTHROPIC_API_KEY', 'ANTHROPIC_AUTH_TOKEN', 'ANTHROPIC_BASE_URL'] as const;
 const home = createTemporaryFolder();
 const scope = { home, configFile: null, claude: undefined };
 let originalEnv: readonly (readonly [string, string | undefined])[];
@@ -26,6 +26,7 @@ beforeEach(async () => {
   scriptedResponse = respondWith(buildToolCall('escalate', { why: 'ready' }));
   api = await serveMessagesApi(() => scriptedResponse);
   process.env.ANTHROPIC_API_KEY = 'test-key-of-nobody';
+  delete process.env.ANTHROPIC_AUTH_TOKEN;
   process.env.ANTHROPIC_BASE_URL = api.origin;
 });
 afterEach(async () => {

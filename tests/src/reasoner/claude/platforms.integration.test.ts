@@ -12,7 +12,7 @@ import { createVertexPlatform } from '../../../../src/reasoner/claude/platforms/
 import { compiledFile } from '../../../../src/util/package-root.js';
 import { createTemporaryFolder } from '../../../app/instance/process/temporary.js';
 import { AWS_REGION, DUMMY_CREDENTIALS, serveBedrock, serveVertex } from '../../../support/cloud-apis.js';
-import type { TestServer } from '../../../support/http-server.js';
+import { serveHttp, type TestServer } from '../../../support/http-server.js';
 import { allowOnlyLoopback, staysOnMachine } from '../../../support/loopback-only.js';
 import {
   type MessagesApi,
@@ -129,6 +129,28 @@ describe.each([true, false])('with stream: %s', (stream) => {
       notes: [expect.stringContaining('without strict tools')],
     });
     expect(budget.settlements.map(({ outcome }) => outcome.kind)).toEqual(['released', 'used']);
+  });
+});
+
+describe.each<[string, (url: string) => object]>([
+  ['a gateway', (url) => onGateway({ url, apiKey: BEARER })],
+  ['Bedrock', (url) => onBedrock({ ...AWS_KEYS, url })],
+  ['Vertex AI', (url) => onVertex({ url })],
+])('%s', (_, config) => {
+  it("gets no header that is meant for Anthropic's API, and cannot redirect a call", async () => {
+    const received: unknown[] = [];
+    const redirector = await serveHttp(({ headers }, answer) => {
+      received.push(headers['x-proxy-key']);
+      answer.writeHead(307, { location: `${api.origin}/v1/messages` }).end();
+    });
+    process.env.ANTHROPIC_CUSTOM_HEADERS = 'X-Proxy-Key: for-anthropic';
+    try {
+      await expect(runTurn(await openReasoner(config(redirector.origin)))).rejects.toThrow('follows no redirect');
+    } finally {
+      delete process.env.ANTHROPIC_CUSTOM_HEADERS;
+      await redirector.close();
+    }
+    expect({ received, forwarded: api.requests }).toEqual({ received: [undefined], forwarded: [] });
   });
 });
 
