@@ -12,7 +12,7 @@ export type TestClassification =
   | { readonly kind: 'flaky'; readonly failed: readonly ResultWithRun[]; readonly why: string }
   /**
    * The test failed in its most recent runs (`broken`) or only in the last one (`once`). `good` is the last pass before
-   * those failures, or `null` if there was none.
+   * those failures, or `null` if there was none. One compile error is enough for `broken`.
    */
   | {
       readonly kind: 'broken' | 'once';
@@ -35,8 +35,9 @@ export function classifyTestHistory(testResults: readonly ResultWithRun[]): Test
   const why = getFlakyReason(before);
   const isChance = why !== null && (flakes.length / before.length) ** failed.length >= FLAKE_PROBABILITY_THRESHOLD;
   if (failed.length === 0) return why === null ? { kind: 'passing' } : { kind: 'flaky', failed: flakes, why };
-  if (isChance) return { kind: 'flaky', failed: [...flakes, ...failed], why };
   const good = testResults[lastGood] ?? null;
+  if (failed.at(-1)?.isCompileError) return { kind: 'broken', failed, good };
+  if (isChance) return { kind: 'flaky', failed: [...flakes, ...failed], why };
   if (failed.length > 1) return { kind: 'broken', failed, good };
   if (good && areOnSameCommit(good, failed[0])) return { kind: 'flaky', failed, why: SAME_COMMIT_REASON };
   return { kind: 'once', failed, good };

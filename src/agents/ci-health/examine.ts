@@ -78,10 +78,12 @@ function groupFailures(histories: ReadonlyMap<string, readonly ResultWithRun[]>)
 }
 
 function buildSummary(groups: readonly FailureGroup[]): string {
+  const ofTests = groups.filter(({ course }) => !course.failed.at(-1)?.isCompileError);
   const count = (kind: Kind) =>
-    groups.filter(({ course }) => course.kind === kind).reduce((sum, { tests }) => sum + tests.length, 0);
+    ofTests.filter(({ course }) => course.kind === kind).reduce((sum, { tests }) => sum + tests.length, 0);
   const [broken, once, flaky] = [count('broken'), count('once'), count('flaky')];
   return [
+    ...(ofTests.length < groups.length ? ['the code does not compile or fails a static check'] : []),
     ...(broken > 0
       ? [`${formatCountWithNoun(broken, 'test')} ${broken === 1 ? 'fails' : 'fail'} consistently in the latest runs`]
       : []),

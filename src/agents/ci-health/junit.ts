@@ -148,8 +148,13 @@ class ReportBuilder {
     const [stated, listed] = [count('failures') + count('errors'), this.failures - failures];
     if (stated > listed)
       this.problems.add(`its totals count ${formatCountWithNoun(stated, 'failure')}, but it lists ${listed}`);
+    // pytest counts subtests without listing those that pass. Only its own report has this root and these attributes.
+    const mayHaveSubtests =
+      this.elements.at(-1)?.given.name === 'pytest tests' &&
+      ['hostname', 'failures', 'errors'].every((attribute) => attribute in given) &&
+      this.cases > cases;
     // Some runners count skipped tests without listing them.
-    if (count('tests') - count('skipped') - count('disabled') > this.cases - cases)
+    if (!mayHaveSubtests && count('tests') - count('skipped') - count('disabled') > this.cases - cases)
       this.problems.add(
         `its totals count ${formatCountWithNoun(count('tests'), 'test')}, but it lists ${this.cases - cases}`,
       );

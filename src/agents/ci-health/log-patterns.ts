@@ -65,10 +65,18 @@ export const RUNNERS: Readonly<Record<string, RunnerPatterns>> = {
     count: /Tests run: (\d+), Failures: \d+, Errors: \d+, Skipped: (?!\1\b)\d+$/,
   },
   mavenBuild: {
-    started: /^\[INFO\] (?:Scanning for projects| T E S T S)/,
+    started: /^\[INFO\] (?:Scanning for projects| T E S T S|--- \S+:\S+ )/,
     summary: /^\[INFO\] BUILD (?:SUCCESS|FAILURE)/,
   },
   gradle: { failed: [/^(?<test>\S.* > .+) FAILED$/], summary: /^\d+ tests? completed, / },
+  // Gradle does not count the tests that pass, so each test task stands for its tests.
+  gradleBuild: {
+    passed: [
+      /^> Task (?<test>\S*:(?:test|test\w*UnitTest|(?:integration|functional|unit|jvm)Test))(?: UP-TO-DATE| FROM-CACHE)?$/,
+    ],
+    started: /^> Task :/,
+    summary: /^BUILD (?:SUCCESSFUL|FAILED) in \d/,
+  },
   mocha: { summary: /^ {2}\d+ (?:passing|failing|passed|failed|flaky)(?: \(.*\))?$/ },
   ruby: {
     failed: [/^rspec \S+ # (?<test>.+)$/],
@@ -97,21 +105,29 @@ export const FAILURE_IN_SUMMARY =
 /** Matches a summary that counts tests which passed only on a retry. */
 export const RETRY_IN_SUMMARY = /\b[1-9]\d* (?:flaky|reruns?)\b|\bFlakes: [1-9]/;
 
+/** Lines with which a compiler or a static check rejects the code. */
+export const COMPILE_ERRORS: readonly RegExp[] = [
+  /^\S+\.go:\d+:\d+: |^FAIL\s+\S+ \[build failed\]|^error(?:\[E\d+\]|: could not compile)|^\[ERROR\] COMPILATION ERROR/,
+  /^\S+\.\w+[:(][\d:,]+\)?(?::| -) (?:fatal )?error(?: [A-Z]+\d+)?: /,
+];
+
 /** Lines that show a failed build, whatever else the log says. */
 export const BUILD_FAILURES: readonly RegExp[] = [
-  // Compilers and linters
-  /^vet: |^✖ \d+ problems? \([1-9]/,
-  /^\S+\.go:\d+:\d+: |^error(?:\[E\d+\]|: (?:could not compile|test failed))|^\S+ (?:- )?(?:fatal )?error(?: [A-Z]+\d+)?: /,
-  /^\[ERROR\] (?:COMPILATION ERROR|Failed to execute goal)/,
+  ...COMPILE_ERRORS,
+  // Linkers and linters
+  /^vet: |^✖ \d+ problems? \([1-9]|^\S+ ?: (?:fatal )?error(?: [A-Z]+\d+)?: |^error TS\d+: /,
+  /^Found [1-9]\d* errors?(?:\.$| in )|\b[1-9]\d* offenses? detected|\.{5}Failed$/,
   // Crashes
   /^(?:panic: |fatal error: |FATAL ERROR: |Fatal Python error|WARNING: DATA RACE|INTERNALERROR>|Bail out!)/,
-  /^Killed$|Segmentation fault|\(core dumped\)|^!+ (?:Interrupted|KeyboardInterrupt)/,
+  /^Killed$|Segmentation fault|\(core dumped\)|^!+ (?:Interrupted|KeyboardInterrupt|_pytest\.outcomes\.Exit)/,
   // Runners, outside any test
   /^ {2}● Test suite failed to run|^ ?FAIL\s|^ *(?:Test Suites:|Test Files|Errors) +[1-9]\d* (?:failed|error)|^\s*not ok\b(?!.*# (?:SKIP|TODO|skip|todo))/,
   /^(?:FAILURES|ERRORS)!$|^Jest: .* threshold .* not met|^Test Run (?:Failed|Aborted)/,
   // Runners behind a prefix, such as a monorepo tool's
   /\b[1-9]\d* failed(?:,| \|) .{0,40}\d (?:passed|total)\b|\d passed[,;] [1-9]\d* failed|--- FAIL: |Tests run: \d+, Failures: (?:[1-9]|\d+, Errors: [1-9])/,
   // Build tools and CI services
+  /^error: test failed|^\[ERROR\] Failed to execute goal|^rake aborted!|^ninja: build stopped|^nox > .* failed/,
+  /^\s*\S+: FAIL code -?\d|^\/\/\S+ +(?:FAILED|TIMEOUT|NO STATUS)\b|^The command ".*" (?:failed and )?exited with [1-9]/,
   /^(?:BUILD FAILED|FAILURE: Build failed|Build FAILED|npm (?:ERR!|error) |make(?:\[\d+\])?: \*\*\* |\s*ELIFECYCLE )/,
   /^(?:##\[error\]|::error\b|ERROR: Job failed|Finished: (?:FAILURE|ABORTED|UNSTABLE))/,
   /^(?:exit status|.{0,60}(?:[Ee]xited|failed|completed) with (?:exit )?(?:code|status)(?: exit status)?:?) [1-9]\d*\.?$/,
@@ -119,4 +135,4 @@ export const BUILD_FAILURES: readonly RegExp[] = [
 
 /** Matches an error that a passing test may also print. It counts only if no summary follows it. */
 export const POSSIBLE_FAILURE =
-  /^(?:(?:fatal|error|ERROR|\w*Error):? \S|\[ERROR\] \S|Traceback \(most recent call last\))/;
+  /^(?:(?:fatal|error|ERROR|\w*Error):? \S|\[ERROR\] \S|Traceback \(most recent call last\)|\[error\] \S|\s+ERROR\s|Terminated$)|\bFAIL(?:ED|URE)?\b/;

@@ -5,6 +5,7 @@ import { toOneLine } from '../../domain/text/plain-text.js';
 import type { InputFile } from '../input-file.js';
 import {
   BUILD_FAILURES,
+  COMPILE_ERRORS,
   FAILURE_IN_SUMMARY,
   POSSIBLE_FAILURE,
   RETRY_IN_SUMMARY,
@@ -16,21 +17,21 @@ import { BUILD_TEST_NAME, findGitHash, recordTestResult, type TestResult, type T
 const MAX_TEXT_CHARS = 200;
 /** Longer lines are cut before matching, which keeps the time per line bounded. */
 const MAX_LINE_CHARS = 1_000;
-/** Matches what GitHub Actions, `gh run view --log`, GitLab, Jenkins and Docker builds put before each line. */
+/** Matches what GitHub Actions, `gh run view --log`, GitLab, Jenkins, Docker builds and Compose put before each line. */
 const LINE_PREFIX =
-  /^(?:(?:[^\t]*\t[^\t]*\t)?\ufeff?\[?(\d{4}-\d\d-\d\dT[\d:.]+Z)\]?(?: \d\d[OE][ +]| |$)|\[\d\d:\d\d:\d\d\] |#\d+ \d+\.\d+ )/;
+  /^(?:(?:[^\t]*\t[^\t]*\t)?\ufeff?\[?(\d{4}-\d\d-\d\dT[\d:.]+Z)\]?(?: \d\d[OE][ +]| |$)|\[\d\d:\d\d:\d\d\] |#\d+ \d+\.\d+ |[\w.-]+[-_]\d+ +\| )/;
 const PASSED_COUNT = /\b(\d+) pass(?:ed|ing)\b/;
 
 /** Parses a build log. Returns `null` if it contains neither test output nor an error. */
 export function readLog({ name, text }: InputFile): TestRun | null {
   const log = new LogReader();
   for (const line of stripVTControlCharacters(text).split('\n')) log.read(line);
-  const failure = log.buildFailure ?? log.failedSummary ?? log.possibleFailure;
+  const failure = log.compileError ?? log.buildFailure ?? log.failedSummary ?? log.possibleFailure;
   const { results } = log;
   if (!log.hasSummary && log.unfinished.size === 0 && results.size === 0 && failure === null) return null;
   // If any test failed, attribute the error to the tests rather than the build.
   const isBuildBroken = failure !== null && ![...results.values()].some(({ outcome }) => outcome === 'failed');
-  if (isBuildBroken) results.set(BUILD_TEST_NAME, { outcome: 'failed', says: describeFailure(failure) });
+  if (isBuildBroken) results.set(BUILD_TEST_NAME, createResult('failed', describeFailure(failure), failure));
   const gap = failure === null ? log.findGap() : null;
   const isComplete = log.hasSummary && log.unfinished.size === 0 && gap === null && !isBuildBroken;
   return {
@@ -49,6 +50,14 @@ export function readLog({ name, text }: InputFile): TestRun | null {
 const describeFailure = (line: string): string =>
   toOneLine(line.replace(/^(?:##\[error\]|::error[^:]*::)/, ''), MAX_TEXT_CHARS);
 
+const isCompileError = (line: string): boolean => COMPILE_ERRORS.some((pattern) => pattern.test(line));
+
+const createResult = (outcome: TestResult['outcome'], says: string, line: string): TestResult => ({
+  outcome,
+  says,
+  ...(outcome === 'failed' && isCompileError(line) && { isCompileError: true }),
+});
+
 /** One line of `go test -json`. */
 const GoTestEvent = z.object({ Action: z.string(), Output: z.string().optional() });
 
@@ -59,6 +68,7 @@ class LogReader {
   readonly unfinished = new Set<RunnerPatterns>();
   hasSummary = false;
   passedCount = 0;
+  compileError: string | null = null;
   buildFailure: string | null = null;
   failedSummary: string | null = null;
   possibleFailure: string | null = null;
@@ -83,7 +93,10 @@ class LogReader {
 
   private readLine(line: string): void {
     if (this.commit === null && COMMIT_LINE.test(line)) this.commit = findGitHash(line);
-    if (BUILD_FAILURES.some((pattern) => pattern.test(line))) this.buildFailure ??= line;
+    if (BUILD_FAILURES.some((pattern) => pattern.test(line))) {
+      this.buildFailure ??= line;
+      if (isCompileError(line)) this.compileError ??= line;
+    }
     if (POSSIBLE_FAILURE.test(line)) this.possibleFailure ??= line;
     this.tap.planned += Number(/^1\.\.(\d+)/.exec(line)?.[1] ?? 0);
     if (/^(?:not )?ok \d+\b/.test(line)) this.tap.reported += 1;
@@ -125,10 +138,11 @@ class LogReader {
     for (const pattern of patterns ?? []) {
       const { test, says = '' } = pattern.exec(line)?.groups ?? {};
       if (test)
-        recordTestResult(this.results, toOneLine(test, MAX_TEXT_CHARS), {
-          outcome,
-          says: toOneLine(says, MAX_TEXT_CHARS),
-        });
+        recordTestResult(
+          this.results,
+          toOneLine(test, MAX_TEXT_CHARS),
+          createResult(outcome, toOneLine(says, MAX_TEXT_CHARS), line),
+        );
     }
   }
 }

@@ -30,6 +30,8 @@ export interface TestResult {
   readonly says: string;
   /** Set if a whole class or file failed to load or start. The names of its tests begin with this text. */
   readonly scope?: string;
+  /** Set if the code did not compile, which a rerun does not change. */
+  readonly isCompileError?: true;
 }
 
 /**

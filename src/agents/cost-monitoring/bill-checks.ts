@@ -5,7 +5,8 @@ import type { DatedRows, NumberColumn } from '../series/table-values.js';
 import type { BillColumns } from './bill-columns.js';
 
 /** Matches a service name that stands for the sum of the other rows. */
-export const TOTAL_NAME = /^(?:(?:grand |sub)?total|sum|summe|gesamt)(?: costs?)?\W*$/i;
+export const TOTAL_NAME =
+  /^(?:(?:grand |sub|daily )?total[set]?|totaal|sum|summe|somme|gesamt(?:summe|kosten|betrag)?|all services)(?: costs?)?\W*$/i;
 
 /** Looks for signs that some of a bill's costs are missing or were not read. */
 export const checkBill = (
@@ -29,6 +30,19 @@ export function findJoinedDownloads({ rows, times }: DatedRows): string | null {
   const isRepeat = (at: number) => rows.findIndex((row) => row.every((cell, index) => cell === rows[at]?.[index])) < at;
   const repeated = rows[restarts.find(isRepeat) ?? -1];
   return repeated ? `the rows repeat from ${quoteRow(repeated)}: pass each download as a file of its own` : null;
+}
+
+/** Finds a column that is the sum of the others without being called a total. Constant costs may add up by chance. */
+export function findUnnamedTotal(costs: readonly NumberColumn[]): string | null {
+  const varies = ({ values }: NumberColumn) => new Set(values.filter(Number.isFinite)).size > 1;
+  if (costs.length < 3 || !costs.some(varies)) return null;
+  const sums = (costs[0]?.values ?? []).map((_, at) => sum(costs.map(({ values }) => values[at] || 0)));
+  const total = costs.find(({ values }) =>
+    sums.every((all, at) => Math.abs(all - 2 * (values[at] || 0)) <= 0.005 * costs.length),
+  );
+  return total
+    ? `\`${total.column.head}\` equals the sum of the other columns: rename it to \`Total\`, or choose one column in budget.yaml, as \`columns: { cost: NAME }\``
+    : null;
 }
 
 /** Compares the totals that the table states with the sum of its cells, allowing for rounding. */

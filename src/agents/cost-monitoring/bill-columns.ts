@@ -73,13 +73,13 @@ const ACCOUNT: Names = [
 ];
 const CURRENCY: Names = ['billingcurrency', 'billingcurrencycode', 'lineitemcurrencycode', 'currency', 'currencycode'];
 
-const COST_WORD = /cost|amount|charge|spend|spent|kosten|betrag/i;
+const COST_WORD = /cost|amount|charge|spend|spent|kosten|betrag|coût|montant|importe|custo\b|bedrag/i;
 /** Matches the headers of numbers that are not money spent. */
 const NOT_A_COST =
   /\b(?:quantity|qty|menge|anzahl|units?|hours|count|requests|rate|ids?|number|year|budget|forecast|cumulative|accumulated|percent|change)\b|%|usage amount|cost cent|kostenstelle/i;
 /** Matches the words of a header that says how a cost was calculated, but not what it is for. */
 const MEASURE_WORD =
-  /\b(?:costs?|amount|charges?|spend|spent|price|value|kosten|betrag|(?:un)?blended|amorti[sz]ed|net|gross|netto|brutto|list|effective|billed|actual|daily|unrounded|in|usd|eur|gbp|jpy|chf|cad|aud|inr)\b/gi;
+  /\b(?:(?:before|after|with|without|incl|excl|pre|post)\w*\W*(?:tax|vat|discount|credit)\w*|cost[seo]?|coût|custo|montant|importe|bedrag|ht|ttc|amount|charges?|spend|spent|price|value|kosten|betrag|(?:un)?blended|amorti[sz]ed|net|gross|netto|brutto|list|effective|billed|actual|daily|unrounded|in|usd|eur|gbp|jpy|chf|cad|aud|inr)\b/gi;
 const SERVICE_HEADS = [/service|dienst/i, /product|category/i, /project|team|resource|account|name|sku/i];
 
 /** Chooses the columns to read. Refuses, and says how to settle it, if several columns could be the date or the cost. */

@@ -1,6 +1,6 @@
 import { toOneLine } from '../../domain/text/plain-text.js';
 import { groupBy } from '../../util/group-by.js';
-import { parseDate } from '../series/dates.js';
+import { type DayOrder, parseDate } from '../series/dates.js';
 import { isCurrency } from '../series/numbers.js';
 import { mean, type ParsedSeries, sum } from '../series/series.js';
 import { type Column, getCell, type Row, type Table } from '../series/table.js';
@@ -11,7 +11,7 @@ import {
   readDatedRows,
   readNumberColumns,
 } from '../series/table-values.js';
-import { checkBill, findJoinedDownloads, TOTAL_NAME } from './bill-checks.js';
+import { checkBill, findJoinedDownloads, findUnnamedTotal, TOTAL_NAME } from './bill-checks.js';
 import { type BillColumns, chooseBillColumns } from './bill-columns.js';
 import type { CostSettings } from './budget.js';
 import { type CostItem, DAY_MS, getMonthStart } from './days.js';
@@ -49,13 +49,15 @@ const MAX_SERVICES = 5_000;
 export function readBill(table: Table, settings: CostSettings): Bill {
   const columns = chooseBillColumns(table, settings.columns);
   if ('refusal' in columns) return unreadableBill(columns.refusal);
-  const dated = readDatedRows(table, columns.date, columns.format === 'Azure' ? 'month-first' : undefined);
+  const dated = readDatedRows(table, columns.date, getDefaultDayOrder(table, columns));
   if ('refusal' in dated) return unreadableBill(dated.refusal);
   const overlap = findJoinedDownloads(dated);
   if (overlap) return unreadableBill(overlap);
   const amounts = readAmounts(table, columns, dated);
   if ('refusal' in amounts) return unreadableBill(amounts.refusal);
   const costs = amounts.slice(0, columns.costs.length);
+  const unnamedTotal = columns.total ? null : findUnnamedTotal(costs);
+  if (unnamedTotal) return unreadableBill(unnamedTotal);
   const { currency } = columns;
   const symbols = costs.flatMap(({ unit }) => unit?.symbol ?? []);
   const foreign = symbols.find((symbol) => !isCurrency(symbol));
@@ -71,8 +73,21 @@ export function readBill(table: Table, settings: CostSettings): Bill {
     items,
     currencies: [...new Set(written)].filter((one) => one !== ''),
     gaps: [...dated.gaps, ...checkBill(table, columns, dated, amounts)],
-    notes: [describeColumns(columns)],
+    notes: [
+      describeColumns(columns),
+      ...table.columns
+        .filter(({ head, type }) => type !== 'empty' && /^credits\b/i.test(head) && columns.costs[0]?.head === 'cost')
+        .map(({ head }) => `\`${head}\` is not subtracted from the cost`),
+    ],
   };
+}
+
+/** Azure writes the month first, but a spreadsheet may have swapped it. Days then look like months with one row each. */
+function getDefaultDayOrder({ rows }: Table, { format, date }: BillColumns): DayOrder | undefined {
+  if (format !== 'Azure') return undefined;
+  const dates = [...new Set(rows.map((row) => getCell(row, date)))].map((cell) => cell.split(/\D/));
+  const countDistinct = (part: number) => new Set(dates.map((parts) => parts[part])).size;
+  return /month/i.test(date.head) || countDistinct(0) <= countDistinct(1) ? 'month-first' : undefined;
 }
 
 /** Reads the cost columns and the total column. If there is one row of totals, its value comes last in each. */

@@ -4,6 +4,7 @@ import { max, min } from '../series/series.js';
 import type { Bill } from './bill.js';
 import type { CostSettings } from './budget.js';
 import { type CostItem, type DailyCosts, formatDay } from './days.js';
+import { findRegroupedBills } from './regrouped-bills.js';
 
 export interface NamedBill extends Bill {
   readonly file: string;
@@ -52,7 +53,7 @@ export function mergeBills(bills: readonly NamedBill[], overlap: CostSettings['o
   return {
     daily: daily.costs,
     monthly: sumByName(items.filter(({ isMonthly }) => isMonthly)),
-    gaps: [...gaps, ...daily.gaps],
+    gaps: [...gaps, ...(overlap === 'add' ? [] : findRegroupedBills(bills)), ...daily.gaps],
     notes,
   };
 }

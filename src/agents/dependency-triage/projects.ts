@@ -20,12 +20,17 @@ type NamedReport = AuditReport & { readonly file: string };
 /** A file that lists a project's dependencies. `lock` is `null` unless it is a `package-lock.json`. */
 interface Manifest {
   readonly file: string;
+  readonly ecosystem: string;
   readonly lock: Lockfile | null;
 }
 
-/** Matches the manifests that need not be parsed, because reports for them name the installed versions. */
-const OTHER_MANIFEST =
-  /^(?:package\.json|yarn\.lock|pnpm-lock\.yaml|Cargo\.(?:lock|toml)|go\.(?:mod|sum)|requirements[\w-]*\.txt|(?:poetry|uv|Pipfile)\.lock|pyproject\.toml)$/;
+/** The manifests that need not be parsed, by ecosystem. Reports for them name the installed versions. */
+const OTHER_MANIFESTS: Readonly<Record<string, RegExp>> = {
+  npm: /^(?:package\.json|yarn\.lock|pnpm-lock\.yaml)$/,
+  'crates.io': /^Cargo\.(?:lock|toml)$/,
+  Go: /^go\.(?:mod|sum)$/,
+  PyPI: /^(?:requirements[\w-]*\.txt|(?:poetry|uv|Pipfile)\.lock|pyproject\.toml)$/,
+};
 const EXPECTED =
   'a package-lock.json or a JSON report of npm, pnpm, Yarn, OSV, Trivy, pip-audit, cargo-audit or govulncheck';
 
@@ -38,20 +43,23 @@ export function readProjects(inputFiles: readonly InputFile[]) {
   );
   const reportsByFolder = groupBy(reports, ({ file }) => posix.dirname(file));
   const pairs = reports.flatMap((report): { report: NamedReport; manifest?: Manifest }[] => {
+    if (!covers(report, 'npm')) return [{ report }];
     const own =
       report.kind === 'records' ? [...locks.values()].flat() : findOwnLock(report.file, locks, reportsByFolder);
     return own.length > 0 ? own.map((manifest) => ({ report, manifest })) : [{ report }];
   });
   const paired = new Set(pairs.map(({ manifest }) => manifest));
-  const auditedFolders = new Set(pairs.map(({ report, manifest }) => posix.dirname((manifest ?? report).file)));
+  const pairsByFolder = groupBy(pairs, ({ report, manifest }) => posix.dirname((manifest ?? report).file));
   const unaudited = manifests.filter((one) =>
-    one.lock ? !paired.has(one) : !auditedFolders.has(posix.dirname(one.file)),
+    one.lock
+      ? !paired.has(one)
+      : !pairsByFolder.get(posix.dirname(one.file))?.some(({ report }) => covers(report, one.ecosystem)),
   );
   const groups = groupBy(pairs, ({ report, manifest }) => manifest ?? posix.dirname(report.file));
   const projects = [...groups].map(
     ([key, group]): Project => ({
       name: groups.size === 1 ? '' : nameProject(key, locks),
-      reports: group.map(({ report }) => report),
+      reports: distrustSharedLock(group.map(({ report }) => report)),
       lock: typeof key === 'string' ? null : key.lock,
     }),
   );
@@ -68,15 +76,26 @@ export function readProjects(inputFiles: readonly InputFile[]) {
   };
 }
 
+const covers = (report: AuditReport, ecosystem: string): boolean => (report.ecosystem ?? ecosystem) === ecosystem;
+
+/** Several audits beside one lock file may come from several projects, so the lock file cannot rule anything out. */
+const distrustSharedLock = (reports: readonly NamedReport[]): readonly NamedReport[] =>
+  reports.filter(({ kind }) => kind === 'audit').length > 1
+    ? reports.map((report) => (report.kind === 'audit' ? { ...report, kind: 'scan' } : report))
+    : reports;
+
 function sortFiles(inputFiles: readonly InputFile[]) {
   const [reports, manifests, gaps]: [NamedReport[], Manifest[], string[]] = [[], [], []];
   for (const { name: file, text } of inputFiles) {
     const json = splitJsonValues(text);
     const lock = json.values.length === 1 && json.isComplete ? readLockfile(json.values[0]) : null;
     const report = lock ? null : readAuditReport(json);
+    const ecosystem = lock
+      ? 'npm'
+      : Object.keys(OTHER_MANIFESTS).find((key) => OTHER_MANIFESTS[key]?.test(posix.basename(file)));
     if (report) for (const gap of report.gaps) gaps.push(`${file}: ${gap}`);
     if (report && (report.advisories.length > 0 || report.gaps.length === 0)) reports.push({ ...report, file });
-    else if (lock || OTHER_MANIFEST.test(posix.basename(file))) manifests.push({ file, lock });
+    else if (ecosystem) manifests.push({ file, ecosystem, lock });
     else if (!report)
       gaps.push(`${file}: ${describeUnknownFormat(json.isComplete && json.values.length > 0 ? '' : text, EXPECTED)}`);
   }
@@ -85,7 +104,8 @@ function sortFiles(inputFiles: readonly InputFile[]) {
 
 /**
  * Finds a report's lock file in the report's folder, or in a folder above that has no report of its own. Among several
- * in one folder, the names must match, as in `web-audit.json` and `web-package-lock.json`.
+ * in one folder, or if both files are named after a project, the names must match, as in `web-audit.json` and
+ * `web-package-lock.json`.
  */
 function findOwnLock(
   report: string,
@@ -95,7 +115,9 @@ function findOwnLock(
   const own = posix.dirname(report);
   for (let folder = own; folder === own || !reports.has(folder); folder = posix.dirname(folder)) {
     const candidates = locks.get(folder) ?? [];
-    if (candidates.length > 1)
+    const areNamed =
+      getProjectWords(report) !== '' && candidates.some(({ file }) => /\w[-_.]package-lock\.json$/.test(file));
+    if (candidates.length > 1 || areNamed)
       return candidates.filter(({ file }) => getProjectWords(file) === getProjectWords(report)).slice(0, 1);
     if (candidates.length === 1 || folder === posix.dirname(folder)) return candidates;
   }

@@ -6,11 +6,20 @@ import { readOsv } from './osv.js';
 import { readCargoAudit, readPipAudit, readTrivy } from './scanners.js';
 import { readYarnAudit } from './yarn-audit.js';
 
-const DOCUMENT_READERS = [readNpmAudit, readOsv, readTrivy, readPipAudit, readCargoAudit];
+const limitTo = (ecosystem: string, report: AuditReport | null): AuditReport | null =>
+  report && { ...report, ecosystem };
+
+const readDocument = (json: unknown): AuditReport | null =>
+  limitTo('npm', readNpmAudit(json)) ??
+  readOsv(json) ??
+  readTrivy(json) ??
+  limitTo('PyPI', readPipAudit(json)) ??
+  limitTo('crates.io', readCargoAudit(json));
 
 /** Parses a vulnerability report in any known format. Returns `null` if the JSON is in none of them. */
 export function readAuditReport({ values, isComplete }: JsonValues): AuditReport | null {
-  const report = readYarnAudit(values) ?? readGovulncheck(values) ?? readDocuments(values);
+  const report =
+    limitTo('npm', readYarnAudit(values)) ?? limitTo('Go', readGovulncheck(values)) ?? readDocuments(values);
   return report && !isComplete
     ? { ...report, gaps: ['part of the JSON is truncated or invalid', ...report.gaps] }
     : report;
@@ -18,14 +27,13 @@ export function readAuditReport({ values, isComplete }: JsonValues): AuditReport
 
 /** Reads one report, or several that were appended to the same file. */
 function readDocuments(values: readonly unknown[]): AuditReport | null {
-  const reports = values.flatMap(
-    (json) => DOCUMENT_READERS.reduce<AuditReport | null>((found, read) => found ?? read(json), null) ?? [],
-  );
+  const reports = values.flatMap((json) => readDocument(json) ?? []);
   const [first] = reports;
   if (!first || values.length === 1) return first ?? null;
   return {
     // Appended audits come from different projects, so no one lock file can rule them out.
     kind: reports.every(({ kind }) => kind === 'records') ? 'records' : 'scan',
+    ecosystem: reports.every(({ ecosystem }) => ecosystem === first.ecosystem) ? first.ecosystem : undefined,
     advisories: reports.flatMap(({ advisories }) => advisories),
     gaps: [
       ...reports.flatMap(({ gaps }) => gaps),

@@ -34,6 +34,8 @@ const TrivyReport = z.union([
   z.array(TrivyResult).min(1),
 ]);
 
+const EndOfLifeScan = z.object({ Metadata: z.object({ OS: z.object({ EOSL: z.literal(true) }) }) });
+
 /** Matches the keys of a Trivy result that list no problem. */
 const TRIVY_DETAIL_KEY = /^(?:Target|Class|Type|Packages|Vulnerabilities|MisconfSummary|Licenses|CustomResources)$/;
 
@@ -59,6 +61,8 @@ export function readTrivy(json: unknown): AuditReport | null {
   );
   const hasPackages = results.some(({ Class }) => Class === undefined || Class.endsWith('-pkgs'));
   const gaps = [...unread].map((key) => `it also lists \`${toOneLine(key, 40)}\`, which this agent does not assess`);
+  if (EndOfLifeScan.safeParse(json).success)
+    gaps.push('the operating system is no longer supported, so its new vulnerabilities are not reported');
   return { kind: 'scan', advisories, gaps: hasPackages ? gaps : ['Trivy scanned no packages', ...gaps] };
 }
 

@@ -2,14 +2,16 @@
 export type BadDirection = 1 | -1 | 0;
 
 const BAD_WORD =
-  /^(?:errs?|errors?|fail\w*|fehler\w*|5xx|5\d\d|exceptions?|panics?|latency|latencies|duration|p\d{2,3}|delay|lag|restarts?|crash\w*|oom\w*|timeouts?|queue|backlog|saturation|retry|retries|dropped|rejected|miss(?:es)?|down|downtime|un(?:available|availability|healthy|ready|successful|reachable))$/;
+  /^(?:errs?|errors?|fail\w*|fehler\w*|5xx|5\d\d|exceptions?|panics?|latency|latencies|duration|p\d{2,3}|delay|lag|restarts?|crash\w*|oom\w*|timeouts?|backlog|saturation|retry|retries|dropped|rejected|miss(?:es)?|down|downtime|un(?:available|availability|healthy|ready|successful|reachable))$/;
 const GOOD_WORD = /^(?:success\w*|succeeded|avail\w*|up|uptime|throughput|ready|healthy|hits?|apdex)$/;
 /** Words that can reverse the meaning of a name, as in `error_budget_remaining` or `seconds_since_last_success`. */
 const REVERSING_WORD =
   /^(?:no|non|not|without|free|budget|remaining|left|since|last|until|between|timestamp|limit|capacity|processed|consumers|workers|false|unknown)$/;
 /** Words beside which more of a good thing may be bad, as in `time_to_ready_seconds` or `throttle_hits`. */
 const DOUBTFUL_WORD =
-  /^(?:time|seconds|ms|milliseconds|age|wait\w*|throttl\w*|block\w*|ratelimit\w*|quota|scale|backed)$/;
+  /^(?:time|seconds|ms|milliseconds|age|wait\w*|throttl\w*|block\w*|ratelimit\w*|quota|scale|backed|queue)$/;
+/** Words beside which a bad thing may name a share of good events, as in `latency_sli` or `requests_under_500_ms`. */
+const COMPLIANCE_WORD = /^(?:sl[aio]|compliance|compliant|within|under|below|good|ok|met|headroom|score|margin)$/;
 /** Matches the labels that give the outcome which a series counts. */
 const OUTCOME_LABEL = /\b\w*(?:status|code|result|outcome|condition|state|phase)="([^"]*)"/g;
 
@@ -24,8 +26,9 @@ export function inferBadDirection(name: string): BadDirection {
   const telling =
     !isRequestCount && words.some((word) => BAD_WORD.test(word) || GOOD_WORD.test(word)) ? words : outcomes;
   const [isBad, isGood] = [BAD_WORD, GOOD_WORD].map((pattern) => telling.some((word) => pattern.test(word)));
-  if (isBad) return isGood ? 0 : 1;
-  return isGood && !words.some((word) => DOUBTFUL_WORD.test(word)) ? -1 : 0;
+  if (isBad) return isGood || words.some((word) => COMPLIANCE_WORD.test(word)) ? 0 : 1;
+  const isDoubtful = words.some((word) => DOUBTFUL_WORD.test(word)) || outcomes.some((word) => BAD_WORD.test(word));
+  return isGood && !isDoubtful ? -1 : 0;
 }
 
 const splitWords = (text: string): string[] =>
@@ -34,4 +37,6 @@ const splitWords = (text: string): string[] =>
     .toLowerCase()
     .replaceAll(/not[ _-]?(ready|available|healthy)/g, 'un$1')
     .replaceAll(/response[ _-]time/g, 'latency')
+    .replaceAll(/queue(?:[ _-](?:depth|length|len|size|wait|time|age)|$)/g, 'backlog')
+    .replaceAll(/(?:messages|jobs|tasks)[ _-](?:ready|available)/g, 'backlog')
     .split(/[^\p{L}\d]+/u);

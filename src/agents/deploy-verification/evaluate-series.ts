@@ -38,14 +38,17 @@ function judgeSeries(series: Series, evaluation: Evaluation): Judgement {
   const { at, objectives } = evaluation;
   const comparison = compare(series, at, MAX_WINDOW_MS);
   const { before, after } = comparison;
+  const hint = /\b(?:pod|instance|container)\w*="/.test(series.name)
+    ? '; if the deploy replaces instances, aggregate over them in the query'
+    : '';
   if (before.length < MIN_POINTS || after.length < MIN_POINTS)
     return {
       says: 'unknown',
-      because: `${before.length} values before the deploy and ${after.length} after; at least ${MIN_POINTS} of each are needed`,
+      because: `${before.length} values before the deploy and ${after.length} after; at least ${MIN_POINTS} of each are needed${hint}`,
     };
   const judgement = judge(comparison, objectives);
   if (judgement.says !== 'well') return judgement;
-  const silence = describeSilence(series, evaluation);
+  const silence = describeSilence(series, evaluation) ?? describeZeroLatency(comparison);
   if (silence) return { says: 'unknown', because: silence };
   const later = series.until > at + MAX_WINDOW_MS ? judge(compare(series, at, Infinity), objectives) : judgement;
   return later.says === 'worse'
@@ -71,6 +74,12 @@ function judge(comparison: Comparison, objectives: readonly Objective[]): Judgem
     ? { says: 'unknown', because: `${change.because}; only the increase per step meets the objective` }
     : judgement;
 }
+
+/** The last value before the deploy is ignored, because it may have been measured during the deploy. */
+const describeZeroLatency = ({ name, before, after }: Comparison): string | null =>
+  /latency|duration/i.test(name) && after.at(-1) === 0 && before.slice(0, -1).every((value) => value > 0)
+    ? 'the latest value is 0, which usually means that there are no requests'
+    : null;
 
 /** Describes a period after the deploy without values. A service that is down often reports nothing at all. */
 function describeSilence({ points }: Series, { at, until }: Evaluation): string | null {

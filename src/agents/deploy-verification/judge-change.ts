@@ -24,15 +24,8 @@ interface Change {
 export function judgeChange(comparison: Comparison): Judgement {
   if (!comparison.before.every(Number.isFinite))
     return { says: 'unknown', because: 'some values before the deploy are infinite; define an objective' };
-  if (
-    /latency|duration/i.test(comparison.name) &&
-    median(comparison.before) > 0 &&
-    comparison.after.at(-1) === 0 &&
-    !comparison.before.includes(0)
-  )
-    return { says: 'unknown', because: 'the latest value is 0, which usually means that there are no requests' };
   const bad = inferBadDirection(comparison.name);
-  const scaled = bad === -1 ? measureFromFullSuccess(comparison) : comparison;
+  const scaled = bad === 1 ? comparison : measureFromFullSuccess(comparison);
   const changes = [findLevelChange, findCountChange, findHighValues, findLowValues, findRecentChange].flatMap(
     (find) => find(scaled, comparison) ?? [],
   );
@@ -52,8 +45,8 @@ function judge({ direction, text, isLasting }: Change, bad: BadDirection, { befo
 const NEGLIGIBLE_FAILURE_SHARE = 0.001;
 
 /**
- * Expresses a success ratio as its distance from 1, or from 100 for a percentage. A fall from 99.9% to 95% is a small
- * relative change, but means 50 times as many failures.
+ * Expresses what may be a success ratio as its distance from 1, or from 100 for a percentage. A fall from 99.9% to 95%
+ * is a small relative change, but means 50 times as many failures.
  */
 function measureFromFullSuccess(comparison: Comparison): Comparison {
   const { before, after } = comparison;

@@ -18,13 +18,16 @@ const NUMBER = new RegExp(
   'u',
 );
 const PLAIN_NUMBER = /^\d+(?:\.\d+)?$/;
+/** Excel's accounting format shows zero as a dash beside the currency sign. */
+const ACCOUNTING_ZERO = /^(?:\p{Sc}-|-\p{Sc})$/u;
 const MAX_NUMBER_CHARS = 64;
 
 /** Splits a cell into its digits, sign and unit. Returns `null` if the cell is not a number. */
 export function splitNumber(cell: string): WrittenNumber | null {
   if (PLAIN_NUMBER.test(cell)) return { digits: cell, isNegative: false, symbol: '' };
   if (cell.length > MAX_NUMBER_CHARS) return null;
-  const groups = NUMBER.exec(cell.replaceAll(/[\s'’]/g, '').replace(/[−–]/, '-'))?.groups;
+  const compact = cell.replaceAll(/[\s'’]/g, '').replace(/[−–]/, '-');
+  const groups = NUMBER.exec(ACCOUNTING_ZERO.test(compact) ? compact.replace('-', '0') : compact)?.groups;
   if (!groups?.digits) return null;
   const { before, currency, between, digits, unit, after } = groups;
   return { digits, isNegative: /[-(]/.test(`${before}${between}${after}`), symbol: currency ?? unit ?? '' };

@@ -27,7 +27,7 @@ export interface DatedRows {
   readonly gaps: readonly string[];
 }
 
-export const TOTAL_LABEL = /\b(?:(?:sub|grand ?)?totals?|sum|summe|gesamt\w*)\b/i;
+export const TOTAL_LABEL = /\b(?:(?:sub|grand ?)?total[set]?|totaal|sum|summe|somme|gesamt\w*|all services)\b/i;
 
 /**
  * Reads a column of dates. A row of data without a valid date is reported as a gap.

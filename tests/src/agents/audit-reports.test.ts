@@ -17,6 +17,7 @@ describe('a vulnerability report', () => {
   it.each([
     ['totals that count a finding', npmAudit().replace('"total":0', '"total":3')],
     ['a skipped package', '{"dependencies":[{"name":"shop","skip_reason":"not on PyPI"}]}'],
+    ['an unsupported system', `{"Metadata":{"OS":{"EOSL":true}},${SCANS.Trivy?.clean?.slice(1)}`],
     ['nothing scanned', '{"SchemaVersion":2,"ArtifactName":"."}'],
     ["another tool's empty results", '{"results":[],"errors":["timed out"]}'],
   ])('is not clean with %s', (_what, text) => {
@@ -42,6 +43,19 @@ describe('a lock file', () => {
     expect(
       examine({ 'audit.json': npmAudit('unzip'), 'package-lock.json': packageLock({ other: '2.0.0' }) }).verdict,
     ).toBe('vulnerable');
+  });
+
+  it('does not clear a report that may belong to another project in the same folder', () => {
+    const web = { 'web-audit.json': npmAudit('unzip') };
+    expect(examine({ ...web, 'api-audit.json': npmAudit(), 'package-lock.json': FIXED }).verdict).toBe('vulnerable');
+    expect(examine({ ...web, 'api-package-lock.json': FIXED }).verdict).toBe('vulnerable');
+  });
+
+  it('is not covered by the report of another ecosystem', () => {
+    const pip = { 'pip.json': SCANS['pip-audit']?.clean ?? '', 'requirements.txt': 'unzip==2.0.0\n' };
+    expect(examine(pip).verdict).toBe('clean');
+    expect(examine({ ...pip, 'package-lock.json': OLD }).verdict).toBe('cannot tell');
+    expect(examine({ ...pip, 'pip.json': npmAudit() }).verdict).toBe('cannot tell');
   });
 
   it.each(['package-lock.json', 'yarn.lock'])('named %s needs a report', (name) => {

@@ -68,6 +68,7 @@ describe('a table of costs', () => {
   it.each([
     ['two-digit years', bill('Date,Cost', (_, day) => `11/${day}/26,10`)],
     ['month names', bill('Date,Cost', (_, day) => `${day}-Nov-26,$10.00`)],
+    ['a dash for zero', bill('Date,Web,Disks', (date) => `${date}, $10.00 , $-   `)],
     ['dates as numbers', bill('UsageDate,Cost', (date) => `${date.replaceAll('-', '')},10`)],
     ['a time zone', bill('Date,Cost', (date) => `${date}T00:00:00+09:00,10`)],
     ['UTC days in another zone', bill('Date,Cost', (_, day) => `${november(day - 1)}T19:00:00-05:00,10`)],
@@ -106,6 +107,13 @@ describe('a table of costs', () => {
     [flat().replace('2026-11-12,10\n', ''), 'no costs for 1 day'],
     [flat().replace('2026-11-20', '2026-11-32'), '2026-11-32'],
     [bill('Date,Cost,Currency', (date, day) => `${date},10,${day > 9 ? 'EUR' : 'USD'}`), 'several currencies'],
+    [
+      bill('Date,Web,Disks,Razem', (date, day) => `${date},${6 + (day % 2)},4,${10 + (day % 2)}`),
+      '`Razem` equals the sum',
+    ],
+    [bill('Date,Cost before tax,Cost after tax', (date) => `${date},10,12`), 'which column is the cost'],
+    [bill('Date;Montant HT;Montant TTC', (date) => `${date};10;12`), 'which column is the cost'],
+    [bill('Date,CostInBillingCurrency', (_, day) => `${day}/11/2026,10`, [1, 12]), 'day or month first'],
   ])('is not as usual if it is incomplete or inconsistent: %#', (text, reason) => {
     expect(examine({ 'a.csv': text })).toMatchObject({
       verdict: 'cannot tell',
@@ -163,6 +171,15 @@ describe('several files with the same days', () => {
   it('are added if they are for different accounts', () => {
     const ofAccount = (id: string) => bill('Date,SubscriptionId,CostInBillingCurrency', (date) => `${date},${id},5`);
     expect(examine({ 'a.csv': ofAccount('east'), 'b.csv': ofAccount('west') }).summary).toBe(USUAL);
+  });
+
+  it('need a decision if they may be one bill grouped in two ways', () => {
+    const groupedBy = (head: string) => bill(`Date,${head}`, (date, day) => `${date},${100 + (day % 3)}`);
+    for (const other of [groupedBy('Europe'), 'Month,Compute\n2026-10,3000\n2026-11,2000\n']) {
+      const files = { 'a.csv': groupedBy('Compute'), 'b.csv': other };
+      expect(examine(files).summary).toMatch(/^cannot tell: .*may be the same bill/);
+      expect(examine({ ...files, 'budget.yaml': 'overlap: add' }).verdict).toBe('as usual');
+    }
   });
 
   it('need a decision if their costs differ', () => {

@@ -33,11 +33,39 @@ describe('a test log', () => {
 
   it.each([
     'FAIL\tshop/price [build failed]',
+    'error[E0425]: cannot find value `total`',
+    "src/cart.ts(3,1): error TS2304: Cannot find name 'total'.",
+    'src/Cart.java:3: error: cannot find symbol',
+  ])('is broken at the first compile error, such as `%s`', (line) => {
+    expect(examine({ 'build.log': `${line}\n${LOGS.go?.green}` }).summary).toBe(
+      'broken: the code does not compile or fails a static check',
+    );
+  });
+
+  it('is red if an unknown tool reports a failure after the last summary', () => {
+    expect(examine({ 'build.log': `${LOGS.go?.green}smoke test: FAILED\n` }).needs).toBe('person');
+  });
+
+  it.each([
+    ['> Task :app:test\nBUILD SUCCESSFUL in 9s\n', 'healthy'],
+    ['> Task :app:test\n> Task :web:compileJava\n', 'cannot tell'],
+    ['> Task :testClasses\n> Task :test NO-SOURCE\nBUILD SUCCESSFUL in 1s\n', 'cannot tell'],
+    ['> Task :test\n> Task :test FAILED\nBUILD FAILED in 9s\n', 'cannot tell'],
+    ['connection error: retrying\n4 passed in 0.10s\n', 'healthy'],
+    ['tests-1  | 4 passed in 0.10s\n', 'healthy'],
+  ])('that reads %j is %s', (log, verdict) => {
+    expect(examine({ 'build.log': log }).verdict).toBe(verdict);
+  });
+
+  it.each([
+    '  py39: FAIL code 1 (0.5 seconds)',
+    'Found 2 errors.',
+    '//lib:db_test   FAILED in 2.1s',
+    'The command "flake8" exited with 1.',
+    '!!!! _pytest.outcomes.Exit: no database !!!!',
     'panic: nil map',
     'vet: cart.go:3:2: undefined: total',
     'web:test: Tests:       1 failed, 2 passed, 3 total',
-    'error[E0425]: cannot find value `total`',
-    "src/cart.ts(3,1): error TS2304: Cannot find name 'total'.",
     'ERROR tests/test_price.py - ImportError',
     '  ● Test suite failed to run',
     '  1 failing',
@@ -74,6 +102,12 @@ describe('a JUnit report', () => {
       verdict: 'cannot tell',
       summary: expect.stringContaining(reason),
     });
+  });
+
+  it("accepts pytest's count of subtests, but not an unlisted failure", () => {
+    const report = (failures: number) =>
+      `<testsuites name="pytest tests"><testsuite tests="5" failures="${failures}" errors="0" hostname="ci"><testcase name="sums"/></testsuite></testsuites>`;
+    expect([0, 1].map((count) => examine({ 'a.xml': report(count) }).verdict)).toEqual(['healthy', 'cannot tell']);
   });
 
   it('gives each step of the plan once', () => {

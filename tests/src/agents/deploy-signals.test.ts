@@ -17,6 +17,11 @@ describe('a series without an objective', () => {
     ['error_budget_remaining', 'falls', change(0.9, 0.1), 'cannot tell'],
     ['time_to_ready_seconds', 'rises', change(10, 90), 'cannot tell'],
     ['latency', 'falls to zero', change(0.2, 0), 'cannot tell'],
+    ['crash_free_users', 'falls a little', change(99.9, 95), 'cannot tell'],
+    ['latency_sli', 'falls', change(0.99, 0.6), 'cannot tell'],
+    ['queue_acks', 'falls', change(200, 20), 'cannot tell'],
+    ['queue_depth', 'rises', change(20, 200), 'roll back'],
+    ['jobs_ready', 'rises', change(20, 200), 'roll back'],
     ['feature_flags', 'falls', change(9, 1), 'cannot tell'],
     ['restarts_total', 'rises now and then', (step) => Math.max(0, Math.floor(step / 5)), 'roll back'],
     ['restarts_total', 'stays', () => 3, 'keep'],
@@ -46,6 +51,7 @@ describe('an objective', () => {
     ['is missed as rarely as before', (step) => (step % 20 === 0 ? 0.31 : 0.1), 'keep'],
     ['is missed between empty cells', (step) => (step % 3 === 0 ? change(0.1, 0.8)(step) : ''), 'roll back'],
     ['is missed in other units', (step) => (step > 0 ? '1.2 s' : '110 ms'), 'roll back'],
+    ['is met only because the latency is zero', change(0.1, 0), 'cannot tell'],
     ['is met in other units', () => '110 ms', 'keep'],
   ])('that %s', (_what, curve, verdict) => {
     expect(examine({ 'a.csv': panel('p99 latency', curve) }, LATENCY_OBJECTIVE).verdict).toBe(verdict);
