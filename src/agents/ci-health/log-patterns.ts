@@ -10,6 +10,10 @@ export interface RunnerPatterns {
   readonly summary: RegExp;
   /** Captures the number of tests in a summary. @default the number before `passed` or `passing` */
   readonly count?: RegExp;
+  /** Captures the number of tests in a summary that `count` includes, but that did not run. */
+  readonly skipped?: RegExp;
+  /** Captures the number of tests that the summaries must account for. */
+  readonly announced?: RegExp;
 }
 
 export const RUNNERS: Readonly<Record<string, RunnerPatterns>> = {
@@ -26,6 +30,7 @@ export const RUNNERS: Readonly<Record<string, RunnerPatterns>> = {
     ],
     passed: [/^(?<test>[^\s:]+::.+?) (?:PASSED|XPASS)\b/],
     started: /^=+ test session starts =+$|^[.sxXFE]+ +\[ *\d+%\]$/,
+    announced: /^(?:collecting \.\.\. )?collected (\d+) items?/,
     summary: /^(?:=+ )?(?:no tests ran|\d+ [a-z ]+(?:, \d+ [a-z ]+)*) in [\d.]+ ?s/,
   },
   unittest: {
@@ -33,11 +38,13 @@ export const RUNNERS: Readonly<Record<string, RunnerPatterns>> = {
     started: /^Ran \d+ tests? in /,
     summary: /^(?:OK|FAILED|NO TESTS RAN)(?: \([a-z ]+=.*\))?$/,
     count: /^Ran (\d+) tests? in /,
+    skipped: /skipped=(\d+)/,
   },
   cargo: {
     failed: [/^test (?<test>.+?) \.\.\. FAILED/, /^\s+FAIL \[ *[\d.]+s\] (?:\(.*?\) )?(?<test>.+)$/],
     passed: [/^test (?<test>.+?) \.\.\. ok/],
     started: /^running \d+ tests?$|^\s+(?:Running (?:unittests|tests\/)|Doc-tests )/,
+    announced: /^running (\d+) tests?$/,
     summary: /^test result: .* \d+ failed|^\s+Summary \[.*\] \d+ tests? run: /,
   },
   tap: {
@@ -52,6 +59,7 @@ export const RUNNERS: Readonly<Record<string, RunnerPatterns>> = {
       /^ FAIL {2}(?<test>\S+ > .+)$/,
     ],
     started: /^ ?(?:PASS|FAIL) +\S+\.[cm]?[jt]sx?\b|^ RUN +v\d|^Test Suites: /,
+    announced: /^ *Tests(?::.* (?=\d+ total$)| {2,}\d.*\((?=\d+\)$))(\d+)/,
     summary: /^ *Tests(?::.* \d+ total$| {2,}\d.*\(\d+\)$)/,
   },
   maven: {
@@ -82,13 +90,18 @@ export const RUNNERS: Readonly<Record<string, RunnerPatterns>> = {
     failed: [/^rspec \S+ # (?<test>.+)$/],
     summary: /^\d+ (?:examples?|runs?|tests?), (?:\d+ assertions?, )?\d+ failures?/,
     count: /^(\d+) (?:examples?|runs?|tests?), /,
+    skipped: /(\d+) (?:pending|skips?|skipped)/,
   },
   dotnet: {
     failed: [/^ {2}Failed (?<test>.+) \[[<\d].*\]$/],
     summary: /^(?:Passed|Failed)! +- Failed: /,
     count: /^Passed! .* Passed: +(\d+)/,
   },
-  phpunit: { summary: /^OK \(\d+ tests?, |^Tests: \d+, Assertions: /, count: /^(?:OK \(|Tests: )(\d+)(?: tests?)?, / },
+  phpunit: {
+    summary: /^OK \(\d+ tests?, |^Tests: \d+, Assertions: /,
+    count: /^(?:OK \(|Tests: )(\d+)(?: tests?)?, /,
+    skipped: /Skipped: (\d+)/,
+  },
   ctest: { summary: /^\d+% tests passed, \d+ tests failed/, count: /^100% tests passed.* out of (\d+)/ },
   googletest: {
     failed: [/^\[ {2}FAILED {2}\] (?<test>[\w/]+\.[\w/]+)/],
@@ -100,7 +113,11 @@ export const RUNNERS: Readonly<Record<string, RunnerPatterns>> = {
 
 /** Matches a summary that counts at least one failure. */
 export const FAILURE_IN_SUMMARY =
-  /\b[1-9]\d* (?:tests )?(?:failed|failing|failures?|errors?|timed out)\b|\b(?:Failures|Errors|Failed): +[1-9]|^[#ℹ] (?:fail|cancelled) +[1-9]|^FAIL|FAILED|BUILD FAILURE/;
+  /\b[1-9]\d* (?:tests )?(?:failed|failing|failures?|errors?|invalid|timed out)\b|\b(?:Failures|Errors|Failed): +[1-9]|^[#ℹ] (?:fail|cancelled) +[1-9]|^FAIL|FAILED|BUILD FAILURE/;
+
+/** Captures each number of tests with a known outcome in a summary. */
+export const OUTCOME_COUNT =
+  /(\d+) (?:x?passed|x?failed|errors?|skipped|deselected|ignored|measured|todo|expected fail)/g;
 
 /** Matches a summary that counts tests which passed only on a retry. */
 export const RETRY_IN_SUMMARY = /\b[1-9]\d* (?:flaky|reruns?)\b|\bFlakes: [1-9]/;
@@ -120,7 +137,9 @@ export const BUILD_FAILURES: readonly RegExp[] = [
   // Crashes
   /^(?:panic: |fatal error: |FATAL ERROR: |Fatal Python error|WARNING: DATA RACE|INTERNALERROR>|Bail out!)/,
   /^Killed$|Segmentation fault|\(core dumped\)|^!+ (?:Interrupted|KeyboardInterrupt|_pytest\.outcomes\.Exit)/,
+  /^SUMMARY: \w+Sanitizer: |^==\d+==ERROR: /,
   // Runners, outside any test
+  /^ {2}[1-9]\d* (?:interrupted$|did not run$|errors? (?:was|were) not a part of any test)/,
   /^ {2}● Test suite failed to run|^ ?FAIL\s|^ *(?:Test Suites:|Test Files|Errors) +[1-9]\d* (?:failed|error)|^\s*not ok\b(?!.*# (?:SKIP|TODO|skip|todo))/,
   /^(?:FAILURES|ERRORS)!$|^Jest: .* threshold .* not met|^Test Run (?:Failed|Aborted)/,
   // Runners behind a prefix, such as a monorepo tool's

@@ -3,10 +3,12 @@ import * as z from 'zod';
 import { parseJsonOrUndefined } from '../../domain/text/json.js';
 import { toOneLine } from '../../domain/text/plain-text.js';
 import type { InputFile } from '../input-file.js';
+import { sum } from '../series/series.js';
 import {
   BUILD_FAILURES,
   COMPILE_ERRORS,
   FAILURE_IN_SUMMARY,
+  OUTCOME_COUNT,
   POSSIBLE_FAILURE,
   RETRY_IN_SUMMARY,
   RUNNERS,
@@ -75,6 +77,8 @@ class LogReader {
   at: number | null = null;
   commit: string | null = null;
   private readonly tap = { planned: 0, reported: 0 };
+  /** For each runner, the number of announced tests that no summary has accounted for. */
+  private readonly missing = new Map<RunnerPatterns, number>();
   private hasBrokenEvent = false;
   private isEmptyPackage = false;
 
@@ -109,7 +113,9 @@ class LogReader {
     if (!this.hasSummary || this.unfinished.size > 0 || this.hasBrokenEvent)
       return "the log is truncated: it ends before the test runner's summary";
     if (planned !== reported) return `the log announces ${planned} tests, but reports ${reported}`;
-    return this.passedCount === 0 && this.results.size === 0 ? 'the log shows no test that ran' : null;
+    const missing = Math.max(0, ...this.missing.values());
+    if (missing > 0) return `the summary has no result for ${missing} of the tests that the log announces`;
+    return this.passedCount <= 0 && this.results.size === 0 ? 'the log shows no test that ran' : null;
   }
 
   private unwrapGoEvent(line: string): string {
@@ -125,13 +131,21 @@ class LogReader {
     if (runner.started?.test(line)) this.unfinished.add(runner);
     const isSummary = runner.summary.test(line);
     this.passedCount += Number((runner.count ?? (isSummary ? PASSED_COUNT : null))?.exec(line)?.[1] ?? 0);
+    if (runner.announced) this.countMissingTests(runner, line, isSummary);
     if (!isSummary) return;
+    this.passedCount -= Number(runner.skipped?.exec(line)?.[1] ?? 0);
     this.hasSummary = true;
     this.unfinished.delete(runner);
     this.possibleFailure = null;
     if (FAILURE_IN_SUMMARY.test(line)) this.failedSummary ??= line;
     else if (RETRY_IN_SUMMARY.test(line))
       this.results.set('a retried test', { outcome: 'flaky', says: toOneLine(line, MAX_TEXT_CHARS) });
+  }
+
+  private countMissingTests(runner: RunnerPatterns, line: string, isSummary: boolean): void {
+    const announced = Number(runner.announced?.exec(line)?.[1] ?? 0);
+    const reported = isSummary ? sum([...line.matchAll(OUTCOME_COUNT)].map(([, count]) => Number(count))) : 0;
+    this.missing.set(runner, Math.max(0, (this.missing.get(runner) ?? 0) + announced - reported));
   }
 
   private recordResult(patterns: readonly RegExp[] | undefined, outcome: TestResult['outcome'], line: string): void {

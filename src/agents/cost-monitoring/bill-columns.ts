@@ -76,7 +76,7 @@ const CURRENCY: Names = ['billingcurrency', 'billingcurrencycode', 'lineitemcurr
 const COST_WORD = /cost|amount|charge|spend|spent|kosten|betrag|coût|montant|importe|custo\b|bedrag/i;
 /** Matches the headers of numbers that are not money spent. */
 const NOT_A_COST =
-  /\b(?:quantity|qty|menge|anzahl|units?|hours|count|requests|rate|ids?|number|year|budget|forecast|cumulative|accumulated|percent|change)\b|%|usage amount|cost cent|kostenstelle/i;
+  /\b(?:quantity|qty|menge|anzahl|units?|hours|count|requests|rate|ids?|number|year|budget|forecast|cumulative|accumulated|percent|change)\b|%|usage amount|cost cent|kostenstelle|\b(?:to date|[my]td|running total)\b|^(?:day|weekday|week|month|quarter|account|subscription|project|index|row|#|unnamed: 0)$/i;
 /** Matches the words of a header that says how a cost was calculated, but not what it is for. */
 const MEASURE_WORD =
   /\b(?:(?:before|after|with|without|incl|excl|pre|post)\w*\W*(?:tax|vat|discount|credit)\w*|cost[seo]?|coût|custo|montant|importe|bedrag|ht|ttc|amount|charges?|spend|spent|price|value|kosten|betrag|(?:un)?blended|amorti[sz]ed|net|gross|netto|brutto|list|effective|billed|actual|daily|unrounded|in|usd|eur|gbp|jpy|chf|cad|aud|inr)\b/gi;
@@ -142,7 +142,9 @@ function findServiceColumn({ columns, rows }: Table, date: Column, currency?: Co
 }
 
 function chooseCostColumns(table: Table, hasServiceColumn: boolean): Pick<BillColumns, 'costs' | 'total'> | Refusal {
-  const numbers = table.columns.filter(({ type }) => type === 'number');
+  // pandas and R write the row numbers first, without a header.
+  const hasRowNumbers = table.columns[0]?.head === 'column 1' && table.columns[1]?.head !== 'column 2';
+  const numbers = table.columns.slice(hasRowNumbers ? 1 : 0).filter(({ type }) => type === 'number');
   const hasQuantity = numbers.some(({ head }) => /quantity|qty|menge|usage|hours|units/i.test(head));
   // Cost Explorer ends each header with the currency, and service names may contain any word.
   const amounts = numbers.filter(

@@ -18,7 +18,7 @@ import { computeShift, isSignificant } from './shift.js';
 export function judgeObjective(comparison: Comparison, objective: Objective): Judgement {
   const asWritten = judgeBounds(comparison, objective);
   const scale = comparison.unit?.scale ?? 1;
-  if (scale === 1) return asWritten;
+  if (scale === 1) return (asWritten.says === 'well' && findScaleMismatch(comparison, objective)) || asWritten;
   const convert = (bound?: number) => (bound === undefined ? undefined : bound / scale);
   const inBaseUnit = judgeBounds(comparison, { below: convert(objective.below), above: convert(objective.above) });
   const readings = [asWritten, inBaseUnit];
@@ -34,6 +34,23 @@ export function judgeObjective(comparison: Comparison, objective: Objective): Ju
 }
 
 type Bounds = Pick<Objective, 'below' | 'above'>;
+
+/** Finds a regression that meets the objective only if the objective is on another scale than the values. */
+function findScaleMismatch(comparison: Comparison, bounds: Bounds): Judgement | null {
+  const rescaled = guessRescaledBounds(comparison.name, bounds);
+  if (!rescaled || judgeBounds(comparison, rescaled).says !== 'worse') return null;
+  return {
+    says: 'unknown',
+    because: `${describeMedians(comparison)}; the objective seems to be in another unit: write it in the unit of the values`,
+  };
+}
+
+/** Covers the usual mix-ups, which are a ratio for a percentage, the reverse, and milliseconds for seconds. */
+function guessRescaledBounds(name: string, { below = 0, above = 0 }: Bounds): Bounds | null {
+  if (above > 0.5 && above < 1) return { above: above * 100 };
+  if (below >= 1 && /(?<![a-z])ratio/i.test(name)) return { below: below / 100 };
+  return below >= 50 && /latency|duration|seconds/i.test(name) ? { below: below / 1000 } : null;
+}
 
 function judgeBounds(
   comparison: Comparison,

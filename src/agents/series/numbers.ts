@@ -37,12 +37,16 @@ export const isCurrency = (symbol: string): boolean =>
   /^(?:[A-Z]{0,3}\p{Sc}|[A-Z]{3}|kr\.?|zł|Kč|Fr\.?)$/u.test(symbol);
 
 /** Infers the decimal separator from all the numbers. Returns `null` if it is ambiguous. */
-export function inferDecimalSeparator(numbers: readonly string[], delimiter: string): DecimalSeparator | null {
+export function inferDecimalSeparator(written: readonly WrittenNumber[], delimiter: string): DecimalSeparator | null {
+  const numbers = written.map(({ digits }) => digits);
   const votes = new Set(numbers.flatMap(guessSeparator));
   if (votes.size > 0) return votes.size === 1 ? ([...votes][0] ?? null) : null;
   // Programs that write a decimal comma do not also separate cells with commas.
   const open = delimiter === ',' ? /,/ : /[.,]/;
-  return numbers.some((number) => open.test(number)) ? null : '.';
+  // Amounts such as `$1,200` have no decimals.
+  const isAmbiguous = ({ digits, symbol }: WrittenNumber) =>
+    open.test(digits) && !(delimiter === ',' && /^[$£¥]$/.test(symbol));
+  return written.some(isAmbiguous) ? null : '.';
 }
 
 function guessSeparator(number: string): DecimalSeparator[] {

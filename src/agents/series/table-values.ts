@@ -87,7 +87,7 @@ export function readNumberColumns(
       written.set(cell, number);
     }
   const digits = [...written.values()].map((number) => number.digits);
-  const decimal = inferDecimalSeparator(digits, delimiter);
+  const decimal = inferDecimalSeparator([...written.values()], delimiter);
   if (decimal === null)
     return {
       refusal: `${digits.find((one) => one.includes(',')) ?? digits.find((one) => one.includes('.'))} is ambiguous: write the number without a thousands separator`,

@@ -52,6 +52,14 @@ describe('a test log', () => {
     ['> Task :testClasses\n> Task :test NO-SOURCE\nBUILD SUCCESSFUL in 1s\n', 'cannot tell'],
     ['> Task :test\n> Task :test FAILED\nBUILD FAILED in 9s\n', 'cannot tell'],
     ['connection error: retrying\n4 passed in 0.10s\n', 'healthy'],
+    ['collected 12 items\n4 passed in 0.10s\n', 'cannot tell'],
+    ['collected 4 items\ncollected 4 items\n4 passed in 0.10s\n', 'cannot tell'],
+    ['collected 12 items / 8 deselected / 4 selected\n4 passed, 8 deselected in 0.10s\n', 'healthy'],
+    ['Tests:       4 passed, 9 total\n', 'cannot tell'],
+    ['Tests:       1 skipped, 1 todo, 4 passed, 6 total\n', 'healthy'],
+    ['3 examples, 0 failures, 3 pending\n', 'cannot tell'],
+    ['Ran 2 tests in 0.001s\nOK (skipped=2)\n', 'cannot tell'],
+    ['5 tests, 0 failures, 3 invalid\n', 'cannot tell'],
     ['tests-1  | 4 passed in 0.10s\n', 'healthy'],
   ])('that reads %j is %s', (log, verdict) => {
     expect(examine({ 'build.log': log }).verdict).toBe(verdict);
@@ -60,6 +68,8 @@ describe('a test log', () => {
   it.each([
     '  py39: FAIL code 1 (0.5 seconds)',
     'Found 2 errors.',
+    '  4 did not run',
+    '==12==ERROR: LeakSanitizer: detected memory leaks',
     '//lib:db_test   FAILED in 2.1s',
     'The command "flake8" exited with 1.',
     '!!!! _pytest.outcomes.Exit: no database !!!!',

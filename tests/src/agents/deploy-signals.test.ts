@@ -57,6 +57,17 @@ describe('an objective', () => {
     expect(examine({ 'a.csv': panel('p99 latency', curve) }, LATENCY_OBJECTIVE).verdict).toBe(verdict);
   });
 
+  it.each([
+    ['availability', 'above: 0.999', 99.99, 80],
+    ['latency', 'below: 300', 0.12, 2.5],
+    ['error_ratio', 'below: 1', 0.002, 0.4],
+  ])('for %s is not met because `%s` is on another scale', (name, bound, before, after) => {
+    const verdicts = [before, after].map(
+      (value) => examine({ 'a.csv': panel(name, change(before, value)) }, `{ series: ${name}, ${bound} }`).verdict,
+    );
+    expect(verdicts).toEqual(['keep', 'cannot tell']);
+  });
+
   it('applies to a series without a name through the name of its file', () => {
     expect(examine({ 'latency.json': rangeQuery({}, change(0.29, 0.31)) }, LATENCY_OBJECTIVE).verdict).toBe(
       'roll back',
