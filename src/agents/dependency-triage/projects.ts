@@ -104,8 +104,7 @@ function sortFiles(inputFiles: readonly InputFile[]) {
 
 /**
  * Finds a report's lock file in the report's folder, or in a folder above that has no report of its own. Among several
- * in one folder, or if both files are named after a project, the names must match, as in `web-audit.json` and
- * `web-package-lock.json`.
+ * in one folder, the names must match, as in `web-audit.json` and `web-package-lock.json`.
  */
 function findOwnLock(
   report: string,
@@ -115,13 +114,18 @@ function findOwnLock(
   const own = posix.dirname(report);
   for (let folder = own; folder === own || !reports.has(folder); folder = posix.dirname(folder)) {
     const candidates = locks.get(folder) ?? [];
-    const areNamed =
-      getProjectWords(report) !== '' && candidates.some(({ file }) => /\w[-_.]package-lock\.json$/.test(file));
-    if (candidates.length > 1 || areNamed)
+    if (candidates.length > 1)
       return candidates.filter(({ file }) => getProjectWords(file) === getProjectWords(report)).slice(0, 1);
-    if (candidates.length === 1 || folder === posix.dirname(folder)) return candidates;
+    if (candidates.length === 1 || folder === posix.dirname(folder))
+      return candidates.filter(({ file }) => !isNamedForOtherProject(file, report));
   }
   return [];
+}
+
+/** Checks for a pair such as `api-package-lock.json` and `web-audit.json`. */
+function isNamedForOtherProject(lock: string, report: string): boolean {
+  const [ofLock, ofReport] = [getProjectWords(lock), getProjectWords(report)];
+  return /\w[-_.]package-lock\.json$/.test(lock) && !ofReport.includes(ofLock) && !ofLock.includes(ofReport);
 }
 
 const getProjectWords = (file: string): string =>

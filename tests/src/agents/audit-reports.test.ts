@@ -51,6 +51,12 @@ describe('a lock file', () => {
     expect(examine({ ...web, 'api-package-lock.json': FIXED }).verdict).toBe('vulnerable');
   });
 
+  it('is paired with a report whose name has more words', () => {
+    expect(examine({ 'web-audit-output.json': npmAudit('unzip'), 'web-package-lock.json': FIXED }).verdict).toBe(
+      'clean',
+    );
+  });
+
   it('is not covered by the report of another ecosystem', () => {
     const pip = { 'pip.json': SCANS['pip-audit']?.clean ?? '', 'requirements.txt': 'unzip==2.0.0\n' };
     expect(examine(pip).verdict).toBe('clean');
