@@ -112,9 +112,9 @@ async function evaluateWithRetries(
 ): Promise<PolicyEvaluation | null> {
   let evaluation = await requestPolicyEvaluation(run, pending);
   if (pending.ruling?.kind === 'unproven') return evaluation;
-  const patch = pending.ruling === null ? 'unproven-is-decided-again' : 'unproven-change-is-decided-again';
+  const isNew = pending.ruling === null;
   for (let tries = 0; tries < MAX_RETRIES && evaluation.ruling.kind === 'unproven'; tries += 1) {
-    if (!patched(patch)) break;
+    if (!(isNew ? patched('unproven-is-decided-again') : patched('unproven-change-is-decided-again'))) break;
     const forMs = run.times.proof.windowMs / MAX_RETRIES;
     await waitWithinLimits(run, inbox, { why: `policy cannot decide yet: ${evaluation.ruling.reason}`, forMs });
     if (run.wish) return null;
