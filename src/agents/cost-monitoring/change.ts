@@ -77,6 +77,22 @@ export function findGradualIncrease({ name, from, days }: DailyCosts): CostIncre
   return { name, per: 'day', ...period, usual: median(earlier), now: median(latest) };
 }
 
+/** Two cheap days may be a weekend. */
+const MIN_EARLY_DAYS = 3;
+
+/** Finds a lasting rise within the first week of a recent bill, which would otherwise become the baseline. */
+export function findEarlyIncrease({ name, from, days }: DailyCosts): CostIncrease | null {
+  if (days.length > BASELINE_DAYS + MIN_BASELINE_DAYS) return null;
+  for (let at = MIN_EARLY_DAYS; at < MIN_BASELINE_DAYS; at += 1) {
+    const [before, after] = [known(days.slice(0, at)), known(days.slice(at))];
+    if (before.length < MIN_EARLY_DAYS || after.length < MIN_BASELINE_DAYS) continue;
+    if (Math.min(...after) <= (1 + MIN_RELATIVE_RISE) * Math.abs(Math.max(...before))) continue;
+    const period = { from: from + at, to: from + days.length - 1, isOngoing: true };
+    return { name, per: 'day', ...period, usual: median(before), now: median(after) };
+  }
+  return null;
+}
+
 /** Returns how much more a day cost than the days around it, or 0 if it is no spike. */
 export function measureSpike(days: readonly number[], at: number): number {
   const [value = 0, around] = [days[at], known(days.slice(Math.max(0, at - 3), at + 4))];

@@ -6,6 +6,7 @@ import { max, mean, sum } from '../series/series.js';
 import {
   type CostIncrease,
   findDailyIncrease,
+  findEarlyIncrease,
   findGradualIncrease,
   findMonthlyIncrease,
   getUsualMonthlyCost,
@@ -110,7 +111,7 @@ function findIncreases({ daily, monthly }: MergedCosts, all: DailyCosts, months:
       .flatMap((one) => (one && getExtraPerMonth(one) > 0.01 * monthlyTotal ? one : []))
       .sort((a, b) => getExtraPerMonth(b) - getExtraPerMonth(a));
   const increases = keepSignificant([
-    ...daily.map((costs) => findDailyIncrease(costs) ?? findGradualIncrease(costs)),
+    ...daily.map((costs) => findDailyIncrease(costs) ?? findEarlyIncrease(costs) ?? findGradualIncrease(costs)),
     ...monthly.map((item) => findMonthlyIncrease(item, months)),
   ]);
   return increases.length > 0

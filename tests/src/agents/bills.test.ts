@@ -150,6 +150,15 @@ describe('a table of costs', () => {
     );
   });
 
+  it.each([
+    [2, 'as usual'],
+    [4, 'risen'],
+    [7, 'risen'],
+  ])('judges costs that triple on day %i of a bill `%s`', (first, verdict) => {
+    const text = bill('Date,Compute', (date, day) => `${date},${day < first ? 100 : 300}`, [1, 20]);
+    expect(examine({ 'a.csv': text }).verdict).toBe(verdict);
+  });
+
   it('expects a monthly charge, unless it has grown', () => {
     const withTax = (latest: number) =>
       bill(
