@@ -1,6 +1,8 @@
 import { parseArgs } from 'node:util';
 import { NativeConnection, Runtime, Worker } from '@temporalio/worker';
 import { withHeartbeats } from '../../activities/heartbeats.js';
+import { createEncryptingCodec } from '../client/encrypt-payloads.js';
+import { openKeyring } from '../client/payload-keys.js';
 import { dieWithParent } from '../instance/process/die-with-parent.js';
 import { NAMESPACE } from '../instance/start-temporal.js';
 import { workflowBundlePath } from '../replay/replay.js';
@@ -28,6 +30,7 @@ const worker = await Worker.create({
   connection: await NativeConnection.connect({ address }),
   namespace: NAMESPACE,
   taskQueue: queue,
+  dataConverter: { payloadCodecs: [createEncryptingCodec(openKeyring(process.env))] },
   workflowBundle: { codePath: workflowBundlePath() },
   activities: withHeartbeats(createTrialActivities({ home, reportStep: logStep })),
   maxConcurrentActivityTaskExecutions: Number(parallel),

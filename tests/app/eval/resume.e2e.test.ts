@@ -5,6 +5,7 @@ import { afterAll, it } from '@jest/globals';
 import { execa, type ResultPromise } from 'execa';
 import { compiledFile } from '../../../src/util/package-root.js';
 import { findProcessesMatching } from '../../support/find-processes.js';
+import { createKey, withKeyFile } from '../../support/payload-keys.js';
 import { removeWhenUnused } from '../../support/remove-folder.js';
 import { until } from '../../support/until.js';
 
@@ -21,6 +22,9 @@ arms:
 withoutFault: 0%
 `;
 
+/** The campaign's own worker must decrypt what the command sends it. */
+const env = { MEDIC_PAYLOAD_KEYS_FILE: withKeyFile(createKey()).file };
+
 const running: ResultPromise[] = [];
 afterAll(async () => {
   for (const one of running) one.kill('SIGTERM');
@@ -31,7 +35,7 @@ afterAll(async () => {
 /** Starts the evaluation harness through the CLI, as a user would. */
 function evaluate(...commandArgs: readonly string[]): ResultPromise {
   const args = [compiledFile('app/cli/main.ts'), 'eval', ...commandArgs, '--home', home];
-  const started = execa(process.execPath, args, { reject: false, stdin: 'ignore', buffer: false });
+  const started = execa(process.execPath, args, { reject: false, stdin: 'ignore', buffer: false, env });
   running.push(started);
   return started;
 }
