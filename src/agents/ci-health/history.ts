@@ -36,10 +36,13 @@ export function buildTestHistories(runs: readonly TestRun[], commits: readonly C
 }
 
 const SHORT_HASH_CHARS = 7;
+/** Each log adds a result for every test that failed in any log of its job. */
+const MAX_IMPLICIT_RESULTS = 1_000_000;
 
 function followJob(unsorted: readonly TestRun[], commitOrder: ReadonlyMap<string, number>): TestHistories {
-  const { runs, isOrderKnown } = sortRuns(unsorted, commitOrder);
-  const failedInLogs = new Set(runs.filter(({ source }) => source === 'log').flatMap(listFailedTests));
+  const { runs: all, isOrderKnown } = sortRuns(unsorted, commitOrder);
+  const failedInLogs = new Set(all.filter(({ source }) => source === 'log').flatMap(listFailedTests));
+  const runs = all.slice(-Math.max(2, Math.floor(MAX_IMPLICIT_RESULTS / Math.max(1, failedInLogs.size))));
   const histories = new Map<string, ResultWithRun[]>();
   for (const run of runs)
     for (const [test, result] of [...run.results, ...listImplicitPasses(run, failedInLogs)]) {
@@ -49,6 +52,8 @@ function followJob(unsorted: readonly TestRun[], commitOrder: ReadonlyMap<string
     }
   const last = runs.at(-1) as TestRun;
   const gaps: string[] = [];
+  if (runs.length < all.length)
+    gaps.push(`${last.name}: so many tests failed that only the last ${runs.length} runs were compared`);
   if (!isOrderKnown && runs.some((run) => listFailedTests(run).length > 0))
     gaps.push(`${last.name}: the order of the runs is unknown; add \`git log\` output, or number the files`);
   if (last.source === 'junit' && last.results.size === 0 && histories.size > 0)

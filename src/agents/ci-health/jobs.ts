@@ -35,7 +35,8 @@ export function groupRunsByJob(runs: readonly TestRun[]): ReadonlyMap<string, re
   const byFileName = groupBy(jobs.keys(), (run) => posix.basename(jobs.get(run) ?? ''));
   for (const [job, group] of [...byFileName, ['', [...jobs.keys()]] as const]) {
     const haveOwnNames = new Set(group.map((run) => jobs.get(run))).size === group.length;
-    if (group.length > 1 && haveOwnNames && areSeparateBuilds(group)) for (const run of group) jobs.set(run, job);
+    if (group.length > 1 && haveOwnNames && mayBeOneJob(group) && areSeparateBuilds(group))
+      for (const run of group) jobs.set(run, job);
   }
   return groupBy(runs, (run) => jobs.get(run) ?? '');
 }
@@ -99,6 +100,17 @@ function chooseBuildKey(paths: readonly ParsedPath[]): (path: ParsedPath) => str
 }
 
 const sortTimes = (runs: readonly TestRun[]): number[] => runs.flatMap(({ at }) => at ?? []).sort((a, b) => a - b);
+
+/**
+ * Checks that no name is that of another platform or shard. Logs list no passing tests, so two with different file
+ * names, such as `unit.log` and `e2e.log`, may cover different tests unless they name their commits.
+ */
+function mayBeOneJob(runs: readonly TestRun[]): boolean {
+  const listJobIds = ({ name }: TestRun) =>
+    [...name.matchAll(PATH_PART)].flatMap(({ groups }) => groups?.job ?? []).join();
+  const logs = runs.filter(({ source, commit }) => source === 'log' && !commit);
+  return new Set(runs.map(listJobIds)).size === 1 && new Set(logs.map(({ name }) => posix.basename(name))).size <= 1;
+}
 
 /** Checks whether the commits or the times show that no two of the runs belong to the same build. */
 function areSeparateBuilds(runs: readonly TestRun[]): boolean {

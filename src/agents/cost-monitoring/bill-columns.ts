@@ -80,6 +80,8 @@ const NOT_A_COST =
 /** Matches the words of a header that says how a cost was calculated, but not what it is for. */
 const MEASURE_WORD =
   /\b(?:(?:before|after|with|without|incl|excl|pre|post)\w*\W*(?:tax|vat|discount|credit)\w*|cost[seo]?|coût|custo|montant|importe|bedrag|ht|ttc|amount|charges?|spend|spent|price|value|kosten|betrag|(?:un)?blended|amorti[sz]ed|net|gross|netto|brutto|list|effective|billed|actual|daily|unrounded|in|usd|eur|gbp|jpy|chf|cad|aud|inr)\b/gi;
+/** Matches a provider's product, whose name may be any word, as in `Amazon Forecast`. */
+const PRODUCT_NAME = /^(?:Amazon|AWS|Azure|Cloud|Google) (?!ID$)[A-Z]\w+$/;
 const SERVICE_HEADS = [/service|dienst/i, /product|category/i, /project|team|resource|account|name|sku/i];
 
 /** Chooses the columns to read. Refuses, and says how to settle it, if several columns could be the date or the cost. */
@@ -150,6 +152,7 @@ function chooseCostColumns(table: Table, hasServiceColumn: boolean): Pick<BillCo
   const amounts = numbers.filter(
     (column) =>
       /\(\p{Sc}\)$/u.test(column.head) ||
+      PRODUCT_NAME.test(column.head) ||
       !(NOT_A_COST.test(toWords(column)) || (hasQuantity && /price|preis/i.test(column.head))),
   );
   const totals = amounts.filter((column) => TOTAL_LABEL.test(toWords(column)));

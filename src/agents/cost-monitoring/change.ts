@@ -23,17 +23,19 @@ export const MIN_BASELINE_DAYS = 7;
  */
 const SPREAD_THRESHOLD = 5;
 const MIN_RELATIVE_RISE = 0.3;
+/** A day that costs this many times as much as the first day of an increase begins another one. */
+const JUMP_FACTOR = 3;
 /** Factor that converts a median absolute deviation to a standard deviation. */
 const MAD_TO_SIGMA = 1.4826;
 
 /**
- * Returns the most recent cost increase above the baseline, or `null` if there was none in the last four weeks. Weekend
+ * Lists the cost increases above the baseline in the last four weeks, latest first. Weekend
  * days are compared with other weekend days. The days of an increase are excluded from the baseline, so the increase is
  * reported for as long as it lasts.
  */
-export function findDailyIncrease({ name, from, days }: DailyCosts): CostIncrease | null {
+export function listDailyIncreases({ name, from, days }: DailyCosts): CostIncrease[] {
   const usualDays: number[] = [];
-  let found: { first: number; last: number; usual: number } | undefined;
+  const periods: { first: number; last: number; usual: number }[] = [];
   for (const [at, value] of days.entries()) {
     if (Number.isNaN(value)) continue;
     const before = usualDays.slice(-BASELINE_DAYS);
@@ -41,23 +43,24 @@ export function findDailyIncrease({ name, from, days }: DailyCosts): CostIncreas
     const compared = (comparableDays.length >= MIN_BASELINE_DAYS ? comparableDays : before).map(
       (day) => days[day] ?? 0,
     );
+    const open = periods.at(-1);
     if (before.length < MIN_BASELINE_DAYS || !isAboveBaseline(value, compared)) usualDays.push(at);
     else if (recursMonthly(days, at) || recursWeekly(days, at)) continue;
-    else if (found && at - found.last <= 2) found.last = at;
-    else found = { first: at, last: at, usual: median(compared) };
+    else if (open && at - open.last <= 2 && value <= JUMP_FACTOR * (days[open.first] ?? 0)) open.last = at;
+    else periods.push({ first: at, last: at, usual: median(compared) });
   }
-  if (!found || found.last < days.length - BASELINE_DAYS) return null;
-  const { first, last, usual } = found;
-  const now = median(known(days.slice(first, last + 1)));
-  return {
-    name,
-    per: 'day',
-    from: from + first,
-    to: from + last,
-    isOngoing: known(days.slice(last + 1)).length < 2,
-    usual,
-    now,
-  };
+  return periods
+    .filter(({ last }) => last >= days.length - BASELINE_DAYS)
+    .reverse()
+    .map(({ first, last, usual }) => ({
+      name,
+      per: 'day',
+      from: from + first,
+      to: from + last,
+      isOngoing: known(days.slice(last + 1)).length < 2,
+      usual,
+      now: median(known(days.slice(first, last + 1))),
+    }));
 }
 
 function isAboveBaseline(value: number, compared: readonly number[]): boolean {

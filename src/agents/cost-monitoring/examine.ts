@@ -5,11 +5,11 @@ import type { InputFile } from '../input-file.js';
 import { max, mean, sum } from '../series/series.js';
 import {
   type CostIncrease,
-  findDailyIncrease,
   findEarlyIncrease,
   findGradualIncrease,
   findMonthlyIncrease,
   getUsualMonthlyCost,
+  listDailyIncreases,
   MIN_BASELINE_DAYS,
 } from './change.js';
 import { type DailyCosts, formatDay, formatMoney, formatMonth, getMonthStart, known } from './days.js';
@@ -106,17 +106,17 @@ function findIncreases({ daily, monthly }: MergedCosts, all: DailyCosts, months:
   const monthlyTotal =
     DAYS_PER_MONTH * mean(known(all.days).slice(-28)) +
     sum(monthly.map(({ costs }) => getUsualMonthlyCost(costs, months)));
-  const keepSignificant = (found: readonly (CostIncrease | null)[]) =>
-    found
-      .flatMap((one) => (one && getExtraPerMonth(one) > 0.01 * monthlyTotal ? one : []))
-      .sort((a, b) => getExtraPerMonth(b) - getExtraPerMonth(a));
-  const increases = keepSignificant([
-    ...daily.map((costs) => findDailyIncrease(costs) ?? findEarlyIncrease(costs) ?? findGradualIncrease(costs)),
-    ...monthly.map((item) => findMonthlyIncrease(item, months)),
-  ]);
+  const pickSignificant = (found: readonly (CostIncrease | null)[]) =>
+    found.flatMap((one) => (one && getExtraPerMonth(one) > 0.01 * monthlyTotal ? one : [])).slice(0, 1);
+  const increases = [
+    ...daily.map((costs) => [...listDailyIncreases(costs), findEarlyIncrease(costs), findGradualIncrease(costs)]),
+    ...monthly.map((item) => [findMonthlyIncrease(item, months)]),
+  ]
+    .flatMap(pickSignificant)
+    .sort((a, b) => getExtraPerMonth(b) - getExtraPerMonth(a));
   return increases.length > 0
     ? increases
-    : keepSignificant([findDailyIncrease(all)]).filter(({ from, to, isOngoing }) => isOngoing && to > from);
+    : pickSignificant(listDailyIncreases(all)).filter(({ from, to, isOngoing }) => isOngoing && to > from);
 }
 
 const getExtraPerMonth = ({ usual, now, per }: CostIncrease): number =>

@@ -1,6 +1,6 @@
 import { formatCountWithNoun } from '../../domain/render/format-values.js';
 import { groupBy } from '../../util/group-by.js';
-import { max, min } from '../series/series.js';
+import { max, min, sum } from '../series/series.js';
 import type { Bill } from './bill.js';
 import type { CostSettings } from './budget.js';
 import { type CostItem, type DailyCosts, formatDay } from './days.js';
@@ -31,8 +31,13 @@ export function mergeBills(bills: readonly NamedBill[], overlap: CostSettings['o
   const merged = new Map<string, CostItem & { readonly costs: Map<number, number> }>();
   const [gaps, notes]: [string[], string[]] = [[], []];
   const oldestFirst = bills
-    .map((bill) => ({ ...bill, last: max(listDays(bill.items)) }))
-    .sort((a, b) => a.last - b.last);
+    .map((bill) => ({
+      ...bill,
+      last: max(listDays(bill.items)),
+      total: sum(bill.items.map(({ costs }) => sum([...costs.values()]))),
+    }))
+    // Of two downloads that end on the same day, the later one has more of that day's costs.
+    .sort((a, b) => a.last - b.last || a.total - b.total);
   for (const { file, items } of oldestFirst) {
     const { days, isSameBill } = findOverlap(items, merged);
     const replaces = overlap ? overlap === 'latest' : isSameBill;

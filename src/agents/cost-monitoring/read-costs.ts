@@ -45,12 +45,28 @@ export function readCosts(inputFiles: readonly InputFile[]): MergedCosts & { rea
     budget: settings.month ?? bills.find((bill) => bill.ceiling !== undefined)?.ceiling,
     gaps: [
       ...collect('gaps'),
+      ...listMissingColumns(
+        settings,
+        files.filter((file) => !file.settings),
+      ),
       ...(currencies.size > 1
         ? [`the costs are in several currencies, which are not converted: ${toOneLine([...currencies].join(', '), 60)}`]
         : []),
     ],
     notes: collect('notes'),
   };
+}
+
+/** Length of the start of a file that contains its header. */
+const HEADER_CHARS = 65_536;
+
+/** A column setting need not fit every file, but one that fits none is a mistake. */
+function listMissingColumns({ columns = {} }: CostSettings, bills: readonly InputFile[]): string[] {
+  return Object.entries(columns)
+    .filter(
+      ([, name]) => !bills.some(({ text }) => text.slice(0, HEADER_CHARS).toLowerCase().includes(name.toLowerCase())),
+    )
+    .map(([role, name]) => `no file has the column \`${toOneLine(name, 60)}\`, which is set as \`columns.${role}\``);
 }
 
 function parseBill({ name, text }: InputFile, settings: CostSettings): Bill {

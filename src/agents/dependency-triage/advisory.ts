@@ -35,8 +35,8 @@ export interface AuditReport {
    * matched against every lock file. A `scan` lists the installed versions itself.
    */
   readonly kind: 'audit' | 'records' | 'scan';
-  /** The only ecosystem that the scanner checks, named as in OSV. Omitted if it checks any. */
-  readonly ecosystem?: string;
+  /** The ecosystems that the scanner checked, named as in OSV. Omitted if the report does not say. */
+  readonly ecosystems?: readonly string[];
   /** Reasons why the report may not list every vulnerability. */
   readonly gaps: readonly string[];
 }

@@ -30,7 +30,6 @@ const LockfileV2Schema = z.object({
       version: z.string().optional(),
       link: z.boolean().default(false),
       dev: z.boolean().default(false),
-      devOptional: z.boolean().default(false),
       dependencies: DependenciesSchema,
       devDependencies: DependenciesSchema,
       optionalDependencies: DependenciesSchema,
@@ -83,7 +82,8 @@ function parseV2Packages(packages: z.infer<typeof LockfileV2Schema>['packages'])
             name: one.name ?? getPackageName(path),
             version: one.version ?? '',
             path,
-            isDev: one.dev || one.devOptional,
+            // A `devOptional` package is also an optional dependency in production.
+            isDev: one.dev,
             needs: { ...one.peerDependencies, ...one.optionalDependencies, ...one.dependencies },
           },
     ),

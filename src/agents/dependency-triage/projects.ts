@@ -41,11 +41,14 @@ export function readProjects(inputFiles: readonly InputFile[]) {
     manifests.filter(({ lock }) => lock),
     ({ file }) => posix.dirname(file),
   );
+  const namedLocks = groupBy([...locks.values()].flat(), ({ file }) => getLockKey(posix.dirname(file), file));
   const reportsByFolder = groupBy(reports, ({ file }) => posix.dirname(file));
   const pairs = reports.flatMap((report): { report: NamedReport; manifest?: Manifest }[] => {
     if (!covers(report, 'npm')) return [{ report }];
     const own =
-      report.kind === 'records' ? [...locks.values()].flat() : findOwnLock(report.file, locks, reportsByFolder);
+      report.kind === 'records'
+        ? [...locks.values()].flat()
+        : findOwnLock(report.file, { locks, namedLocks }, reportsByFolder);
     return own.length > 0 ? own.map((manifest) => ({ report, manifest })) : [{ report }];
   });
   const paired = new Set(pairs.map(({ manifest }) => manifest));
@@ -76,7 +79,7 @@ export function readProjects(inputFiles: readonly InputFile[]) {
   };
 }
 
-const covers = (report: AuditReport, ecosystem: string): boolean => (report.ecosystem ?? ecosystem) === ecosystem;
+const covers = (report: AuditReport, ecosystem: string): boolean => report.ecosystems?.includes(ecosystem) ?? true;
 
 /** Several audits beside one lock file may come from several projects, so the lock file cannot rule anything out. */
 const distrustSharedLock = (reports: readonly NamedReport[]): readonly NamedReport[] =>
@@ -108,14 +111,13 @@ function sortFiles(inputFiles: readonly InputFile[]) {
  */
 function findOwnLock(
   report: string,
-  locks: ReadonlyMap<string, readonly Manifest[]>,
+  { locks, namedLocks }: Record<'locks' | 'namedLocks', ReadonlyMap<string, readonly Manifest[]>>,
   reports: ReadonlyMap<string, unknown>,
 ): readonly Manifest[] {
   const own = posix.dirname(report);
   for (let folder = own; folder === own || !reports.has(folder); folder = posix.dirname(folder)) {
     const candidates = locks.get(folder) ?? [];
-    if (candidates.length > 1)
-      return candidates.filter(({ file }) => getProjectWords(file) === getProjectWords(report)).slice(0, 1);
+    if (candidates.length > 1) return namedLocks.get(getLockKey(folder, report))?.slice(0, 1) ?? [];
     if (candidates.length === 1 || folder === posix.dirname(folder))
       return candidates.filter(({ file }) => !isNamedForOtherProject(file, report));
   }
@@ -127,6 +129,8 @@ function isNamedForOtherProject(lock: string, report: string): boolean {
   const [ofLock, ofReport] = [getProjectWords(lock), getProjectWords(report)];
   return /\w[-_.]package-lock\.json$/.test(lock) && !ofReport.includes(ofLock) && !ofLock.includes(ofReport);
 }
+
+const getLockKey = (folder: string, file: string): string => `${folder}/${getProjectWords(file)}`;
 
 const getProjectWords = (file: string): string =>
   posix

@@ -7,7 +7,7 @@ import { readCargoAudit, readPipAudit, readTrivy } from './scanners.js';
 import { readYarnAudit } from './yarn-audit.js';
 
 const limitTo = (ecosystem: string, report: AuditReport | null): AuditReport | null =>
-  report && { ...report, ecosystem };
+  report && { ...report, ecosystems: [ecosystem] };
 
 const readDocument = (json: unknown): AuditReport | null =>
   limitTo('npm', readNpmAudit(json)) ??
@@ -33,7 +33,9 @@ function readDocuments(values: readonly unknown[]): AuditReport | null {
   return {
     // Appended audits come from different projects, so no one lock file can rule them out.
     kind: reports.every(({ kind }) => kind === 'records') ? 'records' : 'scan',
-    ecosystem: reports.every(({ ecosystem }) => ecosystem === first.ecosystem) ? first.ecosystem : undefined,
+    ecosystems: reports.every(({ ecosystems }) => ecosystems)
+      ? reports.flatMap(({ ecosystems = [] }) => ecosystems)
+      : undefined,
     advisories: reports.flatMap(({ advisories }) => advisories),
     gaps: [
       ...reports.flatMap(({ gaps }) => gaps),

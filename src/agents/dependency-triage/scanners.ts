@@ -39,6 +39,14 @@ const EndOfLifeScan = z.object({ Metadata: z.object({ OS: z.object({ EOSL: z.lit
 /** Matches the keys of a Trivy result that list no problem. */
 const TRIVY_DETAIL_KEY = /^(?:Target|Class|Type|Packages|Vulnerabilities|MisconfSummary|Licenses|CustomResources)$/;
 
+/** The types of Trivy result, for the ecosystems whose manifests Medic knows. */
+const TRIVY_TYPES: Readonly<Record<string, readonly string[]>> = {
+  npm: ['npm', 'yarn', 'pnpm', 'bun', 'node-pkg'],
+  'crates.io': ['cargo', 'rustbinary'],
+  Go: ['gomod', 'gobinary'],
+  PyPI: ['pip', 'pipenv', 'poetry', 'uv', 'python-pkg'],
+};
+
 /** Parses the output of `trivy --format json`. Returns `null` for any other JSON. */
 export function readTrivy(json: unknown): AuditReport | null {
   const { data: results } = TrivyReport.safeParse(json);
@@ -63,7 +71,10 @@ export function readTrivy(json: unknown): AuditReport | null {
   const gaps = [...unread].map((key) => `it also lists \`${toOneLine(key, 40)}\`, which this agent does not assess`);
   if (EndOfLifeScan.safeParse(json).success)
     gaps.push('the operating system is no longer supported, so its new vulnerabilities are not reported');
-  return { kind: 'scan', advisories, gaps: hasPackages ? gaps : ['Trivy scanned no packages', ...gaps] };
+  const ecosystems = Object.keys(TRIVY_TYPES).filter((name) =>
+    results.some(({ Type }) => TRIVY_TYPES[name]?.includes(Type)),
+  );
+  return { kind: 'scan', ecosystems, advisories, gaps: hasPackages ? gaps : ['Trivy scanned no packages', ...gaps] };
 }
 
 const PipDependency = z.union([

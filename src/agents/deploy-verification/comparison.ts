@@ -11,6 +11,8 @@ export interface Comparison extends Pick<Series, 'name' | 'kind' | 'unit'> {
 export interface Judgement {
   readonly says: 'worse' | 'well' | 'unknown';
   readonly because: string;
+  /** True if a `worse` result is too uncertain for a rollback without a person. */
+  readonly needsReview?: boolean;
 }
 
 /** The outcomes, worst first. */

@@ -30,9 +30,15 @@ const MIN_SILENCE_MS = 2 * 60_000;
 
 /** Compares a series before and after a deploy. */
 export const evaluateSeries = (series: Series, evaluation: Evaluation): SeriesVerdict => {
-  const { says, because } = judgeSeries(series, evaluation);
-  return { series: series.name, says, because };
+  const { says, because, needsReview } = judgeSeries(series, evaluation);
+  return { series: series.name, says, because, needsReview: needsReview || mayBeQuietCounter(series) };
 };
+
+/** A series that is named like a counter and never falls is judged as a gauge, but may be a counter that rarely moves. */
+const mayBeQuietCounter = ({ name, kind, points }: Series): boolean =>
+  kind === 'level' &&
+  /^[\w:]+_(?:count|sum|bucket)(?:\{|$)/.test(name) &&
+  points.every(({ value }, at) => value >= (points[at - 1]?.value ?? value));
 
 function judgeSeries(series: Series, evaluation: Evaluation): Judgement {
   const { at, objectives } = evaluation;

@@ -32,6 +32,8 @@ export function examineDeploy(inputFiles: readonly InputFile[]): Analysis {
   const fromFiles = evaluateFiles(read, unmeasured, deploy);
   const seriesVerdicts = [...fromFiles.verdicts, ...measured.flatMap((one) => evaluateMeasurement(one, deploy))];
   const verdict = decideVerdict(deploy, seriesVerdicts);
+  const isCertain =
+    deploy.hasFailed || seriesVerdicts.some(({ says, needsReview }) => says === 'worse' && !needsReview);
   return {
     verdict,
     status: verdict === 'keep' ? 'clear' : 'attention',
@@ -41,9 +43,10 @@ export function examineDeploy(inputFiles: readonly InputFile[]): Analysis {
     plan: buildPlan(verdict, deploy),
     gaps: [...fromFiles.gaps, ...gaps],
     notes,
-    ...(verdict === 'roll back' && {
-      remedy: { step: 0, cause: { class: BAD_DEPLOY, target: shortRevision(deploy.revision) } },
-    }),
+    ...(verdict === 'roll back' &&
+      isCertain && {
+        remedy: { step: 0, cause: { class: BAD_DEPLOY, target: shortRevision(deploy.revision) } },
+      }),
   };
 }
 

@@ -10,7 +10,7 @@ import {
   MIN_OUTAGE_POINTS,
 } from './comparison.js';
 import { type BadDirection, inferBadDirection } from './direction.js';
-import { computeShift, isSignificant, Z_THRESHOLD } from './shift.js';
+import { computeShift, hasRegressedBeforeDeploy, isSignificant, Z_THRESHOLD } from './shift.js';
 
 /** A change that one test found. */
 interface Change {
@@ -117,15 +117,4 @@ function findExtremes({ before, after }: Comparison, written: Comparison, direct
     isLasting: trailing >= MIN_OUTAGE_POINTS,
     text: `${usual} before, but reaching ${peak} in ${count} of ${after.length} values after${trailing > 0 ? ', including the latest' : ''}`,
   };
-}
-
-/**
- * Checks whether the regression began before the deploy, by running the rank-sum test on the two halves of the window
- * before the deploy.
- */
-function hasRegressedBeforeDeploy(before: readonly number[], bad: number): boolean {
-  const half = Math.floor(before.length / 2);
-  const shift = computeShift(before.slice(0, half), before.slice(half));
-  // Half as many samples give a smaller z-score, so the threshold is lowered.
-  return isSignificant(shift, Z_THRESHOLD / Math.SQRT2) && bad * shift.z > 0;
 }

@@ -9,7 +9,7 @@ import {
   type Judgement,
   MIN_OUTAGE_POINTS,
 } from './comparison.js';
-import { computeShift, isSignificant } from './shift.js';
+import { computeShift, hasRegressedBeforeDeploy, isSignificant } from './shift.js';
 
 /**
  * Judges a series against an objective. If the values have a unit such as `ms` or `%`, the threshold may be in that
@@ -72,9 +72,12 @@ function judgeBounds(
       : { says: 'worse', because: text };
   const [missedBefore, missedAfter] = [before.filter(misses), after.filter(misses)];
   const trailing = countTrailing(after, misses);
+  const badDirection = (after.at(-1) ?? 0) >= (below ?? Infinity) ? 1 : -1;
   if (trailing >= MIN_OUTAGE_POINTS)
     return {
-      says: trailing > 2 * missedBefore.length ? 'worse' : 'unknown',
+      says: trailing > 2 * missedBefore.length && !hasRegressedBeforeDeploy(before, badDirection) ? 'worse' : 'unknown',
+      // One burst stays in a query's rate window for several values.
+      needsReview: true,
       because: `${text}, and the last ${trailing} values miss it, ending at ${formatValue(after.at(-1) ?? 0, comparison)}`,
     };
   const isMoreFrequent = missedAfter.length / after.length > (2 * missedBefore.length) / before.length;

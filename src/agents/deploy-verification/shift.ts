@@ -36,3 +36,14 @@ export function computeShift(before: readonly number[], after: readonly number[]
   const spread = Math.sqrt((pairs * (before.length + after.length + 1)) / 12);
   return { before: median(before), after: median(after), z: spread === 0 ? 0 : (wins - pairs / 2) / spread };
 }
+
+/**
+ * Checks whether the regression began before the deploy, by running the rank-sum test on the two halves of the window
+ * before the deploy.
+ */
+export function hasRegressedBeforeDeploy(before: readonly number[], bad: number): boolean {
+  const half = Math.floor(before.length / 2);
+  const shift = computeShift(before.slice(0, half), before.slice(half));
+  // Half as many samples give a smaller z-score, so the threshold is lowered.
+  return isSignificant(shift, Z_THRESHOLD / Math.SQRT2) && bad * shift.z > 0;
+}

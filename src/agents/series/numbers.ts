@@ -30,6 +30,8 @@ export function splitNumber(cell: string): WrittenNumber | null {
   const groups = NUMBER.exec(ACCOUNTING_ZERO.test(compact) ? compact.replace('-', '0') : compact)?.groups;
   if (!groups?.digits) return null;
   const { before, currency, between, digits, unit, after } = groups;
+  // An amount such as `$2.40K` has lost digits.
+  if (currency && unit && !isCurrency(unit)) return null;
   return { digits, isNegative: /[-(]/.test(`${before}${between}${after}`), symbol: currency ?? unit ?? '' };
 }
 

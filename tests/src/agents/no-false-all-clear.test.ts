@@ -57,7 +57,9 @@ describe('an agent', () => {
         const damaged = junk === null ? truncate(text, at) : overwrite(text, at, junk);
         // A bill that is cut between two rows is exactly the bill of an earlier day.
         fc.pre(!(agent === 'cost-monitoring' && junk === null && /(?:\.00|\n)$/.test(damaged)));
-        expect(runAgent(agent, { ...GOOD[agent], ...files, [name]: damaged }).needs).toBe('person');
+        const { needs, verdict } = runAgent(agent, { ...GOOD[agent], ...files, [name]: damaged });
+        expect(needs).toBe('person');
+        expect(['healthy', 'clean', 'only in development', 'keep', 'as usual']).not.toContain(verdict);
       }),
       { seed: 20_261_224, numRuns: 80 },
     );
