@@ -2,7 +2,6 @@ import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import pTimeout from 'p-timeout';
 import { connectToLab } from '../../chaos/labs.js';
-import { MedicError } from '../../src/domain/errors.js';
 import type { Phase } from '../../src/domain/ticket/phases.js';
 import { createArchive } from '../../src/evidence/archive.js';
 import { getSharedStoreLocation } from '../../src/evidence/home.js';
@@ -10,7 +9,7 @@ import type { TicketRow } from '../../workflows/contract.js';
 import { type NamedDispatcher, readDispatchersWithHolds } from '../client/dispatcher-states.js';
 import { createTicketRepository } from '../client/ticket-repository.js';
 import type { Watcher } from '../client/watchers.js';
-import { getHomeLockHolder, type RunningInstance, readInstance } from '../instance/process/instance.js';
+import { getHomeLockHolder, type RunningInstance, tryReadInstance } from '../instance/process/instance.js';
 import { fetchWorkerHealth, fetchWorkerLists } from '../worker/worker-client.js';
 import { EXIT } from './exit-codes.js';
 import { standaloneLabDir } from './lab-dir.js';
@@ -60,16 +59,6 @@ async function collectStatus(home: string): Promise<MedicStatus> {
       running ? 'temporal' : 'archive',
     ),
   };
-}
-
-/** Returns the running instance, or `null` if it is still starting. */
-function tryReadInstance(home: string): RunningInstance | null {
-  try {
-    return readInstance({ home });
-  } catch (error) {
-    if (error instanceof MedicError) return null;
-    throw error;
-  }
 }
 
 const getMetricsUrl = ({ ports }: RunningInstance): string => `http://127.0.0.1:${ports.metrics}/metrics`;

@@ -1,8 +1,7 @@
 import { existsSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { MedicError } from '../../src/domain/errors.js';
 import { readWorkerSettings, type WorkerSettings } from '../worker/settings.js';
-import { type RunningInstance, readInstance } from './process/instance.js';
+import { tryReadInstance } from './process/instance.js';
 
 /** Returns the settings of the worker that is running in a home directory, or `null` if none is. */
 export async function readRunningSettings(home: string): Promise<WorkerSettings | null> {
@@ -16,13 +15,4 @@ export async function readRunningSettings(home: string): Promise<WorkerSettings 
     .sort((a, b) => statSync(b).mtimeMs - statSync(a).mtimeMs);
   const settings = newest === undefined ? null : await readWorkerSettings(newest);
   return settings?.metricsPort === instance.ports.metrics ? settings : null;
-}
-
-function tryReadInstance(home: string): RunningInstance | null {
-  try {
-    return readInstance({ home });
-  } catch (error) {
-    if (error instanceof MedicError) return null;
-    throw error;
-  }
 }

@@ -81,6 +81,16 @@ export function readInstance({ home }: { home: string }): RunningInstance {
   );
 }
 
+/** Returns the instance that is running in `home`, or `null` if there is none or it is still starting. */
+export function tryReadInstance(home: string): RunningInstance | null {
+  try {
+    return readInstance({ home });
+  } catch (error) {
+    if (error instanceof MedicError) return null;
+    throw error;
+  }
+}
+
 /** Returns the process that holds the lock on `home`, even while it is starting or stopping. */
 export const getHomeLockHolder = (home: string): LockHolder | undefined => readLockHolder(lockFile(resolve(home)));
 

@@ -19,6 +19,12 @@ export interface DailyCosts {
   readonly days: readonly number[];
 }
 
+export function sumByDay(items: readonly CostItem[]): Map<number, number> {
+  const totals = new Map<number, number>();
+  for (const { costs } of items) for (const [day, cost] of costs) totals.set(day, (totals.get(day) ?? 0) + cost);
+  return totals;
+}
+
 /** Formats a day as a date, such as `2026-12-24`. */
 export const formatDay = (day: number): string => new Date(day * DAY_MS).toISOString().slice(0, 10);
 

@@ -3,7 +3,7 @@ import { groupBy } from '../../util/group-by.js';
 import { max, min, sum } from '../series/series.js';
 import type { Bill } from './bill.js';
 import type { CostSettings } from './budget.js';
-import { type CostItem, type DailyCosts, formatDay } from './days.js';
+import { type CostItem, type DailyCosts, formatDay, sumByDay } from './days.js';
 import { findRegroupedBills } from './regrouped-bills.js';
 
 export interface NamedBill extends Bill {
@@ -81,11 +81,7 @@ function findOverlap(items: readonly CostItem[], merged: ReadonlyMap<string, Cos
 }
 
 const sumByName = (items: readonly CostItem[]): Pick<CostItem, 'name' | 'costs'>[] =>
-  [...groupBy(items, ({ name }) => name)].map(([name, same]) => {
-    const costs = new Map<number, number>();
-    for (const item of same) for (const [day, cost] of item.costs) costs.set(day, (costs.get(day) ?? 0) + cost);
-    return { name, costs };
-  });
+  [...groupBy(items, ({ name }) => name)].map(([name, same]) => ({ name, costs: sumByDay(same) }));
 
 /** The files that share services, and so come from one provider, with the days on which they have any cost. */
 interface Source {

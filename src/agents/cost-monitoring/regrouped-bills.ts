@@ -1,4 +1,4 @@
-import { type CostItem, getMonthStart } from './days.js';
+import { type CostItem, getMonthStart, sumByDay } from './days.js';
 
 interface BillFile {
   readonly file: string;
@@ -43,12 +43,6 @@ function findEqualTotals(bills: readonly BillFile[]): FilePair[] {
     }
   }
   return [];
-}
-
-function sumByDay(items: readonly CostItem[]): Map<number, number> {
-  const totals = new Map<number, number>();
-  for (const { costs } of items) for (const [day, cost] of costs) totals.set(day, (totals.get(day) ?? 0) + cost);
-  return totals;
 }
 
 function shareAnItem(a: BillFile, b: BillFile): boolean {
