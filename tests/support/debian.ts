@@ -20,11 +20,15 @@ export async function resolveDebianProgram({
   readonly name: string;
   readonly file: string;
 }): Promise<string> {
-  if (existsSync(`/${file}`)) return `/${file}`;
+  return existsSync(`/${file}`) ? `/${file}` : join(await unpackDebianPackage(name), file);
+}
+
+/** Downloads and unpacks a Debian package into the user's cache, once. Returns the folder that stands for `/`. */
+export async function unpackDebianPackage(name: string): Promise<string> {
   const cache = getBinaryCacheDir('debian', process.env);
   const folder = join(cache, name);
   if (!existsSync(folder)) await unpack(name, { cache, folder });
-  return join(folder, file);
+  return folder;
 }
 
 async function unpack(

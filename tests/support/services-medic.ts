@@ -1,7 +1,7 @@
 import { appendFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
-import { createTicketRepository } from '../../app/client/ticket-repository.js';
+import { createTicketRepository, type TicketRepository } from '../../app/client/ticket-repository.js';
 import { loadMedicConfig } from '../../app/config/medic.js';
 import { bringUpFleet, type FleetOptions } from '../../app/instance/bring-up-fleet.js';
 import type { TicketId } from '../../src/domain/ids.js';
@@ -57,12 +57,7 @@ export async function startServicesMedic(
 ): Promise<ServicesMedic> {
   const [home, configFile] = [join(folder, 'home'), join(folder, 'medic.yaml')];
   const cli = (...args: string[]) => runCli(folder, env, args);
-  const { stdout } = await cli('identity', 'create', '--name', 'ana');
-  const [key] = /ed25519:[\w-]+/.exec(stdout) ?? [];
-  appendFileSync(
-    configFile,
-    `\npeople: [{ name: ana, key: "${key}", roles: [oncall] }]\nroles: { oncall: { approve: [reversible], subjects: [all] } }\n`,
-  );
+  appendFileSync(configFile, await createApprover(cli));
   const { subjects } = await loadMedicConfig(configFile);
   const running = await bringUpFleet({
     home,
@@ -77,7 +72,21 @@ export async function startServicesMedic(
     report: () => {},
   });
   const tickets = createTicketRepository({ client: running.client, archive: createArchive({ home }) });
+  return { cli, ...createTicketHelpers(tickets, cli), stop: running.stop };
+}
 
+/** Creates the key of an approver, and returns the lines that add her to medic.yaml. */
+export async function createApprover(cli: ServicesMedic['cli']): Promise<string> {
+  const { stdout } = await cli('identity', 'create', '--name', 'ana');
+  const [key] = /ed25519:[\w-]+/.exec(stdout) ?? [];
+  return `\npeople: [{ name: ana, key: "${key}", roles: [oncall] }]\nroles: { oncall: { approve: [reversible], subjects: [all] } }\n`;
+}
+
+/** Builds the methods that wait for tickets and approve them, wherever the instance runs. */
+export function createTicketHelpers(
+  tickets: TicketRepository,
+  cli: ServicesMedic['cli'],
+): Omit<ServicesMedic, 'cli' | 'stop'> {
   const waitForTicket: ServicesMedic['waitForTicket'] = (subject, what, matches) => {
     let seen: readonly TicketStatus[] = [];
     let failure = '';
@@ -104,7 +113,6 @@ export async function startServicesMedic(
   };
 
   return {
-    cli,
     waitForTicket,
     async waitForProposal(subject, cause) {
       const matches = ({ phase, pending }: TicketStatus) =>
@@ -129,6 +137,5 @@ export async function startServicesMedic(
       );
     },
     timeline: (ticket) => tickets.timeline(ticket),
-    stop: running.stop,
   };
 }

@@ -1,13 +1,11 @@
 import { spawn } from 'node:child_process';
 import { generateKeyPairSync, randomUUID } from 'node:crypto';
-import { existsSync } from 'node:fs';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Agent, fetch } from 'undici';
-import { downloadFromConda, getBinaryCacheDir } from '../../../lab/conda.js';
-import { resolveDebianProgram } from '../../support/debian.js';
 import { findFreePort } from '../../support/free-port.js';
+import { installKubernetes } from '../../support/kubernetes-node/programs.js';
 import { until } from '../../support/until.js';
 
 /** A real Kubernetes API server with its own etcd. No pods actually run, so tests set their status. */
@@ -19,25 +17,9 @@ export interface ApiServer {
   request(method: string, path: string, body?: object): Promise<Record<string, unknown>>;
 }
 
-const SERVER_ARCHIVE = {
-  name: 'kubernetes-server-1.34.3-h6950dcc_0',
-  sha256: '631a0431adb3dde7c9599b4dc0f8b8b2c53d2c7bb3b1dc558f66adef0024c907',
-  files: ['bin/kube-apiserver'],
-};
-
-/** Returns the path of `kube-apiserver`, downloading it from conda-forge into the user's cache on first use. */
-async function resolveKubeApiServer(): Promise<string> {
-  const folder = join(getBinaryCacheDir('kubernetes', process.env), SERVER_ARCHIVE.name);
-  if (!existsSync(folder)) await downloadFromConda([SERVER_ARCHIVE], folder);
-  return join(folder, 'bin', 'kube-apiserver');
-}
-
 /** Runs `work` with an API server, which is stopped afterwards even if the test fails. */
 export async function withApiServer(work: (server: ApiServer) => Promise<void>): Promise<void> {
-  const [program, etcd] = await Promise.all([
-    resolveKubeApiServer(),
-    resolveDebianProgram({ name: 'etcd-server', file: 'usr/bin/etcd' }),
-  ]);
+  const programs = await installKubernetes();
   const folder = await mkdtemp(join(tmpdir(), 'medic-kubernetes-'));
   const ends: (() => unknown)[] = [];
   const start = (file: string, args: readonly string[]) => {
@@ -60,7 +42,7 @@ export async function withApiServer(work: (server: ApiServer) => Promise<void>):
     await writeFile(join(folder, 'accounts.key'), privateKey.export({ type: 'pkcs1', format: 'pem' }));
     await writeFile(join(folder, 'tokens.csv'), `${admin},admin,1,"system:masters"\n`);
     const peers = `http://127.0.0.1:${peer}`;
-    start(etcd, [
+    start(join(programs, 'etcd'), [
       ...['--data-dir=etcd', '--unsafe-no-fsync', `--listen-client-urls=${store}`, `--advertise-client-urls=${store}`],
       ...[
         `--listen-peer-urls=${peers}`,
@@ -68,7 +50,7 @@ export async function withApiServer(work: (server: ApiServer) => Promise<void>):
         `--initial-cluster=default=${peers}`,
       ],
     ]);
-    start(program, [
+    start(join(programs, 'kube-apiserver'), [
       ...[`--etcd-servers=${store}`, `--secure-port=${port}`, '--bind-address=127.0.0.1', '--cert-dir=certificates'],
       ...['--service-account-issuer=https://medic', '--service-account-key-file=accounts.key'],
       ...['--service-account-signing-key-file=accounts.key', '--token-auth-file=tokens.csv'],

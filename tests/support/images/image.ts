@@ -1,0 +1,91 @@
+import { createHash } from 'node:crypto';
+import { createReadStream } from 'node:fs';
+import { chmod, mkdir, mkdtemp, rm, symlink, writeFile } from 'node:fs/promises';
+import { basename, dirname, join } from 'node:path';
+import { pipeline } from 'node:stream/promises';
+import { execa } from 'execa';
+
+/** The content of one image layer. Keys are absolute paths in the image. */
+export interface Layer {
+  /** Programs of this machine, which are copied with the shared libraries that they load. */
+  readonly programs?: Readonly<Record<string, string>>;
+  /** Files or folders of this machine. */
+  readonly copies?: Readonly<Record<string, string>>;
+  /** Text files, with mode 755. */
+  readonly files?: Readonly<Record<string, string>>;
+  /** Symbolic links and their targets. */
+  readonly links?: Readonly<Record<string, string>>;
+  /** Folders that any user may write to. */
+  readonly folders?: readonly string[];
+}
+
+export interface ImageSpec {
+  /** The name and tag, such as `localhost/redis:1`. */
+  readonly name: string;
+  readonly layers: readonly Layer[];
+  readonly entrypoint?: readonly string[];
+  readonly cmd?: readonly string[];
+  readonly env?: Readonly<Record<string, string>>;
+  readonly user?: string;
+  readonly workingDir?: string;
+}
+
+const DEFAULT_PATH = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
+
+/** Builds an image from local files, and returns a tar file in `folder` for `docker load` or `ctr images import`. */
+export async function buildImage(folder: string, spec: ImageSpec): Promise<string> {
+  const work = await mkdtemp(join(folder, 'image-'));
+  const digests = await Promise.all(spec.layers.map((layer, index) => writeLayer(layer, join(work, String(index)))));
+  const layerFiles = digests.map((_, index) => `${index}.tar`);
+  const config = {
+    architecture: process.arch === 'x64' ? 'amd64' : process.arch,
+    os: 'linux',
+    config: {
+      Env: Object.entries({ PATH: DEFAULT_PATH, ...spec.env }).map(([name, value]) => `${name}=${value}`),
+      Entrypoint: spec.entrypoint,
+      Cmd: spec.cmd,
+      User: spec.user,
+      WorkingDir: spec.workingDir,
+    },
+    rootfs: { type: 'layers', diff_ids: digests },
+  };
+  const manifest = [{ Config: 'config.json', RepoTags: [spec.name], Layers: layerFiles }];
+  await writeFile(join(work, 'config.json'), JSON.stringify(config));
+  await writeFile(join(work, 'manifest.json'), JSON.stringify(manifest));
+  await execa('tar', ['-cf', `${work}.tar`, '-C', work, 'manifest.json', 'config.json', ...layerFiles]);
+  await rm(work, { recursive: true });
+  return `${work}.tar`;
+}
+
+/** Writes the layer to `ROOT.tar` and returns its digest, which is the same for the same content. */
+async function writeLayer(layer: Layer, root: string): Promise<string> {
+  const { programs = {}, copies = {}, files = {}, links = {}, folders = [] } = layer;
+  const prepare = async (path: string) => {
+    await mkdir(dirname(join(root, path)), { recursive: true, mode: 0o755 });
+    return join(root, path);
+  };
+  await prepare('/.keep');
+  const libraries = (await Promise.all(Object.values(programs).map(listLibraries))).flat();
+  const binaries = { ...Object.fromEntries(libraries.map((path) => [placeLibrary(path), path])), ...programs };
+  for (const [path, source] of Object.entries({ ...binaries, ...copies }))
+    await execa('cp', ['-RHT', '--preserve=mode', source, await prepare(path)]);
+  for (const [path, text] of Object.entries(files)) await writeFile(await prepare(path), text, { mode: 0o755 });
+  for (const [path, target] of Object.entries(links)) await symlink(target, await prepare(path));
+  for (const path of folders) {
+    await mkdir(await prepare(path), { recursive: true });
+    await chmod(join(root, path), 0o1777);
+  }
+  await execa('tar', ['-cf', `${root}.tar`, '--sort=name', '--mtime=@0', '--owner=0', '--group=0', '-C', root, '.']);
+  const hash = createHash('sha256');
+  await pipeline(createReadStream(`${root}.tar`), hash);
+  return `sha256:${hash.digest('hex')}`;
+}
+
+/** A library from outside the system's folders goes where the loader looks by default. */
+const placeLibrary = (path: string) => (/^(\/usr)?\/lib/.test(path) ? path : join('/usr/lib', basename(path)));
+
+/** Lists the shared libraries and the loader of a program. The list is empty for a static one. */
+async function listLibraries(program: string): Promise<string[]> {
+  const { stdout } = await execa('ldd', [program], { reject: false });
+  return stdout.match(/\/\S+(?= \(0x)/g) ?? [];
+}

@@ -1,0 +1,28 @@
+import { join } from 'node:path';
+import { execa } from 'execa';
+import { resolveRedisProgram } from '../../../lab/redis/program.js';
+import { unpackDebianPackage } from '../debian.js';
+import type { Layer } from './image.js';
+
+/** A shell and the usual tools in `/bin`, with `/tmp` and the user `root`. */
+export async function busyboxLayer(): Promise<Layer> {
+  const busybox = join(await unpackDebianPackage('busybox-static'), 'bin/busybox');
+  const applets = (await execa(busybox, ['--list'])).stdout.split('\n').filter((name) => name !== 'busybox');
+  return {
+    copies: { '/bin/busybox': busybox },
+    links: Object.fromEntries(applets.map((name) => [`/bin/${name}`, 'busybox'])),
+    files: { '/etc/passwd': 'root:x:0:0::/root:/bin/sh\n', '/etc/group': 'root:x:0:\n' },
+    folders: ['/tmp'],
+  };
+}
+
+export async function redisLayer(): Promise<Layer> {
+  const { server, cli } = await resolveRedisProgram();
+  return {
+    programs: { '/usr/bin/redis-server': server, '/usr/bin/redis-cli': cli },
+    links: { '/usr/bin/redis-sentinel': 'redis-server' },
+  };
+}
+
+/** The Node that runs the tests. */
+export const nodeLayer = (): Layer => ({ programs: { '/usr/local/bin/node': process.execPath } });
