@@ -10,26 +10,60 @@ const Name = z.string().regex(/^[a-z0-9]([a-z0-9.-]{0,250}[a-z0-9])?$/, { error:
 /** TiDB Operator resources. `tidbclusters` belongs to version 1, and the others to version 2. */
 export const OPERATOR_RESOURCES = ['tidbclusters', 'clusters', 'pdgroups', 'tikvgroups'] as const;
 
+const ACCESS_FIELDS = {
+  /** The namespace that the service runs in. */
+  namespace: Name,
+  kubeconfig: z
+    .strictObject({ file: z.string().min(1), context: z.string().min(1).optional() })
+    .describe('a kubeconfig')
+    .optional(),
+  url: z.string().refine(isBaseUrl, { error: 'must be a URL like `https://10.0.1.2:6443`' }).optional(),
+  token: SecretSource.optional(),
+  tls: tlsSettingsSchema('a Kubernetes').optional(),
+  proxy: ProxySetting.optional(),
+  see: z.string().refine(isBaseUrl, { error: 'must be a URL like `https://dashboard.example.com`' }).optional(),
+};
+
 /**
- * A Kubernetes API server, accessed with a read-only account. Without `url`, Medic uses the cluster that it runs in and
- * its pod's service account.
+ * How to reach a Kubernetes API server. Without `kubeconfig` or `url`, Medic uses the cluster that it runs in and its
+ * pod's service account.
  */
+export type KubernetesAccess = Omit<z.infer<z.ZodObject<typeof ACCESS_FIELDS>>, 'namespace' | 'see'>;
+
+function checkAccess({ kubeconfig, url, token, tls, proxy }: KubernetesAccess, context: z.RefinementCtx): void {
+  const refuse = (message: string, path: string[] = []) =>
+    context.addIssue({ code: 'custom', message, path, input: path.length > 0 ? url : {} });
+  if (kubeconfig && (url || token || tls || proxy))
+    refuse('takes either `kubeconfig`, or `url`, `token`, `tls` and `proxy`');
+  else if (url === undefined && (token || tls)) refuse('needs a `url` when `token` or `tls` is set');
+  if (url !== undefined && !url.startsWith('https:')) refuse('must begin with `https:`', ['url']);
+}
+
+/** The settings of the read-only `kubernetes` tool. */
 export const Kubernetes = z
   .strictObject({
-    /** The namespace that the service runs in. */
-    namespace: Name,
-    url: z.string().refine(isBaseUrl, { error: 'must be a URL like `https://10.0.1.2:6443`' }).optional(),
-    token: SecretSource.optional(),
-    tls: tlsSettingsSchema('a Kubernetes').optional(),
-    proxy: ProxySetting.optional(),
+    ...ACCESS_FIELDS,
     /** Operator resources to read at the start of each ticket, in addition to pods and warnings. */
     operator: z.array(z.enum(OPERATOR_RESOURCES)).default([]),
-    see: z.string().refine(isBaseUrl, { error: 'must be a URL like `https://dashboard.example.com`' }).optional(),
   })
-  .refine(({ url, token, tls }) => url !== undefined || !(token || tls), {
-    error: 'needs a `url` when `token` or `tls` is set',
-  })
-  .refine(({ url = 'https://a' }) => url.startsWith('https:'), { path: ['url'], error: 'must begin with `https:`' })
+  .superRefine(checkAccess)
   .describe('a Kubernetes');
 
 export type KubernetesConfig = z.infer<typeof Kubernetes>;
+
+const MAX_WORKLOADS = 10;
+
+const Workload = z.string().regex(/^(statefulset|deployment|tidbcluster)\/[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/, {
+  error: 'must be `statefulset/NAME`, `deployment/NAME` or `tidbcluster/NAME`',
+});
+
+/** The `kubernetes` setting of a subject whose nodes run in pods. */
+export const SubjectKubernetes = z
+  .strictObject({
+    ...ACCESS_FIELDS,
+    workloads: z.array(Workload).min(1).max(MAX_WORKLOADS).describe('The workloads whose pods run the nodes.'),
+  })
+  .superRefine(checkAccess)
+  .describe('a Kubernetes');
+
+export type SubjectKubernetesConfig = z.infer<typeof SubjectKubernetes>;

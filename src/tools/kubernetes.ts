@@ -1,13 +1,13 @@
 import type { KubernetesConfig } from '../config/kubernetes.js';
-import type { WebTool } from '../config/tools.js';
 import type { HttpCall } from '../domain/diagnosis/query.js';
 import { formatCountWithNoun } from '../domain/render/format-values.js';
+import { createKubernetesClient } from '../kubernetes/client.js';
 import { type CommandClass, READ } from '../policy/classifier.js';
 import type { Env } from '../util/env.js';
 import { readTable } from './kubernetes-list.js';
 import { formatKubernetesTable, summarizeTable } from './kubernetes-table.js';
 import type { Tool } from './tool.js';
-import { describeUnexpectedResponse, requestWebTool } from './web.js';
+import { describeUnexpectedResponse } from './web.js';
 
 export const KUBERNETES = 'kubernetes';
 
@@ -15,17 +15,17 @@ export const KUBERNETES = 'kubernetes';
 const CORE_RESOURCES = 'pods|events|services|endpoints|nodes|persistentvolumes|persistentvolumeclaims';
 const API_GROUPS =
   'apps|batch|policy|storage\\.k8s\\.io|metrics\\.k8s\\.io|discovery\\.k8s\\.io|pingcap\\.com|core\\.pingcap\\.com';
-const OBJECT_NAME_PATTERN = '(/[^/]+)?$';
-const LOG_PATH = /^\/api\/v1\/namespaces\/[^/]+\/pods\/[^/]+\/log$/;
+// The API server decodes `%2F`, so a name with an escape could reach a subresource such as `exec`.
+const OBJECT_NAME_PATTERN = '(/[^/%]+)?$';
+const LOG_PATH = /^\/api\/v1\/namespaces\/[^/%]+\/pods\/[^/%]+\/log$/;
 const READ_ONLY_PATHS = [
-  new RegExp(`^/api/v1/(namespaces/[^/]+/)?(${CORE_RESOURCES})${OBJECT_NAME_PATTERN}`),
-  new RegExp(`^/apis/(${API_GROUPS})/[^/]+/(namespaces/[^/]+/)?[a-z]+${OBJECT_NAME_PATTERN}`),
+  new RegExp(`^/api/v1/(namespaces/[^/%]+/)?(${CORE_RESOURCES})${OBJECT_NAME_PATTERN}`),
+  new RegExp(`^/apis/(${API_GROUPS})/[^/%]+/(namespaces/[^/%]+/)?[a-z]+${OBJECT_NAME_PATTERN}`),
   LOG_PATH,
 ];
 
 /** Maximum number of rows in a result. A query's `limit` can lower it. */
 const MAX_ROWS = 1_000;
-const SERVICE_ACCOUNT_DIR = '/var/run/secrets/kubernetes.io/serviceaccount';
 
 /**
  * Creates a tool that reads information about a service's pods from Kubernetes. It is read-only, whatever the account's
@@ -33,13 +33,13 @@ const SERVICE_ACCOUNT_DIR = '/var/run/secrets/kubernetes.io/serviceaccount';
  */
 export function createKubernetes(settings: KubernetesConfig, env: Env): Tool {
   const { namespace, operator, see } = settings;
-  const server = resolveApiServer(settings, env);
+  const client = createKubernetesClient(settings, env);
   const list = (path: string, signal?: AbortSignal) =>
-    readTable(toUrl(path), (request) => requestWebTool(server, env, { ...request, signal }));
+    readTable(toUrl(path), (request) => client.request({ ...request, signal }));
   const own = `/api/v1/namespaces/${namespace}`;
   return {
     name: KUBERNETES,
-    endpoint: new URL(server.url).host,
+    endpoint: client.endpoint,
     reads: READ_ONLY_PATHS.map((path) => ({ api: KUBERNETES, method: 'GET', path, classify: classifyRead })),
     first: [
       `${own}/pods`,
@@ -48,7 +48,7 @@ export function createKubernetes(settings: KubernetesConfig, env: Env): Tool {
     ],
     async request({ path }, signal) {
       // Only logs are requested without the table format. Any other object would come with its environment variables.
-      if (isLog(path)) return requestWebTool(server, env, { path, signal, headers: { accept: '*/*' } });
+      if (isLog(path)) return client.request({ path, signal, headers: { accept: '*/*' } });
       const { answer, table } = await list(path, signal);
       return table ? { ...answer, body: formatKubernetesTable(table, getRowLimit(path)) } : answer;
     },
@@ -62,7 +62,7 @@ export function createKubernetes(settings: KubernetesConfig, env: Env): Tool {
         throw new Error(
           describeUnexpectedResponse(`a Kubernetes API that allows reading pods in ${namespace}`, answer),
         );
-      return `${server.url}, ${formatCountWithNoun(table.rows.length, 'pod')} in ${namespace}`;
+      return `${client.location}, ${formatCountWithNoun(table.rows.length, 'pod')} in ${namespace}`;
     },
     usage: () =>
       `\`${KUBERNETES}\` shows what \`kubectl get\` would: GET ${own}/pods, ${own}/events, ${own}/pods/NAME/log?tailLines=50, or /apis/apps/v1/namespaces/${namespace}/statefulsets.`,
@@ -71,22 +71,6 @@ export function createKubernetes(settings: KubernetesConfig, env: Env): Tool {
 }
 
 const getApiGroup = (resource: string): string => (resource === 'tidbclusters' ? 'pingcap.com' : 'core.pingcap.com');
-
-/**
- * Returns the API server settings from medic.yaml, or else the in-cluster address and service account that every pod
- * gets.
- */
-function resolveApiServer({ url, token, tls, proxy }: KubernetesConfig, env: Env): WebTool {
-  if (url) return { url, token, tls, proxy };
-  const { KUBERNETES_SERVICE_HOST: host = 'kubernetes.default.svc', KUBERNETES_SERVICE_PORT: port = '443' } = env;
-  const address = host.includes(':') ? `[${host}]` : host;
-  return {
-    url: `https://${address}:${port}`,
-    token: { file: `${SERVICE_ACCOUNT_DIR}/token` },
-    tls: { ca: { file: `${SERVICE_ACCOUNT_DIR}/ca.crt` } },
-    proxy,
-  };
-}
 
 const classifyRead = ({ path }: HttpCall): CommandClass =>
   /[?&](watch|follow)=(?!false|0)/.test(path)

@@ -84,7 +84,8 @@ async function buildAuthHeaders({ token, user, password }: WebTool, env: Env): P
   return { authorization: `Basic ${pair.toString('base64')}` };
 }
 
-async function readBody(body: AsyncIterable<Uint8Array> | null, maxBytes: number): Promise<string> {
+/** Reads a response body as text. Throws if it is larger than `maxBytes`. */
+export async function readBody(body: AsyncIterable<Uint8Array> | null, maxBytes: number): Promise<string> {
   const chunks: Uint8Array[] = [];
   let bytes = 0;
   for await (const chunk of body ?? []) {

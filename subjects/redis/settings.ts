@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { SubjectKubernetes } from '../../src/config/kubernetes.js';
 import { SecretSource } from '../../src/config/secret-source.js';
 import { tlsSettingsSchema } from '../../src/config/tls-settings.js';
 import type { SubjectSettings } from '../../src/subject/settings.js';
@@ -25,7 +26,7 @@ const RedisSchema = z
   }));
 
 /** The medic.yaml settings specific to subjects of type `redis`. */
-export const REDIS_SETTINGS = { redis: RedisSchema };
+export const REDIS_SETTINGS = { redis: RedisSchema, kubernetes: SubjectKubernetes.optional() };
 
 export interface RedisSettings extends SubjectSettings {
   readonly redis: z.infer<typeof RedisSchema>;

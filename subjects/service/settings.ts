@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { SubjectKubernetes } from '../../src/config/kubernetes.js';
 import { checkUniqueNames, shortNameSchema } from '../../src/config/name.js';
 import { normalisePath } from '../../src/policy/classifiers/paths.js';
 import { isReadable } from '../../src/policy/classifiers/restricted-paths.js';
@@ -56,6 +57,7 @@ const Node = z
 /** The medic.yaml settings specific to subjects of type `service`. */
 export const SERVICE_SETTINGS = {
   ...NODE_DEFAULTS,
+  kubernetes: SubjectKubernetes.optional(),
   nodes: z
     .array(Node)
     .min(1)

@@ -4,6 +4,7 @@ import type { NodeSettings, ServiceSettings } from './settings.js';
 
 /** Lists the mistakes in a service's description that involve more than one setting. */
 export function validateService(settings: ServiceSettings): readonly SettingsProblem[] {
+  if (settings.kubernetes) return checkPodSettings(settings);
   if (settings.hosts.length === 0) return [{ path: ['hosts'], message: 'must list at least one host' }];
   const nodes = listNodeSettings(settings);
   const problems = [
@@ -14,6 +15,14 @@ export function validateService(settings: ServiceSettings): readonly SettingsPro
   // A wrong default setting causes the same problem for every node, so report it only once.
   return [...new Map(problems.map((problem) => [problem.path.join(), problem])).values()];
 }
+
+const HOST_SETTINGS = ['hosts', 'nodes', 'unit', 'container', 'logFiles', 'configFiles', 'dataDirs'] as const;
+
+const checkPodSettings = (settings: ServiceSettings): readonly SettingsProblem[] =>
+  HOST_SETTINGS.filter((key) => settings[key]?.length).map((key) => ({
+    path: [key],
+    message: 'cannot be combined with `kubernetes`, whose pods are the nodes',
+  }));
 
 const checkHostServices = ({ hosts }: ServiceSettings): readonly SettingsProblem[] =>
   hosts.flatMap(({ services }, index) =>

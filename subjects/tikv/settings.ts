@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { SubjectKubernetes } from '../../src/config/kubernetes.js';
 import { SecretSource } from '../../src/config/secret-source.js';
 import { tlsSettingsSchema } from '../../src/config/tls-settings.js';
 import type { SubjectSettings } from '../../src/subject/settings.js';
@@ -31,6 +32,7 @@ const ADDRESS = /^(?:[\w.-]+|\[[\da-f:.]+\]):\d+$/i;
 /** The medic.yaml settings specific to a subject of type `tikv`. */
 export const TIKV_SETTINGS = {
   pd: PdSchema,
+  kubernetes: SubjectKubernetes.optional(),
   /** Origin of the client metrics endpoint. See `watchClients`. */
   clients: z.string().refine(isOrigin, { error: CLIENTS_ERROR }).optional(),
   /** The status addresses of the TiDB servers. If omitted, they are discovered through PD. */

@@ -1,0 +1,115 @@
+import { readFile } from 'node:fs/promises';
+import type { RequestOptions } from 'node:https';
+import { dirname, resolve } from 'node:path';
+import type { KubeConfig } from '@kubernetes/client-node';
+import type { KubernetesAccess } from '../config/kubernetes.js';
+import { readSecret } from '../config/secret-source.js';
+import { readTls } from '../config/tls-files.js';
+import { formatAddress } from '../subject/address.js';
+import type { Env } from '../util/env.js';
+
+/** The API server's URL, and the agent and headers that authenticate one request to it. */
+export interface Credentials {
+  readonly server: string;
+  readonly options: RequestOptions;
+}
+
+export interface CredentialSource {
+  /** Returns current credentials. Files are read on every call, so a rotated token takes effect immediately. */
+  get(): Promise<Credentials>;
+  /** Discards the token that an exec plugin returned, after the server has rejected it. */
+  reset(): void;
+}
+
+const SERVICE_ACCOUNT_DIR = '/var/run/secrets/kubernetes.io/serviceaccount';
+
+/** Fills in the address and the service account that every pod gets, unless the settings name another way in. */
+export function withInClusterDefaults(access: KubernetesAccess, env: Env): KubernetesAccess {
+  if (access.kubeconfig || access.url) return access;
+  const { KUBERNETES_SERVICE_HOST: host = 'kubernetes.default.svc', KUBERNETES_SERVICE_PORT: port = '443' } = env;
+  return {
+    url: `https://${formatAddress({ host, port })}`,
+    token: { file: `${SERVICE_ACCOUNT_DIR}/token` },
+    tls: { ca: { file: `${SERVICE_ACCOUNT_DIR}/ca.crt` } },
+    proxy: access.proxy,
+  };
+}
+
+/** Loads the client library, which takes about a second and 60 MB. */
+export const loadClientLibrary = () => import('@kubernetes/client-node');
+
+/** Creates the source of credentials. It never looks for a kubeconfig that the settings do not name. */
+export function createCredentialSource(access: KubernetesAccess, env: Env): CredentialSource {
+  // The library caches an exec plugin's token in the `KubeConfig`, so that object is kept until the file changes.
+  let cached: { readonly text: string; readonly config: KubeConfig } | null = null;
+  let pending: Promise<Credentials> | null = null;
+
+  async function getConfig(): Promise<KubeConfig> {
+    if (!access.kubeconfig) return buildConfig(access, env);
+    const text = await readFile(access.kubeconfig.file, 'utf8');
+    if (cached?.text !== text) cached = { text, config: await parseKubeconfig(text, access.kubeconfig) };
+    return cached.config;
+  }
+
+  async function authenticate(): Promise<Credentials> {
+    const config = await getConfig();
+    const options: RequestOptions = {};
+    await config.applyToHTTPSOptions(options);
+    return { server: config.getCurrentCluster()?.server ?? '', options };
+  }
+
+  return {
+    // Concurrent requests share one run of an exec plugin.
+    get() {
+      pending ??= authenticate().finally(() => {
+        pending = null;
+      });
+      return pending;
+    },
+    reset() {
+      cached = null;
+    },
+  };
+}
+
+async function parseKubeconfig(
+  text: string,
+  { file, context }: NonNullable<KubernetesAccess['kubeconfig']>,
+): Promise<KubeConfig> {
+  const config = new (await loadClientLibrary()).KubeConfig();
+  try {
+    config.loadFromString(text);
+  } catch {
+    // The parser's message quotes the file, which contains credentials.
+    throw new Error(`${file} is not a valid kubeconfig`);
+  }
+  config.makePathsAbsolute(dirname(file));
+  // Like kubectl, resolve a plugin's relative path from the folder of the kubeconfig.
+  for (const { exec } of config.getUsers())
+    if (exec?.command?.includes('/')) exec.command = resolve(dirname(file), exec.command);
+  if (context) config.setCurrentContext(context);
+  if (config.getCurrentCluster()) return config;
+  const names = config.getContexts().map(({ name }) => name);
+  const wanted = context ? `context \`${context}\`` : 'current context';
+  throw new Error(`${file} has no ${wanted} with a cluster; set \`context\` to one of: ${names.join(', ') || 'none'}`);
+}
+
+async function buildConfig({ url = '', token, tls = {}, proxy }: KubernetesAccess, env: Env): Promise<KubeConfig> {
+  const { ca, cert, key } = await readTls(tls, env);
+  const config = new (await loadClientLibrary()).KubeConfig();
+  config.loadFromClusterAndUser(
+    {
+      name: 'cluster',
+      server: url,
+      caData: toBase64(ca),
+      tlsServerName: tls.serverName,
+      proxyUrl: typeof proxy === 'object' ? await readSecret(proxy, env) : proxy,
+      // The library accepts a plain HTTP server only with this flag.
+      skipTLSVerify: url.startsWith('http:'),
+    },
+    { name: 'medic', token: token && (await readSecret(token, env)), certData: toBase64(cert), keyData: toBase64(key) },
+  );
+  return config;
+}
+
+const toBase64 = (text: string | undefined): string | undefined => text && Buffer.from(text).toString('base64');
