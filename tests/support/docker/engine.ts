@@ -1,0 +1,62 @@
+import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { installCondaPackage } from '../conda.js';
+import { unpackDebianPackage } from '../debian.js';
+import { buildImage, type ImageSpec } from '../images/image.js';
+import { type IsolatedHost, startIsolatedHost } from '../isolated-host/host.js';
+import { until } from '../until.js';
+
+/** A real Docker engine on an isolated host, on the default socket there. It cannot pull images. */
+export interface DockerEngine {
+  readonly host: IsolatedHost;
+  /** Runs `docker` on the host, and returns its standard output. */
+  docker(...args: string[]): Promise<string>;
+  /** Runs `docker compose` on the host, and returns its standard output. */
+  compose(...args: string[]): Promise<string>;
+  /** Loads an image, given as a description or as a tar file. */
+  loadImage(image: ImageSpec | string): Promise<void>;
+  stop(): Promise<void>;
+}
+
+const COMPOSE_VERSION = '5.5.1';
+const COMMAND_TIMEOUT_MS = 300_000;
+
+export async function startDockerEngine(): Promise<DockerEngine> {
+  const [debian, conda] = await Promise.all([
+    unpackDebianPackage('docker.io'),
+    installCondaPackage('docker-compose', COMPOSE_VERSION),
+  ]);
+  const host = await startIsolatedHost({ path: [join(debian, 'usr/bin'), join(debian, 'usr/sbin')] });
+  const docker = async (...args: string[]) =>
+    (await host.run('docker', args, { timeoutMs: COMMAND_TIMEOUT_MS })).stdout;
+  try {
+    const plugins = join(host.folder, 'home/.docker/cli-plugins');
+    mkdirSync(plugins, { recursive: true });
+    symlinkSync(join(conda, 'bin/docker-compose'), join(plugins, 'docker-compose'));
+    await startDaemon(host);
+  } catch (error) {
+    await host.stop();
+    throw error;
+  }
+  return {
+    host,
+    docker,
+    compose: (...args) => docker('compose', ...args),
+    async loadImage(image) {
+      await docker('load', '--input', typeof image === 'string' ? image : await buildImage(host.folder, image));
+    },
+    stop: host.stop,
+  };
+}
+
+async function startDaemon(host: IsolatedHost): Promise<void> {
+  const config = join(host.folder, 'daemon.json');
+  writeFileSync(config, JSON.stringify({ 'exec-opts': ['native.cgroupdriver=cgroupfs'], 'oom-score-adjust': 0 }));
+  host.startDaemon('dockerd', 'dockerd', ['--config-file', config]);
+  const isReady = async () => (await host.run('docker', ['version'], { reject: false })).exitCode === 0 || undefined;
+  await until('the Docker engine to respond', isReady, {
+    deadlineMs: 60_000,
+    everyMs: 250,
+    seen: () => host.readLog('dockerd'),
+  });
+}
