@@ -92,8 +92,11 @@ export async function readIdentity(path: string): Promise<Identity | null> {
 
 async function readPrivateFile(path: string): Promise<string | null> {
   try {
-    const mode = (await stat(path)).mode & 0o777;
-    if (mode & 0o077)
+    const { mode: fullMode, uid } = await stat(path);
+    const mode = fullMode & 0o777;
+    // Kubernetes gives a Secret's file to a non-root process this way: root owns it, and the pod's group may read it.
+    const isGrantedByRoot = uid === 0 && process.getuid?.() !== 0;
+    if (mode & (isGrantedByRoot ? 0o037 : 0o077))
       return throwUnreadable(
         path,
         `other users have access to the file (mode ${mode.toString(8)})`,
