@@ -71,7 +71,7 @@ export function requireDiscoveryTarget(
 function discoveryUsageError(commandName: Parameters<typeof listDiscoveryOptions>[0]): MedicError {
   const flags = listDiscoveryOptions(commandName)
     .map(({ flag }) => `--${flag}`)
-    .concat(commandName === 'init' ? ['--template'] : []);
+    .concat(commandName === 'init' ? ['--kube', '--template'] : []);
   return new MedicError(
     'MEDIC_USAGE',
     `expected ${flags.length > 1 ? 'one of ' : ''}${flags.join(', ')}`,

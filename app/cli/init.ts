@@ -27,6 +27,8 @@ export interface InitOptions {
   readonly out: string;
   /** The name of a folder in `templates/`. */
   readonly template?: string;
+  /** `NAMESPACE` or `NAMESPACE/NAME` in Kubernetes. */
+  readonly kube?: string;
 }
 
 /**
@@ -40,16 +42,18 @@ export async function init(options: InitOptions & DiscoveryCliOptions, screen: S
   const { subject, template } = options;
   if (subject !== undefined && !NAME.test(subject))
     throw new MedicError('MEDIC_USAGE', `--subject must be a short name like \`prod-east\`, not \`${subject}\``);
-  if (template !== undefined) return initFromTemplate({ ...options, template }, screen);
-  const entered = requireDiscoveryTarget('init', options);
-  const sketch = await buildConfigDraft(entered);
-  const name = options.subject ?? toShortName(sketch.name ?? entered.type.name, 'c');
+  if (options.kube === undefined && (options.kubeconfig ?? options.context) !== undefined)
+    throw new MedicError('MEDIC_USAGE', '--kubeconfig and --context need --kube');
+  if (template !== undefined && options.kube === undefined) return initFromTemplate({ ...options, template }, screen);
+  const { type, sketch } = await discoverSubject(options);
+  const name = options.subject ?? toShortName(sketch.name ?? type, 'c');
   const path = resolve(options.out);
-  const text = renderMedicConfig({ name, type: entered.type.name, sketch });
+  const text = renderMedicConfig({ name, type, sketch });
   parseMedicConfig({ path, text });
   await writeNewFile(path, text);
   screen.out(options.out);
-  screen.err(`${name}: ${sketch.summary}, ${formatCountWithNoun(sketch.hosts.length, 'host')}, autonomy observe`);
+  const hosts = options.kube === undefined ? `, ${formatCountWithNoun(sketch.hosts.length, 'host')}` : '';
+  screen.err(`${name}: ${sketch.summary}${hosts}, autonomy observe`);
   printNextSteps(options.out, screen);
   return EXIT.ok;
 }
@@ -72,6 +76,20 @@ async function initFromTemplate(options: TemplateOptions & DiscoveryCliOptions, 
 function printNextSteps(out: string, screen: Screen): void {
   const config = resolve(out) === getDefaultConfigFile() ? undefined : out;
   screen.err(`next: ${['doctor', 'up'].map((commandName) => formatCliCommand(commandName, { config })).join(' · ')}`);
+}
+
+async function discoverSubject(
+  options: InitOptions & DiscoveryCliOptions,
+): Promise<{ type: string; sketch: SubjectDraft }> {
+  const { kube } = options;
+  if (kube === undefined) {
+    const entered = requireDiscoveryTarget('init', options);
+    return { type: entered.type.name, sketch: await buildConfigDraft(entered) };
+  }
+  const other = options.template === undefined ? parseDiscoveryTarget('init', options)?.flags.flag : 'template';
+  if (other) throw new MedicError('MEDIC_USAGE', `--kube cannot be combined with --${other}`);
+  const { draftFromKubernetes } = await import('./init-kube.js');
+  return draftFromKubernetes({ ...options, kube }, process.env);
 }
 
 async function buildConfigDraft(entered: DiscoveryTarget): Promise<SubjectDraft> {

@@ -1,0 +1,179 @@
+import type { V1Container, V1StatefulSet } from '@kubernetes/client-node';
+import { formatCountWithNoun } from '../../src/domain/render/format-values.js';
+
+/** The fields of TiDB Operator's TidbCluster that a draft needs. */
+export interface TidbCluster {
+  readonly metadata?: { readonly name?: string };
+  readonly spec?: { readonly tlsCluster?: { readonly enabled?: boolean } };
+}
+
+/** Workloads that together form one subject. */
+export interface KubernetesDraft {
+  readonly name: string;
+  readonly type: 'tikv' | 'redis' | 'service';
+  /** As in medic.yaml, such as `statefulset/redis`. */
+  readonly workloads: readonly string[];
+  /** The type's own settings, as unindented YAML lines. */
+  readonly lines: readonly string[];
+  readonly summary: string;
+}
+
+/** The programs that Medic knows. A container is the first one that its command, or else its port or image, matches. */
+const PROGRAMS = [
+  {
+    role: 'sentinel',
+    type: 'redis',
+    port: 26379,
+    command: /(redis|valkey)-sentinel\b(?!\.)|--sentinel\b/,
+    image: /^(redis|valkey)-sentinel$/,
+  },
+  {
+    role: 'server',
+    type: 'redis',
+    port: 6379,
+    command: /(redis|valkey)-server\b/,
+    image: /^(redis|valkey)(-cluster)?$/,
+  },
+  { role: 'pd', type: 'tikv', port: 2379, command: /\bpd-server\b/, image: /^pd$/ },
+  { role: 'store', type: 'tikv', port: 20160, command: /\btikv-server\b/, image: /^tikv$/ },
+] as const;
+
+/** A few endpoints are enough, because Medic discovers the other members. */
+const MAX_ENDPOINTS = 3;
+
+interface Member {
+  readonly set: V1StatefulSet;
+  readonly role: (typeof PROGRAMS)[number]['role'];
+  readonly type: 'tikv' | 'redis';
+  readonly port: number;
+}
+
+/**
+ * Groups a namespace's workloads into subjects. StatefulSets of the same kind of service belong together, unless their
+ * `app.kubernetes.io/instance` labels differ.
+ */
+export function draftKubernetesSubjects(
+  namespace: string,
+  found: { readonly statefulSets: readonly V1StatefulSet[]; readonly tidbClusters: readonly TidbCluster[] },
+): KubernetesDraft[] {
+  const operated = new Set(found.tidbClusters.map(getName));
+  const sets = found.statefulSets.filter(
+    (set) =>
+      !set.metadata?.ownerReferences?.some(({ kind, name }) => kind === 'TidbCluster' && operated.has(name)) &&
+      !listContainers(set).some(({ name }) => name === 'medic'),
+  );
+  const members = sets.flatMap(listMembers);
+  const getGroup = ({ type, set }: Member) => `${type}/${set.metadata?.labels?.['app.kubernetes.io/instance'] ?? ''}`;
+  const groups = [...new Set(members.map(getGroup))].map((group) => members.filter((one) => getGroup(one) === group));
+  // Stores cannot be monitored as TiKV without a PD to ask.
+  const known = groups.filter((group) => group.some(({ role }) => role !== 'store'));
+  const others = sets.filter((set) => !known.flat().some((member) => member.set === set));
+  return [
+    ...found.tidbClusters.map((cluster) => draftTidbCluster(namespace, cluster)),
+    ...known.map((group) => draftGroup(namespace, group)),
+    ...others.map(draftService),
+  ];
+}
+
+function listMembers(set: V1StatefulSet): Member[] {
+  return listContainers(set).flatMap((container) => {
+    const program = identifyProgram(container);
+    if (!program) return [];
+    const ports = (container.ports ?? []).map(({ containerPort }) => containerPort);
+    const port = ports.includes(program.port) ? program.port : (ports[0] ?? program.port);
+    return [{ set, role: program.role, type: program.type, port }];
+  });
+}
+
+function identifyProgram({ command = [], args = [], image = '', ports = [] }: V1Container) {
+  const line = [...command, ...args].join(' ');
+  const imageName = image.replace(/@.*/, '').replace(/^.*\//, '').replace(/:.*/, '');
+  return (
+    PROGRAMS.find((program) => program.command.test(line)) ??
+    // etcd uses PD's port, so that port alone does not identify PD.
+    PROGRAMS.find(({ role, port }) => role !== 'pd' && ports.some(({ containerPort }) => containerPort === port)) ??
+    PROGRAMS.find((program) => program.image.test(imageName))
+  );
+}
+
+function draftTidbCluster(namespace: string, cluster: TidbCluster): KubernetesDraft {
+  const name = getName(cluster);
+  const hasTls = cluster.spec?.tlsCluster?.enabled === true;
+  const tls = [
+    `  # The cluster requires TLS. Mount the Secret ${name}-cluster-client-secret here, or change these paths:`,
+    '  tls:',
+    ...Object.entries({ ca: 'ca.crt', cert: 'tls.crt', key: 'tls.key' }).map(
+      ([part, file]) => `    ${part}: { file: /etc/medic-secrets/${name}-cluster-client-secret/${file} }`,
+    ),
+  ];
+  const endpoint = `${hasTls ? 'https' : 'http'}://${name}-pd.${namespace}:2379`;
+  return {
+    name,
+    type: 'tikv',
+    workloads: [`tidbcluster/${name}`],
+    lines: ['pd:', ...formatEndpoints([endpoint]), ...(hasTls ? tls : [])],
+    summary: 'a TiDB Operator cluster',
+  };
+}
+
+function draftGroup(namespace: string, group: readonly Member[]): KubernetesDraft {
+  const withRole = (...roles: Member['role'][]) => group.filter(({ role }) => roles.includes(role));
+  const sets = [...new Set(group.map(({ set }) => set))];
+  // Servers do not know their Sentinels, so Medic must start from the Sentinels if there are any.
+  const entries = withRole('sentinel').length > 0 ? withRole('sentinel') : withRole('server', 'pd');
+  const addresses = entries.flatMap((member) => listAddresses(namespace, member)).slice(0, MAX_ENDPOINTS);
+  const isRedis = entries[0]?.type === 'redis';
+  const [main = sets[0]] = withRole('server', 'store').map(({ set }) => set);
+  return {
+    name: main?.metadata?.labels?.['app.kubernetes.io/instance'] ?? getName(main),
+    type: isRedis ? 'redis' : 'tikv',
+    workloads: sets.map((set) => `statefulset/${getName(set)}`),
+    lines: isRedis
+      ? [
+          'redis:',
+          ...formatEndpoints(addresses.map((address) => `redis://${address}`)),
+          '  # If the servers require a password:',
+          '  # password: { env: REDISCLI_AUTH }',
+        ]
+      : ['pd:', ...formatEndpoints(addresses.map((address) => `http://${address}`))],
+    summary: `${isRedis ? 'Redis' : 'TiKV'}${withRole('sentinel').length > 0 ? ' with Sentinel' : ''} in ${countPods(sets)}`,
+  };
+}
+
+function draftService(set: V1StatefulSet): KubernetesDraft {
+  const port = listContainers(set)[0]?.ports?.find(({ protocol = 'TCP' }) => protocol === 'TCP')?.containerPort;
+  return {
+    name: getName(set),
+    type: 'service',
+    workloads: [`statefulset/${getName(set)}`],
+    lines: [
+      ...(port === undefined ? [] : [`port: ${port}`]),
+      '# A repair never leaves fewer working pods than this. The value is a majority.',
+      `minUp: ${Math.floor(getReplicas(set) / 2) + 1}`,
+    ],
+    summary: `a service in ${countPods([set])}`,
+  };
+}
+
+/** Lists the DNS names of a StatefulSet's first pods, which stay the same when a pod's IP address changes. */
+function listAddresses(namespace: string, { set, port }: Member): string[] {
+  const first = set.spec?.ordinals?.start ?? 0;
+  const length = Math.max(1, Math.min(getReplicas(set), MAX_ENDPOINTS));
+  const domain = `${set.spec?.serviceName || getName(set)}.${namespace}.svc`;
+  return Array.from({ length }, (_, index) => `${getName(set)}-${first + index}.${domain}:${port}`);
+}
+
+const formatEndpoints = (endpoints: readonly string[]) => [
+  "  # These names resolve inside the cluster. Medic must be able to connect to the pods' addresses.",
+  '  endpoints:',
+  ...endpoints.map((endpoint) => `    - ${endpoint}`),
+];
+
+const getName = (object: TidbCluster | V1StatefulSet | undefined) => object?.metadata?.name ?? '';
+const getReplicas = (set: V1StatefulSet) => set.spec?.replicas ?? 1;
+const listContainers = (set: V1StatefulSet) => set.spec?.template.spec?.containers ?? [];
+const countPods = (sets: readonly V1StatefulSet[]) =>
+  formatCountWithNoun(
+    sets.reduce((sum, set) => sum + getReplicas(set), 0),
+    'pod',
+  );

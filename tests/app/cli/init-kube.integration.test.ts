@@ -1,0 +1,99 @@
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
+import { runCommandLine } from '../../../app/cli/command-line.js';
+import { loadMedicConfig } from '../../../app/config/medic.js';
+import { serveHttp, type TestServer } from '../../support/http-server.js';
+import { createMockScreen } from './mock-screen.js';
+
+const buildSet = (name: string, containerPort: number, metadata = {}) => ({
+  metadata: { name, ...metadata },
+  spec: { serviceName: name, replicas: 3, template: { spec: { containers: [{ name, ports: [{ containerPort }] }] } } },
+});
+
+const LISTS: Readonly<Record<string, readonly object[]>> = {
+  '/apis/apps/v1/namespaces/shop/statefulsets': [
+    buildSet('redis', 6379),
+    buildSet('sentinel', 26379),
+    buildSet('web', 80),
+  ],
+  '/apis/apps/v1/namespaces/empty/statefulsets': [],
+  '/apis/apps/v1/namespaces/db/statefulsets': [
+    buildSet('basic-pd', 2379, { ownerReferences: [{ kind: 'TidbCluster', name: 'basic' }] }),
+  ],
+  '/apis/pingcap.com/v1alpha1/namespaces/db/tidbclusters': [{ metadata: { name: 'basic' } }],
+};
+
+describe('medic init --kube', () => {
+  const folder = mkdtempSync(join(tmpdir(), 'medic-init-kube-'));
+  const [kubeconfig, out] = [join(folder, 'kubeconfig'), join(folder, 'medic.yaml')];
+  let server: TestServer;
+  beforeAll(async () => {
+    server = await serveHttp(({ url = '' }, response) => {
+      const items = LISTS[url.replace(/\?.*/, '')];
+      response.writeHead(items ? 200 : 403).end(JSON.stringify(items ? { items } : { message: 'it is forbidden' }));
+    });
+    const config = {
+      'current-context': 'prod',
+      clusters: [{ name: 'mock', cluster: { server: server.origin, 'insecure-skip-tls-verify': true } }],
+      users: [{ name: 'ana', user: { token: 'hunter2' } }],
+      contexts: ['prod', 'staging'].map((name) => ({ name, context: { cluster: 'mock', user: 'ana' } })),
+    };
+    writeFileSync(kubeconfig, JSON.stringify(config));
+  });
+  beforeEach(() => {
+    process.env.KUBECONFIG = kubeconfig;
+    rmSync(out, { force: true });
+  });
+  afterAll(async () => {
+    await server.close();
+    rmSync(folder, { recursive: true });
+  });
+
+  async function init(...args: string[]) {
+    const { screen, err } = createMockScreen();
+    return { code: await runCommandLine(['init', '--out', out, ...args], screen), err: err().join('\n') };
+  }
+
+  it.each([
+    ['shop/redis', 'redis', ['statefulset/redis', 'statefulset/sentinel']],
+    ['shop/web', 'service', ['statefulset/web']],
+    ['db', 'tikv', ['tidbcluster/basic']],
+  ])('writes a valid observe-only file for %s, which names the current context', async (target, type, workloads) => {
+    expect(await init('--kube', target)).toMatchObject({ code: 0 });
+    expect((await loadMedicConfig(out)).subjects).toMatchObject([
+      { type, autonomy: 'observe', kubernetes: { workloads, kubeconfig: { file: kubeconfig, context: 'prod' } } },
+    ]);
+  });
+
+  it('prefers --kubeconfig and --context', async () => {
+    process.env.KUBECONFIG = join(folder, 'other');
+    await init('--kube', 'db', '--kubeconfig', kubeconfig, '--context', 'staging');
+    expect((await loadMedicConfig(out)).subjects).toMatchObject([
+      { kubernetes: { kubeconfig: { context: 'staging' } } },
+    ]);
+  });
+
+  it.each([
+    [['--kube', 'shop'], 2, /2 services.*--kube shop\/redis.*--kube shop\/web/s],
+    [['--kube', 'shop/wep'], 2, /named wep.*--kube shop\/web/s],
+    [['--kube', 'empty'], 2, /has no StatefulSet/],
+    [['--kube', 'secret'], 4, /MEDIC_SERVICE_UNREADABLE.*403.*forbidden/s],
+    [['--kube', '../db'], 2, /must be NAMESPACE/],
+    [['--kube', 'db', '--context', 'typo'], 4, /one of: prod, staging/],
+    [['--kube', 'db', '--kubeconfig', join(folder, 'missing')], 2, /ENOENT/],
+    [['--kube', 'db', '--template', 'etcd'], 2, /cannot be combined/],
+    [['--context', 'prod', '--template', 'etcd'], 2, /need --kube/],
+  ])('refuses %j and writes nothing', async (args, code, message) => {
+    expect(await init(...args)).toEqual({ code, err: expect.stringMatching(message) });
+    expect(existsSync(out)).toBe(false);
+  });
+
+  it('does not quote a damaged kubeconfig', async () => {
+    writeFileSync(join(folder, 'damaged'), 'token: [hunter2\n');
+    const { code, err } = await init('--kube', 'db', '--kubeconfig', join(folder, 'damaged'));
+    expect(code).toBe(2);
+    expect(err).not.toContain('hunter2');
+  });
+});
