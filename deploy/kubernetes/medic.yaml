@@ -1,8 +1,15 @@
+# Generated from deploy/helm/medic with deploy/kubernetes/values.yaml. See docs/deploy.md.
 # Runs Medic in read-only mode next to a TiKV cluster. Set the image and the PD address, and replace the namespace
 # `tidb-cluster` if yours differs. Then run:
 #   kubectl apply --filename medic.yaml
 #   kubectl exec medic-0 -- medic tickets
 #   kubectl port-forward medic-0 8233            # the Temporal UI, if TEMPORAL_ADDRESS is not set
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: medic
+  labels: { app.kubernetes.io/name: medic }
+---
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -23,39 +30,43 @@ data:
           # For TiDB Operator 2, use `operator: [clusters, pdgroups, tikvgroups]`.
           kubernetes: { namespace: tidb-cluster, operator: [tidbclusters] }
 ---
-apiVersion: v1
-kind: ServiceAccount
-metadata:
-  name: medic
-  labels: { app.kubernetes.io/name: medic }
----
-# Read-only access. This role does not allow reading Secrets.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
   name: medic
-  namespace: tidb-cluster
+  namespace: "tidb-cluster"
   labels: { app.kubernetes.io/name: medic }
 rules:
+  # Read-only access. This role does not allow reading Secrets.
   - apiGroups: [""]
-    resources: [pods, pods/log, events, services, endpoints, persistentvolumeclaims]
+    resources: [pods, events, services, endpoints, persistentvolumeclaims]
     verbs: [get, list]
+  - apiGroups: [""]
+    resources: [pods/log, configmaps]
+    verbs: [get]
   - apiGroups: [apps]
     resources: [statefulsets, deployments, replicasets]
     verbs: [get, list]
-  - apiGroups: [pingcap.com, core.pingcap.com]
-    resources: ["*"]
+  - apiGroups: [apps]
+    resources: [controllerrevisions]
+    verbs: [list]
+  - apiGroups: [pingcap.com]
+    resources: [tidbclusters]
+    verbs: [get, list]
+  - apiGroups: [core.pingcap.com]
+    resources: [clusters, pdgroups, tikvgroups]
     verbs: [get, list]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
 metadata:
   name: medic
-  namespace: tidb-cluster
+  namespace: "tidb-cluster"
   labels: { app.kubernetes.io/name: medic }
 roleRef: { apiGroup: rbac.authorization.k8s.io, kind: Role, name: medic }
-# Set `namespace` to the namespace that Medic runs in.
-subjects: [{ kind: ServiceAccount, name: medic, namespace: default }]
+subjects:
+  # `namespace` is the namespace that Medic runs in.
+  - { kind: ServiceAccount, name: medic, namespace: "default" }
 ---
 apiVersion: v1
 kind: Service
@@ -68,7 +79,6 @@ spec:
   ports:
     - { name: metrics, port: 9464, targetPort: metrics }
 ---
-# A Temporal namespace supports only one Medic instance, so never run more than one replica.
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -76,49 +86,62 @@ metadata:
   labels: { app.kubernetes.io/name: medic }
 spec:
   serviceName: medic
+  # `medic up` keeps its state on one volume, so never run more than one replica.
   replicas: 1
   selector:
     matchLabels: { app.kubernetes.io/name: medic }
   template:
     metadata:
       labels: { app.kubernetes.io/name: medic }
+      annotations:
+        # A new value restarts Medic, which reads its subjects only at startup.
+        checksum/config: "e695914e9cf64153"
     spec:
       serviceAccountName: medic
       # Lets the pause container reap orphaned processes.
       shareProcessNamespace: true
+      enableServiceLinks: false
       terminationGracePeriodSeconds: 60
       securityContext:
         runAsUser: 1000
         runAsGroup: 1000
         runAsNonRoot: true
         fsGroup: 1000
+        # Otherwise every start makes Medic's private files readable by the group.
+        fsGroupChangePolicy: OnRootMismatch
         seccompProfile: { type: RuntimeDefault }
       containers:
         - name: medic
-          image: medic:0.1.0
+          image: "medic:0.1.0"
+          imagePullPolicy: IfNotPresent
           args: [up, --metrics-port, "9464"]
           env:
             - { name: MEDIC_HOME, value: /var/lib/medic/home }
             - { name: MEDIC_CONFIG, value: /etc/medic/medic.yaml }
             # Listen on all interfaces, so that the probes and Prometheus can connect.
             - { name: MEDIC_METRICS_HOST, value: 0.0.0.0 }
-          # Supplies ANTHROPIC_API_KEY, TEMPORAL_ADDRESS and any variables that medic.yaml refers to.
+          # Supplies ANTHROPIC_API_KEY, Temporal's settings and any variables that medic.yaml refers to.
           envFrom:
             - secretRef: { name: medic, optional: true }
           ports:
             - { name: metrics, containerPort: 9464 }
           startupProbe:
             httpGet: { path: /healthz, port: metrics }
-            periodSeconds: 5
-            failureThreshold: 36
+            periodSeconds: 2
+            timeoutSeconds: 5
+            failureThreshold: 90
           # Medic restarts a failed worker itself. Restart the pod only if the worker stays down for a minute.
           livenessProbe:
             httpGet: { path: /healthz, port: metrics }
             periodSeconds: 10
+            timeoutSeconds: 5
             failureThreshold: 6
           resources:
-            requests: { cpu: 250m, memory: 768Mi }
-            limits: { memory: 2Gi }
+            limits:
+              memory: 2Gi
+            requests:
+              cpu: 250m
+              memory: 768Mi
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
@@ -126,6 +149,8 @@ spec:
           volumeMounts:
             - { name: data, mountPath: /var/lib/medic }
             - { name: config, mountPath: /etc/medic, readOnly: true }
+            # Post-mortems are written beside medic.yaml, unless it names another folder.
+            - { name: data, mountPath: /etc/medic/knowledge, subPath: knowledge }
             - { name: tmp, mountPath: /tmp }
       volumes:
         - { name: config, configMap: { name: medic } }

@@ -140,7 +140,7 @@ describe('a Kubernetes', () => {
           kind: 'TokenRequest',
         });
         process.env.MEDIC_TEST_ACCOUNT = (status as { token: string }).token;
-        const [{ data }] = manifests as [Manifest];
+        const data = manifests.find(({ kind }) => kind === 'ConfigMap')?.data;
         const [subject] = parseMedicConfig({ path: 'medic.yaml', text: data?.['medic.yaml'] ?? '' }).subjects;
         const reached = { url: server.url, token: { env: 'MEDIC_TEST_ACCOUNT' }, tls: { ca: { file: server.ca } } };
         const tools = Tools.parse({ kubernetes: { ...subject?.tools?.kubernetes, ...reached } });

@@ -1,0 +1,27 @@
+{{- /* The repair role adds to the observe role, so that removing it takes away only the right to make changes. */}}
+{{- $roles := get (dict "none" (list) "observe" (list "observe") "repair" (list "observe" "repair")) .Values.rbac.role }}
+{{- range $namespace := .Values.rbac.namespaces | default (list .Release.Namespace) }}
+{{- range $role := $roles }}
+{{- $name := printf "%s%s" (include "medic.name" $) (eq $role "repair" | ternary "-repair" "") }}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: {{ $name }}
+  namespace: {{ quote $namespace }}
+  labels: {{ include "medic.labels" $ }}
+rules:
+  {{- include (printf "medic.rules.%s" $role) $ | nindent 2 }}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: {{ $name }}
+  namespace: {{ quote $namespace }}
+  labels: {{ include "medic.labels" $ }}
+roleRef: { apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ $name }} }
+subjects:
+  # `namespace` is the namespace that Medic runs in.
+  - { kind: ServiceAccount, name: {{ include "medic.name" $ }}, namespace: {{ quote $.Release.Namespace }} }
+{{- end }}
+{{- end }}

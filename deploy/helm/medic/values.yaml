@@ -1,0 +1,59 @@
+# See docs/deploy.md.
+
+# The content of medic.yaml, which is required. Give it as YAML here, or pass `--set-file config=medic.yaml`.
+config:
+
+# Further files to put beside medic.yaml, such as a policy, by file name. They are stored in a ConfigMap.
+files: {}
+
+# No image is published. Build deploy/Dockerfile and push it to your registry.
+image:
+  repository: medic
+  # The default is the chart's appVersion.
+  tag: ""
+  pullPolicy: IfNotPresent
+imagePullSecrets: []
+
+rbac:
+  # observe: read pods, logs, events and workloads. repair: also make the changes that repairs need. none: create no roles.
+  role: observe
+  # The namespaces of the services that Medic monitors. The default is the release's namespace.
+  namespaces: []
+  # Extends the roles to TiDB Operator's resources.
+  tidbOperator: false
+
+serviceAccount:
+  annotations: {}
+
+# Without an address, Medic runs Temporal's development server and keeps its database on the volume.
+temporal:
+  address: ""
+  namespace: default
+
+# Names of existing Secrets. Their values never pass through Helm.
+secrets:
+  # Each key becomes an environment variable, such as ANTHROPIC_API_KEY, TEMPORAL_API_KEY or one that medic.yaml names.
+  # A Secret with the name of the release is also used, if it exists.
+  env: []
+  # Each key becomes the file /etc/medic-secrets/SECRET/KEY.
+  files: []
+
+# Further environment variables, as in a pod.
+env: []
+
+# Further ports of the Service, for the web page or the alert intake. For example: [{ name: intake, port: 9465 }]
+ports: []
+
+persistence:
+  size: 10Gi
+  # The default is the cluster's default class.
+  storageClass: ""
+
+resources:
+  requests: { cpu: 250m, memory: 768Mi }
+  limits: { memory: 2Gi }
+
+podAnnotations: {}
+nodeSelector: {}
+tolerations: []
+affinity: {}

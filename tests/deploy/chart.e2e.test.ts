@@ -1,0 +1,136 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { beforeAll, describe, expect, it } from '@jest/globals';
+import type { V1ConfigMap, V1Role, V1RoleBinding, V1StatefulSet } from '@kubernetes/client-node';
+import { execa } from 'execa';
+import { parse, parseAllDocuments } from 'yaml';
+import { OPERATOR_RESOURCES } from '../../src/config/kubernetes.js';
+import { OBSERVE_PERMISSIONS, type Permission, REPAIR_PERMISSIONS } from '../../src/kubernetes/permissions.js';
+import { packageRoot } from '../../src/util/package-root.js';
+import { installKubernetes } from '../support/kubernetes-node/programs.js';
+
+const GENERATED_NOTE = '# Generated from deploy/helm/medic with deploy/kubernetes/values.yaml. See docs/deploy.md.\n';
+const MANIFEST_HEADER = `${GENERATED_NOTE}# Runs Medic in read-only mode next to a TiKV cluster. Set the image and the PD address, and replace the namespace
+# \`tidb-cluster\` if yours differs. Then run:
+#   kubectl apply --filename medic.yaml
+#   kubectl exec medic-0 -- medic tickets
+#   kubectl port-forward medic-0 8233            # the Temporal UI, if TEMPORAL_ADDRESS is not set
+`;
+const REPAIR_HEADER = `${GENERATED_NOTE}# Lets the service account in medic.yaml make repairs. Replace the namespace \`tidb-cluster\` if yours differs.
+`;
+const CONFIG = { version: 1 };
+
+/** What the read-only `kubernetes` tool may get and list, besides the permissions that monitoring needs. */
+const TOOL_READS: Permission[] = [
+  ...['events', 'services', 'endpoints', 'persistentvolumeclaims'].map((resource) => ({ group: '', resource })),
+  ...['statefulsets', 'deployments', 'replicasets'].map((resource) => ({ group: 'apps', resource })),
+  ...OPERATOR_RESOURCES.filter((resource) => resource !== 'tidbclusters').map((resource) => ({
+    group: 'core.pingcap.com',
+    resource,
+    operatorOnly: true as const,
+  })),
+].flatMap((read) => ['get', 'list'].map((verb) => ({ ...read, verb })));
+
+let helm = '';
+beforeAll(async () => {
+  helm = join(await installKubernetes(), 'helm');
+}, 600_000);
+
+async function render(values: object, release = 'medic', namespace = 'default'): Promise<string> {
+  const args = ['template', release, 'deploy/helm/medic', `--namespace=${namespace}`, '--values=-'];
+  const env = { KUBECONFIG: '/dev/null' };
+  return (await execa(helm, args, { cwd: packageRoot(), env, input: JSON.stringify(values) })).stdout;
+}
+
+function listObjects<T>(text: string, kind: string): T[] {
+  return parseAllDocuments(text)
+    .map((document) => document.toJS())
+    .filter((object) => object?.kind === kind);
+}
+
+describe('the Helm chart', () => {
+  it('generates the plain manifests (UPDATE_DOCS=1 rewrites them)', async () => {
+    const values = parse(readFileSync(join(packageRoot(), 'deploy/kubernetes/values.yaml'), 'utf8'));
+    const split = (text: string) =>
+      text.split(/^---\n# Source: .*\n/m).flatMap((part) => (part.trim() ? `${part.trim()}\n` : []));
+    const observing = split(await render(values));
+    const repairing = split(await render({ ...values, rbac: { ...values.rbac, role: 'repair' } }));
+    const files = {
+      'medic.yaml': MANIFEST_HEADER + observing.join('---\n'),
+      'repair-role.yaml': REPAIR_HEADER + repairing.filter((part) => !observing.includes(part)).join('---\n'),
+    };
+    for (const [name, text] of Object.entries(files)) {
+      const path = join(packageRoot(), 'deploy/kubernetes', name);
+      if (process.env.UPDATE_DOCS) writeFileSync(path, text);
+      expect(readFileSync(path, 'utf8')).toBe(text);
+    }
+  });
+
+  it.each([false, true])('grants exactly what Medic uses, with rbac.tidbOperator %s', async (tidbOperator) => {
+    const roles = listObjects<V1Role>(await render({ config: CONFIG, rbac: { role: 'repair', tidbOperator } }), 'Role');
+    const [observe, repair] = roles.map(({ rules = [] }) =>
+      rules.flatMap(({ apiGroups = [], resources = [], verbs }) =>
+        apiGroups.flatMap((group) => resources.flatMap((resource) => verbs.map((verb) => ({ group, resource, verb })))),
+      ),
+    );
+    const toSet = (permissions: readonly Permission[] = []) =>
+      new Set(
+        permissions
+          .filter(({ operatorOnly }) => tidbOperator || !operatorOnly)
+          .map(({ group, resource, verb }) => `${verb} ${resource} ${group}`),
+      );
+    expect(toSet(observe)).toEqual(toSet([...OBSERVE_PERMISSIONS, ...TOOL_READS]));
+    expect(toSet(repair)).toEqual(toSet(REPAIR_PERMISSIONS));
+  });
+
+  it('binds the chosen roles in each namespace to its own service account', async () => {
+    const listBindings = async (rbac: object) =>
+      listObjects<V1RoleBinding>(await render({ config: CONFIG, rbac }, 'oncall', 'ops'), 'RoleBinding')
+        .map(
+          ({ metadata, roleRef, subjects }) =>
+            `${metadata?.namespace}/${roleRef.name} ${subjects?.[0]?.namespace}/${subjects?.[0]?.name}`,
+        )
+        .sort();
+    expect(await listBindings({})).toEqual(['ops/oncall-medic ops/oncall-medic']);
+    expect(await listBindings({ role: 'none' })).toEqual([]);
+    expect(await listBindings({ role: 'repair', namespaces: ['a', 'b'] })).toEqual(
+      ['a/oncall-medic', 'a/oncall-medic-repair', 'b/oncall-medic', 'b/oncall-medic-repair'].map(
+        (role) => `${role} ops/oncall-medic`,
+      ),
+    );
+  });
+
+  it('passes on Temporal and further files, and refers to Secrets without creating any', async () => {
+    const text = await render({
+      config: CONFIG,
+      files: { 'policy.yaml': 'name: {{ not a template }}\n' },
+      temporal: { address: 'temporal.ops:7233', namespace: 'medic' },
+      secrets: { env: ['claude'], files: ['tls'] },
+      nodeSelector: { pool: 'ops' },
+    });
+    const pod = listObjects<V1StatefulSet>(text, 'StatefulSet')[0]?.spec?.template.spec;
+    expect(pod?.containers[0]?.env).toContainEqual({ name: 'TEMPORAL_ADDRESS', value: 'temporal.ops:7233' });
+    expect(pod?.containers[0]?.envFrom).toContainEqual({ secretRef: { name: 'claude' } });
+    expect(pod?.volumes?.map(({ secret }) => secret?.secretName)).toContain('tls');
+    expect(pod?.nodeSelector).toEqual({ pool: 'ops' });
+    expect(listObjects<V1ConfigMap>(text, 'ConfigMap')[0]?.data).toEqual({
+      'medic.yaml': 'version: 1',
+      'policy.yaml': 'name: {{ not a template }}\n',
+    });
+    expect(listObjects(text, 'Secret')).toEqual([]);
+  });
+
+  it('restarts Medic when medic.yaml changes', async () => {
+    const getAnnotations = async (config: string) =>
+      listObjects<V1StatefulSet>(await render({ config }), 'StatefulSet')[0]?.spec?.template.metadata?.annotations;
+    expect(await getAnnotations('a')).not.toEqual(await getAnnotations('b'));
+  });
+
+  it.each([
+    ['no medic.yaml', {}, '--set-file config=medic.yaml'],
+    ['an unknown role', { config: CONFIG, rbac: { role: 'admin' } }, '/rbac/role'],
+    ['a misspelled value', { config: CONFIG, temporl: {} }, 'temporl'],
+  ])('refuses %s', async (_, values, message) => {
+    await expect(render(values)).rejects.toThrow(message);
+  });
+});
