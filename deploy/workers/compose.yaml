@@ -23,6 +23,11 @@ services:
   worker:
     image: medic:0.1.0
     init: true
+    read_only: true
+    tmpfs: [/tmp]
+    cap_drop: [ALL]
+    security_opt: ["no-new-privileges:true"]
+    stop_grace_period: 60s
     restart: unless-stopped
     deploy:
       replicas: 3
