@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
-import { chmod, mkdir, mkdtemp, rm, symlink, writeFile } from 'node:fs/promises';
+import { chmod, mkdir, mkdtemp, realpath, rm, symlink, writeFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { execa } from 'execa';
@@ -68,17 +68,35 @@ async function writeLayer(layer: Layer, root: string): Promise<string> {
   const libraries = (await Promise.all(Object.values(programs).map(listLibraries))).flat();
   const binaries = { ...Object.fromEntries(libraries.map((path) => [placeLibrary(path), path])), ...programs };
   for (const [path, source] of Object.entries({ ...binaries, ...copies }))
-    await execa('cp', ['-RHT', '--preserve=mode', source, await prepare(path)]);
-  for (const [path, text] of Object.entries(files)) await writeFile(await prepare(path), text, { mode: 0o755 });
+    await copy(await realpath(source), await prepare(path));
+  for (const [path, text] of Object.entries(files))
+    await writeFile(await prepare(path), text, { mode: 0o755, flag: 'wx' });
   for (const [path, target] of Object.entries(links)) await symlink(target, await prepare(path));
   for (const path of folders) {
     await mkdir(await prepare(path), { recursive: true });
     await chmod(join(root, path), 0o1777);
   }
-  await execa('tar', ['-cf', `${root}.tar`, '--sort=name', '--mtime=@0', '--owner=0', '--group=0', '-C', root, '.']);
+  await execa('tar', [
+    '-cf',
+    `${root}.tar`,
+    '--sort=name',
+    '--hard-dereference',
+    '--mtime=@0',
+    '--owner=0',
+    '--group=0',
+    '-C',
+    root,
+    '.',
+  ]);
   const hash = createHash('sha256');
   await pipeline(createReadStream(`${root}.tar`), hash);
   return `sha256:${hash.digest('hex')}`;
+}
+
+/** Uses hard links if both paths are on one file system, which is much faster. */
+async function copy(source: string, target: string): Promise<void> {
+  const args = ['--archive', '--no-target-directory', '--remove-destination', source, target];
+  await execa('cp', ['--link', ...args]).catch(() => execa('cp', args));
 }
 
 /** A library from outside the system's folders goes where the loader looks by default. */

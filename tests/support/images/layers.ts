@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { resolveRedisProgram } from '../../../lab/redis/program.js';
@@ -6,7 +7,8 @@ import type { Layer } from './image.js';
 
 /** A shell and the usual tools in `/bin`, with `/tmp` and the user `root`. */
 export async function busyboxLayer(): Promise<Layer> {
-  const busybox = join(await unpackDebianPackage('busybox-static'), 'bin/busybox');
+  const root = await unpackDebianPackage('busybox-static');
+  const busybox = join(root, existsSync(join(root, 'bin')) ? 'bin' : 'usr/bin', 'busybox');
   const applets = (await execa(busybox, ['--list'])).stdout.split('\n').filter((name) => name !== 'busybox');
   return {
     copies: { '/bin/busybox': busybox },

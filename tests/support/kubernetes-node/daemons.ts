@@ -144,6 +144,7 @@ export async function startNodeDaemons(host: IsolatedHost): Promise<void> {
   const corefile = `cluster.local:53 {
   bind ${address}
   kubernetes cluster.local {
+    ttl 1
     kubeconfig ${admin} kubernetes-super-admin@kubernetes
   }
 }

@@ -1,0 +1,71 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { packageRoot } from '../../../src/util/package-root.js';
+import type { TicketStatus } from '../../../workflows/contract.js';
+import { type DockerEngine, startDockerEngine } from '../../support/docker/engine.js';
+import { MEDIC_IMAGE, type MedicImage } from '../../support/images/medic.js';
+import { describeComposeImages } from '../../support/images/substitutes.js';
+import { until } from '../../support/until.js';
+
+/** Nothing listens on this port, so a ticket opens as soon as monitoring starts. */
+const CONFIG = `version: 1
+subjects:
+  - { name: cache, type: redis, environment: test, autonomy: observe, redis: { endpoints: ["redis://store:6379"] } }
+`;
+
+/** Tests Medic's image and the Compose files on a real Docker engine. */
+export function describeImage(image: MedicImage): void {
+  describe("Medic's image on Docker", () => {
+    let engine: DockerEngine;
+    beforeAll(async () => {
+      engine = await startDockerEngine();
+      await image.build(engine);
+    }, 900_000);
+    afterAll(() => engine?.stop(), 120_000);
+
+    it('runs the demo as a non-root user, with a read-only root file system and no capabilities', async () => {
+      const run = ['run', '--init', '--rm', '--read-only', '--tmpfs=/tmp', '--cap-drop=ALL', '--network=none'];
+      expect(await engine.docker(...run, '--entrypoint=id', MEDIC_IMAGE, '-u')).toBe('1000');
+      const demo = await engine.host.run('docker', [...run, MEDIC_IMAGE, 'demo'], { timeoutMs: 300_000 });
+      expect(demo.stdout).toMatch(/resolved/i);
+    }, 360_000);
+
+    it('starts the Compose files, whose three workers share one ticket and its evidence', async () => {
+      for (const substitute of await describeComposeImages()) await engine.loadImage(substitute);
+      const config = join(engine.host.folder, 'medic.yaml');
+      writeFileSync(config, CONFIG);
+      const files = ['--file=deploy/temporal/compose.yaml', '--file=deploy/workers/compose.yaml'];
+      const env = { POSTGRES_PASSWORD: 'a-password', MEDIC_STORE_KEY: 'a-key', MEDIC_CONFIG: config };
+      const compose = async (...args: string[]) =>
+        (
+          await engine.host.run('docker', ['compose', ...files, ...args], {
+            cwd: packageRoot(),
+            env,
+            timeoutMs: 300_000,
+          })
+        ).stdout;
+      const medic = (worker: number, ...args: string[]) =>
+        compose('exec', '-T', `--index=${worker}`, 'worker', 'medic', ...args);
+
+      await compose('up', '--detach', '--pull=never');
+      let logs = '';
+      const isUp = async () => {
+        logs = await compose('logs', 'worker');
+        return logs.match(/\bup +temporal server:7233/g)?.length === 3 || undefined;
+      };
+      await until('three workers to start', isUp, { deadlineMs: 180_000, everyMs: 1000, seen: () => logs });
+      const findEscalated = async () => {
+        const tickets: TicketStatus[] = JSON.parse(await medic(1, 'tickets', '--json')).value;
+        return tickets.find(({ phase }) => phase === 'escalated');
+      };
+      const { ticket } = await until('a ticket', findEscalated, { deadlineMs: 180_000, everyMs: 3000 });
+      expect(await medic(3, 'evidence', ticket, 'e1')).toContain('6379');
+      await compose('exec', '-T', 'worker', 'touch', '/etc/medic/knowledge/runbook.md');
+
+      const ids = (await compose('ps', '--quiet', 'worker')).split('\n');
+      const format = '--format={{.HostConfig.ReadonlyRootfs}} {{.RestartCount}}';
+      expect((await engine.docker('inspect', format, ...ids)).split('\n')).toEqual(['true 0', 'true 0', 'true 0']);
+    }, 600_000);
+  });
+}

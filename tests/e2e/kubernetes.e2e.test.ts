@@ -1,0 +1,17 @@
+import { afterAll, beforeAll, describe } from '@jest/globals';
+import { describeIsolated } from '../support/isolated-host/describe.js';
+import { type KubernetesNode, startKubernetesNode } from '../support/kubernetes-node/node.js';
+import { describeRoles } from './kubernetes/roles.js';
+
+describeIsolated('containers', () => {
+  // The scenarios share one node, because it takes a while to start. Each uses its own namespaces.
+  describe('a real Kubernetes node', () => {
+    let node: KubernetesNode;
+    beforeAll(async () => {
+      node = await startKubernetesNode();
+    }, 900_000);
+    afterAll(() => node?.stop(), 120_000);
+
+    describeRoles(() => node);
+  });
+});

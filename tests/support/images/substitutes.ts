@@ -1,0 +1,67 @@
+import { realpathSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { execa } from 'execa';
+import { temporalCli } from '../../../app/instance/temporal-cli/provide.js';
+import { packageRoot } from '../../../src/util/package-root.js';
+import { resolveSeaweedFs } from '../seaweedfs.js';
+import type { ImageSpec, Layer } from './image.js';
+import { busyboxLayer, nodeLayer } from './layers.js';
+
+const NODE_IMAGE = 'node:24-bookworm-slim';
+const USERS = {
+  '/etc/passwd': 'root:x:0:0::/root:/bin/sh\nnode:x:1000:1000::/home/node:/bin/bash\n',
+  '/etc/group': 'root:x:0:\nnode:x:1000:\n',
+};
+
+const findProgram = async (name: string) => realpathSync((await execa('sh', ['-c', `command -v ${name}`])).stdout);
+const script = (text: string) => `#!/bin/sh\n${text}\n`;
+
+/** Replaces the base image of deploy/Dockerfile: this machine's Node, npm and bash on busybox. `apt-get` does nothing. */
+export async function describeNodeImage(): Promise<ImageSpec> {
+  const tools: Layer = {
+    programs: { '/bin/bash': await findProgram('bash') },
+    copies: { '/usr/local/lib/node_modules/npm': dirname(dirname(await findProgram('npm'))) },
+    links: { '/usr/local/bin/npm': '../lib/node_modules/npm/bin/npm-cli.js', '/usr/bin/env': '/bin/env' },
+    files: { ...USERS, '/usr/bin/apt-get': script('echo "not run: apt-get $*"') },
+  };
+  return { name: NODE_IMAGE, layers: [await busyboxLayer(), nodeLayer(), tools] };
+}
+
+/** What the build stage would download: the packages in package-lock.json and the Temporal CLI. */
+export const downloadsLayer = async (): Promise<Layer> => ({
+  copies: {
+    '/checkout/node_modules': join(packageRoot(), 'node_modules'),
+    '/cache/medic/temporal/temporal': (await temporalCli()).path,
+  },
+});
+
+/**
+ * Replaces the images that the Compose files name. SeaweedFS and the Temporal CLI are real, and the server is
+ * Temporal's development server. PostgreSQL, `temporal-sql-tool` and the UI are mocks that only listen or connect.
+ */
+export async function describeComposeImages(): Promise<ImageSpec[]> {
+  const busybox = await busyboxLayer();
+  const temporal: Layer = { programs: { '/usr/local/bin/temporal': (await temporalCli()).path } };
+  const listen = (port: number) => ['httpd', '-f', '-p', String(port), '-h', '/www'];
+  const page = { '/www/index.html': 'mock\n' };
+  const startServer = `test -f "$DYNAMIC_CONFIG_FILE_PATH" && nc -z "$POSTGRES_SEEDS" "$DB_PORT" &&
+    exec temporal server start-dev --headless --ip "$BIND_ON_IP" --log-level warn`;
+  return [
+    {
+      name: 'postgres:16',
+      layers: [busybox, { files: { ...page, '/bin/pg_isready': script('nc -z 127.0.0.1 5432') } }],
+      cmd: listen(5432),
+    },
+    {
+      name: 'temporalio/admin-tools:1.31.0',
+      layers: [busybox, temporal, { files: { '/bin/temporal-sql-tool': script('echo "$*"; nc -z "$4" "$6"') } }],
+    },
+    { name: 'temporalio/server:1.31.0', layers: [busybox, temporal], cmd: ['sh', '-c', startServer] },
+    { name: 'temporalio/ui:2.49.1', layers: [busybox, { files: page }], cmd: listen(8080) },
+    {
+      name: 'chrislusf/seaweedfs:4.18',
+      layers: [busybox, { programs: { '/usr/bin/weed': await resolveSeaweedFs() } }],
+      entrypoint: ['weed'],
+    },
+  ];
+}
