@@ -7,13 +7,17 @@
 const TICK_MS = 20;
 /** Longest normal time between two ticks. Any time beyond this counts as a stall. */
 const MAX_STEP_MS = 30;
-/** The ticker stops when the clock has not been read for this long. */
-const IDLE_MS = 60_000;
+/**
+ * The ticker stops when no timeout is pending and the clock has not been read for this long. Ticking all the time would
+ * cost an idle worker more CPU than its polling does.
+ */
+const IDLE_MS = 1_000;
 
 let ticker: NodeJS.Timeout | null = null;
 let lastTickAt = 0;
 let lastReadAt = 0;
 let stalledMs = 0;
+let pendingTimeouts = 0;
 
 const stallSinceTickMs = (now: number): number => Math.max(0, now - lastTickAt - MAX_STEP_MS);
 
@@ -21,7 +25,7 @@ function tick(): void {
   const now = performance.now();
   stalledMs += stallSinceTickMs(now);
   lastTickAt = now;
-  if (ticker === null || now - lastReadAt < IDLE_MS) return;
+  if (ticker === null || pendingTimeouts > 0 || now - lastReadAt < IDLE_MS) return;
   clearInterval(ticker);
   ticker = null;
 }
@@ -46,13 +50,23 @@ export const responsiveNow = (): number => performance.now() - totalStallMs();
  */
 export function startTimeout(onTimeout: () => void, timeoutMs: number): () => void {
   const dueAt = responsiveNow() + timeoutMs;
-  const expire = () => {
+  let timer: NodeJS.Timeout | null = setTimeout(expire, timeoutMs);
+  pendingTimeouts += 1;
+  function cancel(): void {
+    if (timer === null) return;
+    clearTimeout(timer);
+    timer = null;
+    pendingTimeouts -= 1;
+  }
+  function expire(): void {
     const leftMs = dueAt - responsiveNow();
     if (leftMs >= 1) timer = setTimeout(expire, leftMs);
-    else onTimeout();
-  };
-  let timer = setTimeout(expire, timeoutMs);
-  return () => clearTimeout(timer);
+    else {
+      cancel();
+      onTimeout();
+    }
+  }
+  return cancel;
 }
 
 /** Runs `request` with a signal that aborts after `timeoutMs`, not counting stalls of this process. */

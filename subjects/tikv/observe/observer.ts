@@ -31,7 +31,7 @@ import { buildPlacement } from './placement.js';
 import type { PollingBudget } from './polling-budget.js';
 import { EVERY_PORT_IS_OPEN, type PortMemory } from './port-memory.js';
 import type { RegionListing } from './region-listing.js';
-import { buildStores, observeStorePorts } from './store-queries.js';
+import { buildStores, observeStorePorts, recheckOverdueStores } from './store-queries.js';
 import { createTrendWatch } from './trend-watch.js';
 import { selectVerificationUnits } from './verification-units.js';
 
@@ -76,9 +76,9 @@ export interface TikvObserverOptions {
 }
 
 /**
- * Creates the observer for a TiKV cluster. Queries run in parallel, so an observation takes at most one timeout. The
- * observer remembers the PD leader and the history of slow scores and leader counts, so it should live as long as its
- * process.
+ * Creates the observer for a TiKV cluster. Queries run in parallel, so an observation takes one timeout, or two if a
+ * store has to be checked out of turn. The observer remembers the PD leader and the history of slow scores and leader
+ * counts, so it should live as long as its process.
  */
 export function createTikvObserver(options: TikvObserverOptions): SubjectObserver<TikvState> {
   const {
@@ -126,24 +126,28 @@ export function createTikvObserver(options: TikvObserverOptions): SubjectObserve
     const few = proving && units && selectVerificationUnits(proving, { units, inventory, answering });
     const at = instant(clock());
     const stalledBeforeMs = totalStallMs();
-    const [witnessOf, members, told, met, hosts] = await Promise.all([
+    const goodForMs = tier === 'vitals' ? gently?.portsMs : 0;
+    const portOptions = { inventory, requestMs, clock, access, ports, goodForMs };
+    const [witnessOf, members, told, rotated, hosts] = await Promise.all([
       fetchProcessStatus(tier, signal, few?.processes ?? units),
       observeMembers(tier, signal),
       observePd(tier, signal),
-      observeStorePorts(
-        { inventory, requestMs, clock, access, ports, goodForMs: tier === 'vitals' ? gently?.portsMs : 0 },
-        signal,
-      ),
+      observeStorePorts(portOptions, signal),
       tier === 'placement' ? inspectHosts?.(few?.hosts ?? units ?? [], signal) : undefined,
     ]);
     const { listed, stores, regions, scheduling, held } = told;
     const entries = mapReading(stores, (list) => list.stores);
     const names = nameStores(getValueOrNull(entries) ?? [], inventory);
+    const storePorts = await recheckOverdueStores(
+      { ...portOptions, heartbeatMs: profile.cluster.storeHeartbeatMs, sampledAt: at },
+      { entries, names, ports: rotated },
+      signal,
+    );
     const seen = {
       pd: members.map((member) => withProcessStatus(member, witnessOf)),
       leadership: trackLeadership(listed, members),
       ...compareClusterId(options.clusterId, listed),
-      stores: buildStores({ inventory, entries, names, ports: met, witnessOf }),
+      stores: buildStores({ inventory, entries, names, ports: storePorts, witnessOf }),
       regions,
       probe: probe.reading(),
       ...(clients && { clients: clients.reading() }),

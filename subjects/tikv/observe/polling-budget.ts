@@ -44,13 +44,13 @@ const countPerSampleRequests = (members: number): number => members + 2;
 const countPeriodicRequests = (members: number): number => members + 4;
 
 /**
- * Number of stores whose ports are checked in one sample. In a larger cluster, the stores are checked in rotation. That
- * does not delay detection much, because PD reports a dead store about as soon as the rotation would reach it.
+ * Number of stores whose ports are checked in one sample. In a larger cluster, the stores are checked in rotation. A
+ * store whose heartbeat is overdue is checked out of turn.
  */
 const STORES_PER_SAMPLE = 60;
 /**
- * In a cluster with more stores than this, each sample checks only half of `STORES_PER_SAMPLE`. That leaves time to
- * read the stores' metrics.
+ * In a cluster with more stores than this, each sample checks only a quarter of `STORES_PER_SAMPLE`. That leaves
+ * time to read the stores' metrics.
  */
 const MANY_STORES = 120;
 /** Number of stores checked per sample across all clusters that one Medic monitors. */
@@ -86,7 +86,7 @@ export function computePollingBudget(
   const samples = left <= 0 ? Number.POSITIVE_INFINITY : Math.ceil(countPeriodicRequests(members) / left);
   // Subtract half a sample so that a sample that arrives slightly early still refreshes the data.
   const everyMs = Math.min(MAX_INTERVAL_MS, (samples - 0.5) * sampleMs);
-  const storesPerSample = stores > MANY_STORES ? STORES_PER_SAMPLE / 2 : STORES_PER_SAMPLE;
+  const storesPerSample = stores > MANY_STORES ? STORES_PER_SAMPLE / 4 : STORES_PER_SAMPLE;
   const turns = Math.max(stores / storesPerSample, (clusters * stores) / TOTAL_STORES_PER_SAMPLE);
   return { everyMs, endpoints, portsMs: Math.floor(turns) * sampleMs };
 }

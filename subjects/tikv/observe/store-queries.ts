@@ -1,5 +1,5 @@
 import { connect } from 'node:net';
-import { instant } from '../../../src/domain/ids.js';
+import { type Instant, instant } from '../../../src/domain/ids.js';
 import { gap, known, mapReading, type Reading } from '../../../src/domain/monitor/reading.js';
 import { startTimeout } from '../../../src/host/responsive-clock.js';
 import { parseAddress, resolveReachableAddress } from '../../../src/subject/address.js';
@@ -54,6 +54,33 @@ export async function observeStorePorts(
   return new Map(await Promise.all(portQueries));
 }
 
+/** A heartbeat is overdue after this many heartbeat intervals. */
+const OVERDUE_INTERVALS = 1.1;
+
+/**
+ * Checks the ports of each store whose heartbeat to PD is overdue, unless they were checked in this sample. A large
+ * cluster's ports are checked in rotation, and a dead store must not wait for its turn. Heartbeats are compared with the
+ * newest one, so PD's clock does not have to agree with Medic's.
+ */
+export async function recheckOverdueStores(
+  options: StorePortOptions & { readonly heartbeatMs: number; readonly sampledAt: Instant },
+  { entries, names, ports }: Pick<StoreFacts, 'entries' | 'names' | 'ports'>,
+  signal?: AbortSignal,
+): Promise<ReadonlyMap<string, StorePorts>> {
+  if (!options.goodForMs || !entries.known) return ports;
+  const heartbeats = entries.value.map(({ store, status }) => ({
+    name: names.get(store.id),
+    atMs: Date.parse(status.last_heartbeat_ts ?? '') || 0,
+  }));
+  const dueMs = Math.max(...heartbeats.map(({ atMs }) => atMs)) - OVERDUE_INTERVALS * options.heartbeatMs;
+  const overdue = new Set(heartbeats.filter(({ atMs }) => atMs < dueMs).map(({ name }) => name));
+  const isCached = (name: string) => (ports.get(name)?.reach.observedAt ?? '') < options.sampledAt;
+  const stores = options.inventory.stores.filter(({ name }) => overdue.has(name) && isCached(name));
+  if (stores.length === 0) return ports;
+  const inventory = { ...options.inventory, stores };
+  return new Map([...ports, ...(await observeStorePorts({ ...options, inventory, goodForMs: 0 }, signal))]);
+}
+
 function queryStatusPort(
   { requestMs, clock, access, ports, goodForMs }: StorePortOptions,
   { name, statusAddress }: InventoryStore,
@@ -101,8 +128,7 @@ export interface StoreFacts {
 export function buildStores({ inventory, entries, names, ports, witnessOf }: StoreFacts): Store[] {
   const inventoryNames = inventory.stores.map(({ name }) => name);
   const listed = mapReading(entries, (list) => new Map(readStores(list, names).map((one) => [one.name, one.store])));
-  const unknownStores = [...names.values()].filter((name) => !inventoryNames.includes(name));
-  return [...inventoryNames, ...unknownStores].map((name) =>
+  return [...new Set([...inventoryNames, ...names.values()])].map((name) =>
     withProcessStatus(
       { name, pd: mapReading(listed, (list) => list.get(name) ?? null), ...getStorePorts(ports, name) },
       witnessOf,
@@ -111,12 +137,14 @@ export function buildStores({ inventory, entries, names, ports, witnessOf }: Sto
 }
 
 function getStorePorts(ports: ReadonlyMap<string, StorePorts>, name: string): StorePorts {
+  const found = ports.get(name);
+  if (found) return found;
   const [any] = ports.values();
   const notInInventory = gap(`${name} is not a known store in this cluster`, {
     at: any?.reach.observedAt ?? instant(0),
     source: 'inventory',
   });
-  return ports.get(name) ?? { reach: notInInventory, clientPort: notInInventory };
+  return { reach: notInInventory, clientPort: notInInventory };
 }
 
 /** Opens a TCP connection and closes it without sending anything. Never throws. */

@@ -79,9 +79,10 @@ function createScoreWatch(
     if (listed.length === 0) return gap('PD reports no slow scores', seen);
     const isFirstObservation = observationCount === 0 && !isOnDemand;
     observationCount += 1;
+    const memories = new Map(followed.map(({ name, memory }) => [getScoreKey(name), memory]));
     followed = listCurrentScores(listed, followed).map(({ name, score }) => ({
       name,
-      memory: trackScore(findScoreMemory(followed, name), { score, at, isFirstLook: isFirstObservation }),
+      memory: trackScore(memories.get(getScoreKey(name)) ?? null, { score, at, isFirstLook: isFirstObservation }),
     }));
     if (isFirstObservation) return gap('slow scores have been read only once, so there is no trend yet', seen);
     return known(
@@ -99,8 +100,9 @@ function listCurrentScores(listed: readonly ListedStore[], before: readonly Trac
   const reportedScores = listed.flatMap(([store, pd]) => (pd.slowScore === null ? [] : listStoreScores(store, pd)));
   const silent = new Set(listed.flatMap(([store, pd]) => (pd.slowScore === null ? [store] : [])));
   const reporters = new Set(listed.map(([store]) => store));
+  const reported = new Set(reportedScores.map(({ name }) => getScoreKey(name)));
   const unreportedScores = before.filter(
-    ({ name }) => reporters.has(name.reporter) && !reportedScores.some((score) => isSameScore(score.name, name)),
+    ({ name }) => reporters.has(name.reporter) && !reported.has(getScoreKey(name)),
   );
   return [
     ...reportedScores,
@@ -118,11 +120,7 @@ function getRecentRise({ name, memory: { floor, now, rise } }: TrackedScore, fro
   return [{ ...name, from: fellAt === null ? floor : rise.peak, to: now, since, fellAt }];
 }
 
-const findScoreMemory = (followed: readonly TrackedScore[], name: ScoreName): ScoreMemory | null =>
-  followed.find((one) => isSameScore(one.name, name))?.memory ?? null;
-
-const isSameScore = (a: ScoreName, b: ScoreName): boolean =>
-  a.kind === b.kind && a.reporter === b.reporter && a.about === b.about;
+const getScoreKey = ({ kind, reporter, about }: ScoreName): string => `${kind} ${reporter} ${about}`;
 
 type Counts = Readonly<Record<string, number>>;
 

@@ -135,15 +135,18 @@ async function openObserver(
         }).then((lookupStatus) => withMemberData(lookupStatus, members, { ...reached, signal })),
       probe: { reading: () => readClients()?.probe ?? { ...silent, observedAt: instant(now()) } },
       ...(clients && { clients: { reading: () => readClients()?.clients ?? silent } }),
-      inspectHosts: (services, signal) =>
-        observeHostStates({
-          ...reached,
-          ...listConnections(inventory, units),
-          services,
-          programs: PROGRAMS,
-          refused,
-          signal,
-        }),
+      // A large cluster has tens of thousands of connections, so they are listed only if there is a host to inspect.
+      inspectHosts: async (services, signal) =>
+        services.length === 0
+          ? {}
+          : observeHostStates({
+              ...reached,
+              ...listConnections(inventory, units),
+              services,
+              programs: PROGRAMS,
+              refused,
+              signal,
+            }),
       ...(sharesMachine && { isBeside: true }),
       isOnDemand,
       clock: now,

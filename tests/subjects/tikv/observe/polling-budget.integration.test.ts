@@ -102,7 +102,7 @@ describe('rate-limited polling of a production cluster', () => {
     const portsMs = (stores: number, clusters: number) =>
       computePollingBudget(PROFILES.real, { members: 3, stores, clusters, endpoints: [] }).portsMs / sampleMs;
     expect([portsMs(3, 1), portsMs(3, 200), portsMs(3, 500), portsMs(120, 1), portsMs(300, 1)]).toEqual([
-      0, 0, 2, 2, 10,
+      0, 0, 2, 2, 20,
     ]);
   });
 
