@@ -3,6 +3,7 @@ import type { KnownNames } from '../../src/config/check-names.js';
 import { ROLL_BACK } from '../../src/source/roll-back.js';
 import type { KnownType } from '../../src/subject/type.js';
 import { listKnownTypes, SUBJECT_TYPES } from '../../subjects/registry.js';
+import { POD_ACTIONS } from '../../subjects/shared/pods/names.js';
 import { agentsFolder } from './content.js';
 
 /**
@@ -28,7 +29,9 @@ async function readNames(): Promise<KnownNames> {
   return {
     subjects: listKnownTypes().map(({ name }) => name),
     types,
-    actions: [...new Set([...subjects.flatMap(({ actions }) => actions.map(({ name }) => name)), ROLL_BACK])],
+    actions: [
+      ...new Set([...subjects.flatMap(({ actions }) => actions.map(({ name }) => name)), ROLL_BACK, ...POD_ACTIONS]),
+    ],
     agents: await listAgentNames(agentsFolder()),
   };
 }

@@ -11,7 +11,7 @@ import { tryPlaybooksFirst } from '../../src/playbooks/try-first.js';
 import { openSource } from '../../src/source/open.js';
 import type { SourceSettings } from '../../src/subject/settings.js';
 import type { OpenSubject } from '../../src/subject/type.js';
-import { openTools } from '../../src/tools/open.js';
+import { getSubjectTools, openTools } from '../../src/tools/open.js';
 import { withTools } from '../../src/tools/with-tools.js';
 import type { Env } from '../../src/util/env.js';
 import { getSubjectType } from '../../subjects/registry.js';
@@ -90,9 +90,10 @@ async function openSubject(fleetSubject: FleetSubject, settings: WorkerSettings,
   const { stateDir, profile, subjects } = settings;
   const type = getSubjectType(fleetSubject.type);
   const memory = openJsonStore(stateDir, `subjects/${fleetSubject.name}.json`);
+  const podMemory = openJsonStore(stateDir, `subjects/${fleetSubject.name}.pods.json`);
   const hosts = openHosts(fleetSubject.hosts, deps.env);
   const watch = type.watch[profile];
-  const found = await type.open(fleetSubject, { ...deps, profile, memory, watched: subjects.length, hosts });
+  const found = await type.open(fleetSubject, { ...deps, profile, memory, podMemory, watched: subjects.length, hosts });
   const checked = await attachChecks(found, { type, subject: fleetSubject }, { ...deps, settings, watch });
   const open = await attachSource(checked, fleetSubject.source, { ...deps, stateDir, watch });
   const equipped = await attachPlaybooks(
@@ -102,7 +103,7 @@ async function openSubject(fleetSubject: FleetSubject, settings: WorkerSettings,
   );
   const compared = attachDrift(equipped, fleetSubject.snapshotInterval, { ...deps, stateDir, watch });
   return {
-    open: withTools(compared, openTools(fleetSubject.tools ?? {}, deps.env)),
+    open: withTools(compared, openTools(getSubjectTools(fleetSubject), deps.env)),
     watch,
     learning: { type: fleetSubject.type, folder: getPlaybookFolder(settings.home, fleetSubject.playbooks) },
   };

@@ -78,6 +78,8 @@ export interface OpenDeps {
   readonly env: Env;
   /** Storage that persists across restarts. */
   readonly memory: SubjectStateStore;
+  /** Storage for what Medic remembers about the subject's pods. If omitted, nothing outlasts the process. */
+  readonly podMemory?: SubjectStateStore;
   readonly warn: (why: string) => void;
   /** Returns the current time in epoch milliseconds. */
   readonly now: () => number;

@@ -1,10 +1,22 @@
 import type { ToolsConfig } from '../config/tools.js';
+import type { SubjectSettings } from '../subject/settings.js';
 import { createAlertmanager } from './alertmanager.js';
 import { createKubernetes } from './kubernetes.js';
 import { createLoki } from './loki.js';
 import { createMcpTool } from './mcp.js';
 import { createPrometheus } from './prometheus.js';
 import type { Tool } from './tool.js';
+
+/** Returns a subject's tools. The `kubernetes` tool of a subject that runs in pods uses the subject's own access. */
+export function getSubjectTools({
+  tools = {},
+  kubernetes,
+}: SubjectSettings & { readonly tools?: ToolsConfig }): ToolsConfig {
+  if (!kubernetes) return tools;
+  const { workloads, ...access } = kubernetes;
+  const hasOperator = workloads.some((workload) => workload.startsWith('tidbcluster/'));
+  return { ...tools, kubernetes: { ...access, operator: hasOperator ? ['tidbclusters'] : [] } };
+}
 
 /** Creates the tools that medic.yaml configures for a subject. No requests are sent yet. */
 export const openTools = (

@@ -1,4 +1,5 @@
 import type { SubjectType } from '../../src/subject/type.js';
+import { openSubject } from '../shared/open-subject.js';
 import { PROFILES } from './profiles.js';
 import type { RedisSettings } from './settings.js';
 import type { RedisState } from './state.js';
@@ -26,7 +27,7 @@ export const REDIS_TYPE: SubjectType<RedisSettings> = {
     read: async (request) => (await import('./info-source.js')).readInfo(request),
   },
   checkSupport: async () => (await import('./check-support.js')).REDIS_CHECK_SUPPORT,
-  open: async (settings, deps) => (await import('./open/service.js')).openRedis(settings, deps),
+  open: async (settings, deps) => openSubject(settings, deps, (await import('./open/service.js')).openRedis),
   rules: async (settings, memory) => (await import('./open/offline.js')).loadOfflineRules(settings, memory),
   openRecorded: async (state) => (await import('./open/recorded.js')).openRecorded(state as RedisState),
 };

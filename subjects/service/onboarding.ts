@@ -20,7 +20,7 @@ export const SERVICE_ONBOARDING: Onboarding<ServiceSettings> = {
   fromCommandLine: rejectDiscovery,
   draftConfig: rejectDiscovery,
   async probe(settings, { now }) {
-    const { state, seen } = await checkPorts(buildLayout(settings));
+    const { state, seen } = await checkNodes(settings);
     const origin = { at: instant(now()), source: 'TCP probe' };
     return state === 'ok' ? known(seen, origin) : gap(seen, origin);
   },
@@ -32,7 +32,7 @@ export const SERVICE_ONBOARDING: Onboarding<ServiceSettings> = {
       services: services.filter((service) => service.host === host.name).map(({ name }) => name),
     }));
   },
-  diagnose: async (settings) => [await checkPorts(buildLayout(settings))],
+  diagnose: async (settings) => [await checkNodes(settings)],
   async examineHosts(settings, hosts) {
     const { name, nodes } = buildLayout(settings);
     const findings = nodes.map((node) => {
@@ -52,6 +52,11 @@ function rejectDiscovery(): never {
     'Describe it in medic.yaml: see docs/services.md.',
   );
 }
+
+const checkNodes = async (settings: ServiceSettings): Promise<Finding> =>
+  settings.kubernetes
+    ? ok(`${settings.name} nodes`, `the pods of ${settings.kubernetes.workloads.join(', ')}`)
+    : checkPorts(buildLayout(settings));
 
 async function checkPorts({ name, nodes, minUp }: ServiceLayout): Promise<Finding> {
   const failures = await Promise.all(

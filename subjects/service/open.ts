@@ -2,31 +2,34 @@ import { NOT_AVAILABLE } from '../../src/domain/diagnosis/evidence.js';
 import type { Target } from '../../src/domain/ids.js';
 import { parseAddress } from '../../src/subject/address.js';
 import type { OpenDeps, OpenSubject, SubjectRules } from '../../src/subject/type.js';
+import type { PodDirectory } from '../shared/pods/observe/directory.js';
 import { SERVICE_API } from './command-classifiers.js';
 import { buildLayout } from './layout.js';
 import { createServiceObserver } from './observe/observer.js';
+import { observePods } from './observe/pod-observer.js';
 import type { ServiceSettings } from './settings.js';
 import type { ServiceLayout, ServiceState } from './state.js';
 import { createServiceSubject } from './subject.js';
 
 /** Opens a service for monitoring and repair. */
-export function openService(settings: ServiceSettings, deps: OpenDeps): OpenSubject<ServiceState> {
+export function openService(settings: ServiceSettings, deps: OpenDeps, pods?: PodDirectory): OpenSubject<ServiceState> {
   const layout = buildLayout(settings);
   const observer = createServiceObserver(layout, deps);
+  const observe = pods ? observePods(settings, pods, deps) : observer.observe;
   let latest: ServiceState | null = null;
   return {
     subject: createServiceSubject(layout, () => latest),
     observer: {
       ...observer,
       async observe(...args) {
-        latest = await observer.observe(...args);
+        latest = await observe(...args);
         return latest;
       },
     },
     hosts: deps.hosts,
     noHostReason: `${NOT_AVAILABLE}Medic has no access to ${deps.hosts.size === 0 ? 'the hosts' : 'this host'} of ${layout.name}`,
-    endpoints: () => listEndpoints(layout),
-    findNodeAt: (address) => findNodeByAddress(layout, address),
+    endpoints: () => listEndpoints(latest ?? layout),
+    findNodeAt: (address) => findNodeByAddress(latest ?? layout, address),
   };
 }
 

@@ -1,4 +1,5 @@
 import type { SubjectType } from '../../src/subject/type.js';
+import { openSubject } from '../shared/open-subject.js';
 import { PROFILES } from './profiles.js';
 import type { ServiceSettings } from './settings.js';
 import type { ServiceState } from './state.js';
@@ -16,7 +17,7 @@ export const SERVICE_TYPE: SubjectType<ServiceSettings> = {
   checkSupport: async (settings?: ServiceSettings) => ({
     roles: [...new Set(settings?.nodes?.map(({ role = 'node' }) => role) ?? ['node'])],
   }),
-  open: async (settings, deps) => (await import('./open.js')).openService(settings, deps),
+  open: async (settings, deps) => openSubject(settings, deps, (await import('./open.js')).openService),
   rules: async (settings) => (await import('./open.js')).loadOfflineRules(settings),
   openRecorded: async (state) => (await import('./open.js')).openRecorded(state as ServiceState),
 };

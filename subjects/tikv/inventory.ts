@@ -51,6 +51,10 @@ export function findStatusAddress({ pd, stores }: TikvInventory, node: Target): 
   return member ? new URL(member.clientUrl).host : stores.find(({ name }) => name === node)?.statusAddress;
 }
 
+/** Returns the `host:port` on which a store or a PD member serves its clients. */
+export const findServingAddress = (inventory: TikvInventory, node: Target): string | undefined =>
+  inventory.stores.find(({ name }) => name === node)?.address ?? findStatusAddress(inventory, node);
+
 /** Maps each `host:port` to the name of the API that it serves. */
 export const buildEndpointMap = ({ pd, stores }: TikvInventory): Record<string, string> =>
   Object.fromEntries([

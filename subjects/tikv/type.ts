@@ -1,4 +1,5 @@
 import type { SubjectType } from '../../src/subject/type.js';
+import { openSubject } from '../shared/open-subject.js';
 import { PROFILES } from './profiles.js';
 import type { TikvSettings } from './settings.js';
 import type { TikvState } from './state.js';
@@ -22,7 +23,7 @@ export const TIKV_TYPE: SubjectType<TikvSettings> = {
   onboarding: async () => (await import('./onboarding.js')).TIKV_ONBOARDING,
   describe: async () => (await import('./lab.js')).TIKV,
   checkSupport: async (settings?: TikvSettings) => (await import('./check-support.js')).getCheckSupport(settings),
-  open: async (settings, deps) => (await import('./open/cluster.js')).openCluster(settings, deps),
+  open: async (settings, deps) => openSubject(settings, deps, (await import('./open/cluster.js')).openCluster),
   rules: async (settings, memory) => (await import('./open/offline.js')).loadOfflineRules(settings, memory),
   openRecorded: async (state) => (await import('./open/recorded.js')).openRecorded(state as TikvState),
 };

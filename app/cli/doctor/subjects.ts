@@ -41,17 +41,30 @@ const credentialsFinding = (subject: FleetSubject): Promise<Finding> =>
     return 'certificates and tokens are readable';
   });
 
+async function podFindings({ name, autonomy, kubernetes }: FleetSubject): Promise<readonly Finding[]> {
+  if (!kubernetes) return [];
+  const { examineKubernetes } = await import('../../../subjects/shared/pods/doctor.js');
+  return examineKubernetes({ name, autonomy, kubernetes }, process.env);
+}
+
 async function checkSubject(subject: FleetSubject, configFile: string | null): Promise<readonly Finding[]> {
   const { env } = process;
   const onboarding = await getSubjectType(subject.type).onboarding?.();
   const hosts = onboarding?.listHosts?.(subject) ?? subject.hosts;
-  const [service, ofHosts, ofNodes = []] = await Promise.all([
+  const [service, ofPods, ofHosts, ofNodes = []] = await Promise.all([
     onboarding?.diagnose(subject, getConnectionDeps()) ?? [],
+    podFindings(subject),
     hostFindings({ name: subject.name, hosts }, { path: env.PATH || '/usr/bin:/bin', env }),
     onboarding?.examineHosts?.(subject, openHosts(hosts, env)),
   ]);
   // If the service cannot be read, the findings above already say so. Trying to read it again would only wait for the
   // same timeouts.
   const isReadable = !onboarding || service.some(({ state }) => state === 'ok');
-  return [...service, ...(isReadable ? [await coverageFinding(subject, configFile)] : []), ...ofHosts, ...ofNodes];
+  return [
+    ...service,
+    ...ofPods,
+    ...(isReadable ? [await coverageFinding(subject, configFile)] : []),
+    ...ofHosts,
+    ...ofNodes,
+  ];
 }

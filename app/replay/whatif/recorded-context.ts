@@ -5,6 +5,8 @@ import { type WithDiffApi, withDiffApi } from '../../../src/drift/diff-api.js';
 import type { Reasoner } from '../../../src/reasoner/reasoner.js';
 import type { WithDeploymentState } from '../../../src/source/deployed.js';
 import { withSource } from '../../../src/source/subject.js';
+import type { WithPods } from '../../../subjects/shared/pods/state.js';
+import { withPods } from '../../../subjects/shared/pods/subject.js';
 import type { TicketTimes } from '../../../workflows/contract.js';
 import { type WithRecordedPlaybooks, withBuiltInPlaybooks } from '../../config/playbooks.js';
 import { loadRecordedType } from '../recorded-type.js';
@@ -23,11 +25,12 @@ export async function openRecordedContext({
   times,
   service,
 }: RecordedContextOptions): Promise<SubjectContext> {
-  const seen: WithDeploymentState & WithRecordedPlaybooks & WithDiffApi = JSON.parse(picture);
+  const seen: WithDeploymentState & WithRecordedPlaybooks & WithDiffApi & Partial<WithPods> = JSON.parse(picture);
   const type = await loadRecordedType(service);
   const open = await type.openRecorded(seen);
   const checks = getChecksState(seen);
-  const checked = checks ? withChecks(open.subject, checks) : open.subject;
+  const own = seen.kubernetes ? withPods(open.subject, () => seen as WithPods) : open.subject;
+  const checked = checks ? withChecks(own, checks) : own;
   const subject = seen.deployed ? withSource(checked, seen.deployed.source.deploy) : checked;
   const equipped = await withBuiltInPlaybooks(subject, type.name, seen);
   return {

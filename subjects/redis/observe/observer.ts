@@ -22,6 +22,8 @@ export interface RedisObserverOptions {
   readonly getCredentials?: () => readonly RedisAccess[];
   /** Returns the name of the node at an address. If omitted, each node is named after its address. */
   readonly getNodeName?: (address: string) => Target;
+  /** Returns the current address of the node that had an address. If omitted, nodes never move. */
+  readonly relocate?: (address: string) => string;
   readonly profile: ProfileName;
   /** Queries the hosts for the status of the nodes' processes. */
   readonly queryHosts: (
@@ -56,6 +58,7 @@ export function createRedisObserver(options: RedisObserverOptions): SubjectObser
   const roster = createRoster({
     given,
     kept,
+    relocate: options.relocate,
     clock,
     createPoller: (one) =>
       createNodePoller({

@@ -7,6 +7,8 @@ export interface RosterOptions {
   /** Addresses from medic.yaml, which are never removed from the list of known nodes. */
   readonly given: readonly string[];
   readonly kept: readonly StoredNode[];
+  /** Returns the current address of the node that had an address, such as that of a pod with a new IP address. */
+  readonly relocate?: (address: string) => string;
   readonly createPoller: (kept: StoredNode) => NodePoller;
   /** Returns milliseconds since the epoch. */
   readonly clock: () => number;
@@ -25,19 +27,36 @@ const MAX_DISCOVERY_ROUNDS = 6;
 /** Maximum number of nodes. A larger deployment cannot be polled every few seconds. */
 const MAX_NODES = 1_000;
 
-export function createRoster({ given, kept, createPoller, clock }: RosterOptions): Roster {
+export function createRoster(options: RosterOptions): Roster {
+  const { given, kept, createPoller, clock, relocate = (address) => address } = options;
   const nodes = new Map<string, NodePoller>();
-  const meet = (address: string) => {
+  let previous: readonly NodeObservation[] = [];
+  const meet = (reported: string, stored = kept.find((one) => one.address === reported)) => {
+    const address = relocate(reported);
     if (nodes.has(address) || nodes.size >= MAX_NODES || !/^\S+:[1-9]\d*$/.test(address)) return;
-    nodes.set(address, createPoller(kept.find((one) => one.address === address) ?? buildUnknownNode(address)));
+    nodes.set(address, createPoller({ ...(stored ?? buildUnknownNode(address)), address }));
   };
   for (const address of [...given, ...kept.map((one) => one.address)]) meet(address);
 
   const findRemoved = createRemovalTracker({ given, clock });
 
+  /** Stops polling the addresses that nodes have left, because another program may get them. */
+  function followMovedNodes(): void {
+    const moved = [...nodes].filter(([address]) => relocate(address) !== address);
+    for (const [address, { connection }] of moved) {
+      connection.close();
+      nodes.delete(address);
+    }
+    for (const [address] of moved) {
+      const last = previous.find((one) => one.address === address);
+      meet(address, last && { ...buildUnknownNode(address), kind: last.kind, before: last.before });
+    }
+  }
+
   return {
     node: (address) => nodes.get(address),
     async poll(tier, signal) {
+      followMovedNodes();
       const observations = new Map<string, NodeObservation>();
       for (let round = 0; round < MAX_DISCOVERY_ROUNDS; round += 1) {
         const due = [...nodes].filter(([address]) => !observations.has(address));
@@ -51,7 +70,8 @@ export function createRoster({ given, kept, createPoller, clock }: RosterOptions
         nodes.delete(address);
         observations.delete(address);
       }
-      return [...observations.values()];
+      previous = [...observations.values()];
+      return previous;
     },
     close() {
       for (const { connection } of nodes.values()) connection.close();

@@ -1,16 +1,17 @@
 import type { Target } from '../../../src/domain/ids.js';
 import { formatAddress, parseAddress } from '../../../src/subject/address.js';
 import type { HostSettings } from '../../../src/subject/settings.js';
+import type { PodDirectory } from '../../shared/pods/observe/directory.js';
 import type { StoredNode } from '../observe/node.js';
 import type { RedisState } from '../state.js';
 
-/** Names a node after its host in medic.yaml, such as `cache-1:6379`, or otherwise by its address. */
+/** Names a node after its pod or its host in medic.yaml, such as `cache-1:6379`, or otherwise by its address. */
 export const createNodeNamer =
-  (hosts: readonly HostSettings[]) =>
+  (hosts: readonly HostSettings[], pods?: PodDirectory) =>
   (address: string): Target => {
     const { host, port } = parseAddress(address);
     const found = hosts.find((one) => one.address.toLowerCase() === host);
-    return formatAddress({ host: found?.name ?? host, port });
+    return formatAddress({ host: pods?.findPodName(host) ?? found?.name ?? host, port });
   };
 
 /** Returns the node data that an earlier run of Medic saved, or an empty list if there is none. */

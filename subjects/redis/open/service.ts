@@ -1,6 +1,7 @@
 import { createRefreshable } from '../../../src/config/refreshable.js';
 import { NOT_AVAILABLE } from '../../../src/domain/diagnosis/evidence.js';
 import type { OpenDeps, OpenSubject } from '../../../src/subject/type.js';
+import type { PodDirectory } from '../../shared/pods/observe/directory.js';
 import { observeProcesses } from '../../shared/processes/observe.js';
 import { createRedisObserver } from '../observe/observer.js';
 import { createServicesManager } from '../processes.js';
@@ -18,7 +19,11 @@ const HOST_QUERY_TIMEOUT_MS = 8_000;
  * Opens a Redis that Medic did not create. It is observed through Redis commands, and on any hosts to which medic.yaml
  * gives access.
  */
-export async function openRedis(settings: RedisSettings, deps: OpenDeps): Promise<OpenSubject<RedisState>> {
+export async function openRedis(
+  settings: RedisSettings,
+  deps: OpenDeps,
+  pods?: PodDirectory,
+): Promise<OpenSubject<RedisState>> {
   const { name, redis, hosts: known } = settings;
   const { hosts, now, memory, profile, warn, env } = deps;
   const access = createRefreshable({ first: [{}], read: () => readAccess(redis, env), warn, clock: now });
@@ -28,22 +33,25 @@ export async function openRedis(settings: RedisSettings, deps: OpenDeps): Promis
   const observer = createRedisObserver({
     addresses: redis.endpoints,
     getCredentials: access.current,
-    getNodeName: createNodeNamer(known),
+    getNodeName: createNodeNamer(known, pods),
+    relocate: pods?.relocate,
     profile,
     clock: now,
     isOnDemand: deps.isOnDemand,
     kept: getStoredNodes(await memory.read()),
     saveNodes: memory.write,
     listUnits: (nodes) => mapNodesToUnits(nodes, known),
-    queryHosts: (nodes, tier, signal) =>
-      observeProcesses({
-        manager: createServicesManager(() => (tier === 'placement' ? mapNodesToUnits(nodes, known) : [])),
-        hosts,
-        clock: now,
-        timeoutMs: HOST_QUERY_TIMEOUT_MS,
-        signal,
-        otherwise: tier === 'placement' || hosts.size === 0 ? noHostReason : HOSTS_NOT_SAMPLED_REASON,
-      }),
+    queryHosts: async (nodes, tier, signal) =>
+      pods
+        ? (node) => pods.getProcessStatus(node)
+        : observeProcesses({
+            manager: createServicesManager(() => (tier === 'placement' ? mapNodesToUnits(nodes, known) : [])),
+            hosts,
+            clock: now,
+            timeoutMs: HOST_QUERY_TIMEOUT_MS,
+            signal,
+            otherwise: tier === 'placement' || hosts.size === 0 ? noHostReason : HOSTS_NOT_SAMPLED_REASON,
+          }),
   });
   return {
     subject: createFleetRedis({ name, units: () => last?.units ?? [] }),

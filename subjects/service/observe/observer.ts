@@ -92,7 +92,7 @@ export function createServiceObserver(layout: ServiceLayout, deps: ServiceObserv
   };
 }
 
-async function probeNode(
+export async function probeNode(
   { hostname, port }: NodeLayout,
   { now, profile }: ServiceObserverDeps,
 ): Promise<Reading<Connection>> {

@@ -4,6 +4,7 @@ import type { Assessment, Facts } from '../../../src/subject/diagnosis-rule.js';
 import { parseVolumes } from '../../shared/host-diagnostics/volume.js';
 import type { NodeFacts } from '../../shared/processes/assess.js';
 import { describeCrashLoop, withDownSince } from '../../shared/processes/crash-loop.js';
+import { findErrorLine, findLastLine } from '../../shared/processes/log-errors.js';
 import { splitNonEmptyLines } from '../../shared/processes/manager.js';
 import { describeProcessStatus, type ProcessStatus } from '../../shared/processes/status.js';
 import { open, refuted, supported } from '../../shared/verdicts/assessment.js';
@@ -11,7 +12,6 @@ import { listDiskQueries, listLogQueries } from '../commands.js';
 import { getProcessCommands } from '../processes.js';
 import { describeRestarts, isRestarting } from '../state/nodes.js';
 import type { ServiceNode, ServiceState } from '../state.js';
-import { findErrorLine, findLastLine } from './log-errors.js';
 
 /**
  * Describes why starting a node again would not help, or returns `null` if there is no sign that its starts are

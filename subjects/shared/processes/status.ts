@@ -6,6 +6,8 @@ import type { Reading } from '../../../src/domain/monitor/reading.js';
  */
 export interface ProcessStatus {
   readonly state: 'running' | 'paused' | 'exited';
+  /** The manager's own words for the state, such as `is starting (ContainerCreating)`. */
+  readonly description?: string;
   /** True if the process exited on request rather than dying. */
   readonly stoppedByRequest: boolean;
   readonly pid: number | null;
@@ -29,6 +31,7 @@ export interface ProcessStatus {
 /** Describes a status, for example `running (pid 4711)`, `exited with code 137, not on request` or `exited with code 0, stopped by request`. */
 export function describeProcessStatus(status: ProcessStatus): string {
   const { state, pid, exitCode, stoppedByRequest, failedToStart } = status;
+  if (status.description) return status.description;
   if (failedToStart) return 'failed to start';
   if (state !== 'exited') return `${state} (pid ${pid ?? '-'})`;
   return `exited with code ${exitCode ?? '-'}, ${stoppedByRequest ? 'stopped by request' : 'not on request'}`;

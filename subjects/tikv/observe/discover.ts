@@ -15,7 +15,7 @@ export interface DiscoverOptions {
   readonly requestMs: number;
   readonly clock: () => number;
   /** Host names by address, used to name stores. */
-  readonly hostNames: ReadonlyMap<string, string>;
+  readonly hostNames: Pick<ReadonlyMap<string, string>, 'get'>;
   /** The previous inventory. Its PD members are queried if no endpoint responds, and its stores keep their names. */
   readonly before?: TikvInventory;
 }

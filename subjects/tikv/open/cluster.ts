@@ -8,10 +8,17 @@ import type { HttpResult, SubjectObserver } from '../../../src/subject/observer.
 import type { OpenDeps, OpenSubject } from '../../../src/subject/type.js';
 import { observeHostStates } from '../../shared/host-diagnostics/observe.js';
 import type { Connection, Member } from '../../shared/host-diagnostics/traffic.js';
+import type { PodDirectory } from '../../shared/pods/observe/directory.js';
 import type { Service } from '../../shared/processes/manager.js';
 import { observeProcesses } from '../../shared/processes/observe.js';
 import { resolveAlertTarget } from '../checks/alerts.js';
-import { buildEndpointMap, findNodeByAddress, findStatusAddress, type TikvInventory } from '../inventory.js';
+import {
+  buildEndpointMap,
+  findNodeByAddress,
+  findServingAddress,
+  findStatusAddress,
+  type TikvInventory,
+} from '../inventory.js';
 import { type ClientsWatch, watchClients } from '../observe/clients.js';
 import { buildInitialInventory, discover } from '../observe/discover.js';
 import {
@@ -44,7 +51,11 @@ const DISCOVERY_INTERVAL_MS = 60_000;
  * client, and uses only the hosts that medic.yaml gives access to. The inventory is stored, so the members are known
  * even if PD is down at startup.
  */
-export async function openCluster(settings: TikvSettings, deps: OpenDeps): Promise<OpenSubject<TikvState>> {
+export async function openCluster(
+  settings: TikvSettings,
+  deps: OpenDeps,
+  pods?: PodDirectory,
+): Promise<OpenSubject<TikvState>> {
   const { hosts } = deps;
   const access = createRefreshable<HttpAccess>({
     first: {},
@@ -56,7 +67,7 @@ export async function openCluster(settings: TikvSettings, deps: OpenDeps): Promi
   const noHostReason = `${NOT_AVAILABLE}Medic has no access to ${hosts.size === 0 ? 'the hosts' : 'this host'} of ${settings.name}`;
   const { requestMs, sampleMs: everyMs } = PROFILES[deps.profile].watch;
   const clients = settings.clients && watchClients({ url: settings.clients, everyMs, requestMs, clock: deps.now });
-  const observer = await openObserver(settings, { ...deps, access, noHostReason, clients: clients || null });
+  const observer = await openObserver(settings, { ...deps, access, noHostReason, pods, clients: clients || null });
   const guarded = withSafeguards(observer, access);
   const listTidbServers = createTidbServers({
     configured: settings.tidb,
@@ -102,10 +113,12 @@ async function openObserver(
     noHostReason,
     clients,
     isOnDemand,
+    pods,
   }: OpenDeps & ObserverDeps,
 ): Promise<FleetObserver> {
   const profile = PROFILES[profileName];
-  const hostNames = new Map(known.map((host) => [host.address, host.name]));
+  const namesByAddress = new Map(known.map((host) => [host.address, host.name]));
+  const hostNames = { get: (host: string) => pods?.findPodName(host) ?? namesByAddress.get(host) };
   const silent = gap(`${NOT_AVAILABLE}Medic does not write test keys to ${name}`, {
     at: instant(now()),
     source: 'probe',
@@ -123,16 +136,18 @@ async function openObserver(
       ...(clusterId !== null && { clusterId }),
       profile,
       units,
-      fetchProcessStatus: (tier, signal, services = []) =>
-        observeProcesses({
-          manager: createServicesManager(() => (tier === 'placement' ? services : [])),
-          ...reached,
-          otherwise:
-            (tier === 'placement' && services.length === units.length) || hosts.size === 0
-              ? noHostReason
-              : HOSTS_NOT_SAMPLED_REASON,
-          signal,
-        }).then((lookupStatus) => withMemberData(lookupStatus, members, { ...reached, signal })),
+      fetchProcessStatus: async (tier, signal, services = []) =>
+        pods
+          ? (node) => pods.getProcessStatus(findServingAddress(inventory, node) ?? node)
+          : observeProcesses({
+              manager: createServicesManager(() => (tier === 'placement' ? services : [])),
+              ...reached,
+              otherwise:
+                (tier === 'placement' && services.length === units.length) || hosts.size === 0
+                  ? noHostReason
+                  : HOSTS_NOT_SAMPLED_REASON,
+              signal,
+            }).then((lookupStatus) => withMemberData(lookupStatus, members, { ...reached, signal })),
       probe: { reading: () => readClients()?.probe ?? { ...silent, observedAt: instant(now()) } },
       ...(clients && { clients: { reading: () => readClients()?.clients ?? silent } }),
       // A large cluster has tens of thousands of connections, so they are listed only if there is a host to inspect.
@@ -177,6 +192,7 @@ async function openObserver(
 interface ObserverDeps {
   readonly access: Refreshable<HttpAccess>;
   readonly noHostReason: string;
+  readonly pods: PodDirectory | undefined;
   readonly clients: ClientsWatch | null;
 }
 

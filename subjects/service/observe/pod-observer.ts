@@ -1,0 +1,42 @@
+import { instant } from '../../../src/domain/ids.js';
+import { formatAddress } from '../../../src/subject/address.js';
+import type { SubjectObserver } from '../../../src/subject/observer.js';
+import type { PodDirectory } from '../../shared/pods/observe/directory.js';
+import type { Pod } from '../../shared/pods/state.js';
+import type { ServiceSettings } from '../settings.js';
+import type { NodeLayout, ServiceState } from '../state.js';
+import { probeNode, type ServiceObserverDeps } from './observer.js';
+
+/** Observes a service whose nodes are the pods of its workloads. The role of a node is `node`. */
+export const observePods =
+  (
+    settings: ServiceSettings,
+    pods: PodDirectory,
+    deps: ServiceObserverDeps,
+  ): SubjectObserver<ServiceState>['observe'] =>
+  async () => {
+    const at = instant(deps.now());
+    const workloads = pods.listWorkloads();
+    const replicas = workloads.reduce((sum, workload) => sum + workload.replicas, 0);
+    const nodes = workloads
+      .flatMap((workload) => workload.pods)
+      .map(async (pod) => {
+        const node = toNodeLayout(pod, settings.port);
+        const process = pods.getProcessStatus(`${pod.name}:${settings.port ?? ''}`);
+        return { ...node, process, connection: await probeNode(node, deps), recentRestarts: 0 };
+      });
+    const minUp = settings.minUp ?? Math.max(0, replicas - 1);
+    return { name: settings.name, minUp, at, nodes: await Promise.all(nodes) };
+  };
+
+const toNodeLayout = ({ name, ip }: Pod, port: number | undefined): NodeLayout => ({
+  name,
+  role: 'node',
+  host: name,
+  hostname: ip ?? name,
+  hasHostAccess: false,
+  ...(ip && port !== undefined && { port, address: formatAddress({ host: ip, port: String(port) }) }),
+  logFiles: [],
+  configFiles: [],
+  dataDirs: [],
+});

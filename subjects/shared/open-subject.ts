@@ -1,0 +1,14 @@
+import type { SubjectSettings } from '../../src/subject/settings.js';
+import type { OpenDeps, OpenSubject } from '../../src/subject/type.js';
+import type { PodDirectory } from './pods/observe/directory.js';
+
+/** Opens a subject on hosts or in pods. The code for pods is loaded only if medic.yaml has `kubernetes`. */
+export async function openSubject<Settings extends SubjectSettings, P>(
+  settings: Settings,
+  deps: OpenDeps,
+  open: (settings: Settings, deps: OpenDeps, pods?: PodDirectory) => OpenSubject<P> | Promise<OpenSubject<P>>,
+): Promise<OpenSubject> {
+  if (!settings.kubernetes) return (await open(settings, deps)) as OpenSubject;
+  const { openInPods } = await import('./pods/open.js');
+  return openInPods(settings.kubernetes, deps, (pods) => open(settings, deps, pods));
+}

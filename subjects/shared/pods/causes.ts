@@ -1,0 +1,43 @@
+import type { Target } from '../../../src/domain/ids.js';
+import type { CauseClass, CheckVerdict } from '../../../src/subject/health-check.js';
+import { no, unknown, yes } from '../verdicts/verdict.js';
+import { describePod, findPod, findWorkload } from './lookup.js';
+import type { WithPods } from './state.js';
+
+const TITLES = {
+  'crash-loop-backoff': 'a container keeps exiting (CrashLoopBackOff)',
+  'oom-killed': 'a container keeps running out of memory (OOMKilled)',
+  unschedulable: 'no Kubernetes node can run the pod',
+  'failing-probe': "a container's readiness, liveness or startup probe fails",
+  'missing-image': "a container's image cannot be pulled",
+  'unbound-volume': 'a volume claim is not bound to a volume',
+  'full-volume': 'a volume is full',
+  'bad-rollout': 'the latest revision of the pod template does not work',
+  'stuck-rollout': 'the workload was rolled back, but the pod is still on the bad revision',
+  'bad-configmap': 'a change to a ConfigMap broke the pod',
+  'pod-stuck': 'Kubernetes cannot create, start or remove the pod',
+  'pod-starting': 'Kubernetes is replacing or restarting the pod',
+  'pod-unresponsive': 'Kubernetes reports the pod as ready, but its node is not responding',
+} as const;
+
+export type PodCause = keyof typeof TITLES;
+
+/** Checks that the target's pod is ready. A Deployment replaces a pod under another name, so all of its pods must be. */
+function checkReady(state: WithPods, target: Target): CheckVerdict {
+  const { workloads } = state.kubernetes;
+  if (!workloads.known) return unknown(`Kubernetes cannot be read: ${workloads.reason}`);
+  const own = findPod(state, target)?.pod;
+  const pods = own ? [own] : (findWorkload(state, target)?.pods ?? []);
+  if (pods.length === 0) return unknown(`${target} has no pod`);
+  for (const pod of pods) {
+    if (pod.health.kind !== 'ready') return no(describePod(pod));
+    if (pod.health.hasJustRestarted) return no(`a container of pod ${pod.name} has just restarted`);
+  }
+  return yes(own ? describePod(own) : `${target} was replaced, and all ${pods.length} pods are ready`);
+}
+
+export const POD_CAUSES: readonly CauseClass<WithPods>[] = Object.entries(TITLES).map(([name, title]) => ({
+  class: name,
+  title,
+  isGone: checkReady,
+}));

@@ -1,0 +1,50 @@
+import type { CheckFailure } from '../../../src/domain/monitor/violation.js';
+import type { HealthCheck } from '../../../src/subject/health-check.js';
+import { describePod, isProblem, listPods, listTargets, listWorkloads } from './lookup.js';
+import { POD_CHECK } from './names.js';
+import type { WithPods, Workload } from './state.js';
+
+export const POD_READY: HealthCheck<WithPods> = {
+  name: POD_CHECK,
+  title: 'every pod is ready, or is starting without help',
+  use: 'files',
+  explainsUnknown: true,
+  check: (state) => ({
+    invariant: POD_CHECK,
+    known: state.kubernetes.workloads.known,
+    broken: listWorkloads(state).flatMap(listFailures),
+  }),
+};
+
+/** Lists a workload's broken pods. Those with the same problem share the ticket of the first one. */
+function listFailures({ pods }: Workload): readonly CheckFailure[] {
+  const broken = pods.filter(({ health }) => isProblem(health));
+  return broken.map((pod) => {
+    const alike = broken.filter(({ health }) => health.kind === pod.health.kind);
+    const involves = alike[0] === pod ? alike.flatMap(listTargets).slice(1) : [];
+    const failure = { target: listTargets(pod)[0], severity: 'high', message: describePod(pod) } as const;
+    return involves.length > 0 ? { ...failure, involves } : failure;
+  });
+}
+
+/**
+ * Holds back a check's failures on nodes whose pods Kubernetes is replacing or restarting, so that a rollout opens no
+ * ticket. Critical failures are never held back.
+ */
+export const waitForStartingPods = (healthCheck: HealthCheck<WithPods>): HealthCheck<WithPods> => ({
+  ...healthCheck,
+  check(state) {
+    const result = healthCheck.check(state);
+    if (result.broken.length === 0) return result;
+    const starting = listPods(state).flatMap(({ pod }) => (pod.health.kind === 'starting' ? pod.nodes : []));
+    const held = result.broken.filter(
+      ({ target, severity }) => severity !== 'critical' && starting.includes(target ?? ''),
+    );
+    if (held.length === 0) return result;
+    return {
+      ...result,
+      broken: result.broken.filter((failure) => !held.includes(failure)),
+      pending: [...(result.pending ?? []), ...held.flatMap(({ target }) => target ?? [])],
+    };
+  },
+});

@@ -1,0 +1,61 @@
+import type { SubjectKubernetesConfig } from '../../../src/config/kubernetes.js';
+import { type Finding, fix, ok, unreachable } from '../../../src/domain/finding.js';
+import { createKubernetesClient } from '../../../src/kubernetes/client.js';
+import { KubernetesError } from '../../../src/kubernetes/objects.js';
+import {
+  listMissingPermissions,
+  OBSERVE_PERMISSIONS,
+  type Permission,
+  REPAIR_PERMISSIONS,
+} from '../../../src/kubernetes/permissions.js';
+import type { Env } from '../../../src/util/env.js';
+import { formatWorkload } from './lookup.js';
+import { createPodWatcher } from './observe/directory.js';
+import { openPodMemory } from './observe/memory.js';
+import { listWorkloadRefs } from './observe/objects.js';
+import { POD_TIMINGS } from './observe/pod-health.js';
+
+interface SubjectInPods {
+  readonly name: string;
+  readonly autonomy: string;
+  readonly kubernetes: SubjectKubernetesConfig;
+}
+
+/** Checks that the workloads can be read, and lists the permissions that Medic lacks for observing and for repairing. */
+export async function examineKubernetes({ name, autonomy, kubernetes }: SubjectInPods, env: Env): Promise<Finding[]> {
+  const { namespace } = kubernetes;
+  const client = createKubernetesClient(kubernetes, env);
+  const deps = { client, namespace, memory: openPodMemory(undefined), timings: POD_TIMINGS.real, now: Date.now };
+  const workloads = await createPodWatcher(listWorkloadRefs(kubernetes), deps).read(false);
+  const hasOperator =
+    kubernetes.workloads.some((one) => one.startsWith('tidbcluster/')) ||
+    (workloads.known && workloads.value.some(({ owner }) => owner?.component));
+
+  async function checkRole(role: string, permissions: readonly Permission[]): Promise<Finding> {
+    const check = `${name} permissions to ${role}`;
+    const needed = permissions.filter(({ operatorOnly }) => hasOperator || !operatorOnly);
+    const missing = await listMissingPermissions(client, namespace, needed);
+    if (missing.length === 0) return ok(check, `all ${needed.length} granted in ${namespace}`);
+    const list = missing.map(({ verb, resource, group }) => `${verb} ${resource}${group && `.${group}`}`).join(', ');
+    const seen = `missing in ${namespace}: ${list}`;
+    return role === 'repair' && autonomy === 'observe'
+      ? { check, state: 'absent', seen: `${seen} (not needed while autonomy is observe)` }
+      : fix(check, `${seen}. Bind the ${role} role: see docs/kubernetes.md`);
+  }
+
+  try {
+    const roles = await Promise.all([
+      checkRole('observe', OBSERVE_PERMISSIONS),
+      checkRole('repair', REPAIR_PERMISSIONS),
+    ]);
+    if (!workloads.known) return [fix(`${name} workloads`, workloads.reason), ...roles];
+    const counts = workloads.value.map((workload) => {
+      const ready = workload.pods.filter(({ health }) => health.kind === 'ready').length;
+      return `${formatWorkload(workload)} ${ready} of ${workload.replicas} ready`;
+    });
+    return [ok(`${name} workloads`, counts.join(', ')), ...roles];
+  } catch (error) {
+    if (!(error instanceof KubernetesError)) throw error;
+    return [unreachable(`${name} workloads`, `${client.location}: ${error.message}`)];
+  }
+}

@@ -1,0 +1,45 @@
+import type { Target } from '../../../src/domain/ids.js';
+import type { Pod, PodHealth, PodProblem, WithPods, Workload } from './state.js';
+
+export interface PodInWorkload {
+  readonly pod: Pod;
+  readonly workload: Workload;
+}
+
+export const listWorkloads = ({ kubernetes: { workloads } }: WithPods): readonly Workload[] =>
+  workloads.known ? workloads.value : [];
+
+export const listPods = (state: WithPods): readonly PodInWorkload[] =>
+  listWorkloads(state).flatMap((workload) => workload.pods.map((pod) => ({ pod, workload })));
+
+/** Finds a pod by its own name or by that of a node in it. */
+export const findPod = (state: WithPods, target: Target): PodInWorkload | undefined =>
+  listPods(state).find(({ pod }) => pod.name === target || pod.nodes.includes(target));
+
+/** Finds the workload of a target. A Deployment's pod that has been replaced is recognised by the start of its name. */
+export const findWorkload = (state: WithPods, target: Target): Workload | undefined =>
+  findPod(state, target)?.workload ??
+  listWorkloads(state)
+    .filter(({ kind, name }) => kind === 'deployment' && target.startsWith(`${name}-`))
+    .sort((a, b) => b.name.length - a.name.length)[0];
+
+/** Returns the names under which a pod appears in violations and in the quorum check. */
+export const listTargets = ({ name, nodes }: Pod): readonly [Target, ...Target[]] => [
+  nodes[0] ?? name,
+  ...nodes.slice(1),
+];
+
+export const formatWorkload = ({ kind, name }: Pick<Workload, 'kind' | 'name'>): string => `${kind}/${name}`;
+
+export const isProblem = (health: PodHealth): health is PodProblem =>
+  health.kind !== 'ready' && health.kind !== 'starting';
+
+export const describePod = ({ name, health }: Pick<Pod, 'name' | 'health'>): string =>
+  `pod ${name} ${health.kind === 'ready' ? 'is ready' : health.message}`;
+
+/** Returns the number at the end of the name of a StatefulSet's pod. */
+export const getOrdinal = ({ name }: Pick<Pod, 'name'>): number => Number(name.slice(name.lastIndexOf('-') + 1));
+
+/** Warns that a tool may revert a change to an object. Returns an empty list if no tool manages the object. */
+export const listRevertWarning = (object: string, managedBy: string | undefined): readonly string[] =>
+  managedBy ? [`${managedBy} manages ${object}, so this change may be reverted unless you also make it there`] : [];

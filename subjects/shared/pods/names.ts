@@ -1,0 +1,8 @@
+/** The API through which Medic describes and repairs a subject's pods. */
+export const WORKLOADS_API = 'workloads';
+
+export const POD_CHECK = 'pod-ready';
+
+export const POD_ACTIONS = ['restart-pod', 'roll-back-revision', 'restore-configmap', 'raise-memory-limit'] as const;
+
+export type PodActionName = (typeof POD_ACTIONS)[number];

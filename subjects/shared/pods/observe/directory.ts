@@ -1,0 +1,110 @@
+import { isIP } from 'node:net';
+import { NOT_AVAILABLE } from '../../../../src/domain/diagnosis/evidence.js';
+import { instant } from '../../../../src/domain/ids.js';
+import { gap, known, type Reading } from '../../../../src/domain/monitor/reading.js';
+import { KubernetesError } from '../../../../src/kubernetes/objects.js';
+import { formatAddress, parseAddress } from '../../../../src/subject/address.js';
+import type { ProcessStatus } from '../../processes/status.js';
+import { isProblem } from '../lookup.js';
+import type { Pod, Workload } from '../state.js';
+import type { WorkloadRef } from './objects.js';
+import { createWorkloadReader, type WorkloadDeps } from './workload.js';
+
+/** What a subject type needs to know about the pods of its nodes. It reflects the latest reading. */
+export interface PodDirectory {
+  /** Returns the workloads as they were last read successfully. */
+  listWorkloads(): readonly Workload[];
+  /** Returns the pod with this name, DNS name, or current or former IP address. */
+  findPodName(host: string): string | undefined;
+  /** Returns the address at which a node listens now. It differs only if the node's pod has a new IP address. */
+  relocate(address: string): string;
+  /** Returns the status of the container that listens at an address, or else that of the pod's main container. */
+  getProcessStatus(address: string): Reading<ProcessStatus>;
+}
+
+export interface PodWatcher extends PodDirectory {
+  /** Reads all workloads. If Kubernetes cannot be read, the reading gives the reason. */
+  read(isForTicket: boolean, signal?: AbortSignal): Promise<Reading<readonly Workload[]>>;
+}
+
+const MAX_ADDRESSES = 5_000;
+
+export function createPodWatcher(refs: readonly WorkloadRef[], deps: WorkloadDeps): PodWatcher {
+  const { memory, now } = deps;
+  const readers = refs.map((ref) => createWorkloadReader(ref, deps));
+  const getOrigin = () => ({ at: instant(now()), source: 'Kubernetes' });
+  let latest: Reading<readonly Workload[]> = gap('Kubernetes has not been read yet', getOrigin());
+  let workloads: readonly Workload[] = [];
+  let pods = new Map<string, Pod>();
+
+  function findPodName(host: string): string | undefined {
+    if (isIP(host)) return memory.current().addresses[host];
+    const [label = ''] = host.split('.');
+    // A StatefulSet's pods are known by name alone, so a node keeps its name while Kubernetes cannot be read.
+    const isInSet = refs.some(({ kind, name }) => kind === 'statefulset' && new RegExp(`^${name}-\\d+$`).test(label));
+    return isInSet || pods.has(label) ? label : undefined;
+  }
+
+  async function rememberAddresses(): Promise<void> {
+    const current = [...pods.values()].flatMap(({ ip, name }) => (ip ? [[ip, name] as const] : []));
+    const taken = new Set(current.map(([ip]) => ip));
+    await memory.update((old) => {
+      const former = Object.entries(old.addresses).filter(([ip, name]) => pods.has(name) && !taken.has(ip));
+      return { ...old, addresses: Object.fromEntries([...former, ...current].slice(-MAX_ADDRESSES)) };
+    });
+  }
+
+  return {
+    listWorkloads: () => workloads,
+    findPodName,
+    relocate(address) {
+      const { host, port } = parseAddress(address);
+      const ip = isIP(host) ? pods.get(findPodName(host) ?? '')?.ip : undefined;
+      return ip ? formatAddress({ host: ip, port }) : address;
+    },
+    getProcessStatus(address) {
+      if (!latest.known) return latest;
+      const { host, port } = parseAddress(address);
+      const origin = { at: latest.observedAt, source: latest.source };
+      const pod = pods.get(findPodName(host) ?? '');
+      if (!pod) return gap(`${NOT_AVAILABLE}${address} is not a pod of the workloads in medic.yaml`, origin);
+      if (isProblem(pod.health) && pod.health.isStale) return gap(`pod ${pod.name} ${pod.health.message}`, origin);
+      return known(toProcessStatus(pod, Number(port)), origin);
+    },
+    async read(isForTicket, signal) {
+      if (isForTicket || !latest.known) await memory.reload();
+      try {
+        const found = await Promise.all(readers.map((read) => read(isForTicket, signal)));
+        workloads = found;
+        pods = new Map(found.flatMap((workload) => workload.pods.map((pod) => [pod.name, pod])));
+        latest = known(found, getOrigin());
+      } catch (error) {
+        if (!(error instanceof KubernetesError)) throw error;
+        latest = gap(error.message, getOrigin());
+      }
+      const reading = latest;
+      if (reading.known) await rememberAddresses();
+      return reading;
+    },
+  };
+}
+
+/** A container in a crash loop counts as exited even during its short runs. */
+function toProcessStatus({ health, containers, createdAt }: Pod, port: number): ProcessStatus {
+  const container = containers.find(({ ports }) => ports.includes(port)) ?? containers[0];
+  const isLooping =
+    (health.kind === 'crash-loop' || health.kind === 'out-of-memory') && health.container === container?.name;
+  const isRunning = container?.startedAt !== undefined && !isLooping;
+  return {
+    state: isRunning ? 'running' : 'exited',
+    description: isRunning || health.kind === 'ready' ? 'running' : health.message,
+    stoppedByRequest: false,
+    pid: null,
+    startedAt: (isRunning ? container.startedAt : createdAt) ?? instant(0),
+    finishedAt: null,
+    exitCode: null,
+    signal: null,
+    starts: container ? container.restarts + 1 : null,
+    ...(!isRunning && { startsAgain: true }),
+  };
+}

@@ -1,0 +1,53 @@
+import pLimit from 'p-limit';
+import type { SubjectStateStore } from '../../../../src/subject/type.js';
+
+/** The content of a ConfigMap. Kubernetes keeps no history of it. */
+export interface ConfigMapContent {
+  readonly hash: string;
+  readonly data: Readonly<Record<string, string>>;
+  readonly binaryData: Readonly<Record<string, string>>;
+}
+
+/** What Medic remembers about a subject's workloads across restarts. */
+export interface PodMemory {
+  /** The last revision that ran well, by the UID of its workload. */
+  readonly revisions: Readonly<Record<string, string>>;
+  /** The content that last ran well, by `KIND/WORKLOAD/CONFIGMAP`. */
+  readonly goodConfigMaps: Readonly<Record<string, ConfigMapContent>>;
+  /** The content that Medic's last restore replaced, under the same keys. */
+  readonly replacedConfigMaps: Readonly<Record<string, ConfigMapContent>>;
+  /** The pod that last had each IP address, oldest first. */
+  readonly addresses: Readonly<Record<string, string>>;
+}
+
+export interface PodMemoryStore {
+  /** Returns the value from the last read or write. */
+  current(): PodMemory;
+  /** Reads the value again, because another worker may have changed it. */
+  reload(): Promise<PodMemory>;
+  /** Applies a change. Nothing is read or written if the change has no effect. */
+  update(change: (memory: PodMemory) => PodMemory): Promise<void>;
+}
+
+const EMPTY: PodMemory = { revisions: {}, goodConfigMaps: {}, replacedConfigMaps: {}, addresses: {} };
+
+/** Opens the memory. Without a store, it lasts only as long as the process. */
+export function openPodMemory(store: SubjectStateStore | undefined): PodMemoryStore {
+  const inOrder = pLimit(1);
+  let memory = EMPTY;
+  const load = async () => {
+    if (store) memory = { ...EMPTY, ...((await store.read()) as Partial<PodMemory> | null) };
+    return memory;
+  };
+  return {
+    current: () => memory,
+    reload: () => inOrder(load),
+    update: (change) =>
+      inOrder(async () => {
+        if (JSON.stringify(change(memory)) === JSON.stringify(memory)) return;
+        const changed = change(await load());
+        await store?.write(changed);
+        memory = changed;
+      }),
+  };
+}

@@ -1,0 +1,90 @@
+import type { V1Deployment, V1LabelSelector, V1ObjectMeta, V1StatefulSet } from '@kubernetes/client-node';
+import type { SubjectKubernetesConfig } from '../../../../src/config/kubernetes.js';
+import type { KubernetesClient } from '../../../../src/kubernetes/client.js';
+import type { Owner, UpdateStrategy, Workload } from '../state.js';
+
+/** The client for one subject's namespace. */
+export interface Namespace {
+  readonly client: KubernetesClient;
+  readonly namespace: string;
+}
+
+export type WorkloadRef = Pick<Workload, 'kind' | 'name'>;
+export type WorkloadObject = V1StatefulSet & V1Deployment;
+
+export interface TidbCluster {
+  readonly metadata?: V1ObjectMeta;
+  readonly spec?: Partial<Record<'pd' | 'tikv', { readonly limits?: { readonly memory?: string } }>>;
+}
+
+const API_ROOTS = {
+  pods: '/api/v1',
+  events: '/api/v1',
+  configmaps: '/api/v1',
+  persistentvolumeclaims: '/api/v1',
+  statefulsets: '/apis/apps/v1',
+  deployments: '/apis/apps/v1',
+  controllerrevisions: '/apis/apps/v1',
+  replicasets: '/apis/apps/v1',
+  tidbclusters: '/apis/pingcap.com/v1alpha1',
+} as const;
+
+/** Builds the path of a list, or of one object. Secrets are not among the resources. */
+export const buildPath = (namespace: string, resource: keyof typeof API_ROOTS, name?: string): string =>
+  `${API_ROOTS[resource]}/namespaces/${namespace}/${resource}${name === undefined ? '' : `/${encodeURIComponent(name)}`}`;
+
+/** Lists the StatefulSets and Deployments that the settings name. A TidbCluster has one for PD and one for TiKV. */
+export function listWorkloadRefs({ workloads }: Pick<SubjectKubernetesConfig, 'workloads'>): readonly WorkloadRef[] {
+  const names = workloads.flatMap((workload) => {
+    const [kind, name] = workload.split('/');
+    return kind === 'tidbcluster' ? [`statefulset/${name}-pd`, `statefulset/${name}-tikv`] : [workload];
+  });
+  return [...new Set(names)].map((text) => {
+    const [kind, name] = text.split('/');
+    return { kind, name } as WorkloadRef;
+  });
+}
+
+/** Formats a workload's selector as a query string. The caller must still check who owns each object. */
+export function formatSelector({ matchLabels = {} }: V1LabelSelector = {}): string {
+  const labels = Object.entries(matchLabels).map(([name, value]) => `${name}=${value}`);
+  return `labelSelector=${encodeURIComponent(labels.join(','))}`;
+}
+
+/** Names the tool that applied an object, from the labels and annotations that each tool sets. */
+export function findManagingTool({ labels = {}, annotations = {}, managedFields = [] }: V1ObjectMeta = {}) {
+  const argo = annotations['argocd.argoproj.io/tracking-id']?.split(':')[0] ?? labels['argocd.argoproj.io/instance'];
+  if (argo) return `Argo CD application ${argo}`;
+  if (managedFields.some(({ manager }) => manager?.startsWith('argocd'))) return 'Argo CD';
+  const kustomization = labels['kustomize.toolkit.fluxcd.io/name'];
+  if (kustomization) return `Flux Kustomization ${kustomization}`;
+  const helmRelease = labels['helm.toolkit.fluxcd.io/name'];
+  if (helmRelease) return `Flux HelmRelease ${helmRelease}`;
+  const release = annotations['meta.helm.sh/release-name'];
+  if (release) return `Helm release ${release}`;
+  return labels['app.kubernetes.io/managed-by'] === 'Helm' ? 'Helm' : undefined;
+}
+
+/** Returns the resource that controls an object, such as that of an operator. */
+export function findOwner({ name: own, ownerReferences = [] }: V1ObjectMeta = {}): Owner | undefined {
+  const reference = ownerReferences.find(({ controller }) => controller);
+  if (!reference) return undefined;
+  const { kind, name, uid } = reference;
+  const component = (['pd', 'tikv'] as const).find((one) => kind === 'TidbCluster' && own === `${name}-${one}`);
+  return { kind, name, uid, ...(component && { component }) };
+}
+
+export function getUpdateStrategy(kind: Workload['kind'], { spec }: WorkloadObject): UpdateStrategy {
+  const { replicas = 1, updateStrategy, podManagementPolicy, strategy, paused } = spec ?? {};
+  if (kind === 'statefulset') {
+    if (updateStrategy?.type === 'OnDelete') return { kind: 'on-delete' };
+    const partition = updateStrategy?.rollingUpdate?.partition ?? 0;
+    return { kind: podManagementPolicy === 'Parallel' ? 'parallel' : 'ordered', partition };
+  }
+  if (paused) return { kind: 'paused' };
+  if (strategy?.type === 'Recreate') return { kind: 'rolling', maxUnavailable: replicas };
+  const { maxUnavailable: limit = '25%', maxSurge } = strategy?.rollingUpdate ?? {};
+  const count = typeof limit === 'number' ? limit : Math.floor((replicas * Number.parseInt(limit, 10)) / 100);
+  // The controller allows one unavailable pod if it could otherwise make no progress.
+  return { kind: 'rolling', maxUnavailable: Math.max(count, Number.parseInt(String(maxSurge), 10) === 0 ? 1 : 0) };
+}

@@ -1,0 +1,148 @@
+import type { V1Container, V1ContainerStatus, V1Pod, V1PodCondition, V1Probe } from '@kubernetes/client-node';
+import type { ProfileName } from '../../../../src/domain/profile.js';
+import { toOneLine } from '../../../../src/domain/text/plain-text.js';
+import type { PodHealth, PodProblem } from '../state.js';
+
+export interface PodTimings {
+  /** Time that Kubernetes gets to start or remove a pod, in addition to the delays that the pod's probes declare. */
+  readonly startMs: number;
+  /** Time after which a running container counts as stable, and a failure to schedule or pull counts as lasting. */
+  readonly stableMs: number;
+}
+
+export const POD_TIMINGS: Readonly<Record<ProfileName, PodTimings>> = {
+  real: { startMs: 120_000, stableMs: 60_000 },
+  fast: { startMs: 40_000, stableMs: 10_000 },
+};
+
+export type PodClock = PodTimings & { readonly nowMs: number };
+
+/** Converts a time from the API server, which the library's types declare as a `Date`. A missing time gives 0. */
+export const toMs = (time: Date | string | undefined): number => (time ? new Date(time).getTime() : 0);
+
+/** The kubelet waits at least 10 s before it restarts a container that keeps exiting. Times are rounded to seconds. */
+const MIN_BACK_OFF_MS = 8_000;
+/** The kubelet forgets earlier exits once a container has run for this long. */
+const BACK_OFF_RESET_MS = 600_000;
+const MAX_MESSAGE_LENGTH = 300;
+
+export const listContainerSpecs = ({ spec }: V1Pod): readonly V1Container[] => [
+  ...(spec?.initContainers ?? []),
+  ...(spec?.containers ?? []),
+];
+
+export const listContainerStatuses = ({ status }: V1Pod): readonly V1ContainerStatus[] => [
+  ...(status?.initContainerStatuses ?? []),
+  ...(status?.containerStatuses ?? []),
+];
+
+/** Decides whether a pod is ready, is on its way there without help, or has a problem. */
+export function getPodHealth(pod: V1Pod, clock: PodClock): PodHealth {
+  const { nowMs, startMs, stableMs } = clock;
+  const { deletionTimestamp, creationTimestamp, finalizers = [] } = pod.metadata ?? {};
+  if (deletionTimestamp) {
+    if (nowMs - toMs(deletionTimestamp) < startMs) return starting('is being replaced');
+    const why = finalizers.length > 0 ? `finalizers ${finalizers.join(', ')}` : `node ${pod.spec?.nodeName}`;
+    return { kind: 'stuck', message: `is stuck in Terminating, waiting for ${why}`, isStale: true };
+  }
+  const isNew = nowMs - toMs(creationTimestamp) < stableMs;
+  const scheduled = findCondition(pod, 'PodScheduled');
+  if (scheduled?.status === 'False') {
+    const message = `cannot be scheduled: ${shorten(scheduled.message ?? scheduled.reason)}`;
+    return isNew ? starting('is waiting to be scheduled') : { kind: 'unschedulable', message };
+  }
+  const statuses = listContainerStatuses(pod);
+  const [problem] = statuses.flatMap((one) => findCrashLoop(pod, one, clock) ?? findStartError(one, isNew) ?? []);
+  if (problem) return problem;
+  if (findCondition(pod, 'Ready')?.status !== 'True') return explainNotReady(pod, clock);
+  const young = statuses.filter(({ state }) => state?.running && nowMs - toMs(state.running.startedAt) < stableMs);
+  return { kind: 'ready', isStable: young.length === 0, hasJustRestarted: young.some((one) => one.restartCount > 0) };
+}
+
+/**
+ * Recognises a container that keeps exiting. Its status alternates between waiting, running and terminated, and the
+ * result is the same in all three, so that an approval does not lapse with each restart.
+ */
+function findCrashLoop(pod: V1Pod, status: V1ContainerStatus, { nowMs, stableMs }: PodClock): PodProblem | null {
+  const { name, state = {}, lastState, restartCount } = status;
+  const exit = state.terminated ?? lastState?.terminated;
+  const isInit = pod.status?.initContainerStatuses?.includes(status);
+  if (!exit || restartCount < 2 || (isInit && state.terminated?.exitCode === 0)) return null;
+  const runMs = toMs(exit.finishedAt) - toMs(exit.startedAt);
+  const startedMs = toMs(state.running?.startedAt);
+  const isLooping = state.running
+    ? nowMs - startedMs < stableMs && startedMs - toMs(exit.finishedAt) >= MIN_BACK_OFF_MS
+    : state.waiting?.reason === 'CrashLoopBackOff' ||
+      (state.terminated !== undefined && (runMs < BACK_OFF_RESET_MS || exit.reason === 'StartError'));
+  if (!isLooping) return null;
+  const restarts = `${restartCount} restarts`;
+  if (exit.reason !== 'OOMKilled') {
+    const detail = exit.message ? `: ${shorten(exit.message)}` : '';
+    const message = `is in CrashLoopBackOff: container ${name} exited with code ${exit.exitCode} (${restarts})${detail}`;
+    return { kind: 'crash-loop', container: name, message };
+  }
+  const limit = listContainerSpecs(pod).find((spec) => spec.name === name)?.resources?.limits?.memory;
+  const where = limit ? `at its memory limit of ${limit}` : 'without a memory limit';
+  return { kind: 'out-of-memory', container: name, message: `is OOMKilled: container ${name} ${where} (${restarts})` };
+}
+
+/** For each reason that a container may wait for: the kind of problem, and whether a retry may still succeed. */
+const START_ERRORS = new Map<string, readonly [PodProblem['kind'], 'retried' | 'final']>([
+  ['ErrImagePull', ['image', 'retried']],
+  ['ImagePullBackOff', ['image', 'retried']],
+  ['ErrImageNeverPull', ['image', 'final']],
+  ['InvalidImageName', ['image', 'final']],
+  ['CreateContainerConfigError', ['stuck', 'retried']],
+  ['CreateContainerError', ['stuck', 'retried']],
+]);
+
+function findStartError({ name, image, state }: V1ContainerStatus, isNew: boolean): PodProblem | null {
+  const { reason = '', message } = state?.waiting ?? {};
+  const [kind, persistence] = START_ERRORS.get(reason) ?? [];
+  if (!kind || (isNew && persistence === 'retried')) return null;
+  const what = kind === 'image' ? `cannot get the image ${image}` : `cannot create container ${name}`;
+  return { kind, container: name, message: `${what} (${reason}): ${shorten(message)}` };
+}
+
+function explainNotReady(pod: V1Pod, { nowMs, startMs }: PodClock): PodHealth {
+  const ready = findCondition(pod, 'Ready');
+  const unreadySinceMs = toMs(ready?.lastTransitionTime ?? pod.metadata?.creationTimestamp);
+  const statuses = pod.status?.containerStatuses ?? [];
+  const status = statuses.find((one) => !one.ready);
+  if (statuses.length > 0 && !status) {
+    const why = shorten(ready?.message ?? `node ${pod.spec?.nodeName} may have stopped reporting`);
+    const message = `is not ready although its containers were: ${why}`;
+    return nowMs - unreadySinceMs < startMs ? starting(message) : { kind: 'stuck', message, isStale: true };
+  }
+  if (!status?.state?.running) {
+    const reason = status?.state?.waiting?.reason ?? status?.state?.terminated?.reason ?? pod.status?.phase;
+    if (nowMs - unreadySinceMs < startMs) return starting(`is starting (${reason})`);
+    return { kind: 'stuck', message: `has not started (${reason})` };
+  }
+  const { name } = status;
+  const { startupProbe, readinessProbe, livenessProbe } =
+    listContainerSpecs(pod).find((one) => one.name === name) ?? {};
+  const startedMs = toMs(status.state.running.startedAt);
+  const wasReady = unreadySinceMs > startedMs + 1_000;
+  const stopMs = 1_000 * (pod.spec?.terminationGracePeriodSeconds ?? 30);
+  if (wasReady && livenessProbe && nowMs - unreadySinceMs < getProbeBudgetMs(livenessProbe) + stopMs)
+    return starting(`is not ready, and the liveness probe may restart container ${name}`);
+  const delayMs = getProbeBudgetMs(startupProbe) + 1_000 * (readinessProbe?.initialDelaySeconds ?? 0);
+  if (!wasReady && nowMs - startedMs < startMs + delayMs) return starting('is starting (not ready yet)');
+  const probe = status.started === false ? 'startup' : 'readiness';
+  return { kind: 'not-ready', container: name, message: `is not ready: container ${name} fails its ${probe} probe` };
+}
+
+/** Returns the longest time until a failing probe makes the kubelet act. */
+function getProbeBudgetMs(probe: V1Probe | undefined): number {
+  if (!probe) return 0;
+  const { initialDelaySeconds = 0, periodSeconds = 10, timeoutSeconds = 1, failureThreshold = 3 } = probe;
+  return 1_000 * (initialDelaySeconds + failureThreshold * Math.max(periodSeconds, timeoutSeconds));
+}
+
+const findCondition = ({ status }: V1Pod, type: string): V1PodCondition | undefined =>
+  status?.conditions?.find((condition) => condition.type === type);
+
+const starting = (message: string): PodHealth => ({ kind: 'starting', message });
+
+const shorten = (text = 'no reason given'): string => toOneLine(text, MAX_MESSAGE_LENGTH);

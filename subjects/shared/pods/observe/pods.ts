@@ -1,0 +1,72 @@
+import type { V1Pod } from '@kubernetes/client-node';
+import { instant } from '../../../../src/domain/ids.js';
+import { getOrdinal } from '../lookup.js';
+import type { Container, Pod, Workload } from '../state.js';
+import { getPodHealth, listContainerSpecs, listContainerStatuses, type PodClock, toMs } from './pod-health.js';
+
+/** Reduces a pod to the facts that Medic uses. The caller fills in `nodes`. */
+export function summarizePod(pod: V1Pod, clock: PodClock): Pod {
+  const { name = '', uid, labels, ownerReferences, creationTimestamp } = pod.metadata ?? {};
+  const mounts = listContainerSpecs(pod).flatMap(({ volumeMounts = [] }) => volumeMounts);
+  return {
+    name,
+    uid,
+    ip: pod.status?.podIP,
+    revision: labels?.['controller-revision-hash'] ?? ownerReferences?.find(({ controller }) => controller)?.name,
+    createdAt: instant(toMs(creationTimestamp)),
+    health: getPodHealth(pod, clock),
+    containers: listContainers(pod),
+    claims: (pod.spec?.volumes ?? []).flatMap(({ name: volume, persistentVolumeClaim: claim }) =>
+      claim ? [{ name: claim.claimName, mountPath: mounts.find((mount) => mount.name === volume)?.mountPath }] : [],
+    ),
+    nodes: [],
+  };
+}
+
+/** Lists the containers. The first is the main one, which `kubectl logs` would choose. */
+function listContainers(pod: V1Pod): readonly Container[] {
+  const main = pod.metadata?.annotations?.['kubectl.kubernetes.io/default-container'] ?? pod.spec?.containers[0]?.name;
+  const containers = listContainerSpecs(pod).map(({ name, ports = [], resources }): Container => {
+    const { state, restartCount = 0 } = listContainerStatuses(pod).find((one) => one.name === name) ?? {};
+    return {
+      name,
+      ports: ports.map(({ containerPort }) => containerPort),
+      memoryLimit: resources?.limits?.memory,
+      startedAt: state?.running && instant(toMs(state.running.startedAt)),
+      restarts: restartCount,
+    };
+  });
+  return containers.sort((a, b) => Number(b.name === main) - Number(a.name === main));
+}
+
+type Shape = Pick<Workload, 'kind' | 'name' | 'replicas' | 'strategy'> & { readonly firstOrdinal: number };
+
+/** Creates a function that adds an entry for each pod that a workload should have but does not. */
+export function createMissingPodTracker() {
+  let missingSince = new Map<string, number>();
+  return (workload: Shape, pods: readonly Pod[], { nowMs, startMs }: PodClock): readonly Pod[] => {
+    const names = listMissingNames(workload, pods);
+    missingSince = new Map(names.map((name) => [name, missingSince.get(name) ?? nowMs]));
+    const missing = names.map((name): Pod => {
+      const blocker = pods.find((pod) => pod.health.kind !== 'ready' && getOrdinal(pod) < getOrdinal({ name }));
+      const isWaiting = workload.strategy.kind === 'ordered' && blocker !== undefined;
+      if (isWaiting) missingSince.set(name, nowMs);
+      const isOverdue = nowMs - (missingSince.get(name) ?? nowMs) >= startMs;
+      const health: Pod['health'] = isOverdue
+        ? {
+            kind: 'stuck',
+            message: `has not been created: the workload has ${pods.length} of ${workload.replicas} pods`,
+          }
+        : { kind: 'starting', message: isWaiting ? `waits for ${blocker.name} to be ready` : 'is being created' };
+      return { name, health, containers: [], claims: [], nodes: [] };
+    });
+    return [...pods, ...missing].sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));
+  };
+}
+
+/** A Deployment's pods have random names, so one entry stands for all that are missing. */
+function listMissingNames({ kind, name, replicas, firstOrdinal }: Shape, pods: readonly Pod[]): readonly string[] {
+  if (kind === 'deployment') return pods.length < replicas ? [`${name}-missing`] : [];
+  const wanted = Array.from({ length: replicas }, (_, at) => `${name}-${firstOrdinal + at}`);
+  return wanted.filter((podName) => !pods.some((pod) => pod.name === podName));
+}

@@ -1,0 +1,137 @@
+import type { V1ConfigMap, V1Pod } from '@kubernetes/client-node';
+import { getObject, KubernetesError, listObjects } from '../../../../src/kubernetes/objects.js';
+import type { ConfigMapUse, Owner, Pod, Workload } from '../state.js';
+import { describeConfigMap, getConfigMapKey, getContent, hasRunWell, listConfigMapNames } from './config-maps.js';
+import type { PodMemoryStore } from './memory.js';
+import {
+  buildPath,
+  findManagingTool,
+  findOwner,
+  formatSelector,
+  getUpdateStrategy,
+  type Namespace,
+  type TidbCluster,
+  type WorkloadObject,
+  type WorkloadRef,
+} from './objects.js';
+import type { PodTimings } from './pod-health.js';
+import { createMissingPodTracker, summarizePod } from './pods.js';
+import { chooseGoodRevision, diffTemplates, type RevisionHistory, readRevisions } from './revisions.js';
+
+/** The annotation in which Medic records the memory limit that it set, as `CONTAINER=LIMIT`. */
+export const RAISED_LIMIT_ANNOTATION = 'medic/memory-limit';
+
+const MAX_PODS = 1_000;
+
+export interface WorkloadDeps extends Namespace {
+  readonly memory: PodMemoryStore;
+  readonly timings: PodTimings;
+  readonly now: () => number;
+}
+
+/** Reads a workload. ConfigMaps are read if `isForTicket` is set, and otherwise only now and then. */
+export type WorkloadReader = (isForTicket: boolean, signal?: AbortSignal) => Promise<Workload>;
+
+/** Creates the reader of one workload. It rejects with a `KubernetesError` if the workload or its pods cannot be read. */
+export function createWorkloadReader(ref: WorkloadRef, deps: WorkloadDeps): WorkloadReader {
+  const { client, namespace, memory, timings, now } = deps;
+  const { kind, name } = ref;
+  const addMissingPods = createMissingPodTracker();
+  let history: (RevisionHistory & { readonly version: string }) | null = null;
+  let configMaps: { readonly uses: readonly ConfigMapUse[]; readonly atMs: number } | null = null;
+
+  async function getHistory(object: WorkloadObject, isForTicket: boolean, signal?: AbortSignal) {
+    const version = [object.metadata?.uid, object.metadata?.generation, object.status?.observedGeneration].join();
+    if (isForTicket || history?.version !== version)
+      history = { ...(await readRevisions(deps, { kind, object }, signal)), version };
+    return history;
+  }
+
+  return async (isForTicket, signal) => {
+    const object = await getObject<WorkloadObject>(client, buildPath(namespace, `${kind}s`, name), signal);
+    const { replicas = 1, selector, ordinals, template } = object.spec ?? {};
+    if (replicas > MAX_PODS)
+      throw new KubernetesError(`${kind}/${name} has ${replicas} replicas, and the limit is ${MAX_PODS}`, null);
+    const owner = findOwner(object.metadata);
+    const [listed, revisions, desired] = await Promise.all([
+      listObjects<V1Pod>(client, `${buildPath(namespace, 'pods')}?${formatSelector(selector)}`, signal),
+      getHistory(object, isForTicket, signal),
+      readDesiredState(deps, { object, owner }, signal),
+    ]);
+    const clock = { ...timings, nowMs: now() };
+    const shape = { ...ref, replicas, strategy: getUpdateStrategy(kind, object) };
+    const existing = listed.filter((pod) => isMember(ref, pod)).map((pod) => summarizePod(pod, clock));
+    const pods = addMissingPods({ ...shape, firstOrdinal: ordinals?.start ?? 0 }, existing, clock);
+    const uid = object.metadata?.uid ?? '';
+    const goodRevision = chooseGoodRevision(revisions, pods, memory.current().revisions[uid]);
+    if (goodRevision) await memory.update((old) => ({ ...old, revisions: { ...old.revisions, [uid]: goodRevision } }));
+    const lacksCopy = configMaps?.uses.some(({ current, goodHash }) => current && !goodHash);
+    if (!configMaps || isForTicket || lacksCopy || now() - configMaps.atMs >= timings.stableMs / 2) {
+      const uses = listConfigMapNames(template?.spec).map((one) => readConfigMap(deps, { ref, pods }, one, signal));
+      configMaps = { uses: await Promise.all(uses), atMs: now() };
+    }
+    const [good, current] = [goodRevision, revisions.current].map((one) => revisions.all.find((r) => r.name === one));
+    return {
+      ...shape,
+      ...desired,
+      uid,
+      owner,
+      revision: revisions.current,
+      goodRevision,
+      templateChanges: good && current && good !== current ? diffTemplates(good.template, current.template) : [],
+      configMaps: configMaps.uses,
+      pods,
+    };
+  };
+}
+
+/** Checks whether a pod counts as one of the workload's. A Deployment has already replaced a pod that is ending. */
+function isMember({ kind, name }: WorkloadRef, { metadata = {}, status }: V1Pod): boolean {
+  const owner = findOwner(metadata);
+  if (kind === 'statefulset') return owner?.kind === 'StatefulSet' && owner.name === name;
+  const isEnding = metadata.deletionTimestamp !== undefined || ['Failed', 'Succeeded'].includes(status?.phase ?? '');
+  return !isEnding && owner?.name === `${name}-${metadata.labels?.['pod-template-hash']}`;
+}
+
+/** Reads the settings from the object that a repair would change, which is the TidbCluster if there is one. */
+async function readDesiredState(
+  { client, namespace }: Namespace,
+  { object, owner }: { readonly object: WorkloadObject; readonly owner: Owner | undefined },
+  signal?: AbortSignal,
+): Promise<Pick<Workload, 'managedBy' | 'memoryLimits' | 'raisedLimit'>> {
+  const { component, name = '' } = owner ?? {};
+  const cluster =
+    component && (await getObject<TidbCluster>(client, buildPath(namespace, 'tidbclusters', name), signal));
+  const limits = cluster
+    ? [[component, cluster.spec?.[component]?.limits?.memory]]
+    : (object.spec?.template.spec?.containers ?? []).map((one) => [one.name, one.resources?.limits?.memory]);
+  const { metadata } = cluster ?? object;
+  return {
+    managedBy: findManagingTool(metadata),
+    memoryLimits: Object.fromEntries(limits.filter(([, limit]) => limit !== undefined)),
+    raisedLimit: metadata?.annotations?.[RAISED_LIMIT_ANNOTATION],
+  };
+}
+
+/** Reads a ConfigMap, keeps a copy if its content has run well, and compares it with the copy. */
+async function readConfigMap(
+  { client, namespace, memory }: WorkloadDeps,
+  { ref, pods }: { readonly ref: WorkloadRef; readonly pods: readonly Pod[] },
+  name: string,
+  signal?: AbortSignal,
+): Promise<ConfigMapUse> {
+  const key = getConfigMapKey(ref, name);
+  const object = await getObject<V1ConfigMap>(client, buildPath(namespace, 'configmaps', name), signal).catch(
+    () => null,
+  );
+  const getCopy = () => memory.current().goodConfigMaps[key];
+  if (object && getCopy()?.hash !== getContent(object).hash && hasRunWell(object, pods, getCopy() === undefined))
+    await memory.update((old) => {
+      // Generated ConfigMaps get a new name with each change, so only the latest copies are kept.
+      const others = Object.entries(old.goodConfigMaps).filter(([other]) => other !== key);
+      return { ...old, goodConfigMaps: Object.fromEntries([...others.slice(-MAX_COPIES), [key, getContent(object)]]) };
+    });
+  return describeConfigMap(name, object, getCopy());
+}
+
+const MAX_COPIES = 100;

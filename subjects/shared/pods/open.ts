@@ -1,0 +1,107 @@
+import type { SubjectKubernetesConfig } from '../../../src/config/kubernetes.js';
+import type { HttpCall } from '../../../src/domain/diagnosis/query.js';
+import type { Target } from '../../../src/domain/ids.js';
+import { mapReading } from '../../../src/domain/monitor/reading.js';
+import { createKubernetesClient, type KubernetesClient } from '../../../src/kubernetes/client.js';
+import { parseAddress } from '../../../src/subject/address.js';
+import type { SubjectNode } from '../../../src/subject/capabilities/nodes.js';
+import type { HttpResult } from '../../../src/subject/observer.js';
+import type { OpenDeps, OpenSubject } from '../../../src/subject/type.js';
+import { findPod, formatWorkload, listWorkloads } from './lookup.js';
+import { WORKLOADS_API } from './names.js';
+import { createPodWatcher, type PodDirectory } from './observe/directory.js';
+import { openPodMemory } from './observe/memory.js';
+import { listWorkloadRefs } from './observe/objects.js';
+import { POD_TIMINGS } from './observe/pod-health.js';
+import { buildPodReport } from './observe/report.js';
+import { executeRepair } from './repair/execute.js';
+import { parseRepairCall } from './repair/requests.js';
+import type { WithPods, Workload } from './state.js';
+import { withPods } from './subject.js';
+
+/** The timeout for each request of a sample. An API server that hangs must not stop the service from being monitored. */
+const SAMPLE_REQUEST_MS = 3_000;
+
+/**
+ * Opens a subject whose nodes run in pods. Each sample reads Kubernetes first, so that the subject's own observer knows
+ * where its nodes are.
+ */
+export async function openInPods<P>(
+  settings: SubjectKubernetesConfig,
+  deps: Pick<OpenDeps, 'env' | 'now' | 'profile' | 'podMemory'>,
+  openOwn: (pods: PodDirectory) => OpenSubject<P> | Promise<OpenSubject<P>>,
+  client: KubernetesClient = createKubernetesClient(settings, deps.env),
+): Promise<OpenSubject> {
+  const { namespace } = settings;
+  const context = { client, namespace, now: deps.now, memory: openPodMemory(deps.podMemory) };
+  const watcher = createPodWatcher(listWorkloadRefs(settings), {
+    ...context,
+    client: { ...client, request: (request) => client.request({ timeoutMs: SAMPLE_REQUEST_MS, ...request }) },
+    timings: POD_TIMINGS[deps.profile],
+  });
+  const own = (await openOwn(watcher)) as OpenSubject;
+  let nodes: readonly SubjectNode[] = [];
+  let ticketState: WithPods | null = null;
+
+  const toState = (workloads: WithPods['kubernetes']['workloads']): WithPods => ({
+    kubernetes: { namespace, workloads: mapReading(workloads, (list) => assignNodes(list, nodes, watcher)) },
+  });
+
+  async function answer(call: HttpCall, signal?: AbortSignal): Promise<HttpResult> {
+    const state = toState(await watcher.read(true, signal));
+    const { workloads } = state.kubernetes;
+    if (!workloads.known) return { status: null, body: '', failure: workloads.reason, sent: false, node: null };
+    if (call.method === 'GET') {
+      const found = findPod(state, call.path.replace(/^\/pods\//, ''));
+      if (!found) return respond(404, `${call.path} is not a pod of this subject`);
+      return respond(200, JSON.stringify(await buildPodReport(context, found, signal)));
+    }
+    const repair = parseRepairCall(call);
+    const workload = listWorkloads(state).find((one) => formatWorkload(one) === repair?.workload);
+    if (!repair || !workload) return respond(400, 'the call is not a repair of a workload of this subject');
+    return executeRepair(repair, { ...context, workload, signal });
+  }
+
+  return {
+    ...own,
+    subject: withPods(own.subject, () => ticketState),
+    observer: {
+      ...own.observer,
+      async observe(tier, signal, proving) {
+        const workloads = await watcher.read(tier === 'placement', signal);
+        const ownState = await own.observer.observe(tier, signal, proving);
+        nodes = own.subject.nodes?.(ownState) ?? [];
+        const state = { ...(ownState as object), ...toState(workloads) };
+        if (tier === 'placement') ticketState = state;
+        return state;
+      },
+      http: (call, signal) => (call.api === WORKLOADS_API ? answer(call, signal) : own.observer.http(call, signal)),
+    },
+    getViewLink: (call) =>
+      call.kind === 'http' && call.api === WORKLOADS_API && /^\/pods\/[\w.-]+$/.test(call.path)
+        ? `kubectl describe --namespace ${namespace} ${call.path.slice(1)}`
+        : (own.getViewLink?.(call) ?? null),
+    findNodeAt(address) {
+      const pod = watcher.findPodName(parseAddress(address).host);
+      const [only, other] = nodes.filter((node) => pod !== undefined && findPodOf(node, watcher) === pod);
+      return own.findNodeAt?.(address) ?? (only && !other ? only.name : null);
+    },
+  };
+}
+
+const respond = (status: number, body: string): HttpResult => ({ status, body, node: null });
+
+const findPodOf = ({ name, parameters }: SubjectNode, pods: PodDirectory): string | undefined =>
+  pods.findPodName(parameters.hostname?.replace(/^\[|\]$/g, '') ?? '') ?? pods.findPodName(parseAddress(name).host);
+
+function assignNodes(workloads: readonly Workload[], nodes: readonly SubjectNode[], pods: PodDirectory) {
+  const byPod = new Map<string | undefined, readonly Target[]>();
+  for (const node of nodes) {
+    const pod = findPodOf(node, pods);
+    byPod.set(pod, [...(byPod.get(pod) ?? []), node.name]);
+  }
+  return workloads.map((workload) => ({
+    ...workload,
+    pods: workload.pods.map((pod) => ({ ...pod, nodes: byPod.get(pod.name) ?? [] })),
+  }));
+}

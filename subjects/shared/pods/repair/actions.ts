@@ -1,0 +1,122 @@
+import type { Inverse } from '../../../../src/domain/approval/proposal.js';
+import { msBetween, type Target } from '../../../../src/domain/ids.js';
+import type { QuorumState } from '../../../../src/policy/quorum-state.js';
+import type { Action } from '../../../../src/subject/action.js';
+import type { CheckVerdict } from '../../../../src/subject/health-check.js';
+import { no, unknown, yes } from '../../verdicts/verdict.js';
+import type { PodCause } from '../causes.js';
+import { describePod, findPod, findWorkload, formatWorkload, isProblem, listRevertWarning } from '../lookup.js';
+import { POD_ACTIONS, type PodActionName } from '../names.js';
+import type { WithPods, Workload } from '../state.js';
+import { listChangedConfigMaps, type PlannedRepair, planRepair } from './plan.js';
+import { type Repair, toBytes, toRepairCall } from './requests.js';
+
+interface ActionDefinition {
+  readonly describe: (target: Target) => string;
+  readonly cures: readonly PodCause[];
+  readonly isDone: (workload: Workload, state: WithPods, target: Target) => CheckVerdict;
+}
+
+const DEFINITIONS: Readonly<Record<PodActionName, ActionDefinition>> = {
+  'restart-pod': {
+    describe: (target) => `restart the pod of ${target}`,
+    cures: ['pod-unresponsive', 'failing-probe', 'stuck-rollout'],
+    isDone: checkReplaced,
+  },
+  'roll-back-revision': {
+    describe: (target) => `roll back the workload of ${target} to its last good revision`,
+    cures: ['bad-rollout'],
+    isDone: ({ revision, goodRevision }) => {
+      if (!revision) return unknown('the controller has not seen the latest change');
+      return (revision === goodRevision ? yes : no)(`the workload is at revision ${revision}`);
+    },
+  },
+  'restore-configmap': {
+    describe: (target) => `restore the ConfigMap of ${target} to the content that last ran well`,
+    cures: ['bad-configmap'],
+    isDone(workload) {
+      const [changed] = listChangedConfigMaps(workload);
+      if (changed) return no(`configmap/${changed.name} differs from the copy that ran well`);
+      const unread = workload.configMaps.find(({ current, goodHash }) => goodHash && !current);
+      return unread ? unknown(`configmap/${unread.name} could not be read`) : yes('the ConfigMap has its good content');
+    },
+  },
+  'raise-memory-limit': {
+    describe: (target) => `double the memory limit of ${target}`,
+    cures: ['oom-killed'],
+    isDone: checkLimitRaised,
+  },
+};
+
+/** A pod that was created this recently is taken to be the replacement. */
+const REPLACEMENT_AGE_MS = 60_000;
+
+function checkReplaced(_workload: Workload, state: WithPods, target: Target): CheckVerdict {
+  const pod = findPod(state, target)?.pod;
+  if (!pod) return yes(`the pod of ${target} has been replaced`);
+  const isNew = !pod.createdAt || msBetween(pod.createdAt, state.kubernetes.workloads.observedAt) < REPLACEMENT_AGE_MS;
+  const isReplaced = pod.health.kind === 'starting' || (isNew && !isProblem(pod.health));
+  return (isReplaced ? yes : unknown)(describePod(pod));
+}
+
+function checkLimitRaised({ raisedLimit = '', memoryLimits }: Workload, state: WithPods, target: Target): CheckVerdict {
+  const [container = '', limit] = raisedLimit.split('=');
+  if (toBytes(limit) !== toBytes(memoryLimits[container])) return no('the memory limit is not one that Medic set');
+  const pod = findPod(state, target)?.pod;
+  const ownLimit = pod?.containers.find(({ name }) => name === container)?.memoryLimit;
+  // Medic may have set this limit in an earlier incident.
+  return pod?.health.kind === 'out-of-memory' && toBytes(ownLimit) === toBytes(limit)
+    ? unknown(describePod(pod))
+    : yes(`the memory limit of container ${container} is ${limit}`);
+}
+
+/** Lists the warnings about tools that may revert a repair. */
+export function listRepairWarnings(repair: Repair, workload: Workload): readonly string[] {
+  if (repair.action === 'restart-pod') return [];
+  if (repair.action !== 'restore-configmap') return listRevertWarning(describeDefinition(workload), workload.managedBy);
+  const { managedBy } = workload.configMaps.find(({ name }) => name === repair.configMap)?.current ?? {};
+  return listRevertWarning(`configmap/${repair.configMap}`, managedBy);
+}
+
+/** Names the object in which a workload is defined, such as `tidbcluster/basic`. */
+export const describeDefinition = (workload: Workload): string =>
+  workload.owner ? `${workload.owner.kind.toLowerCase()}/${workload.owner.name}` : formatWorkload(workload);
+
+function getInverse(repair: Repair | undefined): Inverse {
+  if (!repair || repair.action === 'restart-pod')
+    return { kind: 'none', why: 'the controller creates the pod again, with the same volume claims' };
+  const reversed: Repair = { ...repair, from: repair.to, to: repair.from, evict: {} };
+  return { kind: 'restore', describe: `change back from ${repair.to} to ${repair.from}`, call: toRepairCall(reversed) };
+}
+
+/** Builds the actions. `getQuorum` returns the subject's quorum facts, including those of its pods. */
+export const buildPodActions = (getQuorum: (state: WithPods) => QuorumState): readonly Action<WithPods>[] =>
+  POD_ACTIONS.map((name) => {
+    const { describe, cures, isDone } = DEFINITIONS[name];
+    const plan = (state: WithPods, target: Target): PlannedRepair => {
+      const found = findPod(state, target);
+      return found ? planRepair(name, { ...found, quorum: getQuorum(state) }) : { refusal: `${target} has no pod` };
+    };
+    return {
+      name,
+      describe,
+      cures,
+      precondition(state, target) {
+        const { workloads } = state.kubernetes;
+        if (!workloads.known) return unknown(`Kubernetes cannot be read: ${workloads.reason}`);
+        const { refusal } = plan(state, target);
+        return refusal === undefined ? yes(`${name} applies to ${target}`) : no(refusal);
+      },
+      requiresApproval(state, target) {
+        const [{ repair }, workload] = [plan(state, target), findWorkload(state, target)];
+        return (repair && workload && listRepairWarnings(repair, workload)[0]) ?? null;
+      },
+      call: (target, state) => toRepairCall(plan(state, target).repair ?? { action: name }),
+      inverse: (state, target) => getInverse(plan(state, target).repair),
+      isDone(state, target) {
+        const workload = findWorkload(state, target);
+        return workload ? isDone(workload, state, target) : unknown(`the workload of ${target} is not known`);
+      },
+      timeoutMs: 30_000,
+    };
+  });

@@ -1,0 +1,196 @@
+import { setTimeout as pause } from 'node:timers/promises';
+import type { V1ConfigMap, V1ObjectMeta } from '@kubernetes/client-node';
+import { getObject, KubernetesError, sendJson } from '../../../../src/kubernetes/objects.js';
+import type { HttpResult } from '../../../../src/subject/observer.js';
+import { formatWorkload } from '../lookup.js';
+import { getConfigMapKey, getContent } from '../observe/config-maps.js';
+import type { PodMemoryStore } from '../observe/memory.js';
+import { buildPath, type Namespace, type TidbCluster, type WorkloadObject } from '../observe/objects.js';
+import { readRevisions } from '../observe/revisions.js';
+import { RAISED_LIMIT_ANNOTATION } from '../observe/workload.js';
+import type { Workload } from '../state.js';
+import { type Repair, type RepairOf, toBytes } from './requests.js';
+
+export interface RepairContext extends Namespace {
+  readonly memory: PodMemoryStore;
+  readonly workload: Workload;
+  readonly signal?: AbortSignal;
+}
+
+const CONFLICT = 409;
+
+/** Carries out a repair. A status of `null` means that a write may or may not have reached the server. */
+export async function executeRepair(repair: Repair, context: RepairContext): Promise<HttpResult> {
+  try {
+    const lines =
+      repair.action === 'restart-pod'
+        ? await restartPod(repair, context)
+        : [await applyChange(repair, context), ...(await evictAfterChange(repair, context))];
+    return { status: 200, body: lines.join('; '), node: null };
+  } catch (error) {
+    if (!(error instanceof KubernetesError)) throw error;
+    // A server error, such as a timeout, does not show that the write failed.
+    const isUncertain = error.status === null || error.status >= 500;
+    if (isUncertain) return { status: null, body: '', failure: error.message, node: null };
+    return { status: error.status, body: error.message, node: null };
+  }
+}
+
+function restartPod({ evict, viaOperator }: RepairOf<'restart-pod'>, context: RepairContext): Promise<string[]> {
+  const restart = viaOperator ? askOperatorToRestart : evictPod;
+  return Promise.all(Object.entries(evict).map(([name, uid]) => restart({ name, uid }, context)));
+}
+
+type PodRef = Required<Pick<V1ObjectMeta, 'name' | 'uid'>>;
+
+async function evictPod({ name, uid }: PodRef, { client, namespace, signal }: RepairContext): Promise<string> {
+  const body = {
+    apiVersion: 'policy/v1',
+    kind: 'Eviction',
+    metadata: { name },
+    deleteOptions: { preconditions: { uid } },
+  };
+  await sendJson(client, { method: 'POST', path: `${buildPath(namespace, 'pods', name)}/eviction`, body, signal });
+  return `evicted pod ${name}`;
+}
+
+async function askOperatorToRestart({ name, uid }: PodRef, context: RepairContext): Promise<string> {
+  const path = buildPath(context.namespace, 'pods', name);
+  const { metadata } = await readExpected(context, path, uid);
+  await patch(context, path, metadata, [setAnnotation(metadata, 'tidb.pingcap.com/evict-leader', 'delete-pod')]);
+  return `asked TiDB Operator to restart pod ${name}`;
+}
+
+function applyChange(repair: Exclude<Repair, { action: 'restart-pod' }>, context: RepairContext): Promise<string> {
+  switch (repair.action) {
+    case 'roll-back-revision':
+      return setRevision(repair, context);
+    case 'restore-configmap':
+      return setConfigMap(repair, context);
+    case 'raise-memory-limit':
+      return context.workload.owner ? setOperatorMemoryLimit(repair, context) : setMemoryLimit(repair, context);
+  }
+}
+
+async function setRevision({ uid, from, to }: RepairOf<'roll-back-revision'>, context: RepairContext) {
+  const { workload, signal } = context;
+  const object = await readExpected<WorkloadObject>(context, getWorkloadPath(context), uid);
+  const { all, current } = await readRevisions(context, { kind: workload.kind, object }, signal);
+  const template = all.find(({ name }) => name === to)?.template;
+  if (current !== from) refuse(`${formatWorkload(workload)} is no longer at revision ${from}`);
+  if (!template) refuse(`Kubernetes no longer has revision ${to}`);
+  await patch(context, getWorkloadPath(context), object.metadata, [set('/spec/template', template)]);
+  return `set ${formatWorkload(workload)} to revision ${to}`;
+}
+
+async function setConfigMap({ uid, configMap, from, to }: RepairOf<'restore-configmap'>, context: RepairContext) {
+  const { namespace, memory, workload } = context;
+  const [path, key] = [buildPath(namespace, 'configmaps', configMap), getConfigMapKey(workload, configMap)];
+  const { goodConfigMaps, replacedConfigMaps } = await memory.reload();
+  const wanted = [goodConfigMaps[key], replacedConfigMaps[key]].find((copy) => copy?.hash === to);
+  if (!wanted) refuse(`Medic has no copy ${to} of configmap/${configMap}`);
+  const object = await readExpected<V1ConfigMap>(context, path, uid);
+  const current = getContent(object);
+  if (current.hash !== from) refuse(`configmap/${configMap} has changed again`);
+  await memory.update((old) => ({ ...old, replacedConfigMaps: { ...old.replacedConfigMaps, [key]: current } }));
+  await patch(context, path, object.metadata, [set('/data', wanted.data), set('/binaryData', wanted.binaryData)]);
+  return `set configmap/${configMap} to copy ${to}`;
+}
+
+async function setMemoryLimit(repair: RepairOf<'raise-memory-limit'>, context: RepairContext) {
+  const path = getWorkloadPath(context);
+  const { metadata, spec } = await readExpected<WorkloadObject>(context, path, repair.uid);
+  const containers = spec?.template.spec?.containers ?? [];
+  const at = containers.findIndex(({ name }) => name === repair.container);
+  const field = `/spec/template/spec/containers/${at}/resources/limits/memory`;
+  return patchLimit(repair, context, { path, metadata, field, value: containers[at]?.resources?.limits?.memory });
+}
+
+/** Changes the TidbCluster, because the operator would revert a change to its StatefulSet. */
+async function setOperatorMemoryLimit(repair: RepairOf<'raise-memory-limit'>, context: RepairContext) {
+  const { name, component } = context.workload.owner ?? {};
+  if (!component) refuse(`an operator other than TiDB Operator controls ${formatWorkload(context.workload)}`);
+  const path = buildPath(context.namespace, 'tidbclusters', name);
+  const { metadata, spec } = await readExpected<TidbCluster>(context, path, repair.uid);
+  const field = `/spec/${component}/limits/memory`;
+  return patchLimit(repair, context, { path, metadata, field, value: spec?.[component]?.limits?.memory });
+}
+
+async function patchLimit(
+  { container, from, to }: RepairOf<'raise-memory-limit'>,
+  context: RepairContext,
+  { path, metadata, field, value }: { path: string; metadata?: V1ObjectMeta; field: string; value?: string },
+): Promise<string> {
+  if (toBytes(value) !== toBytes(from)) refuse(`the memory limit of ${container} is ${value ?? 'unset'}, not ${from}`);
+  const record = setAnnotation(metadata, RAISED_LIMIT_ANNOTATION, `${container}=${to}`);
+  await patch(context, path, metadata, [set(field, to), record]);
+  return `set the memory limit of ${container} to ${to}`;
+}
+
+const CONTROLLER_POLLS = 40;
+const CONTROLLER_POLL_MS = 250;
+
+/**
+ * Evicts the broken pods once the controller has seen the change, so that their replacements get it. A refused eviction
+ * does not fail the repair, because the change is in effect. Verification then shows whether it was enough.
+ */
+async function evictAfterChange({ evict }: Repair, context: RepairContext): Promise<readonly string[]> {
+  const lines: string[] = [];
+  for (const [name, uid] of Object.entries(evict)) {
+    try {
+      await waitForController(context);
+      lines.push(await evictPod({ name, uid }, context));
+    } catch (error) {
+      if (!(error instanceof KubernetesError)) throw error;
+      const isGone = error.status === 404 || error.status === CONFLICT;
+      lines.push(
+        isGone ? `Kubernetes has already replaced pod ${name}` : `could not evict pod ${name}: ${error.message}`,
+      );
+    }
+  }
+  return lines;
+}
+
+async function waitForController(context: RepairContext): Promise<void> {
+  for (let polls = 0; polls < CONTROLLER_POLLS; polls += 1) {
+    const { metadata, status } = await getObject<WorkloadObject>(
+      context.client,
+      getWorkloadPath(context),
+      context.signal,
+    );
+    if (status?.observedGeneration === metadata?.generation) return;
+    await pause(CONTROLLER_POLL_MS);
+  }
+  throw new KubernetesError('the controller has not seen the change', null);
+}
+
+const getWorkloadPath = ({ namespace, workload }: RepairContext): string =>
+  buildPath(namespace, `${workload.kind}s`, workload.name);
+
+async function readExpected<T extends { metadata?: V1ObjectMeta }>(context: RepairContext, path: string, uid: string) {
+  const object = await getObject<T>(context.client, path, context.signal);
+  if (object.metadata?.uid !== uid) refuse(`${object.metadata?.name} has been deleted and created again`);
+  return object;
+}
+
+const set = (path: string, value: unknown) => ({ op: 'add', path, value });
+
+const setAnnotation = (metadata: V1ObjectMeta | undefined, name: string, value: string) =>
+  metadata?.annotations
+    ? set(`/metadata/annotations/${name.replace('/', '~1')}`, value)
+    : set('/metadata/annotations', { [name]: value });
+
+/**
+ * Patches an object only if it is still as it was read. Controllers write a workload's status all the time, so its
+ * `generation`, which only counts changes to the spec, is compared instead of its `resourceVersion`.
+ */
+async function patch(context: RepairContext, path: string, read: V1ObjectMeta | undefined, changes: readonly object[]) {
+  const fields = ['uid', read?.generation === undefined ? 'resourceVersion' : 'generation'] as const;
+  const tests = fields.map((field) => ({ op: 'test', path: `/metadata/${field}`, value: read?.[field] }));
+  const body = [...tests, ...changes];
+  await sendJson(context.client, { method: 'PATCH', path: `${path}?fieldManager=medic`, body, signal: context.signal });
+}
+
+function refuse(why: string): never {
+  throw new KubernetesError(`nothing was changed: ${why}`, CONFLICT);
+}

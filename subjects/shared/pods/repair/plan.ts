@@ -1,0 +1,119 @@
+import type { QuorumState } from '../../../../src/policy/quorum-state.js';
+import { describePod, formatWorkload, getOrdinal, isProblem, listTargets, type PodInWorkload } from '../lookup.js';
+import type { PodActionName } from '../names.js';
+import type { ConfigMapUse, Pod, Workload } from '../state.js';
+import { doubleQuantity, MAX_EVICTIONS, type Repair, toBytes } from './requests.js';
+import { findUnsafeStart, isPodDown } from './rollout-safety.js';
+
+export type PlannedRepair = { readonly repair: Repair; readonly refusal?: never } | Refused;
+type Refused = { readonly repair?: never; readonly refusal: string };
+
+export interface RepairTarget extends PodInWorkload {
+  readonly quorum: QuorumState;
+}
+
+/** Builds the repair that an action would make to a pod, or explains why the action does not apply. */
+export function planRepair(action: PodActionName, target: RepairTarget): PlannedRepair {
+  const { pod, quorum } = target;
+  if (pod.health.kind === 'starting') return { refusal: `Kubernetes is already at work: ${describePod(pod)}` };
+  const unsafeStart = findUnsafeStart(pod, quorum);
+  return unsafeStart ? { refusal: unsafeStart } : PLANNERS[action](target);
+}
+
+const PLANNERS: Readonly<Record<PodActionName, (target: RepairTarget) => PlannedRepair>> = {
+  'restart-pod': planRestart,
+  'roll-back-revision': planRollback,
+  'restore-configmap': planConfigMapRestore,
+  'raise-memory-limit': planMemoryLimit,
+};
+
+function planRestart({ pod, workload, quorum }: RepairTarget): PlannedRepair {
+  if (!pod.uid) return { refusal: describePod(pod) };
+  // The operator waits until the store reports that it has no leaders, which a store that hangs never does.
+  const isServing = quorum.members.some(({ id, alive }) => listTargets(pod).includes(id) && alive === 'yes');
+  const viaOperator = workload.owner?.component === 'tikv' && isServing;
+  const evict = { [pod.name]: pod.uid };
+  return {
+    repair: { action: 'restart-pod', workload: formatWorkload(workload), evict, ...(viaOperator && { viaOperator }) },
+  };
+}
+
+function planRollback(target: RepairTarget): PlannedRepair {
+  const { workload } = target;
+  const { uid, revision: from, goodRevision: to } = workload;
+  const name = formatWorkload(workload);
+  if (workload.owner) return refuseOwned(workload);
+  if (!from || !to) return { refusal: `no earlier revision of ${name} is known to have run well` };
+  if (from === to) return { refusal: `${name} is already at its last good revision, ${to}` };
+  const evict = listLeftBehind(target, to);
+  return checkUpdatable(target) ?? { repair: { action: 'roll-back-revision', workload: name, uid, from, to, evict } };
+}
+
+export const listChangedConfigMaps = ({ configMaps }: Pick<Workload, 'configMaps'>): readonly ConfigMapUse[] =>
+  configMaps.filter(({ current, goodHash }) => current && goodHash && current.hash !== goodHash);
+
+function planConfigMapRestore(target: RepairTarget): PlannedRepair {
+  const workload = formatWorkload(target.workload);
+  const [changed, another] = listChangedConfigMaps(target.workload);
+  if (!changed?.current || !changed.goodHash)
+    return { refusal: `no ConfigMap of ${workload} is known to differ from a copy that ran well` };
+  const { name: configMap, current, goodHash: to } = changed;
+  if (another) return { refusal: `both configmap/${configMap} and configmap/${another.name} have changed` };
+  if (current.owner)
+    return { refusal: `${current.owner} controls configmap/${configMap}: change that resource instead` };
+  const evict = toEvictions(listBrokenPods(target));
+  return {
+    repair: { action: 'restore-configmap', workload, configMap, uid: current.uid, from: current.hash, to, evict },
+  };
+}
+
+function planMemoryLimit(target: RepairTarget): PlannedRepair {
+  const { pod, workload } = target;
+  if (pod.health.kind !== 'out-of-memory') return { refusal: `pod ${pod.name} is not being OOMKilled` };
+  if (workload.owner && !workload.owner.component) return refuseOwned(workload);
+  const { container = '' } = pod.health;
+  const from = workload.memoryLimits[container];
+  const to = from && doubleQuantity(from);
+  if (!from || !to) return { refusal: `container ${container} has no memory limit that Medic can raise` };
+  if (toBytes(from) !== toBytes(pod.containers.find(({ name }) => name === container)?.memoryLimit))
+    return { refusal: `the memory limit of container ${container} has already been changed to ${from}` };
+  const fields = { workload: formatWorkload(workload), uid: workload.owner?.uid ?? workload.uid, container, from, to };
+  return (
+    checkUpdatable(target) ?? { repair: { action: 'raise-memory-limit', ...fields, evict: listLeftBehind(target) } }
+  );
+}
+
+const refuseOwned = (workload: Workload): Refused => ({
+  refusal: `${workload.owner?.kind} ${workload.owner?.name} controls ${formatWorkload(workload)}: change that resource instead`,
+});
+
+/** Refuses a change to the pod template that would not reach the pod. An operator manages the partition itself. */
+function checkUpdatable({ pod, workload }: RepairTarget): Refused | null {
+  const { strategy, owner } = workload;
+  if (strategy.kind === 'paused') return { refusal: `the rollout of ${formatWorkload(workload)} is paused` };
+  const isHeldBack = !owner && 'partition' in strategy && getOrdinal(pod) < strategy.partition;
+  return isHeldBack
+    ? { refusal: `the partition of ${formatWorkload(workload)} excludes ${pod.name} from updates` }
+    : null;
+}
+
+/**
+ * Lists the pods that need an eviction after a change to the template. A Deployment replaces broken pods itself, and an
+ * operator decides for its own. A StatefulSet can wait forever for a broken pod to become ready first.
+ */
+function listLeftBehind(target: RepairTarget, revision?: string): Repair['evict'] {
+  const { kind, owner } = target.workload;
+  if (kind === 'deployment' || owner) return {};
+  return toEvictions(listBrokenPods(target).filter((pod) => revision === undefined || pod.revision !== revision));
+}
+
+/** Lists the target, and the other pods of its workload that are down with the same problem and are safe to start. */
+const listBrokenPods = ({ pod, workload, quorum }: RepairTarget): readonly Pod[] =>
+  workload.pods.filter(
+    (one) =>
+      isProblem(one.health) &&
+      (one === pod || (one.health.kind === pod.health.kind && isPodDown(one, quorum) && !findUnsafeStart(one, quorum))),
+  );
+
+const toEvictions = (pods: readonly Pod[]): Repair['evict'] =>
+  Object.fromEntries(pods.flatMap(({ name, uid }) => (uid ? [[name, uid]] : [])).slice(0, MAX_EVICTIONS));

@@ -1,0 +1,77 @@
+import * as z from 'zod';
+import type { HttpCall } from '../../../../src/domain/diagnosis/query.js';
+import { parseJsonOrUndefined } from '../../../../src/domain/text/json.js';
+import { WORKLOADS_API } from '../names.js';
+
+/*
+ * A repair names the state that the approver saw and the state to produce. It changes nothing in any other state, so it
+ * takes effect at most once. Pod templates and ConfigMaps may contain secrets, so they are named but never included.
+ */
+
+const Name = z.string().regex(/^[a-z0-9][a-z0-9.-]{0,252}$/);
+const Quantity = z.string().regex(/^\d+(\.\d+)?([KMGT]i|[kMGT])?$/);
+
+export const MAX_EVICTIONS = 10;
+
+const COMMON = {
+  /** The workload, such as `statefulset/web`. */
+  workload: z.string(),
+  /** The UID of each pod to evict, by name. After a change, these are the pods that the controller would leave broken. */
+  evict: z.record(Name, z.string()).refine((pods) => Object.keys(pods).length <= MAX_EVICTIONS),
+};
+
+/** `uid` is that of the object that the repair changes. */
+const CHANGE = { ...COMMON, uid: z.string() };
+
+const RepairSchema = z.discriminatedUnion('action', [
+  z.strictObject({
+    action: z.literal('restart-pod'),
+    ...COMMON,
+    evict: COMMON.evict.refine((pods) => Object.keys(pods).length === 1),
+    /** Asks TiDB Operator to restart the pod, which moves the store's leaders away first. */
+    viaOperator: z.literal(true).optional(),
+  }),
+  z.strictObject({ action: z.literal('roll-back-revision'), ...CHANGE, from: Name, to: Name }),
+  z.strictObject({ action: z.literal('restore-configmap'), ...CHANGE, configMap: Name, from: Name, to: Name }),
+  z.strictObject({ action: z.literal('raise-memory-limit'), ...CHANGE, container: Name, from: Quantity, to: Quantity }),
+]);
+
+export type Repair = z.infer<typeof RepairSchema>;
+export type RepairOf<Action extends Repair['action']> = Extract<Repair, { action: Action }>;
+
+export const toRepairCall = ({ action, ...body }: Pick<Repair, 'action'>): HttpCall => ({
+  kind: 'http',
+  api: WORKLOADS_API,
+  method: 'POST',
+  path: `/${action}`,
+  body: JSON.stringify(body),
+});
+
+/** Parses a call of the `workloads` API. Returns `null` if it is not a valid repair. */
+export function parseRepairCall({ method, path, body = '' }: HttpCall): Repair | null {
+  const fields = parseJsonOrUndefined(body);
+  if (method !== 'POST' || typeof fields !== 'object') return null;
+  return RepairSchema.safeParse({ ...fields, action: path.slice(1) }).data ?? null;
+}
+
+const UNIT_BYTES: Readonly<Record<string, number>> = {
+  '': 1,
+  k: 1e3,
+  M: 1e6,
+  G: 1e9,
+  T: 1e12,
+  Ki: 1024,
+  Mi: 1024 ** 2,
+  Gi: 1024 ** 3,
+  Ti: 1024 ** 4,
+};
+
+/** Parses a quantity such as `512Mi`. The server rewrites `1024Mi` as `1Gi`, so quantities are compared in bytes. */
+export function toBytes(quantity: string | undefined): number {
+  const [, count, unit = ''] = /^([\d.]+)([A-Za-z]*)$/.exec(quantity ?? '') ?? [];
+  return Number(count) * (UNIT_BYTES[unit] ?? Number.NaN);
+}
+
+/** Doubles a quantity in its own unit. Returns `null` for a form that Medic does not parse, such as `1e9`. */
+export const doubleQuantity = (quantity: string): string | null =>
+  Quantity.safeParse(quantity).success ? quantity.replace(/^[\d.]+/, (count) => `${2 * Number(count)}`) : null;

@@ -1,0 +1,55 @@
+import type { Target } from '../../../../src/domain/ids.js';
+import { findTightestMargin, getUnlistedReason } from '../../../../src/policy/quorum.js';
+import type { QuorumState } from '../../../../src/policy/quorum-state.js';
+import { formatWorkload, getOrdinal, listTargets } from '../lookup.js';
+import type { Pod, Workload } from '../state.js';
+
+export const isPodDown = (pod: Pod, { members }: QuorumState): boolean =>
+  listTargets(pod).every((target) => members.some(({ id, isDown }) => id === target && isDown));
+
+/** Returns the reason why starting a pod's nodes again could lose data, or `undefined` if none is known. */
+export const findUnsafeStart = (pod: Pod, { members }: QuorumState): string | undefined =>
+  members.find(({ id, unsafeStart }) => unsafeStart && listTargets(pod).includes(id))?.unsafeStart;
+
+/** Explains which group would lose its majority without these members. Returns `null` if none would. */
+export function explainQuorumLoss(quorum: QuorumState, victims: readonly Target[]): string | null {
+  const margin = findTightestMargin(quorum, victims);
+  if (!margin || margin.spare >= 0) return null;
+  return `${margin.group} would have ${margin.live} of ${margin.voters} members live, and ${margin.need} are needed`;
+}
+
+/**
+ * Checks the pods that the controller will replace after a change to the pod template. The change itself stops
+ * nothing, so the ordinary quorum check does not see them.
+ *
+ * @param revision - The revision after the change, if it already exists. Its pods are not replaced.
+ * @returns The reason why the rollout is unsafe, or `null` if it is safe.
+ */
+export function explainUnsafeRollout(workload: Workload, quorum: QuorumState, revision?: string): string | null {
+  const { strategy, pods, owner } = workload;
+  if (strategy.kind === 'on-delete' || strategy.kind === 'paused') return null;
+  const working = pods.filter(
+    (pod) => !isPodDown(pod, quorum) && (revision === undefined || pod.revision !== revision),
+  );
+  const broken = pods.filter(({ health }) => health.kind !== 'ready');
+  const repaired = assumeRepaired(quorum, broken.flatMap(listTargets));
+  const together = strategy.kind === 'rolling' ? strategy.maxUnavailable : 1;
+  for (const [at, pod] of working.entries()) {
+    const victims = working.slice(at, at + together).flatMap(listTargets);
+    // TiDB Operator releases pods to the controller one at a time, and only while the others are healthy.
+    const isEarly = strategy.kind === 'parallel' && !owner && broken.some((one) => getOrdinal(one) < getOrdinal(pod));
+    const why =
+      findUnsafeStart(pod, quorum) ??
+      (isEarly ? getUnlistedReason(quorum, victims) : null) ??
+      (victims.length > 0 ? explainQuorumLoss(isEarly ? quorum : repaired, victims) : null);
+    const when = isEarly ? ' without waiting for the broken pod, because its podManagementPolicy is Parallel' : '';
+    if (why) return `${formatWorkload(workload)} would also restart ${pod.name}${when}: ${why}`;
+  }
+  return null;
+}
+
+const assumeRepaired = (quorum: QuorumState, targets: readonly Target[]): QuorumState => ({
+  ...quorum,
+  members: quorum.members.map((member) => (targets.includes(member.id) ? { ...member, alive: 'yes' } : member)),
+  groups: quorum.groups.map((group) => ({ ...group, behind: group.behind.filter((id) => !targets.includes(id)) })),
+});

@@ -1,0 +1,114 @@
+import type { Target } from '../../../../src/domain/ids.js';
+import type { QuorumState } from '../../../../src/policy/quorum-state.js';
+import type { Assessment, CandidateCause } from '../../../../src/subject/diagnosis-rule.js';
+import { tooEarly, undecided } from '../../verdicts/assessment.js';
+import type { PodCause } from '../causes.js';
+import { describePod, findPod, isProblem } from '../lookup.js';
+import type { PodActionName } from '../names.js';
+import { planRepair, type RepairTarget } from '../repair/plan.js';
+import type { PodProblem, WithPods } from '../state.js';
+import { getAdvice } from './advice.js';
+import { assessConfigMap, assessRollout, assessStuckRollout, isRolloutStuck } from './changes.js';
+import { buildReportQuery, getPodFacts, listLogQueries, type PodFacts } from './queries.js';
+import { buildRepairPlan } from './repairs.js';
+import {
+  assessCrashLoop,
+  assessFullVolume,
+  assessOutOfMemory,
+  assessProbe,
+  assessStarting,
+  assessStatus,
+  assessUnboundVolume,
+  assessUnresponsive,
+  assessUnschedulable,
+} from './symptoms.js';
+
+interface Definition {
+  /** The claim, as a phrase that follows the pod's name. */
+  readonly claim: string;
+  readonly assess: (facts: PodFacts, nodeProblem: string) => Assessment;
+  readonly action?: PodActionName;
+}
+
+const DEFINITIONS: Readonly<Record<PodCause, Definition>> = {
+  'bad-rollout': { claim: 'runs a bad revision', assess: assessRollout, action: 'roll-back-revision' },
+  'stuck-rollout': { claim: 'was left on a bad revision', assess: assessStuckRollout, action: 'restart-pod' },
+  'bad-configmap': { claim: 'was broken by a ConfigMap change', assess: assessConfigMap, action: 'restore-configmap' },
+  'full-volume': { claim: 'has a full volume', assess: assessFullVolume },
+  'unbound-volume': { claim: 'waits for a volume', assess: assessUnboundVolume },
+  'oom-killed': { claim: 'runs out of memory', assess: assessOutOfMemory, action: 'raise-memory-limit' },
+  'failing-probe': { claim: 'fails a probe', assess: assessProbe, action: 'restart-pod' },
+  'crash-loop-backoff': { claim: 'exits soon after each start', assess: assessCrashLoop },
+  'missing-image': { claim: 'cannot get its image', assess: assessStatus },
+  unschedulable: { claim: 'fits on no Kubernetes node', assess: assessUnschedulable },
+  'pod-stuck': { claim: 'is stuck', assess: assessStatus },
+  'pod-starting': { claim: 'is being restarted by Kubernetes', assess: assessStarting },
+  'pod-unresponsive': { claim: 'hangs without Kubernetes noticing', assess: assessUnresponsive, action: 'restart-pod' },
+};
+
+/** The causes that can be behind each kind of problem. */
+const CAUSES: Readonly<Record<PodProblem['kind'], readonly PodCause[]>> = {
+  'crash-loop': ['bad-configmap', 'bad-rollout', 'full-volume', 'failing-probe', 'oom-killed', 'crash-loop-backoff'],
+  'out-of-memory': ['bad-rollout', 'bad-configmap', 'oom-killed', 'crash-loop-backoff'],
+  image: ['bad-rollout', 'missing-image'],
+  unschedulable: ['bad-rollout', 'unbound-volume', 'unschedulable'],
+  'not-ready': ['bad-configmap', 'bad-rollout', 'full-volume', 'failing-probe'],
+  stuck: ['bad-configmap', 'bad-rollout', 'unbound-volume', 'pod-stuck'],
+};
+
+/** Lists the causes that Kubernetes can show for a target. The list is empty if its pod and its node are both fine. */
+export function listPodCandidates(
+  target: Target,
+  state: WithPods,
+  quorum: QuorumState,
+): readonly CandidateCause<WithPods>[] {
+  const found = findPod(state, target);
+  if (!found) return [];
+  const { pod, workload } = found;
+  const { namespace } = state.kubernetes;
+  const nodeProblem = findUnresponsiveNode(target, quorum);
+  const queries = [buildReportQuery(pod), ...listLogQueries(namespace, pod)];
+  return listCauses({ ...found, quorum }, nodeProblem !== null).map((cause) => {
+    const { claim, assess, action } = DEFINITIONS[cause];
+    // The kubelet already restarts a container that fails its liveness probe.
+    const isPointless = cause === 'failing-probe' && pod.health.kind !== 'not-ready';
+    const { repair, refusal } = action && !isPointless ? planRepair(action, { ...found, quorum }) : NO_REPAIR;
+    return {
+      cause: { class: cause, target },
+      claim: `pod ${pod.name} ${claim}`,
+      queries,
+      advice: getAdvice(cause, namespace, found),
+      ...(repair && { repair: buildRepairPlan(repair, workload, target) }),
+      // Several causes can be true together, such as a bad rollout and its missing image. The likelier one is deeper.
+      ...(isProblem(pod.health) && { explainsOthers: true }),
+      assess(facts) {
+        const podFacts = getPodFacts(facts, pod);
+        if (!podFacts) return undecided(`pod ${pod.name} has not been read`, `\`kubectl describe pod ${pod.name}\``);
+        if (podFacts.pod.health.kind !== pod.health.kind || podFacts.pod.uid !== pod.uid)
+          return tooEarly(0.3, `the status has just changed: ${describePod(pod)}`);
+        const assessed = assess(podFacts, nodeProblem ?? '');
+        const isRefused = refusal !== undefined && assessed.status === 'supported';
+        return isRefused ? { ...assessed, because: `${assessed.because}; ${refusal}` } : assessed;
+      },
+    };
+  });
+}
+
+const NO_REPAIR = { repair: undefined, refusal: undefined };
+
+function listCauses(target: RepairTarget, isUnresponsive: boolean): readonly PodCause[] {
+  const { health } = target.pod;
+  if (health.kind === 'starting') return ['pod-starting'];
+  if (health.kind === 'ready') return isUnresponsive ? ['pod-unresponsive', 'pod-starting'] : [];
+  return [...(isRolloutStuck(target) ? ['stuck-rollout' as const] : []), ...CAUSES[health.kind]];
+}
+
+/**
+ * Describes a node that the subject cannot confirm to be alive. Returns `null` if that is so for all of several nodes,
+ * because Medic then probably has no route to the pods.
+ */
+function findUnresponsiveNode(target: Target, { members }: QuorumState): string | null {
+  const voters = members.filter(({ votes }) => votes !== false);
+  if (voters.length > 1 && voters.every(({ alive }) => alive !== 'yes')) return null;
+  return members.find(({ id, alive }) => id === target && alive !== 'yes')?.impaired ?? null;
+}

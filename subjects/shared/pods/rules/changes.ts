@@ -1,0 +1,105 @@
+import { toOneLine } from '../../../../src/domain/text/plain-text.js';
+import type { Assessment } from '../../../../src/subject/diagnosis-rule.js';
+import { open, refuted, supported } from '../../verdicts/assessment.js';
+import { describePod, formatWorkload } from '../lookup.js';
+import { listChangedConfigMaps } from '../repair/plan.js';
+import type { ConfigChange, ConfigMapUse, PodHealth, TemplateChange } from '../state.js';
+import type { PodFacts } from './queries.js';
+import { describeExit } from './symptoms.js';
+
+/** The fields of a pod template that can cause a kind of problem. For other kinds, any field but a restart stamp can. */
+const RELEVANT_FIELDS: Partial<Record<PodHealth['kind'], RegExp>> = {
+  image: /\.image$|\.imagePull/,
+  unschedulable:
+    /\.resources\.|\.hostPort$|^spec\.(nodeSelector|affinity|tolerations|topologySpread|volumes|schedulerName|priority)/,
+};
+const RESTART_STAMP = /^metadata\.annotations\..*restartedAt$/;
+const MAX_LISTED = 3;
+
+export function listTemplateChanges(changes: readonly TemplateChange[]): string {
+  const more = changes.length > MAX_LISTED ? [`${changes.length - MAX_LISTED} more fields`] : [];
+  return [...changes.slice(0, MAX_LISTED).map(({ text }) => text), ...more].join(', ');
+}
+
+/** Blames the latest revision if no pod has run well on it, and it changed a field that can cause the problem. */
+export function assessRollout(facts: PodFacts): Assessment {
+  const { pod, workload, reportId } = facts;
+  const { revision, goodRevision, templateChanges } = workload;
+  const [name, cited] = [formatWorkload(workload), { against: [reportId] }];
+  if (!goodRevision || !revision) return open(0.2, `no revision of ${name} is known to have run well`, cited);
+  if (revision === goodRevision) return refuted(`${name} is at revision ${revision}, which has run well`, cited);
+  if (pod.uid && pod.revision !== revision) return refuted(`${pod.name} does not run the new revision`, cited);
+  const relevant = RELEVANT_FIELDS[pod.health.kind];
+  const changes = templateChanges.filter(({ path }) => relevant?.test(path) ?? !RESTART_STAMP.test(path));
+  if (changes.length === 0) return refuted(`revision ${revision} changed nothing that could cause this`, cited);
+  const because = `${name} changed ${listTemplateChanges(changes)}, and since then ${describeExit(facts)}`;
+  return supported(0.9, because, { for: [reportId, facts.log?.id ?? null] });
+}
+
+/** Recognises a StatefulSet that was rolled back, but waits for its broken pod instead of replacing it. */
+export const isRolloutStuck = ({ pod, workload }: Pick<PodFacts, 'pod' | 'workload'>): boolean =>
+  workload.kind === 'statefulset' &&
+  pod.revision !== undefined &&
+  workload.revision !== undefined &&
+  workload.revision === workload.goodRevision &&
+  pod.revision !== workload.revision;
+
+export function assessStuckRollout(facts: PodFacts): Assessment {
+  const { pod, workload, reportId } = facts;
+  if (!isRolloutStuck(facts)) return refuted(`${pod.name} runs the current revision`, { against: [reportId] });
+  const because = `${formatWorkload(workload)} is at the good revision ${workload.revision}, but has not replaced ${pod.name}, which is on ${pod.revision}; ${describePod(pod)}`;
+  return supported(0.95, because, { for: [reportId] });
+}
+
+/** A program that rejects its configuration says so just before it exits. */
+const LAST_LINES = 5;
+
+/**
+ * Blames a ConfigMap that changed since a pod last started well, if the end of the log names what changed or the
+ * container logs nothing. A change is not blamed only because it is recent.
+ */
+export function assessConfigMap(facts: PodFacts): Assessment {
+  const { pod, workload, log, reportId } = facts;
+  const changed = listChangedConfigMaps(workload);
+  if (changed.length === 0) {
+    const unknown = workload.configMaps.find(({ current, goodHash }) => !current || !goodHash);
+    if (unknown) return open(0.2, `Medic cannot compare configmap/${unknown.name} with a copy that ran well`);
+    return refuted('no ConfigMap has changed since a pod last started well', { against: [reportId] });
+  }
+  const messages = [
+    ...(log?.lines.slice(-LAST_LINES) ?? []),
+    ...(pod.health.kind === 'stuck' ? [pod.health.message] : []),
+  ];
+  const cited = { for: [reportId, log?.id ?? null] };
+  for (const configMap of changed) {
+    const words = configMap.changes.flatMap(listChangedWords);
+    const line = messages.findLast((message) => toWords(message).some((word) => words.includes(word)));
+    if (line)
+      return supported(
+        0.95,
+        `${describeConfigChange(configMap)}, and ${pod.name} reports "${toOneLine(line, 200)}"`,
+        cited,
+      );
+  }
+  const what = changed.map(describeConfigChange).join('; ');
+  return log?.lines.length === 0
+    ? supported(0.85, `${what}, and since then ${describeExit(facts)}`, cited)
+    : open(0.5, `${what}, but the log does not mention it`, cited);
+}
+
+const MIN_WORD_LENGTH = 3;
+
+const toWords = (text: string): readonly string[] =>
+  (text.toLowerCase().match(/\w+(?:[.-]\w+)*/g) ?? []).filter((word) => word.length >= MIN_WORD_LENGTH);
+
+/** Lists the key, and the words of the changed lines other than comments. */
+const listChangedWords = ({ key, removed, added }: ConfigChange): readonly string[] =>
+  toWords([key, ...[...removed, ...added].filter((line) => !/^\s*(#|;|\/\/)/.test(line))].join(' '));
+
+export function describeConfigChange({ name, changes }: ConfigMapUse): string {
+  const quote = (lines: readonly string[]) => (lines.length > 0 ? `"${lines.join(' | ')}"` : 'nothing');
+  const parts = changes.map(({ key, removed, added }) =>
+    removed.length + added.length > 0 ? `${key} from ${quote(removed)} to ${quote(added)}` : `${key} (not shown)`,
+  );
+  return `configmap/${name} changed ${parts.join(', ')}`;
+}

@@ -1,0 +1,63 @@
+import type { HttpCall } from '../../../../src/domain/diagnosis/query.js';
+import type { EvidenceId } from '../../../../src/domain/ids.js';
+import { parseJsonOrUndefined } from '../../../../src/domain/text/json.js';
+import type { Facts } from '../../../../src/subject/diagnosis-rule.js';
+import { KUBERNETES } from '../../../../src/tools/kubernetes.js';
+import { splitNonEmptyLines } from '../../processes/manager.js';
+import { describePod, isProblem } from '../lookup.js';
+import { WORKLOADS_API } from '../names.js';
+import { buildPath } from '../observe/objects.js';
+import type { Pod, PodReport, WithPods } from '../state.js';
+
+export const buildReportQuery = ({ name }: Pod): HttpCall => ({
+  kind: 'http',
+  api: WORKLOADS_API,
+  method: 'GET',
+  path: `/pods/${name}`,
+});
+
+const LOG_LINES = 50;
+
+/**
+ * Lists the queries for the log of a pod's failing container. The kubelet may have just started a container that keeps
+ * exiting, or may already have removed its previous run, so both logs are read.
+ */
+export function listLogQueries(namespace: string, { name, health }: Pod): readonly HttpCall[] {
+  if (!isProblem(health) || !['crash-loop', 'out-of-memory', 'not-ready'].includes(health.kind)) return [];
+  const path = `${buildPath(namespace, 'pods', name)}/log?container=${health.container}&tailLines=${LOG_LINES}`;
+  const paths = health.kind === 'not-ready' ? [path] : [`${path}&previous=true`, path];
+  return paths.map((one) => ({ kind: 'http', api: KUBERNETES, method: 'GET', path: one }));
+}
+
+export function parseReport(body: string): PodReport | null {
+  const report = parseJsonOrUndefined(body) as Partial<PodReport> | null | undefined;
+  return report?.pod ? (report as PodReport) : null;
+}
+
+/** Summarises a report in one line, with the newest warning. */
+export function summarizeReport({ pod, events }: PodReport): string {
+  const warning = pod.health.kind === 'ready' ? undefined : events.find(({ type }) => type === 'Warning');
+  return `${describePod(pod)}${warning ? `; newest warning: ${warning.reason}` : ''}`;
+}
+
+/** What the queries have shown about a pod. */
+export interface PodFacts extends PodReport {
+  readonly reportId: EvidenceId;
+  /** The end of the failing container's log. Omitted if it could not be read. */
+  readonly log?: { readonly id: EvidenceId; readonly lines: readonly string[] };
+}
+
+/** The kubelet answers with status 200 and this text if it no longer has the container. */
+const NO_LOG = /^unable to retrieve container logs for /;
+
+/** Returns the facts about a pod, or `null` if its report has not been read. */
+export function getPodFacts({ state, getResponse }: Facts<WithPods>, pod: Pod): PodFacts | null {
+  const response = getResponse(buildReportQuery(pod));
+  const report = response?.evidence.exit === 200 ? parseReport(response.body) : null;
+  if (!response || !report) return null;
+  const logs = listLogQueries(state.kubernetes.namespace, pod).flatMap((query) => {
+    const { evidence, body = '' } = getResponse(query) ?? {};
+    return evidence?.exit === 200 && !NO_LOG.test(body) ? [{ id: evidence.id, lines: splitNonEmptyLines(body) }] : [];
+  });
+  return { ...report, reportId: response.evidence.id, log: logs.find(({ lines }) => lines.length > 0) ?? logs[0] };
+}

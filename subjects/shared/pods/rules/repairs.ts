@@ -1,0 +1,61 @@
+import type { Target } from '../../../../src/domain/ids.js';
+import type { RepairPlan } from '../../../../src/subject/diagnosis-rule.js';
+import { describeDefinition, listRepairWarnings } from '../repair/actions.js';
+import type { Repair } from '../repair/requests.js';
+import type { Workload } from '../state.js';
+import { describeConfigChange, listTemplateChanges } from './changes.js';
+
+/** Builds the plan that a person sees for a repair. */
+export function buildRepairPlan(repair: Repair, workload: Workload, target: Target): RepairPlan {
+  const { risk, effect, ...rest } = describeRepair(repair, workload);
+  const pods = Object.keys(repair.evict).join(', ');
+  const isEvicting = repair.action !== 'restart-pod' && pods !== '';
+  return {
+    ...rest,
+    effect: isEvicting ? `${effect}; then Medic evicts ${pods}, so that Kubernetes creates it again` : effect,
+    risk: [...listRepairWarnings(repair, workload), risk, ...(pods ? [EVICTION_RISK] : [])].join('; '),
+    steps: [{ kind: 'action', action: repair.action, target }],
+  };
+}
+
+const EVICTION_RISK = 'a replaced pod keeps its volume claims, but loses its emptyDir volumes';
+
+function describeRepair(repair: Repair, workload: Workload): Omit<RepairPlan, 'steps'> {
+  const definition = describeDefinition(workload);
+  switch (repair.action) {
+    case 'restart-pod': {
+      const [pod] = Object.keys(repair.evict);
+      return {
+        title: `restart pod ${pod}`,
+        wouldHaveRefuted: `a report that shows Kubernetes already restarting ${pod}`,
+        effect: repair.viaOperator
+          ? `TiDB Operator moves the leaders away from ${pod}, and then replaces it`
+          : `Kubernetes replaces ${pod}, unless a disruption budget refuses the eviction`,
+        risk: `${pod} is out of service until it has started, and the problem may return`,
+      };
+    }
+    case 'roll-back-revision':
+      return {
+        title: `roll back ${definition} to revision ${repair.to}`,
+        wouldHaveRefuted: `a pod that stays ready on revision ${repair.from}`,
+        effect: `reverts ${listTemplateChanges(workload.templateChanges)}`,
+        risk: 'the older revision may not be able to read data that the newer one has written',
+      };
+    case 'restore-configmap': {
+      const changed = workload.configMaps.filter(({ name }) => name === repair.configMap);
+      return {
+        title: `restore configmap/${repair.configMap}`,
+        wouldHaveRefuted: 'a ConfigMap that has not changed since a pod last started well',
+        effect: `reverts this: ${changed.map(describeConfigChange).join()}`,
+        risk: 'every edit since the copy is reverted, also for other workloads that use the ConfigMap',
+      };
+    }
+    case 'raise-memory-limit':
+      return {
+        title: `raise the memory limit of ${repair.container} in ${definition} from ${repair.from} to ${repair.to}`,
+        wouldHaveRefuted: 'a last exit with a reason other than OOMKilled',
+        effect: `${workload.owner ? 'TiDB Operator' : 'Kubernetes'} replaces all pods of the workload with the new limit`,
+        risk: 'a memory leak would reach the new limit too, and the Kubernetes nodes must have the memory to spare',
+      };
+  }
+}

@@ -1,0 +1,155 @@
+import type { Instant, Target } from '../../../src/domain/ids.js';
+import type { Reading } from '../../../src/domain/monitor/reading.js';
+
+/** The cluster state of a subject that runs in pods. It never contains the value of an environment variable. */
+export interface WithPods {
+  readonly kubernetes: KubernetesState;
+}
+
+export interface KubernetesState {
+  readonly namespace: string;
+  readonly workloads: Reading<readonly Workload[]>;
+}
+
+/** A StatefulSet or a Deployment. */
+export interface Workload {
+  readonly kind: 'statefulset' | 'deployment';
+  readonly name: string;
+  readonly uid: string;
+  readonly replicas: number;
+  readonly strategy: UpdateStrategy;
+  /** The tool that applied the object and may revert a change to it, such as `Helm release web`. */
+  readonly managedBy?: string;
+  /** The operator's resource that controls the workload. */
+  readonly owner?: Owner;
+  /** The memory limit that new pods get, by container. Under TiDB Operator, it comes from the custom resource. */
+  readonly memoryLimits: Readonly<Record<string, string>>;
+  /** The last memory limit that Medic set, as `CONTAINER=LIMIT`. */
+  readonly raisedLimit?: string;
+  /** The name of the ControllerRevision or ReplicaSet that new pods get. Omitted until the controller has created it. */
+  readonly revision?: string;
+  /** The last revision that ran well. Omitted if none is known, or if Kubernetes no longer has it. */
+  readonly goodRevision?: string;
+  /** How the pod template of `revision` differs from that of `goodRevision`. */
+  readonly templateChanges: readonly TemplateChange[];
+  readonly configMaps: readonly ConfigMapUse[];
+  readonly pods: readonly Pod[];
+}
+
+/** How the controller replaces pods after the pod template has changed. */
+export type UpdateStrategy =
+  /** One at a time, and only while all pods are ready. Pods below the ordinal `partition` are not updated. */
+  | { readonly kind: 'ordered'; readonly partition: number }
+  /** One at a time from the highest ordinal, even while a pod with a lower ordinal is down. */
+  | { readonly kind: 'parallel'; readonly partition: number }
+  | { readonly kind: 'on-delete' }
+  /** A Deployment, of which up to `maxUnavailable` pods may be down together. */
+  | { readonly kind: 'rolling'; readonly maxUnavailable: number }
+  | { readonly kind: 'paused' };
+
+export interface Owner {
+  readonly kind: string;
+  readonly name: string;
+  readonly uid: string;
+  /** The section of a TidbCluster that defines the workload. Omitted for any other operator. */
+  readonly component?: 'pd' | 'tikv';
+}
+
+export interface TemplateChange {
+  /** The field, such as `spec.containers[web].image`. */
+  readonly path: string;
+  /** The field with its old and new values, for a person. */
+  readonly text: string;
+}
+
+/** A ConfigMap that a workload's pods use. */
+export interface ConfigMapUse {
+  readonly name: string;
+  /** Omitted if the ConfigMap could not be read. */
+  readonly current?: {
+    readonly uid: string;
+    readonly hash: string;
+    readonly managedBy?: string;
+    readonly owner?: string;
+  };
+  /** The hash of the content with which a pod last started and stayed ready. Omitted if Medic has not seen that. */
+  readonly goodHash?: string;
+  /** The redacted lines that differ from the good content. */
+  readonly changes: readonly ConfigChange[];
+}
+
+export interface ConfigChange {
+  readonly key: string;
+  readonly removed: readonly string[];
+  readonly added: readonly string[];
+}
+
+export interface Pod {
+  readonly name: string;
+  /** Omitted for a pod that should exist but does not. */
+  readonly uid?: string;
+  readonly ip?: string;
+  readonly revision?: string;
+  readonly createdAt?: Instant;
+  readonly health: PodHealth;
+  readonly containers: readonly Container[];
+  readonly claims: readonly { readonly name: string; readonly mountPath?: string }[];
+  /** The subject's nodes that run in the pod. */
+  readonly nodes: readonly Target[];
+}
+
+export interface Container {
+  readonly name: string;
+  readonly ports: readonly number[];
+  readonly memoryLimit?: string;
+  /** Omitted while the container is not running. */
+  readonly startedAt?: Instant;
+  readonly restarts: number;
+}
+
+export type PodHealth =
+  /** `isStable` means that no container has started or restarted recently. */
+  | { readonly kind: 'ready'; readonly isStable: boolean; readonly hasJustRestarted: boolean }
+  /** Kubernetes is creating, replacing or restarting the pod, and is not overdue. */
+  | { readonly kind: 'starting'; readonly message: string }
+  | PodProblem;
+
+export interface PodProblem {
+  readonly kind: 'crash-loop' | 'out-of-memory' | 'image' | 'unschedulable' | 'not-ready' | 'stuck';
+  /** What is wrong, as a phrase that follows the pod's name. */
+  readonly message: string;
+  /** The container that has the problem. Omitted if the problem concerns the whole pod. */
+  readonly container?: string;
+  /** Set if the pod's status may be out of date, because its Kubernetes node has stopped reporting. */
+  readonly isStale?: true;
+}
+
+/** The response to `GET /pods/NAME`. */
+export interface PodReport {
+  readonly at: Instant;
+  readonly pod: Pod;
+  /** The pod's events, newest first. For a pod that does not exist, they are those of its workload. */
+  readonly events: readonly PodEvent[];
+  readonly claims: readonly Claim[];
+  readonly workload: Omit<Workload, 'pods'>;
+  /** The parts of the report that could not be read, each with the reason. */
+  readonly unreadable: readonly string[];
+}
+
+export interface PodEvent {
+  readonly at: Instant;
+  readonly type: string;
+  readonly reason: string;
+  readonly message: string;
+}
+
+export interface Claim {
+  readonly name: string;
+  readonly mountPath?: string;
+  /** `Pending`, `Bound` or `Lost`, as Kubernetes reports it, or `Missing`. */
+  readonly phase: string;
+  readonly size?: string;
+  readonly storageClass?: string;
+  /** The newest event of a claim that is not bound. */
+  readonly event?: PodEvent;
+}
