@@ -43,6 +43,7 @@ export function createCredentialSource(access: KubernetesAccess, env: Env): Cred
   // The library caches an exec plugin's token in the `KubeConfig`, so that object is kept until the file changes.
   let cached: { readonly text: string; readonly config: KubeConfig } | null = null;
   let pending: Promise<Credentials> | null = null;
+  let shared: { readonly id: string; readonly agent: RequestOptions['agent'] } | null = null;
 
   async function getConfig(): Promise<KubeConfig> {
     if (!access.kubeconfig) return buildConfig(access, env);
@@ -55,7 +56,11 @@ export function createCredentialSource(access: KubernetesAccess, env: Env): Cred
     const config = await getConfig();
     const options: RequestOptions = {};
     await config.applyToHTTPSOptions(options);
-    return { server: config.getCurrentCluster()?.server ?? '', options };
+    // The library creates an agent for each request. Keeping one lets TLS resume its session, which saves CPU.
+    const cluster = config.getCurrentCluster();
+    const id = [JSON.stringify(cluster), options.ca, options.cert, options.key].join();
+    if (shared?.id !== id) shared = { id, agent: options.agent };
+    return { server: cluster?.server ?? '', options: { ...options, agent: shared.agent } };
   }
 
   return {
