@@ -1,4 +1,6 @@
+import { toOneLine } from '../../domain/text/plain-text.js';
 import { groupBy } from '../../util/group-by.js';
+import { isProperPrefix } from '../truncation.js';
 import type { ResultWithRun } from './classify.js';
 import type { Commit } from './commits.js';
 import { groupRunsByJob } from './jobs.js';
@@ -40,7 +42,7 @@ const SHORT_HASH_CHARS = 7;
 const MAX_IMPLICIT_RESULTS = 1_000_000;
 
 function followJob(unsorted: readonly TestRun[], commitOrder: ReadonlyMap<string, number>): TestHistories {
-  const { runs: all, isOrderKnown } = sortRuns(unsorted, commitOrder);
+  const { runs: all, isOrderKnown, hasOrderKeys } = sortRuns(unsorted, commitOrder);
   const failedInLogs = new Set(all.filter(({ source }) => source === 'log').flatMap(listFailedTests));
   const runs = all.slice(-Math.max(2, Math.floor(MAX_IMPLICIT_RESULTS / Math.max(1, failedInLogs.size))));
   const histories = new Map<string, ResultWithRun[]>();
@@ -58,7 +60,25 @@ function followJob(unsorted: readonly TestRun[], commitOrder: ReadonlyMap<string
     gaps.push(`${last.name}: the order of the runs is unknown; add \`git log\` output, or number the files`);
   if (last.source === 'junit' && last.results.size === 0 && histories.size > 0)
     gaps.push(`${last.name}: no test ran in the latest run`);
-  return { histories, gaps, notes: dropReplacedFailures(histories, last) };
+  gaps.push(...findMissingParts(last, runs.slice(0, -1)));
+  const notes = dropReplacedFailures(histories, last);
+  const hasRecovered = (history: readonly ResultWithRun[]) =>
+    history.at(-1)?.outcome === 'passed' && history.some(({ outcome }) => outcome === 'failed');
+  if (!hasOrderKeys && [...histories.values()].some(hasRecovered))
+    notes.push(`the reports have no times, so they were read as successive builds that end with ${last.name}`);
+  return { histories, gaps, notes };
+}
+
+/**
+ * Finds a log that may have been cut between two packages, which leaves a valid log. It is compared with the log before
+ * it, and with every log that has a failure, which it would otherwise clear.
+ */
+function findMissingParts({ name, parts = [] }: TestRun, earlier: readonly TestRun[]): string[] {
+  const compared = earlier.filter((run) => run === earlier.at(-1) || listFailedTests(run).length > 0);
+  const longer = compared.findLast((run) => isProperPrefix(parts, run.parts ?? []));
+  if (!longer) return [];
+  const [end, next] = [parts.at(-1), longer.parts?.[parts.length]].map((part = '') => toOneLine(part, 200));
+  return [`${name}: the log may be truncated: it ends after ${end}, but ${longer.name} continues with ${next}`];
 }
 
 const listFailedTests = ({ results }: TestRun): string[] =>
@@ -118,6 +138,7 @@ function sortRuns(runs: readonly TestRun[], commitOrder: ReadonlyMap<string, num
   const keyed = runs.map((run, at) => ({ run, key: keys?.[at] ?? 0, name: run.name.replace(GIT_HASH, '') }));
   return {
     runs: keyed.sort((a, b) => a.key - b.key || NATURAL_COLLATOR.compare(a.name, b.name)).map(({ run }) => run),
+    hasOrderKeys: keys !== undefined,
     isOrderKnown: keys !== undefined || new Set(keyed.map(({ name }) => name)).size === runs.length,
   };
 }

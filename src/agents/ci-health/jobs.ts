@@ -69,12 +69,17 @@ function nameJobs(paths: readonly ParsedPath[]): (readonly [TestRun, string])[] 
 /** The jobs of one build start within this time of each other. */
 const MAX_JOB_DISTANCE_MS = 60_000;
 
-/** Recognises the jobs of a single build, as in `junit-18.xml` and `junit-20.xml`. Builds are numbered without holes. */
+/**
+ * Recognises the jobs of a single build, as in `junit-18.xml` and `junit-20.xml`. Builds are numbered without holes.
+ * Reports without times or commits may be either, and count as jobs so that one cannot clear another's failure.
+ */
 function areConcurrentVersions(paths: readonly ParsedPath[], at: number): boolean {
   const versions = paths.map(({ numbers }) => Number(numbers[at])).sort((a, b) => a - b);
   const times = sortTimes(paths.map(({ run }) => run));
   const [lowest = 0, highest = 0] = [versions[0], versions.at(-1)];
-  const areConcurrent = times.length === paths.length && (times.at(-1) ?? 0) - (times[0] ?? 0) < MAX_JOB_DISTANCE_MS;
+  const commits = new Set(paths.flatMap(({ run }) => run.commit ?? []));
+  const areConcurrent =
+    (times.length === paths.length || commits.size <= 1) && (times.at(-1) ?? 0) - (times[0] ?? 0) < MAX_JOB_DISTANCE_MS;
   return areConcurrent && highest < 100 && highest - lowest >= paths.length;
 }
 

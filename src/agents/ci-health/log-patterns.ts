@@ -14,6 +14,8 @@ export interface RunnerPatterns {
   readonly skipped?: RegExp;
   /** Captures the number of tests that the summaries must account for. */
   readonly announced?: RegExp;
+  /** Captures the name of a package or test program, for a runner that prints a summary for each but none for all. */
+  readonly part?: RegExp;
 }
 
 export const RUNNERS: Readonly<Record<string, RunnerPatterns>> = {
@@ -22,6 +24,7 @@ export const RUNNERS: Readonly<Record<string, RunnerPatterns>> = {
     passed: [/^\s*--- PASS: (?<test>\S+) \(/, /^ok\s+(?<test>\S+)\s+(?:[\d.]+ ?s|\(cached\))(?!.*no tests to run)/],
     started: /^=== RUN /,
     summary: /^(?:(?:ok|FAIL)\s+\S+\s+(?:[\d.]+ ?s|\(cached\)|\[)|PASS$|FAIL$)/,
+    part: /^(?:ok|FAIL)\s+(\S+)\s+(?:[\d.]+ ?s|\(cached\)|\[)/,
   },
   pytest: {
     failed: [
@@ -45,6 +48,7 @@ export const RUNNERS: Readonly<Record<string, RunnerPatterns>> = {
     passed: [/^test (?<test>.+?) \.\.\. ok/],
     started: /^running \d+ tests?$|^\s+(?:Running (?:unittests|tests\/)|Doc-tests )/,
     announced: /^running (\d+) tests?$/,
+    part: /^\s+(?:Running (?:unittests )?(?=\S+\.rs )|Doc-tests )(\S+)/,
     summary: /^test result: .* \d+ failed|^\s+Summary \[.*\] \d+ tests? run: /,
   },
   tap: {

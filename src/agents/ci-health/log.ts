@@ -42,6 +42,7 @@ export function readLog({ name, text }: InputFile): TestRun | null {
     results,
     gaps: gap === null ? [] : [`${name}: ${gap}`],
     ...(isComplete && { passedInSummary: log.passedCount }),
+    ...(log.parts.length > 0 && { parts: log.parts }),
     at: log.at,
     commit: log.commit ?? findGitHash(name),
     by: null,
@@ -68,6 +69,7 @@ class LogReader {
   readonly results = new Map<string, TestResult>();
   /** Runners that have started and have not printed their summary yet. */
   readonly unfinished = new Set<RunnerPatterns>();
+  readonly parts: string[] = [];
   hasSummary = false;
   passedCount = 0;
   compileError: string | null = null;
@@ -129,6 +131,8 @@ class LogReader {
     this.recordResult(runner.failed, 'failed', line);
     this.recordResult(runner.passed, 'passed', line);
     if (runner.started?.test(line)) this.unfinished.add(runner);
+    const part = runner.part?.exec(line)?.[1];
+    if (part !== undefined) this.parts.push(part);
     const isSummary = runner.summary.test(line);
     this.passedCount += Number((runner.count ?? (isSummary ? PASSED_COUNT : null))?.exec(line)?.[1] ?? 0);
     if (runner.announced) this.countMissingTests(runner, line, isSummary);

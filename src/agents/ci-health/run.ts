@@ -18,6 +18,8 @@ export interface TestRun {
    * every failure, so that a test which it does not mention has passed.
    */
   readonly passedInSummary?: number;
+  /** The packages or test programs in a log that has no final summary, in the order in which they ran. */
+  readonly parts?: readonly string[];
 }
 
 /** Test name under which failures outside any test or suite are recorded. */

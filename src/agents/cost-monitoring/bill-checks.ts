@@ -1,7 +1,8 @@
 import { toOneLine } from '../../domain/text/plain-text.js';
 import { sum } from '../series/series.js';
-import { getCell, quoteRow, type Row, type Table } from '../series/table.js';
+import { type Column, getCell, quoteRow, type Row, type Table } from '../series/table.js';
 import type { DatedRows, NumberColumn } from '../series/table-values.js';
+import { isProperPrefix } from '../truncation.js';
 import type { BillColumns } from './bill-columns.js';
 
 /** Matches a service name that stands for the sum of the other rows. */
@@ -18,7 +19,63 @@ export const checkBill = (
   ...checkTotals(columns, dated, amounts),
   ...findEmptyCost(columns, dated.rows),
   ...listUnreadColumns(table, columns),
+  ...findMissingEnd(columns, dated),
+  ...findDoubtfulColumns(columns, dated.rows),
 ];
+
+/**
+ * Finds a table that may have been cut between two rows. Its rows come in blocks, one for each day or service, and the
+ * last block lacks the end of the two before it.
+ */
+function findMissingEnd({ date, service }: BillColumns, { rows, times }: DatedRows): string[] {
+  const isOldestFirst = (times[0]?.local ?? 0) < (times.at(-1)?.local ?? 0);
+  if (!service || !isOldestFirst) return [];
+  const sortOrders = [
+    [date, service],
+    [service, date],
+  ] as const;
+  return sortOrders.flatMap(([outer, inner]) => {
+    const blocks = listLastBlocks(rows, outer, 3).map((block) => block.map((row) => getCell(row, inner)));
+    const [last = [], ...before] = blocks;
+    if (before.length < 2 || !before.every((block) => isProperPrefix(last, block))) return [];
+    const [name, next] = [getCell(rows.at(-1) ?? [], outer), before[0]?.[last.length] ?? ''];
+    return `the file may be truncated: its rows for \`${toOneLine(name, 80)}\` end before \`${toOneLine(next, 80)}\``;
+  });
+}
+
+/** Returns the last runs of rows that have the same value in a column, the final run first. */
+function listLastBlocks(rows: readonly Row[], column: Column, count: number): (readonly Row[])[] {
+  const blocks: (readonly Row[])[] = [];
+  for (let end = rows.length; end > 0 && blocks.length < count; ) {
+    const value = getCell(rows[end - 1] ?? [], column);
+    const start = rows.findLastIndex((row, at) => at < end && getCell(row, column) !== value) + 1;
+    blocks.push(rows.slice(start, end));
+    end = start;
+  }
+  return blocks;
+}
+
+const WITH_CENTS = /\d[.,]\d\d(?!\d)/;
+const WHOLE_NUMBER = /^\d*$/;
+
+/**
+ * In a table with a column for each service, a header alone does not show whether a column is a cost. Finds the columns
+ * whose values contradict what was assumed: whole numbers that were counted, or amounts with cents that were not.
+ */
+function findDoubtfulColumns({ guessed }: BillColumns, rows: readonly Row[]): string[] {
+  if (!guessed) return [];
+  const listCells = (column: Column) => rows.map((row) => getCell(row, column));
+  const hasCents = (column: Column) => listCells(column).some((cell) => WITH_CENTS.test(cell));
+  const isCount = (column: Column) => {
+    const cells = listCells(column);
+    return cells.every((cell) => WHOLE_NUMBER.test(cell)) && new Set(cells).size > 2;
+  };
+  const counts = guessed.costs.some(hasCents) ? guessed.costs.filter(isCount) : [];
+  return [...counts, ...guessed.others.filter(hasCents)].map(
+    ({ head }) =>
+      `cannot tell whether \`${toOneLine(head, 80)}\` is a cost: list the cost columns in budget.yaml, as \`columns: { cost: [NAME, NAME] }\``,
+  );
+}
 
 /** A table whose dates start again more often than this is sorted by something else. */
 const MAX_JOINED_DOWNLOADS = 5;

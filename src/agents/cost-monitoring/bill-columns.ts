@@ -16,6 +16,8 @@ export interface BillColumns {
   readonly currency?: Column;
   /** A column that states the sum of `costs`. */
   readonly total?: Column;
+  /** In a table with a column for each service, the columns whose headers only suggest that they are costs, or not. */
+  readonly guessed?: Readonly<Record<'costs' | 'others', readonly Column[]>>;
 }
 
 /** Header names in order of preference, in lower case and without punctuation. */
@@ -88,9 +90,9 @@ const SERVICE_HEADS = [/service|dienst/i, /product|category/i, /project|team|res
 export function chooseBillColumns(table: Table, chosen: CostSettings['columns'] = {}): BillColumns | Refusal {
   const find = (names: Names = []) =>
     names.flatMap((name) => table.columns.find(({ head }) => listSpellings(head).includes(name)) ?? [])[0];
-  const [date, cost, service] = [chosen.date, chosen.cost, chosen.service].map((name) =>
-    table.columns.find(({ head }) => head.toLowerCase() === name?.toLowerCase()),
-  );
+  const findChosen = (name?: string) => table.columns.find(({ head }) => head.toLowerCase() === name?.toLowerCase());
+  const [date, service] = [chosen.date, chosen.service].map(findChosen);
+  const chosenCosts = [chosen.cost ?? []].flat().flatMap((name) => findChosen(name) ?? []);
   const common = { account: find(ACCOUNT), currency: find(CURRENCY) };
   const format = FORMATS.find((one) => find(one.marks) && find(one.date) && find(one.cost));
   const dates = date ? [date] : format ? [find(format.date) as Column] : listDateCandidates(table);
@@ -101,11 +103,12 @@ export function chooseBillColumns(table: Table, chosen: CostSettings['columns'] 
       format: format.name,
       date: dates[0],
       end: find(format.end),
-      costs: [cost ?? (find(format.cost) as Column)],
+      costs: [chosenCosts[0] ?? (find(format.cost) as Column)],
       service: service ?? find(format.service),
     };
+  if (chosenCosts.length > 1) return { ...common, date: dates[0], costs: chosenCosts };
   const label = service ?? findServiceColumn(table, dates[0], common.currency);
-  const costs = cost ? { costs: [cost] } : chooseCostColumns(table, label !== undefined);
+  const costs = chosenCosts.length > 0 ? { costs: chosenCosts } : chooseCostColumns(table, label !== undefined);
   return 'refusal' in costs ? costs : { ...common, ...costs, date: dates[0], service: label };
 }
 
@@ -143,17 +146,19 @@ function findServiceColumn({ columns, rows }: Table, date: Column, currency?: Co
   ][0];
 }
 
-function chooseCostColumns(table: Table, hasServiceColumn: boolean): Pick<BillColumns, 'costs' | 'total'> | Refusal {
+function chooseCostColumns(
+  table: Table,
+  hasServiceColumn: boolean,
+): Pick<BillColumns, 'costs' | 'total' | 'guessed'> | Refusal {
   // pandas and R write the row numbers first, without a header.
   const hasRowNumbers = table.columns[0]?.head === 'column 1' && table.columns[1]?.head !== 'column 2';
   const numbers = table.columns.slice(hasRowNumbers ? 1 : 0).filter(({ type }) => type === 'number');
   const hasQuantity = numbers.some(({ head }) => /quantity|qty|menge|usage|hours|units/i.test(head));
   // Cost Explorer ends each header with the currency, and service names may contain any word.
+  const isCertain = ({ head }: Column) => /\(\p{Sc}\)$/u.test(head) || PRODUCT_NAME.test(head);
   const amounts = numbers.filter(
     (column) =>
-      /\(\p{Sc}\)$/u.test(column.head) ||
-      PRODUCT_NAME.test(column.head) ||
-      !(NOT_A_COST.test(toWords(column)) || (hasQuantity && /price|preis/i.test(column.head))),
+      isCertain(column) || !(NOT_A_COST.test(toWords(column)) || (hasQuantity && /price|preis/i.test(column.head))),
   );
   const totals = amounts.filter((column) => TOTAL_LABEL.test(toWords(column)));
   const parts = amounts.filter((column) => !totals.includes(column));
@@ -167,5 +172,10 @@ function chooseCostColumns(table: Table, hasServiceColumn: boolean): Pick<BillCo
   };
   if (hasServiceColumn || parts.length === 0) return pickOne(amounts);
   if (measures.length > 0) return pickOne([...measures, ...totals]);
-  return { costs: parts, ...(totals.length === 1 && { total: totals[0] }) };
+  // A stated total confirms or contradicts the choice of columns.
+  if (totals.length === 1) return { costs: parts, total: totals[0] };
+  const mayNameService = (column: Column) =>
+    /\p{L}/u.test(toWords(column).replaceAll(new RegExp(NOT_A_COST, 'gi'), '').replaceAll(MEASURE_WORD, ''));
+  const others = numbers.filter((column) => !amounts.includes(column) && mayNameService(column));
+  return { costs: parts, guessed: { costs: parts.filter((column) => !isCertain(column)), others } };
 }

@@ -75,6 +75,7 @@ export function readBill(table: Table, settings: CostSettings): Bill {
     gaps: [...dated.gaps, ...checkBill(table, columns, dated, amounts)],
     notes: [
       describeColumns(columns),
+      ...(columns.guessed?.others ?? []).map(({ head }) => `\`${head}\` is not counted as a cost`),
       ...table.columns
         .filter(({ head, type }) => type !== 'empty' && /^credits\b/i.test(head) && columns.costs[0]?.head === 'cost')
         .map(({ head }) => `\`${head}\` is not subtracted from the cost`),

@@ -34,7 +34,10 @@ const CostSettingsSchema = z.object({
   /** The monthly budget. */
   month: z.number({ error: 'must be a plain number, such as 1500' }).min(0).optional(),
   /** Headers of the columns to read, for tables in which they cannot be told from their names. */
-  columns: z.strictObject({ date: z.string(), cost: z.string(), service: z.string() }).partial().optional(),
+  columns: z
+    .strictObject({ date: z.string(), cost: z.union([z.string(), z.array(z.string())]), service: z.string() })
+    .partial()
+    .optional(),
   /** What to do if several files have costs for the same service and day. */
   overlap: z.enum(['add', 'latest']).optional(),
 });

@@ -63,6 +63,7 @@ const HEADER_CHARS = 65_536;
 /** A column setting need not fit every file, but one that fits none is a mistake. */
 function listMissingColumns({ columns = {} }: CostSettings, bills: readonly InputFile[]): string[] {
   return Object.entries(columns)
+    .flatMap(([role, names]) => [names].flat().map((name) => [role, name] as const))
     .filter(
       ([, name]) => !bills.some(({ text }) => text.slice(0, HEADER_CHARS).toLowerCase().includes(name.toLowerCase())),
     )

@@ -1,0 +1,107 @@
+import { describe, expect, it } from '@jest/globals';
+import { runAgent } from '../../support/agent-input.js';
+import { bill, junit, november } from './inputs.js';
+
+describe('a log without a final summary', () => {
+  const GO = {
+    green: 'ok  \tshop/cart\t0.1s\nok  \tshop/price\t0.2s\n',
+    red: 'ok  \tshop/cart\t0.1s\n--- FAIL: TestRounds (0.00s)\nFAIL\nFAIL\tshop/price\t0.2s\nFAIL\n',
+    cut: 'ok  \tshop/cart\t0.1s\n',
+  };
+  const examine = (...logs) => runAgent('ci-health', Object.fromEntries(logs.map((log, at) => [`10${at}.log`, log])));
+
+  it.each([
+    ['a failure', [GO.red, GO.red, GO.cut, GO.cut]],
+    ['the previous log', [GO.green, GO.cut]],
+  ])('may be truncated if it ends before the packages of %s', (_, logs) => {
+    expect(examine(...logs)).toMatchObject({
+      verdict: 'cannot tell',
+      gaps: [expect.stringMatching(/ends after shop\/cart, but .* continues with shop\/price/)],
+    });
+  });
+
+  it('may be truncated between two Cargo test programs', () => {
+    const run = (file) =>
+      `     Running ${file} (target/debug/deps/shop-1a2b)\n\nrunning 1 test\ntest adds ... ok\n\ntest result: ok. 1 passed; 0 failed; 0 ignored; 0 measured\n`;
+    const [unit, api] = [run('unittests src/lib.rs'), run('tests/api.rs')];
+    expect([examine(unit + api, unit).verdict, examine(unit, unit + api).verdict]).toEqual(['cannot tell', 'healthy']);
+  });
+
+  it('clears a failure if it has the same packages, and says how the logs were ordered', () => {
+    expect(examine(GO.red, GO.red, GO.green)).toMatchObject({
+      verdict: 'healthy',
+      notes: [expect.stringContaining('successive builds that end with 102.log')],
+    });
+  });
+});
+
+describe('reports that may be either jobs or builds', () => {
+  it("do not clear each other's failures", () => {
+    const files = { 'junit-18.xml': junit(['Cart.adds!']), 'junit-20.xml': junit(['Cart.adds']) };
+    expect(runAgent('ci-health', files)).toMatchObject({
+      needs: 'person',
+      findings: [{ about: expect.stringContaining('Cart.adds') }],
+    });
+  });
+});
+
+describe('a bill with a row for each day and service', () => {
+  const SERVICES = ['Storage', 'Network', 'Compute'];
+  const byDay = bill('Date,Service,Cost', (date) => SERVICES.map((service) => `${date},${service},100.00`));
+  const days = Array.from({ length: 20 }, (_, at) => november(at + 1));
+  const byService = `Date,Service,Cost\n${SERVICES.flatMap((service) => days.map((date) => `${date},${service},100.00\n`)).join('')}`;
+  const examine = (text, missingRows) =>
+    runAgent('cost-monitoring', {
+      'bill.csv': `${text
+        .split('\n')
+        .slice(0, -1 - missingRows)
+        .join('\n')}\n`,
+    });
+
+  it.each([
+    ['day', byDay, 1, '`2026-11-20` end before `Compute`'],
+    ['service', byService, 8, '`Compute` end before `2026-11-13`'],
+  ])('may be truncated if its last %s lacks the rows that the others end with', (_, text, missingRows, reason) => {
+    expect(examine(text, 0).verdict).toBe('as usual');
+    expect(examine(text, missingRows)).toMatchObject({
+      verdict: 'cannot tell',
+      gaps: [expect.stringContaining(reason)],
+    });
+  });
+});
+
+describe('a bill with a column for each service', () => {
+  const examine = (head, cell, settings) =>
+    runAgent('cost-monitoring', {
+      'bill.csv': bill(`Date,Compute,Storage,${head}`, (date, day) => `${date},100.50,20.25,${cell(day)}`),
+      ...(settings && { 'budget.yaml': settings }),
+    });
+  const count = (day) => 4_000 + (day % 3);
+  const rising = (day) => (day > 15 ? '90.40' : '9.40');
+
+  it.each([
+    ['Stückzahl', count],
+    ['API requests', rising],
+  ])('asks about %s, whose values contradict its header', (head, cell) => {
+    expect(examine(head, cell)).toMatchObject({
+      verdict: 'cannot tell',
+      gaps: [expect.stringContaining(`whether \`${head}\` is a cost`)],
+    });
+  });
+
+  it('reads the columns that budget.yaml lists', () => {
+    expect(examine('Stückzahl', count, 'columns: { cost: [Compute, Storage] }').summary).toMatch(
+      /^as usual: .*2026-11/,
+    );
+    expect(examine('API requests', rising, 'columns: { cost: [Compute, Storage, API requests] }').verdict).toBe(
+      'risen',
+    );
+  });
+
+  it('names a column that it leaves out', () => {
+    expect(examine('API requests', count)).toMatchObject({
+      verdict: 'as usual',
+      notes: expect.arrayContaining(['bill.csv: `API requests` is not counted as a cost']),
+    });
+  });
+});
