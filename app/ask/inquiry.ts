@@ -15,11 +15,10 @@ import { MedicError } from '../../src/domain/errors.js';
 import { evidenceId, ticketId } from '../../src/domain/ids.js';
 import { createArchive } from '../../src/evidence/archive.js';
 import { createOverlayStore } from '../../src/evidence/overlay-store.js';
-import { listEnvSecrets } from '../../src/evidence/own-secrets.js';
 import type { EvidenceStore } from '../../src/evidence/store.js';
 import { getProcessIdentity } from '../../src/util/process-identity.js';
 import type { StateObservation } from '../../workflows/activity-contract.js';
-import { readPlatformSecrets } from '../config/claude.js';
+import { listOwnSecrets } from '../config/claude.js';
 import { contentFiles } from '../config/content.js';
 import { loadMedicConfig } from '../config/medic.js';
 import { readRunningSettings } from '../instance/running-settings.js';
@@ -86,10 +85,7 @@ export async function withInquiry<T>(
   const stateDir = await copyStateDir(settings);
   try {
     const evidence = createOverlayStore({});
-    const secrets = [
-      ...listEnvSecrets(process.env),
-      ...(await readPlatformSecrets(claude ?? settings.claude, process.env)),
-    ];
+    const secrets = await listOwnSecrets(claude ?? settings.claude, process.env);
     const { subjectContexts, close } = await openSubjectContexts(
       { ...settings, stateDir, reasoner },
       {

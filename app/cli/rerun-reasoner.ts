@@ -1,10 +1,10 @@
 import { loadModels } from '../../src/config/models.js';
 import type { BudgetPort } from '../../src/domain/budget/reservation.js';
 import { MedicError } from '../../src/domain/errors.js';
-import { listEnvSecrets } from '../../src/evidence/own-secrets.js';
 import type { EvidenceStore } from '../../src/evidence/store.js';
 import type { Reasoner } from '../../src/reasoner/reasoner.js';
 import { createRulesReasoner, hashRulesVersion } from '../../src/reasoner/rules.js';
+import { listOwnSecrets } from '../config/claude.js';
 import { type ContentFiles, contentFiles } from '../config/content.js';
 import { rebuildSubject } from '../replay/recorded-subject.js';
 import type { Recording } from '../replay/whatif/recording.js';
@@ -60,7 +60,7 @@ export async function createRerunReasoner(options: RerunReasonerOptions): Promis
     promptFrom: 'today',
     evidence,
     budget: wrapBudget(getBudgetPort(session, { home, claude })),
-    secrets: listEnvSecrets(process.env),
+    secrets: await listOwnSecrets(claude, process.env),
     now: Date.now,
   });
   return { reasoner, promptSha: prompt.sha256, model: asked.model ?? models.use, tries: models.triesEach };

@@ -3,6 +3,7 @@ import { type ClaudeConfig, ClaudeSection, listSecretSources } from '../../src/c
 import { resolveFilePaths } from '../../src/config/file-paths.js';
 import { readSecret } from '../../src/config/secret-source.js';
 import { parseYaml, readConfigText } from '../../src/config/yaml-file.js';
+import { listEnvSecrets } from '../../src/evidence/own-secrets.js';
 import type { Env } from '../../src/util/env.js';
 import { contentFiles } from './content.js';
 
@@ -27,8 +28,8 @@ export const listClaudeFiles = ({ platform, modelsFile, budgetFile, promptFile }
     (path) => path !== undefined,
   );
 
-/** Reads the platform's secrets for redaction. A missing one is reported when it is needed. */
-export async function readPlatformSecrets(claude: ClaudeConfig | undefined, env: Env): Promise<string[]> {
+/** Lists the secrets in the environment and those of the model's platform, for redaction. A missing one is reported when it is needed. */
+export async function listOwnSecrets(claude: ClaudeConfig | undefined, env: Env): Promise<string[]> {
   const read = await Promise.allSettled(listSecretSources(claude?.platform).map((source) => readSecret(source, env)));
-  return read.flatMap((result) => (result.status === 'fulfilled' ? [result.value] : []));
+  return [...listEnvSecrets(env), ...read.flatMap((result) => (result.status === 'fulfilled' ? [result.value] : []))];
 }

@@ -5,7 +5,7 @@ import { claudeFindings } from '../../../app/cli/doctor/claude.js';
 import { getSessionBudget } from '../../../app/cli/instance-budget.js';
 import { describeReasoner, selectReasoner } from '../../../app/cli/reasoner.js';
 import type { Session } from '../../../app/cli/session.js';
-import { readPlatformSecrets } from '../../../app/config/claude.js';
+import { listOwnSecrets } from '../../../app/config/claude.js';
 import { contentFiles } from '../../../app/config/content.js';
 import { parseMedicConfig } from '../../../app/config/medic.js';
 import { openInstance } from '../../../app/instance/process/instance.js';
@@ -63,7 +63,7 @@ describe('the claude section of medic.yaml', () => {
       budgetFile,
       ownPaths: expect.arrayContaining([budgetFile, keyFile]),
     });
-    expect(await readPlatformSecrets(claude, {})).toEqual(['plain-words-in-a-file']);
+    expect(await listOwnSecrets(claude, {})).toEqual(['plain-words-in-a-file']);
     const findings = await claudeFindings(claude ?? {}, { files: contentFiles(), env: {}, reach: 'everything' });
     expect(findings.at(-1)).toMatchObject({ state: 'ok', seen: `gateway with the credentials in ${keyFile}` });
   });

@@ -24,6 +24,14 @@ describe("secrets in Medic's own environment", () => {
     ).toEqual([]);
   });
 
+  it('include the credentials in a list of headers, but not its other values', () => {
+    const env = {
+      ANTHROPIC_CUSTOM_HEADERS: 'X-Team: payments\nProxy-Authorization: Bearer b-12345678\nX-Api-Key: k-12345678',
+      OTEL_EXPORTER_OTLP_HEADERS: 'tenant=shop,authorization=Basic%20YWJjOmRlZg==',
+    };
+    expect(listEnvSecrets(env)).toEqual(['b-12345678', 'k-12345678', 'YWJjOmRlZg==']);
+  });
+
   it('are masked wherever they appear', () => {
     const known = listEnvSecrets({ MEDIC_SECRET: 'correct horse' });
     expect(redact('the words "correct horse" again', { known }).text).toBe('the words "[redacted]" again');
