@@ -20,6 +20,6 @@ if (existsSync(join(root, 'node_modules', 'typescript-7'))) {
 } else console.error('build skipped: the development dependencies are not installed');
 
 if (process.env.npm_command === 'pack' && !process.exitCode) {
-  const { removeSpaces } = await import('./setup/remove-spaces.mjs');
-  removeSpaces(join(root, 'dist'));
+  const { shrinkBuild } = await import('./setup/shrink.mjs');
+  shrinkBuild(join(root, 'dist'));
 }

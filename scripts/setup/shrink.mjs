@@ -1,4 +1,5 @@
 import { readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { transformSync } from '@swc/core';
 import ts from 'typescript';
 import { listFilesRecursively } from './stamp.mjs';
 
@@ -8,21 +9,33 @@ const INDENT_AND_PADDING = /^[ \t]+|(?<=[{}()[\],;:=?&|]) | (?=[{}()[\],;:=?&|])
 /** The package has no source map files. */
 const MAP_REFERENCE = /^\/\/# sourceMappingURL=[\w.-]+\.map$/m;
 
+/** Stack traces need the names of functions and classes. */
+const MANGLE = { toplevel: false, keepFnNames: true, keepClassNames: true };
+
 /**
- * Removes indentation and other needless spaces from the compiled files, which makes the package about 15% smaller.
- * Unlike a minifier, it moves no line, so stack traces keep their line numbers. Literals are left as they are.
+ * Makes the compiled files about 30% smaller for the package. Local variables get short names and needless spaces are
+ * removed, but each statement keeps a line of its own, so that a stack trace still points to one statement.
  */
-export function removeSpaces(dist) {
+export function shrinkBuild(dist) {
   for (const file of listFilesRecursively(dist, (name) => /\.(js|d\.ts)$/.test(name))) {
     const code = readFileSync(file, 'utf8');
-    const isLiteral = markLiterals(file, code);
-    const needless = file.endsWith('.js') ? INDENT_AND_PADDING : INDENT;
-    const compact = code.replace(needless, (spaces, at) => (isLiteral[at] ? spaces : '')).replace(MAP_REFERENCE, '');
+    // The workflow bundle contains its source map, so none of its lines may move.
+    const canRename = file.endsWith('.js') && !file.endsWith('workflow-bundle.js');
+    const compact = removeSpaces(file, canRename ? renameLocals(code) : code);
     if (compact === code) continue;
     // Replace the file atomically, because a running Medic may load it at any moment.
     writeFileSync(`${file}.${process.pid}`, compact);
     renameSync(`${file}.${process.pid}`, file);
   }
+}
+
+const renameLocals = (code) =>
+  transformSync(code, { swcrc: false, jsc: { target: 'esnext', minify: { compress: false, mangle: MANGLE } } }).code;
+
+function removeSpaces(file, code) {
+  const isLiteral = markLiterals(file, code);
+  const needless = file.endsWith('.js') ? INDENT_AND_PADDING : INDENT;
+  return code.replace(needless, (spaces, at) => (isLiteral[at] ? spaces : '')).replace(MAP_REFERENCE, '');
 }
 
 /** Returns a flag for each character, which is set inside strings, templates and regular expressions. */
