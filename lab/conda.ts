@@ -10,6 +10,8 @@ import { packageRoot } from '../src/util/package-root.js';
 /** A conda-forge package for Linux x64 and the files to extract from it. */
 export interface CondaArchive {
   readonly name: string;
+  /** Older packages are only available as `tar.bz2`. @default 'conda' */
+  readonly format?: 'conda' | 'tar.bz2';
   readonly sha256: string;
   readonly files: readonly string[];
 }
@@ -32,21 +34,27 @@ export async function downloadFromConda(archives: readonly CondaArchive[], folde
   }
 }
 
-/** Downloads and extracts one package. A package is a zip file whose `pkg-...` member is a zstd-compressed tar. */
+/** Downloads and extracts one package. A `.conda` package is a zip file whose `pkg-...` member is a zstd-compressed tar. */
 async function unpack(archive: CondaArchive, work: string): Promise<void> {
   const { name, files } = archive;
   const [conda, parts, out] = [join(work, `${name}.conda`), join(work, name), join(work, 'out')];
   writeFileSync(conda, await fetchVerified(archive));
+  mkdirSync(out, { recursive: true });
+  if (archive.format === 'tar.bz2') return run('tar', ['-xjf', conda, '-C', out, ...files]);
   await run('python3', ['-m', 'zipfile', '-e', conda, parts]);
   const tar = join(parts, 'tar');
   writeFileSync(tar, decompress(await readFile(join(parts, `pkg-${name}.tar.zst`))));
-  mkdirSync(out, { recursive: true });
   await run('tar', ['-xf', tar, '-C', out, ...files]);
 }
 
-async function fetchVerified({ name, sha256 }: CondaArchive): Promise<Buffer> {
-  const url = `${CHANNEL}/${name}.conda`;
-  const response = await fetch(url, { signal: AbortSignal.timeout(DOWNLOAD_TIMEOUT_MS) }).catch((error: Error) => {
+async function fetchVerified({ name, format = 'conda', sha256 }: CondaArchive): Promise<Buffer> {
+  const url = `${CHANNEL}/${name}.${format}`;
+  const { Agent, fetch } = await import('undici');
+  // Trust the same certificate authorities as npm. The test runner passes a proxy's certificate only in that setting.
+  const caFile = process.env.npm_config_cafile;
+  const dispatcher = new Agent({ connect: caFile ? { ca: await readFile(caFile) } : {} });
+  const signal = AbortSignal.timeout(DOWNLOAD_TIMEOUT_MS);
+  const response = await fetch(url, { dispatcher, signal }).catch((error: Error) => {
     throw new Error(`${url}: ${(error.cause as Error | undefined)?.message ?? error.message}`);
   });
   if (!response.ok) throw new Error(`${url} responded with HTTP ${response.status}`);

@@ -16,7 +16,7 @@ jobs:
   ci:
     name: Node ${{ matrix.node }}
     runs-on: ubuntu-24.04
-    timeout-minutes: 60
+    timeout-minutes: 90
     strategy:
       fail-fast: false
       matrix:
@@ -28,7 +28,6 @@ jobs:
       - uses: actions/setup-node@v4
         with:
           node-version: ${{ matrix.node }}
-      - uses: mamba-org/setup-micromamba@v2
       # The end-to-end tests bootstrap Debian hosts, and Ubuntu does not ship Debian's signing keys.
       - run: sudo apt-get update && sudo apt-get install -y debian-archive-keyring
       # Root is needed for machines, network namespaces and containers. sudo would otherwise drop Node from PATH.

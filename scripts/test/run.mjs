@@ -58,7 +58,8 @@ function runJest(args) {
 
 /**
  * Node parses NODE_EXTRA_CA_CERTS at every start, which can triple its start-up time, and tests start Node thousands of
- * times. Only npm connects to another machine, so only npm gets the certificates.
+ * times. Only package downloads connect to another machine, so the certificates go into npm's setting, which the
+ * downloads from conda-forge also read.
  */
 function moveCertificatesToNpm({ NODE_EXTRA_CA_CERTS: extra, ...env }) {
   if (!extra || !existsSync(extra)) return env;

@@ -1,6 +1,6 @@
 import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { installCondaPackage } from '../conda.js';
+import { installCondaPrograms } from '../conda.js';
 import { unpackDebianPackage } from '../debian.js';
 import { buildImage, type ImageSpec } from '../images/image.js';
 import { type IsolatedHost, startIsolatedHost } from '../isolated-host/host.js';
@@ -18,21 +18,22 @@ export interface DockerEngine {
   stop(): Promise<void>;
 }
 
-const COMPOSE_VERSION = '5.5.1';
+const COMPOSE = {
+  name: 'docker-compose-5.5.1-hfc2019e_0',
+  sha256: '3e0d851dd1a79de75ae7b07d4821179dac2724d870a76b207a6832670bec1bc0',
+  files: ['bin/docker-compose'],
+};
 const COMMAND_TIMEOUT_MS = 300_000;
 
 export async function startDockerEngine(): Promise<DockerEngine> {
-  const [debian, conda] = await Promise.all([
-    unpackDebianPackage('docker.io'),
-    installCondaPackage('docker-compose', COMPOSE_VERSION),
-  ]);
+  const [debian, conda] = await Promise.all([unpackDebianPackage('docker.io'), installCondaPrograms(COMPOSE)]);
   const host = await startIsolatedHost({ path: [join(debian, 'usr/bin'), join(debian, 'usr/sbin')] });
   const docker = async (...args: string[]) =>
     (await host.run('docker', args, { timeoutMs: COMMAND_TIMEOUT_MS })).stdout;
   try {
     const plugins = join(host.folder, 'home/.docker/cli-plugins');
     mkdirSync(plugins, { recursive: true });
-    symlinkSync(join(conda, 'bin/docker-compose'), join(plugins, 'docker-compose'));
+    symlinkSync(join(conda, 'docker-compose'), join(plugins, 'docker-compose'));
     await startDaemon(host);
   } catch (error) {
     await host.stop();
