@@ -49,6 +49,7 @@ function followJob(unsorted: readonly TestRun[], commitOrder: ReadonlyMap<string
   for (const run of runs)
     for (const [test, result] of [...run.results, ...listImplicitPasses(run, failedInLogs)]) {
       const history = histories.get(test) ?? [];
+      if (!run.results.has(test) && ranFarFewerTests(run, history.at(-1))) continue;
       history.push({ ...result, run });
       histories.set(test, history);
     }
@@ -80,6 +81,10 @@ function findMissingParts({ name, parts = [] }: TestRun, earlier: readonly TestR
   const [end, next] = [parts.at(-1), longer.parts?.[parts.length]].map((part = '') => toOneLine(part, 200));
   return [`${name}: the log may be truncated: it ends after ${end}, but ${longer.name} continues with ${next}`];
 }
+
+/** A log that does not name a failed test cannot clear it after running only a small part of the tests that ran with it. */
+const ranFarFewerTests = ({ passedInSummary = 0 }: TestRun, previous: ResultWithRun | undefined): boolean =>
+  previous?.outcome === 'failed' && passedInSummary < (previous.run.passedInSummary ?? 0) / 2;
 
 const listFailedTests = ({ results }: TestRun): string[] =>
   [...results].flatMap(([test, { outcome }]) => (outcome === 'passed' ? [] : test));

@@ -68,9 +68,11 @@ function nameJobs(paths: readonly ParsedPath[]): (readonly [TestRun, string])[] 
 
 /** The jobs of one build start within this time of each other. */
 const MAX_JOB_DISTANCE_MS = 60_000;
+/** Consecutive numbers below this are builds or attempts, however close together they started. */
+const MIN_VERSION = 8;
 
 /**
- * Recognises the jobs of a single build, as in `junit-18.xml` and `junit-20.xml`. Builds are numbered without holes.
+ * Recognises the jobs of a single build, as in `junit-18.xml` and `junit-20.xml`. Builds are numbered without holes, and do not start together.
  * Reports without times or commits may be either, and count as jobs so that one cannot clear another's failure.
  */
 function areConcurrentVersions(paths: readonly ParsedPath[], at: number): boolean {
@@ -80,7 +82,8 @@ function areConcurrentVersions(paths: readonly ParsedPath[], at: number): boolea
   const commits = new Set(paths.flatMap(({ run }) => run.commit ?? []));
   const areConcurrent =
     (times.length === paths.length || commits.size <= 1) && (times.at(-1) ?? 0) - (times[0] ?? 0) < MAX_JOB_DISTANCE_MS;
-  return areConcurrent && highest < 100 && highest - lowest >= paths.length;
+  const startedTogether = times.length === paths.length && commits.size <= 1 && lowest >= MIN_VERSION;
+  return areConcurrent && highest < 100 && (highest - lowest >= paths.length || startedTogether);
 }
 
 const trimPunctuation = (text: string): string => text.replace(/^[-_. ]+|[-_. ]+$/g, '');

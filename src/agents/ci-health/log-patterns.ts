@@ -140,7 +140,7 @@ export const BUILD_FAILURES: readonly RegExp[] = [
   /^Found [1-9]\d* errors?(?:\.$| in )|\b[1-9]\d* offenses? detected|\.{5}Failed$/,
   // Crashes
   /^(?:panic: |fatal error: |FATAL ERROR: |Fatal Python error|WARNING: DATA RACE|INTERNALERROR>|Bail out!)/,
-  /^Killed$|Segmentation fault|\(core dumped\)|^!+ (?:Interrupted|KeyboardInterrupt|_pytest\.outcomes\.Exit)/,
+  /^Killed$|^\*\*\* Test killed|Segmentation fault|\(core dumped\)|^!+ (?:Interrupted|KeyboardInterrupt|_pytest\.outcomes\.Exit)/,
   /^SUMMARY: \w+Sanitizer: |^==\d+==ERROR: /,
   // Runners, outside any test
   /^ {2}[1-9]\d* (?:interrupted$|did not run$|errors? (?:was|were) not a part of any test)/,

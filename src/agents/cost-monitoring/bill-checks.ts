@@ -20,7 +20,7 @@ export const checkBill = (
   ...findEmptyCost(columns, dated.rows),
   ...listUnreadColumns(table, columns),
   ...findMissingEnd(columns, dated),
-  ...findDoubtfulColumns(columns, dated.rows),
+  ...findDoubtfulColumns(columns, dated.rows, amounts),
 ];
 
 /**
@@ -57,20 +57,27 @@ function listLastBlocks(rows: readonly Row[], column: Column, count: number): (r
 
 const WITH_CENTS = /\d[.,]\d\d(?!\d)/;
 const WHOLE_NUMBER = /^\d*$/;
+/** Whole numbers that add up to this many times all the amounts with cents may be a quantity. */
+const COUNT_RATIO = 10;
 
 /**
  * In a table with a column for each service, a header alone does not show whether a column is a cost. Finds the columns
- * whose values contradict what was assumed: whole numbers that were counted, or amounts with cents that were not.
+ * whose values contradict what was assumed: large whole numbers that were counted, or amounts with cents that were not.
  */
-function findDoubtfulColumns({ guessed }: BillColumns, rows: readonly Row[]): string[] {
+function findDoubtfulColumns(
+  { guessed }: BillColumns,
+  rows: readonly Row[],
+  amounts: readonly NumberColumn[],
+): string[] {
   if (!guessed) return [];
   const listCells = (column: Column) => rows.map((row) => getCell(row, column));
   const hasCents = (column: Column) => listCells(column).some((cell) => WITH_CENTS.test(cell));
-  const isCount = (column: Column) => {
-    const cells = listCells(column);
-    return cells.every((cell) => WHOLE_NUMBER.test(cell)) && new Set(cells).size > 2;
-  };
-  const counts = guessed.costs.some(hasCents) ? guessed.costs.filter(isCount) : [];
+  const getTotal = (column: Column) =>
+    sum(amounts.find((one) => one.column === column)?.values.filter(Number.isFinite) ?? []);
+  const money = sum(guessed.costs.filter(hasCents).map(getTotal));
+  const isCount = (column: Column) =>
+    listCells(column).every((cell) => WHOLE_NUMBER.test(cell)) && getTotal(column) > COUNT_RATIO * money;
+  const counts = money > 0 ? guessed.costs.filter(isCount) : [];
   return [...counts, ...guessed.others.filter(hasCents)].map(
     ({ head }) =>
       `cannot tell whether \`${toOneLine(head, 80)}\` is a cost: list the cost columns in budget.yaml, as \`columns: { cost: [NAME, NAME] }\``,

@@ -2,6 +2,7 @@ import type { Objective } from '../../domain/agents/objective.js';
 import { median } from '../../util/median.js';
 import { max, type Series, sum } from '../series/series.js';
 import { byOutcome, type Comparison, type Judgement } from './comparison.js';
+import { inferBadDirection } from './direction.js';
 import { judgeChange } from './judge-change.js';
 import { judgeObjective } from './judge-objective.js';
 
@@ -54,7 +55,7 @@ function judgeSeries(series: Series, evaluation: Evaluation): Judgement {
     };
   const judgement = judge(comparison, objectives);
   if (judgement.says !== 'well') return judgement;
-  const silence = describeSilence(series, evaluation) ?? describeZeroLatency(comparison);
+  const silence = describeSilence(series, evaluation) ?? describeZeroLatency(comparison) ?? describeOutage(comparison);
   if (silence) return { says: 'unknown', because: silence };
   const later = series.until > at + MAX_WINDOW_MS ? judge(compare(series, at, Infinity), objectives) : judgement;
   return later.says === 'worse'
@@ -85,6 +86,12 @@ function judge(comparison: Comparison, objectives: readonly Objective[]): Judgem
 const describeZeroLatency = ({ name, before, after }: Comparison): string | null =>
   /latency|duration/i.test(name) && after.at(-1) === 0 && before.slice(0, -1).every((value) => value > 0)
     ? 'the latest value is 0, which usually means that there are no requests'
+    : null;
+
+/** A service that was down both before and after the deploy shows no regression, but does not show that the deploy works. */
+const describeOutage = ({ name, after }: Comparison): string | null =>
+  inferBadDirection(name) === -1 && after.every((value) => value === 0)
+    ? 'every value after the deploy is 0, although higher is better'
     : null;
 
 /** Describes a period after the deploy without values. A service that is down often reports nothing at all. */

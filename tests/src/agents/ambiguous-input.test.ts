@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { runAgent } from '../../support/agent-input.js';
-import { bill, junit, november } from './inputs.js';
+import { bill, deployFile, junit, november, rangeQuery } from './inputs.js';
 
 describe('a log without a final summary', () => {
   const GO = {
@@ -35,9 +35,32 @@ describe('a log without a final summary', () => {
   });
 });
 
+describe('a log that does not name a failed test', () => {
+  const RED = 'collected 50 items\nFAILED t/cart.py::adds - boom\n== 1 failed, 49 passed in 1.0s ==\n';
+  const examine = (count) =>
+    runAgent('ci-health', {
+      '1.log': RED,
+      '2.log': RED,
+      '3.log': `collected ${count} items\n== ${count} passed in 0.1s ==\n`,
+    }).verdict;
+
+  it('clears the failure only if it ran a similar number of tests', () => {
+    expect([examine(2), examine(48)]).toEqual(['broken', 'healthy']);
+  });
+});
+
+it('does not keep a deploy of a service that has been down all along', () => {
+  const files = { 'deploy.yaml': deployFile(), 'up.json': rangeQuery({ __name__: 'up' }, () => 0) };
+  expect(runAgent('deploy-verification', files).verdict).toBe('cannot tell');
+});
+
 describe('reports that may be either jobs or builds', () => {
-  it("do not clear each other's failures", () => {
-    const files = { 'junit-18.xml': junit(['Cart.adds!']), 'junit-20.xml': junit(['Cart.adds']) };
+  const at = (second) => `timestamp="2026-12-24T10:00:0${second}"`;
+
+  it.each([
+    { 'junit-18.xml': junit(['Cart.adds!']), 'junit-20.xml': junit(['Cart.adds']) },
+    { '20/junit.xml': junit(['Cart.adds!'], at(0)), '21/junit.xml': junit(['Cart.adds'], at(2)) },
+  ])("do not clear each other's failures (%#)", (files) => {
     expect(runAgent('ci-health', files)).toMatchObject({
       needs: 'person',
       findings: [{ about: expect.stringContaining('Cart.adds') }],
@@ -96,6 +119,10 @@ describe('a bill with a column for each service', () => {
     expect(examine('API requests', rising, 'columns: { cost: [Compute, Storage, API requests] }').verdict).toBe(
       'risen',
     );
+  });
+
+  it('counts whole amounts of the same magnitude as the others', () => {
+    expect(examine('Network', (day) => 50 + (day % 3)).verdict).toBe('as usual');
   });
 
   it('names a column that it leaves out', () => {
