@@ -10,13 +10,11 @@ RUN apt-get update && apt-get install --yes --no-install-recommends ca-certifica
 WORKDIR /checkout
 COPY . .
 # Setup installs the versions in package-lock.json, builds Medic, and downloads the Temporal CLI into the user's cache.
-# The Temporal SDK ships its native library for five platforms, of which the image needs one.
 RUN XDG_CACHE_HOME=/cache npm run setup \
+ && npm pkg delete scripts.prepare \
  && npm pack --loglevel=warn --pack-destination /tmp \
  && tar -xzf /tmp/medic-*.tgz -C /tmp \
- && npm prune --omit=dev --ignore-scripts --offline \
- && find node_modules/@temporalio/core-bridge/releases -mindepth 1 -maxdepth 1 \
-      ! -name "$(uname -m)-unknown-linux-gnu" -exec rm -r {} +
+ && node scripts/prune-packages.mjs
 
 FROM $BASE_IMAGE
 # `ssh` provides access to cluster hosts. The CA certificates are needed to connect to Temporal over TLS.

@@ -59,15 +59,23 @@ services:
   # Creates a dedicated namespace. It retains histories for 30 days, so that closed tickets can still be rerun.
   namespace:
     image: temporalio/admin-tools:1.31.0
-    restart: on-failure:10
+    restart: "no"
     depends_on:
       server:
         condition: service_healthy
     environment:
       TEMPORAL_ADDRESS: server:7233
     entrypoint: ["/bin/sh", "-c"]
+    # The port opens before the server is ready. Retry here, because Compose does not start the services that depend on
+    # this one once it has seen it fail.
     command:
-      - temporal operator namespace describe -n medic || temporal operator namespace create -n medic --retention 30d
+      - |
+        for attempt in 1 2 3 4 5 6 7 8 9 10; do
+          temporal operator namespace describe -n medic && exit
+          temporal operator namespace create -n medic --retention 30d && exit
+          sleep 3
+        done
+        exit 1
 
   ui:
     image: temporalio/ui:2.49.1
