@@ -30,7 +30,7 @@ mkdir -p "$folder/etc/upper" "$folder/etc/work"
 mount -t overlay -o "lowerdir=/etc,upperdir=$folder/etc/upper,workdir=$folder/etc/work" overlay /etc
 rm -f /etc/hosts /etc/resolv.conf
 printf '127.0.0.1 localhost\n%s node1\n' "$address" > /etc/hosts
-printf 'nameserver %s\nsearch cluster.local\noptions ndots:5\n' "$address" > /etc/resolv.conf
+printf 'nameserver %s\n' "$address" > /etc/resolv.conf
 
 # Only the settings under /proc/sys/net belong to a namespace.
 mount --bind /proc/sys/net /proc/sys/net

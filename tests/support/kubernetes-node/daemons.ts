@@ -141,6 +141,8 @@ export async function startNodeDaemons(host: IsolatedHost): Promise<void> {
     ...[`--kubeconfig=${admin}`, '--proxy-mode=iptables', `--cluster-cidr=${POD_CIDR}`],
     ...['--conntrack-max-per-core=0', '--oom-score-adj=0'],
   ]);
+  // Lets processes on the node resolve `NAME.NAMESPACE.svc`, as pods do.
+  await host.run('tee', ['--append', '/etc/resolv.conf'], { input: 'search cluster.local\noptions ndots:5\n' });
   const corefile = `cluster.local:53 {
   bind ${address}
   kubernetes cluster.local {
