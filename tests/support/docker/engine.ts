@@ -52,7 +52,11 @@ export async function startDockerEngine(): Promise<DockerEngine> {
 
 async function startDaemon(host: IsolatedHost): Promise<void> {
   const config = join(host.folder, 'daemon.json');
-  writeFileSync(config, JSON.stringify({ 'exec-opts': ['native.cgroupdriver=cgroupfs'], 'oom-score-adjust': 0 }));
+  const init = join(await unpackDebianPackage('tini'), 'usr/bin/tini-static');
+  writeFileSync(
+    config,
+    JSON.stringify({ 'exec-opts': ['native.cgroupdriver=cgroupfs'], 'oom-score-adjust': 0, 'init-path': init }),
+  );
   host.startDaemon('dockerd', 'dockerd', ['--config-file', config]);
   const isReady = async () => (await host.run('docker', ['version'], { reject: false })).exitCode === 0 || undefined;
   await until('the Docker engine to respond', isReady, {

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
-import { chmod, mkdir, mkdtemp, realpath, rm, symlink, writeFile } from 'node:fs/promises';
+import { chmod, copyFile, mkdir, mkdtemp, realpath, rm, stat, symlink, writeFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { execa } from 'execa';
@@ -17,6 +17,8 @@ export interface Layer {
   readonly links?: Readonly<Record<string, string>>;
   /** Folders that any user may write to. */
   readonly folders?: readonly string[];
+  /** Patterns of files to leave out, as for `tar --exclude`. */
+  readonly exclude?: readonly string[];
 }
 
 export interface ImageSpec {
@@ -30,6 +32,7 @@ export interface ImageSpec {
   readonly workingDir?: string;
 }
 
+const TAR_OPTIONS = ['--sort=name', '--mtime=@0', '--owner=0', '--group=0', '--hard-dereference', '--absolute-names'];
 const DEFAULT_PATH = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
 
 /** Builds an image from local files, and returns a tar file in `folder` for `docker load` or `ctr images import`. */
@@ -59,7 +62,7 @@ export async function buildImage(folder: string, spec: ImageSpec): Promise<strin
 
 /** Writes the layer to `ROOT.tar` and returns its digest, which is the same for the same content. */
 async function writeLayer(layer: Layer, root: string): Promise<string> {
-  const { programs = {}, copies = {}, files = {}, links = {}, folders = [] } = layer;
+  const { programs = {}, copies = {}, files = {}, links = {}, folders = [], exclude = [] } = layer;
   const prepare = async (path: string) => {
     await mkdir(dirname(join(root, path)), { recursive: true, mode: 0o755 });
     return join(root, path);
@@ -67,36 +70,24 @@ async function writeLayer(layer: Layer, root: string): Promise<string> {
   await prepare('/.keep');
   const libraries = (await Promise.all(Object.values(programs).map(listLibraries))).flat();
   const binaries = { ...Object.fromEntries(libraries.map((path) => [placeLibrary(path), path])), ...programs };
-  for (const [path, source] of Object.entries({ ...binaries, ...copies }))
-    await copy(await realpath(source), await prepare(path));
-  for (const [path, text] of Object.entries(files))
-    await writeFile(await prepare(path), text, { mode: 0o755, flag: 'wx' });
+  const trees: string[] = [];
+  for (const [path, source] of Object.entries({ ...binaries, ...copies })) {
+    const [from, to] = [await realpath(source), await prepare(path)];
+    // tar reads a folder where it is, because it may hold many thousands of files.
+    if ((await stat(from)).isDirectory()) trees.push(`--transform=s|^${from}|.${path}|S`, from);
+    else await copyFile(from, to);
+  }
+  for (const [path, text] of Object.entries(files)) await writeFile(await prepare(path), text, { mode: 0o755 });
   for (const [path, target] of Object.entries(links)) await symlink(target, await prepare(path));
   for (const path of folders) {
     await mkdir(await prepare(path), { recursive: true });
     await chmod(join(root, path), 0o1777);
   }
-  await execa('tar', [
-    '-cf',
-    `${root}.tar`,
-    '--sort=name',
-    '--hard-dereference',
-    '--mtime=@0',
-    '--owner=0',
-    '--group=0',
-    '-C',
-    root,
-    '.',
-  ]);
+  const excluded = exclude.map((pattern) => `--exclude=${pattern}`);
+  await execa('tar', ['-cf', `${root}.tar`, ...TAR_OPTIONS, ...excluded, '-C', root, '.', ...trees]);
   const hash = createHash('sha256');
   await pipeline(createReadStream(`${root}.tar`), hash);
   return `sha256:${hash.digest('hex')}`;
-}
-
-/** Uses hard links if both paths are on one file system, which is much faster. */
-async function copy(source: string, target: string): Promise<void> {
-  const args = ['--archive', '--no-target-directory', '--remove-destination', source, target];
-  await execa('cp', ['--link', ...args]).catch(() => execa('cp', args));
 }
 
 /** A library from outside the system's folders goes where the loader looks by default. */
@@ -105,5 +96,8 @@ const placeLibrary = (path: string) => (/^(\/usr)?\/lib/.test(path) ? path : joi
 /** Lists the shared libraries and the loader of a program. The list is empty for a static one. */
 async function listLibraries(program: string): Promise<string[]> {
   const { stdout } = await execa('ldd', [program], { reject: false });
+  // A position-independent Go program has no libraries, but still needs the loader.
+  if (stdout.includes('statically linked'))
+    return (await listLibraries('/bin/sh')).filter((path) => basename(path).startsWith('ld-'));
   return stdout.match(/\/\S+(?= \(0x)/g) ?? [];
 }

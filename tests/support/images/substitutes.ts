@@ -14,12 +14,23 @@ const USERS = {
 };
 
 const findProgram = async (name: string) => realpathSync((await execa('sh', ['-c', `command -v ${name}`])).stdout);
+/** Native modules link against these parts of glibc, which Node itself may not load. */
+async function findLibraries(): Promise<Record<string, string>> {
+  const { stdout } = await execa('/sbin/ldconfig', ['--print-cache']);
+  const paths = stdout.match(/\/\S+\/lib(rt|dl|pthread|util)\.so\.\d$/gm) ?? [];
+  return Object.fromEntries(paths.map((path) => [path, path]));
+}
+
 const script = (text: string) => `#!/bin/sh\n${text}\n`;
 
 /** Replaces the base image of deploy/Dockerfile: this machine's Node, npm and bash on busybox. `apt-get` does nothing. */
 export async function describeNodeImage(): Promise<ImageSpec> {
   const tools: Layer = {
-    programs: { '/bin/bash': await findProgram('bash') },
+    programs: {
+      '/bin/bash': await findProgram('bash'),
+      '/usr/bin/install': await findProgram('install'),
+      ...(await findLibraries()),
+    },
     copies: { '/usr/local/lib/node_modules/npm': dirname(dirname(await findProgram('npm'))) },
     links: { '/usr/local/bin/npm': '../lib/node_modules/npm/bin/npm-cli.js', '/usr/bin/env': '/bin/env' },
     files: { ...USERS, '/usr/bin/apt-get': script('echo "not run: apt-get $*"') },
@@ -33,6 +44,8 @@ export const downloadsLayer = async (): Promise<Layer> => ({
     '/checkout/node_modules': join(packageRoot(), 'node_modules'),
     '/cache/medic/temporal/temporal': (await temporalCli()).path,
   },
+  // The build does not read these, and they would make up a third of the layer.
+  exclude: ['*.map', 'node_modules/@biomejs/*', 'node_modules/playwright-core'],
 });
 
 /**
@@ -40,21 +53,28 @@ export const downloadsLayer = async (): Promise<Layer> => ({
  * Temporal's development server. PostgreSQL, `temporal-sql-tool` and the UI are mocks that only listen or connect.
  */
 export async function describeComposeImages(): Promise<ImageSpec[]> {
-  const busybox = await busyboxLayer();
+  // The health checks use `nc -z`, which Debian's busybox lacks.
+  const probe = { '/usr/bin/nc': script('exec busybox nc -w 2 "$2" "$3" -e /bin/true') };
+  const shell = await busyboxLayer();
+  const busybox = { ...shell, files: { ...shell.files, ...probe } };
   const temporal: Layer = { programs: { '/usr/local/bin/temporal': (await temporalCli()).path } };
   const listen = (port: number) => ['httpd', '-f', '-p', String(port), '-h', '/www'];
   const page = { '/www/index.html': 'mock\n' };
-  const startServer = `test -f "$DYNAMIC_CONFIG_FILE_PATH" && nc -z "$POSTGRES_SEEDS" "$DB_PORT" &&
+  const startServer = `test -f "$DYNAMIC_CONFIG_FILE_PATH" && /usr/bin/nc -z "$POSTGRES_SEEDS" "$DB_PORT" &&
     exec temporal server start-dev --headless --ip "$BIND_ON_IP" --log-level warn`;
   return [
     {
       name: 'postgres:16',
-      layers: [busybox, { files: { ...page, '/bin/pg_isready': script('nc -z 127.0.0.1 5432') } }],
+      layers: [busybox, { files: { ...page, '/bin/pg_isready': script('/usr/bin/nc -z 127.0.0.1 5432') } }],
       cmd: listen(5432),
     },
     {
       name: 'temporalio/admin-tools:1.31.0',
-      layers: [busybox, temporal, { files: { '/bin/temporal-sql-tool': script('echo "$*"; nc -z "$4" "$6"') } }],
+      layers: [
+        busybox,
+        temporal,
+        { files: { '/bin/temporal-sql-tool': script('echo "$*"; /usr/bin/nc -z "$4" "$6"') } },
+      ],
     },
     { name: 'temporalio/server:1.31.0', layers: [busybox, temporal], cmd: ['sh', '-c', startServer] },
     { name: 'temporalio/ui:2.49.1', layers: [busybox, { files: page }], cmd: listen(8080) },
