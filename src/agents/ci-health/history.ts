@@ -1,10 +1,9 @@
-import { toOneLine } from '../../domain/text/plain-text.js';
 import { groupBy } from '../../util/group-by.js';
-import { isProperPrefix } from '../truncation.js';
 import type { ResultWithRun } from './classify.js';
 import type { Commit } from './commits.js';
 import { groupRunsByJob } from './jobs.js';
-import { BUILD_TEST_NAME, GIT_HASH, type TestResult, type TestRun } from './run.js';
+import { findMissingJobs, findMissingParts, findShrunkReport } from './missing-results.js';
+import { BUILD_TEST_NAME, GIT_HASH, listFailedTests, type TestResult, type TestRun } from './run.js';
 
 export interface TestHistories {
   /** Each test's results, oldest first. */
@@ -32,7 +31,10 @@ export function buildTestHistories(runs: readonly TestRun[], commits: readonly C
   );
   return {
     histories: new Map(named),
-    gaps: jobs.flatMap(({ gaps }) => gaps),
+    gaps: [
+      ...jobs.flatMap(({ gaps }) => gaps),
+      ...[...groupBy(jobs, ({ branch }) => branch).values()].flatMap(findMissingJobs),
+    ],
     notes: jobs.flatMap(({ notes }) => notes),
   };
 }
@@ -41,7 +43,7 @@ const SHORT_HASH_CHARS = 7;
 /** Each log adds a result for every test that failed in any log of its job. */
 const MAX_IMPLICIT_RESULTS = 1_000_000;
 
-function followJob(unsorted: readonly TestRun[], commitOrder: ReadonlyMap<string, number>): TestHistories {
+function followJob(unsorted: readonly TestRun[], commitOrder: ReadonlyMap<string, number>) {
   const { runs: all, isOrderKnown, hasOrderKeys } = sortRuns(unsorted, commitOrder);
   const failedInLogs = new Set(all.filter(({ source }) => source === 'log').flatMap(listFailedTests));
   const runs = all.slice(-Math.max(2, Math.floor(MAX_IMPLICIT_RESULTS / Math.max(1, failedInLogs.size))));
@@ -62,32 +64,17 @@ function followJob(unsorted: readonly TestRun[], commitOrder: ReadonlyMap<string
   if (last.source === 'junit' && last.results.size === 0 && histories.size > 0)
     gaps.push(`${last.name}: no test ran in the latest run`);
   gaps.push(...findMissingParts(last, runs.slice(0, -1)));
-  const notes = dropReplacedFailures(histories, last);
+  const notes = [...dropReplacedFailures(histories, last), ...findShrunkReport(last, runs.at(-2))];
   const hasRecovered = (history: readonly ResultWithRun[]) =>
     history.at(-1)?.outcome === 'passed' && history.some(({ outcome }) => outcome === 'failed');
   if (!hasOrderKeys && [...histories.values()].some(hasRecovered))
     notes.push(`the reports have no times, so they were read as successive builds that end with ${last.name}`);
-  return { histories, gaps, notes };
-}
-
-/**
- * Finds a log that may have been cut between two packages, which leaves a valid log. It is compared with the log before
- * it, and with every log that has a failure, which it would otherwise clear.
- */
-function findMissingParts({ name, parts = [] }: TestRun, earlier: readonly TestRun[]): string[] {
-  const compared = earlier.filter((run) => run === earlier.at(-1) || listFailedTests(run).length > 0);
-  const longer = compared.findLast((run) => isProperPrefix(parts, run.parts ?? []));
-  if (!longer) return [];
-  const [end, next] = [parts.at(-1), longer.parts?.[parts.length]].map((part = '') => toOneLine(part, 200));
-  return [`${name}: the log may be truncated: it ends after ${end}, but ${longer.name} continues with ${next}`];
+  return { runs, histories, gaps, notes };
 }
 
 /** A log that does not name a failed test cannot clear it after running only a small part of the tests that ran with it. */
 const ranFarFewerTests = ({ passedInSummary = 0 }: TestRun, previous: ResultWithRun | undefined): boolean =>
   previous?.outcome === 'failed' && passedInSummary < (previous.run.passedInSummary ?? 0) / 2;
-
-const listFailedTests = ({ results }: TestRun): string[] =>
-  [...results].flatMap(([test, { outcome }]) => (outcome === 'passed' ? [] : test));
 
 /** Most logs list only failures. If a log is complete, a test that failed in another log counts as passed in it. */
 function listImplicitPasses(run: TestRun, failedInLogs: ReadonlySet<string>): (readonly [string, TestResult])[] {

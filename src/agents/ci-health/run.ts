@@ -51,3 +51,6 @@ export function recordTestResult(results: Map<string, TestResult>, test: string,
 export const GIT_HASH = /(?<![0-9a-z])(?:[0-9a-f]{40}|(?=[0-9]*[a-f])(?=[a-f]*[0-9])[0-9a-f]{7,39})(?![0-9a-z])/i;
 
 export const findGitHash = (text: string): string | null => GIT_HASH.exec(text)?.[0].toLowerCase() ?? null;
+
+export const listFailedTests = ({ results }: TestRun): string[] =>
+  [...results].flatMap(([test, { outcome }]) => (outcome === 'passed' ? [] : test));

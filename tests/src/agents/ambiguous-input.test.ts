@@ -49,6 +49,29 @@ describe('a log that does not name a failed test', () => {
   });
 });
 
+describe('results that the latest build lacks', () => {
+  const PASS = junit(['Cart.adds']);
+  const examine = (...names) => runAgent('ci-health', Object.fromEntries(names.map((name) => [name, PASS])));
+
+  it('leave a gap if they are those of a shard', () => {
+    const earlier = ['1/shard-1.xml', '1/shard-2.xml', '2/shard-1.xml'];
+    expect(examine(...earlier).gaps).toEqual(['the job shard-2 has no report in the build of 2/shard-1.xml']);
+    expect(examine(...earlier, '2/shard-2.xml').verdict).toBe('healthy');
+    expect(examine(...earlier, '3/shard-1.xml').verdict).toBe('healthy');
+  });
+
+  it('leave no gap if they are those of a deleted class', () => {
+    expect(examine('101/TEST-Cart.xml', '101/TEST-Price.xml', '102/TEST-Cart.xml').verdict).toBe('healthy');
+  });
+
+  it('are noted if they are most of a report', () => {
+    const all = junit(Array.from({ length: 50 }, (_, at) => `Cart.case${at}`));
+    expect(runAgent('ci-health', { '101.xml': all, '102.xml': junit(['Cart.case0']) }).notes).toEqual([
+      '102.xml has only 1 of the 50 tests in 101.xml',
+    ]);
+  });
+});
+
 it('does not keep a deploy of a service that has been down all along', () => {
   const files = { 'deploy.yaml': deployFile(), 'up.json': rangeQuery({ __name__: 'up' }, () => 0) };
   expect(runAgent('deploy-verification', files).verdict).toBe('cannot tell');

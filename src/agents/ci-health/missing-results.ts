@@ -1,0 +1,61 @@
+import { toOneLine } from '../../domain/text/plain-text.js';
+import { isProperPrefix } from '../truncation.js';
+import { listFailedTests, type TestRun } from './run.js';
+
+/* Results that the latest build lacks leave no trace in its own reports, so they are found by comparing builds. */
+
+/**
+ * Finds a log that may have been cut between two packages, which leaves a valid log. It is compared with the log before
+ * it, and with every log that has a failure, which it would otherwise clear.
+ */
+export function findMissingParts({ name, parts = [] }: TestRun, earlier: readonly TestRun[]): string[] {
+  const compared = earlier.filter((run) => run === earlier.at(-1) || listFailedTests(run).length > 0);
+  const longer = compared.findLast((run) => isProperPrefix(parts, run.parts ?? []));
+  if (!longer) return [];
+  const [end, next] = [parts.at(-1), longer.parts?.[parts.length]].map((part = '') => toOneLine(part, 200));
+  return [`${name}: the log may be truncated: it ends after ${end}, but ${longer.name} continues with ${next}`];
+}
+
+interface Job {
+  readonly job: string;
+  /** The job's runs, oldest first. */
+  readonly runs: readonly TestRun[];
+}
+
+/**
+ * Finds the shards or matrix jobs that reported in the previous build but not in the latest. A job that crashes writes
+ * no report. Only numbered jobs count, because a report that is named after a class disappears with that class.
+ */
+export function findMissingJobs(jobs: readonly Job[]): string[] {
+  const numbered = jobs.filter(({ job }) => /\d/.test(job));
+  const successors = new Map(
+    numbered.flatMap((one) => {
+      const [previous, latest] = listBuilds(one).slice(-2);
+      return previous && latest && previous !== latest ? [[previous, one.runs.at(-1)] as const] : [];
+    }),
+  );
+  return numbered.flatMap((one) => {
+    const later = successors.get(listBuilds(one).at(-1) ?? '');
+    return later ? `the job ${toOneLine(one.job, 200)} has no report in the build of ${later.name}` : [];
+  });
+}
+
+/** Identifies each run's build by its commit, or else by the numbers in its path that are not part of the job's name. */
+function listBuilds({ job, runs }: Job): string[] {
+  return runs.map(({ commit, name }) => {
+    const numbers: readonly string[] = name.match(/\d+/g) ?? [];
+    const own = (job.match(/\d+/g) ?? []).map((number) => numbers.lastIndexOf(number));
+    return commit ?? numbers.filter((_, at) => !own.includes(at)).join();
+  });
+}
+
+/** Below this many tests, a report that halves is not remarkable. */
+const MIN_COMPARED_TESTS = 10;
+
+/** Notes a JUnit report with less than half the tests of the one before it. A build may run only the affected tests. */
+export function findShrunkReport({ name, source, results }: TestRun, previous: TestRun | undefined): string[] {
+  const before = previous?.results.size ?? 0;
+  return source === 'junit' && before >= MIN_COMPARED_TESTS && results.size < before / 2
+    ? [`${name} has only ${results.size} of the ${before} tests in ${previous?.name}`]
+    : [];
+}
