@@ -56,10 +56,11 @@ launch() {
   read -r group <&9
 }
 measure() {
+  local LC_ALL=C
   : "${'$'}{page:=$(getconf PAGESIZE || echo 4096)}"
   count=0; pages=0
   for folder in /proc/[0-9]*; do
-    read -r stat < $folder/stat || continue
+    read -r stat < $folder/stat && [[ $stat = *" $group "* ]] || continue
     set -- ${'$'}{stat##*) }
     [ "$3" = $group ] && read -r _ resident shared _ < $folder/statm || continue
     count=$((count + 1)); pages=$((pages + resident - shared))
