@@ -1,6 +1,7 @@
 import pLimit from 'p-limit';
 import type { ProfileName } from '../../src/domain/profile.js';
 import { formatMsAsSeconds } from '../../src/domain/render/format-values.js';
+import { resolveContainerNames } from '../../src/host/container/names.js';
 import { getSubjectType } from '../../subjects/registry.js';
 import { allSettled } from '../client/all-settled.js';
 import { readTemporalEndpoint } from '../client/temporal-env.js';
@@ -80,6 +81,7 @@ export async function runFleet(
  */
 async function describeCluster(subject: FleetSubject): Promise<string> {
   const onboarding = await getSubjectType(subject.type).onboarding?.();
+  resolveContainerNames(subject.hosts, process.env);
   const probe = await onboarding?.probe(subject, getConnectionDeps());
   const autonomyText = `autonomy ${subject.autonomy}${subject.autonomy === 'observe' ? ': Medic proposes repairs but never runs them' : ''}`;
   if (!probe) return `type ${subject.type} · ${autonomyText}`;

@@ -1,7 +1,10 @@
+import { listMachines } from '../../src/host/container/machine.js';
+import { resolveContainerNames } from '../../src/host/container/names.js';
+import { getContainerShell } from '../../src/host/container/shell.js';
 import type { Host, HostControl } from '../../src/host/host.js';
 import { createLocalHost, type LocalHost } from '../../src/host/local.js';
 import { createSshHost } from '../../src/host/ssh.js';
-import { createSupervisedHost } from '../../src/host/supervised.js';
+import { createSupervisedHost, type HostShell, LOGIN_SHELL } from '../../src/host/supervised.js';
 import type { HostSettings } from '../../src/subject/settings.js';
 import type { Env } from '../../src/util/env.js';
 
@@ -12,10 +15,9 @@ export interface TransportDeps {
 }
 
 /** Creates the transport for a host in medic.yaml. Returns `null` if the host has none. */
-export function createHostTransport(
-  { name, address, transport, ssh }: HostSettings,
-  { path, env }: TransportDeps,
-): Host | null {
+export function createHostTransport(host: HostSettings, { path, env }: TransportDeps): Host | null {
+  const { name, address, transport, ssh, sudo, container, containers: engine = 'docker' } = host;
+  const shell = container ? getContainerShell({ engine, name: container }, sudo) : LOGIN_SHELL;
   const kept = Object.fromEntries(
     ['HOME', 'USER', 'SSH_AUTH_SOCK'].flatMap((key) => (env[key] === undefined ? [] : [[key, env[key]]])),
   );
@@ -23,9 +25,9 @@ export function createHostTransport(
     case 'none':
       return null;
     case 'local':
-      return superviseLocalHost(createLocalHost({ name, path }));
+      return superviseLocalHost(createLocalHost({ name, path }), shell);
     case 'ssh':
-      return createSshHost({ name, address, ...ssh, from: createLocalHost({ name: 'here', path, env: kept }) });
+      return createSshHost({ name, address, ...ssh, shell, from: createLocalHost({ name: 'here', path, env: kept }) });
   }
 }
 
@@ -33,21 +35,28 @@ export function createHostTransport(
  * Wraps a local host so that the resource usage of its commands is supervised. This is done only on Linux, because the
  * usage cannot be measured on other systems.
  */
-const superviseLocalHost = (from: LocalHost): Host =>
+const superviseLocalHost = (from: LocalHost, shell: HostShell): Host =>
   process.platform === 'linux'
-    ? createSupervisedHost({ name: from.name, enter: 'bash --noprofile --norc', from, explain: (output) => output })
+    ? createSupervisedHost({ name: from.name, ...shell, from, explain: (output) => output })
     : from;
 
-/** Returns the hosts that have a transport, by name. */
+/**
+ * Returns the hosts that have a transport, by name, with the machines of those that are containers.
+ * From then on, this process resolves the addresses of containers.
+ */
 export function openHosts(hosts: readonly HostSettings[], env: TransportDeps['env']): ReadonlyMap<string, Host> {
   const path = env.PATH || '/usr/bin:/bin';
-  const transports = hosts.map((host) => [host, createHostTransport(host, { path, env })] as const);
+  resolveContainerNames(hosts, env);
+  const transports = [...listMachines(hosts), ...hosts].map(
+    (host) => [host, createHostTransport(host, { path, env })] as const,
+  );
   return new Map(
     transports.flatMap(([host, way]) => (way ? [[host.name, { ...way, control: getControl(host) }]] : [])),
   );
 }
 
-const getControl = ({ sudo, systemd, containers }: HostSettings): HostControl => ({
-  sudo,
+const getControl = ({ sudo, systemd, containers, container }: HostSettings): HostControl => ({
+  // Commands in a container already run as root.
+  sudo: sudo && !container,
   manager: containers ?? (systemd === 'user' ? 'systemd-user' : 'systemd'),
 });

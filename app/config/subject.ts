@@ -57,6 +57,22 @@ const Host = z
     systemd: z.enum(['system', 'user']).optional(),
     /** The container engine, if the services run as containers. */
     containers: z.enum(['docker', 'podman']).optional(),
+    container: z
+      .string()
+      .regex(/^[A-Za-z0-9][A-Za-z0-9_.-]{0,254}$/, { error: 'must be a container name, such as `shop-tikv1-1`' })
+      .optional()
+      .describe('The container that is this host. `transport` leads to the machine that runs it.'),
+  })
+  .refine(
+    ({ container, systemd, services }) => !container || (!systemd && services.every((name) => name === container)),
+    {
+      path: ['container'],
+      error: 'cannot be combined with `services` or `systemd`: the container is the only service of this host',
+    },
+  )
+  .refine(({ container, transport, ssh }) => !container || transport !== 'ssh' || ssh?.address !== undefined, {
+    path: ['container'],
+    error: 'needs `ssh.address`, the address of the machine that runs the container',
   })
   .refine(({ systemd, containers }) => !(systemd && containers), {
     path: ['containers'],
@@ -66,7 +82,10 @@ const Host = z
     path: ['sudo'],
     error: 'cannot be combined with `systemd: user`: user units start without sudo',
   })
-  .describe('a host');
+  .describe('a host')
+  .transform((host) =>
+    host.container ? { ...host, services: [host.container], containers: host.containers ?? 'docker' } : host,
+  );
 
 const MIN_SNAPSHOT_INTERVAL_MS = 5_000;
 const INTERVAL_ERROR = 'must be `off` or a duration of at least `5s`';
@@ -140,7 +159,8 @@ export async function addSubjectType(type: SubjectType): Promise<void> {
 const buildSubjectSchema = () => z.discriminatedUnion('type', [...typeSchemas]) as unknown as z.ZodType<FleetSubject>;
 
 /** Builds the schema of `subjects` in medic.yaml, for the types that are registered now. */
-export const buildSubjectsSchema = () => z.array(buildSubjectSchema()).default([]).superRefine(checkUniqueNames);
+export const buildSubjectsSchema = () =>
+  z.array(buildSubjectSchema()).default([]).superRefine(checkUniqueNames).superRefine(validateContainerAddresses);
 
 /** Validates a subject that does not come from a file. Returns an error message if it is invalid. */
 export function parseSubject(described: object): FleetSubject | string {
@@ -163,4 +183,18 @@ function validateDeployHost({ source, hosts }: Pick<FleetSubject, 'source' | 'ho
     return;
   const message = 'must name an entry in `hosts` whose transport is `local` or `ssh`';
   context.addIssue({ code: 'custom', path: ['source', 'on'], message, input: source.on });
+}
+
+/** Refuses one address for two containers, because a process resolves a name in the same way for all subjects. */
+function validateContainerAddresses(subjects: readonly FleetSubject[], context: z.RefinementCtx): void {
+  const owners = new Map<string, string>();
+  for (const [subjectIndex, { hosts }] of subjects.entries())
+    for (const [index, { address, container }] of hosts.entries()) {
+      if (container === undefined) continue;
+      const owner = owners.get(address.toLowerCase()) ?? container;
+      owners.set(address.toLowerCase(), owner);
+      if (owner === container) continue;
+      const message = `is already the address of the container ${owner}: use another name, or a second Medic`;
+      context.addIssue({ code: 'custom', path: [subjectIndex, 'hosts', index, 'address'], message, input: address });
+    }
 }

@@ -2,7 +2,7 @@
  * Perl program that delays the packets in a netfilter queue, which it accesses over raw netlink. It uses only the POSIX
  * module, so it runs on the minimal Perl in every Debian install.
  */
-const PROGRAM = String.raw`use strict;
+export const DELAY_PROGRAM = String.raw`use strict;
 use POSIX ();
 my ($queue, $ms) = @ARGV;
 my ($packet, undef, $config, $let_go) = map { 3 << 8 | $_ } 0 .. 3;
@@ -43,7 +43,7 @@ const RULE = 'OUTPUT -o host0 -j NFQUEUE --queue-num 7 --queue-bypass';
  */
 export const packetCheck = {
   start: (ms: number): string =>
-    `cat > ${FILE} <<'END' &&\n${PROGRAM}END
+    `cat > ${FILE} <<'END' &&\n${DELAY_PROGRAM}END
 systemd-run --quiet --unit=${UNIT} perl ${FILE} 7 ${ms} && iptables -w -I ${RULE}`,
   end: [
     `iptables -w -D ${RULE} 2>/dev/null`,

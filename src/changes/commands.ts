@@ -12,6 +12,7 @@ import {
   SYMLINK_PART,
 } from './scripts/files.js';
 import { buildScript, type ScriptPart } from './scripts/frame.js';
+import { buildMemoryPart } from './scripts/memory.js';
 import { buildMountPart } from './scripts/mounts.js';
 import { buildEntryPart, buildInterfacePart, buildSysctlPart } from './scripts/network.js';
 import { buildPathPart } from './scripts/paths.js';
@@ -82,7 +83,8 @@ const needsSudo = ({ sudo }: ChangeSite, { manager }: ChangedUnit): boolean => s
  * calls `sudo` for each command instead, so that a sudoers rule for only those commands is enough.
  */
 function runsAsRoot({ change, site }: HostChangeInput): boolean {
-  if (change.kind !== 'control-unit' || !site.unit) return site.sudo && site.unit?.manager !== 'systemd-user';
+  if ((change.kind !== 'control-unit' && change.kind !== 'set-memory-limit') || !site.unit)
+    return site.sudo && site.unit?.manager !== 'systemd-user';
   return needsSudo(site, site.unit) && site.unit.member === null;
 }
 
@@ -110,6 +112,8 @@ function buildKindPart(change: HostChange, site: ChangeSite): ScriptPart {
       return buildUnitPart(getEffectiveOperation(change, site), site);
     case 'set-process-limit':
       return buildLimitPart(change);
+    case 'set-memory-limit':
+      return buildMemoryPart(change);
     case 'network':
       return buildEntryPart(change);
     case 'set-interface':

@@ -17,6 +17,8 @@ export function dependsOn(later: Placed, earlier: Placed): boolean {
       return isSameUnit(later.site, earlier.site) || listPaths(earlier).some((path) => path.includes('/systemd/'));
     case 'set-process-limit':
       return isSameUnit(later.site, earlier.site);
+    case 'set-memory-limit':
+      return first.kind === second.kind && isSameUnit(later.site, earlier.site);
     case 'network':
       return (
         first.kind === 'set-interface' ||

@@ -38,6 +38,8 @@ export function getWantedState({ change }: Pick<HostChangeInput, 'change'>): str
     case 'set-process-limit':
     case 'set-interface':
       return change.value;
+    case 'set-memory-limit':
+      return `${change.bytes} bytes`;
     case 'set-sysctl':
       return `= ${change.value}`;
     default:

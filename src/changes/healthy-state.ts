@@ -65,6 +65,8 @@ export function restoresHealthyValue(change: Change, site: Paths, differences: r
       return has('sysctl', change.name, change.value);
     case 'set-process-limit':
       return has('limit', change.resource, change.value);
+    case 'set-memory-limit':
+      return has('unit', 'Memory', String(change.bytes));
     case 'set-service-setting':
       return has('setting', change.name, change.value);
     case 'control-unit':

@@ -122,7 +122,7 @@ const withSuffix = (name: string): string =>
  * own unit is used.
  */
 function findUnit({ change, target, host, units }: HostChangeRequest, named?: string): ChangedUnit | undefined {
-  if (change.kind !== 'control-unit' && change.kind !== 'set-process-limit') return undefined;
+  if (!['control-unit', 'set-process-limit', 'set-memory-limit'].includes(change.kind)) return undefined;
   const manager = host.control?.manager ?? 'systemd';
   const isSystemd = manager.startsWith('systemd');
   const [member, name] =

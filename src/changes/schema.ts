@@ -6,6 +6,7 @@ const MAX_LINE_LENGTH = 512;
 const MAX_EDIT_LENGTH = 4_096;
 const MAX_CONTENT_LENGTH = 8_192;
 const MAX_EDITS = 10;
+const MAX_MEMORY_BYTES = 2 ** 44;
 
 const line = z
   .string()
@@ -59,6 +60,7 @@ export const ChangeSchema = z.discriminatedUnion('kind', [
     resource: z.string().regex(/^[a-z]{2,10}$/, 'must be a `prlimit` resource, such as `nofile`'),
     value: z.string().regex(/^(\d{1,20}|unlimited):(\d{1,20}|unlimited)$/, 'must be `SOFT:HARD`'),
   }),
+  z.strictObject({ kind: z.literal('set-memory-limit'), bytes: z.int().min(1).max(MAX_MEMORY_BYTES) }),
   z.strictObject({
     kind: z.literal('network'),
     table: z.enum(['route', 'routing-rule', 'address', 'neighbour', 'qdisc', 'iptables', 'nftables']),

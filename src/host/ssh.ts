@@ -1,7 +1,7 @@
 import type { Host } from './host.js';
 import type { LocalHost } from './local.js';
 import { quote } from './quote.js';
-import { createSupervisedHost } from './supervised.js';
+import { createSupervisedHost, type HostShell, LOGIN_SHELL } from './supervised.js';
 
 export interface SshHostOptions {
   readonly name: string;
@@ -16,6 +16,8 @@ export interface SshHostOptions {
   readonly config?: string;
   /** The local host that runs `ssh`, with the HOME and SSH agent of the user who started Medic. */
   readonly from: LocalHost;
+  /** @default The login user's bash. */
+  readonly shell?: HostShell;
 }
 
 /**
@@ -29,13 +31,14 @@ const OPTIONS =
 export const JOURNAL_DIR = '.local/state/medic/journal';
 
 /** Runs commands on another machine through the local `ssh`, using the user's keys, jump hosts and known hosts. */
-export function createSshHost({ name, address, from, ...login }: SshHostOptions): Host {
+export function createSshHost({ name, address, from, shell = LOGIN_SHELL, ...login }: SshHostOptions): Host {
   const create = (options: string) =>
     createSupervisedHost({
       name,
       journalDir: JOURNAL_DIR,
       isRemote: true,
-      enter: `ssh ${options}${formatLoginOptions(login)} -- ${quote(address)} bash --noprofile --norc`,
+      ...shell,
+      enter: `ssh ${options}${formatLoginOptions(login)} -- ${quote(address)} ${shell.enter}`,
       from,
       explain: (output) => explainSshFailure(name, output),
     });

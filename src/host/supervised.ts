@@ -8,11 +8,18 @@ import { buildSupervisorScript, parseSupervisorExit, type ResourceLimits } from 
 export interface Transport extends Pick<Host, 'name' | 'journalDir' | 'isRemote'> {
   /** Local command line that starts bash on the host. That bash reads its script from standard input. */
   readonly enter: string;
+  /** Script that the bash runs first. It may replace the bash with another that reads the rest of the input. */
+  readonly preamble?: string;
   /** The host on which `enter` runs. */
   readonly from: LocalHost;
   /** Builds an error message from the output that was received when bash did not start. */
   readonly explain: (words: string) => string;
 }
+
+/** The bash that runs a host's commands, and how it is started on the machine. */
+export type HostShell = Pick<Transport, 'enter' | 'preamble' | 'journalDir'>;
+
+export const LOGIN_SHELL: HostShell = { enter: 'bash --noprofile --norc' };
 
 /** Resource limits for any command on a cluster host, so that the command cannot starve the monitored service. */
 const RESOURCE_LIMITS: ResourceLimits = { memoryMib: 1_024, processes: 250 };
@@ -44,7 +51,7 @@ type Request = ShellRequest & typeof DEFAULTS;
 
 async function run(
   request: Request,
-  transport: Pick<Transport, 'name' | 'enter' | 'from' | 'explain'>,
+  transport: Pick<Transport, 'name' | 'enter' | 'preamble' | 'from' | 'explain'>,
   signal: AbortSignal | undefined,
 ): Promise<CommandOutcome> {
   const mark = `medic-${randomUUID()}`;
@@ -52,7 +59,7 @@ async function run(
   const transportOutcome = await transport.from.run(
     {
       command: `${transport.enter} 2>&1`,
-      input: buildScript(request, mark),
+      input: `${transport.preamble ?? ''}\n${buildScript(request, mark)}`,
       timeoutMs: request.timeoutMs + CONNECTION_GRACE_MS,
       killAfterMs: request.killAfterMs + CONNECTION_GRACE_MS,
       sink: (chunk) => received.push(chunk),

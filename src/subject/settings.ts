@@ -65,6 +65,8 @@ export interface HostSettings {
   readonly systemd?: 'system' | 'user';
   /** The container engine, if the services are containers. */
   readonly containers?: 'docker' | 'podman';
+  /** Set if the host is a container. `transport` then leads to the machine that runs the container. */
+  readonly container?: string;
 }
 
 /** SSH connection settings for a host that supplement the user's SSH configuration. */

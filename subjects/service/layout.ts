@@ -16,7 +16,9 @@ export function listNodeSettings(settings: ServiceSettings): readonly NodeSettin
     logFiles,
     configFiles,
     dataDirs,
-    ...((node.unit ?? node.container) ? {} : { unit, container }),
+    ...((node.unit ?? node.container)
+      ? {}
+      : { unit, container: hosts.find(({ name }) => name === node.host)?.container ?? container }),
     ...node,
   }));
 }

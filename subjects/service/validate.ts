@@ -25,8 +25,8 @@ const checkPodSettings = (settings: ServiceSettings): readonly SettingsProblem[]
   }));
 
 const checkHostServices = ({ hosts }: ServiceSettings): readonly SettingsProblem[] =>
-  hosts.flatMap(({ services }, index) =>
-    services.length > 0
+  hosts.flatMap(({ services, container }, index) =>
+    services.length > 0 && !container
       ? [
           {
             path: ['hosts', index, 'services'],

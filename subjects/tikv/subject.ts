@@ -46,7 +46,7 @@ export function createFleetTikv({ name, units, hosts, hasClients = false }: Flee
     manager: createServicesManager(units),
     clientData: hasClients ? 'metrics' : 'none',
     hostClassifiers: buildHostFaultClassifiers(units),
-    hostPrompt: hosts.length === 0 ? NO_HOSTS_PROMPT : SOME_HOSTS_PROMPT,
+    hostPrompt: describeHostAccess(hosts),
   });
 }
 
@@ -107,3 +107,11 @@ const SOME_HOSTS_PROMPT = `- Each node runs as a systemd unit on its host (\`tik
   and other read-only commands. If the host queries mention \`podman\` or \`docker\`, the node runs as a container. TiKV and PD units
   write their logs to files under their deployment directory. Hosts that are not listed cannot be queried. Medic does not
   read or write keys in this cluster.`;
+
+const CONTAINERS_PROMPT = `- A host whose name contains \`@\` is a machine that runs containers. The other hosts on it are its containers: a command there
+  sees the container's network and files, runs as root, and uses the machine's programs.`;
+
+function describeHostAccess(hosts: readonly string[]): string {
+  if (hosts.length === 0) return NO_HOSTS_PROMPT;
+  return hosts.some((host) => host.includes('@')) ? `${SOME_HOSTS_PROMPT}\n${CONTAINERS_PROMPT}` : SOME_HOSTS_PROMPT;
+}

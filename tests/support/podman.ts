@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { chmodSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe } from '@jest/globals';
 import { until } from './until.js';
@@ -26,7 +26,7 @@ function getPodmanSkipReason(): string | null {
 }
 
 export interface IsolatedPodman {
-  /** A `PATH` on which `podman` and `docker` both run this instance. */
+  /** A `PATH` on which `podman` runs this instance. */
   readonly path: string;
   podman(...args: string[]): string;
   /**
@@ -46,11 +46,8 @@ export function createIsolatedPodman(folder: string): IsolatedPodman {
   writeFileSync(storage, `[storage]\ndriver = "vfs"\ngraphroot = "${folder}/graph"\nrunroot = "${folder}/run"\n`);
   writeFileSync(containers, CONTAINERS_CONF);
   const installed = execFileSync('sh', ['-c', 'command -v podman'], { encoding: 'utf8' }).trim();
-  for (const name of ['podman', 'docker']) {
-    const script = `#!/bin/sh\nCONTAINERS_STORAGE_CONF=${storage} CONTAINERS_CONF=${containers} exec ${installed} "$@"\n`;
-    writeFileSync(join(programs, name), script);
-    chmodSync(join(programs, name), 0o755);
-  }
+  const script = `#!/bin/sh\nCONTAINERS_STORAGE_CONF=${storage} CONTAINERS_CONF=${containers} exec ${installed} "$@"\n`;
+  writeFileSync(join(programs, 'podman'), script, { mode: 0o755 });
   const path = `${programs}:/usr/sbin:/usr/bin:/sbin:/bin`;
   const podman = (...args: string[]) =>
     execFileSync('podman', args, { encoding: 'utf8', env: { PATH: path }, stdio: ['ignore', 'pipe', 'inherit'] });

@@ -51,11 +51,12 @@ async function checkSubject(subject: FleetSubject, configFile: string | null): P
   const { env } = process;
   const onboarding = await getSubjectType(subject.type).onboarding?.();
   const hosts = onboarding?.listHosts?.(subject) ?? subject.hosts;
+  const opened = openHosts(hosts, env);
   const [service, ofPods, ofHosts, ofNodes = []] = await Promise.all([
     onboarding?.diagnose(subject, getConnectionDeps()) ?? [],
     podFindings(subject),
     hostFindings({ name: subject.name, hosts }, { path: env.PATH || '/usr/bin:/bin', env }),
-    onboarding?.examineHosts?.(subject, openHosts(hosts, env)),
+    onboarding?.examineHosts?.(subject, opened),
   ]);
   // If the service cannot be read, the findings above already say so. Trying to read it again would only wait for the
   // same timeouts.

@@ -6,13 +6,17 @@ type Of<Kind extends Change['kind']> = Extract<Change, { readonly kind: Kind }>;
 /** Pads an octal mode to four digits, which is the format in which the scripts report a file's mode. */
 export const padMode = (mode: string): string => mode.padStart(4, '0');
 
-/* A new file is completed in Medic's private folder, moved next to its destination, and then renamed into place. */
+/*
+ * A new file is completed in Medic's private folder, moved next to its destination, and then renamed into place. A file
+ * that is a mount point, as is common in containers, cannot be replaced and is overwritten instead.
+ */
 const CONTENT_FUNCTIONS = bash`
 state() {
   if [ -f "$name" ] && [ ! -L "$name" ]; then sum=$(sha256sum < "$name") && echo "checksum #{sum:0:16}"
   elif exists "$name"; then echo other; else echo absent; fi
 }
 install_new() {
+  if [ "$1" = -f ] && mountpoint -q "$name" 2> /dev/null; then cat "$dir/new" > "$name" && sync "$name"; return; fi
   staged=./.medic-#{dir##*/}
   mv -T "$dir/new" "$staged" && { sync "$staged" 2> /dev/null; mv -T "$1" "$staged" "$name"; } && [ ! -e "$staged" ] ||
     { rm -f "$staged"; false; }

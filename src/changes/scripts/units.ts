@@ -56,15 +56,18 @@ save() {
 }
 `;
 
+/* Docker ignores `start` while it waits to restart a crashed container, which can take a minute. */
 const CONTAINER = bash`
 control() { "#{as_root[@]}" "$manager" "$@"; }
 main_pid() { control inspect --type container --format '{{.State.Pid}}' "$unit"; }
+is_waiting() { [ "$(control inspect --type container --format '{{.State.Status}}' "$unit")" = restarting ]; }
 status() {
   case $(control inspect --type container --format '{{.State.Status}} {{.State.ExitCode}}' "$unit") in
     running* | paused*) echo running ;; restarting*) echo failing ;; *' 0' | *' 143') echo stopped ;; ?*) echo failing ;; *) return 1 ;;
   esac
 }
-start_unit() { control start "$unit"; }; stop_unit() { control stop "$unit"; }; restart_unit() { control restart "$unit"; }
+start_unit() { if is_waiting; then restart_unit; else control start "$unit"; fi; }
+stop_unit() { control stop "$unit"; }; restart_unit() { control restart "$unit"; }
 check_unit() { :; }
 `;
 

@@ -19,6 +19,8 @@ export type Change =
   | { readonly kind: 'control-unit'; readonly unit?: string; readonly operation: UnitOperation }
   /** Changes a limit of the target's running process. `resource` is a `prlimit` name, and `value` is `SOFT:HARD`. */
   | { readonly kind: 'set-process-limit'; readonly resource: string; readonly value: string }
+  /** Raises the memory limit of the target's container. */
+  | { readonly kind: 'set-memory-limit'; readonly bytes: number }
   /** Adds or deletes one network entry. `entry` has the format that {@link NetworkTable} describes. */
   | {
       readonly kind: 'network';

@@ -37,6 +37,8 @@ export function describeChange(change: Change, target = 'the node'): string {
       return `${change.operation} ${change.unit ?? target}`;
     case 'set-process-limit':
       return `set the ${change.resource} limit of ${target} to ${change.value}`;
+    case 'set-memory-limit':
+      return `set the memory limit of ${target} to ${Math.round(change.bytes / 2 ** 20)} MiB`;
     case 'network':
       return `${change.operation} the ${ENTRY_NAMES[change.table]} ${change.entry}`;
     case 'set-interface':

@@ -120,6 +120,7 @@ function revertDifference(ranked: RankedDifference, { dependencies }: Comparison
     case 'setting':
       return one({ kind: 'set-service-setting', name, value: healthy });
     case 'unit':
+      return revertContainerMemory(name, Number(healthy), Number(current)) ?? NO_TYPED_CHANGE;
     case 'space':
     case 'account':
     case 'certificate':
@@ -129,6 +130,13 @@ function revertDifference(ranked: RankedDifference, { dependencies }: Comparison
 }
 
 const NO_TYPED_CHANGE: Revert = { whyNot: 'Medic has no reversible step that restores it' };
+
+/** `Memory` is a container's limit in bytes, or 0 if it has none. */
+function revertContainerMemory(name: string, healthy: number, current: number): Revert | null {
+  if (name !== 'Memory' || current === 0) return null;
+  if (healthy === 0) return { whyNot: 'the container has to be created again to remove its memory limit' };
+  return healthy > current ? { changes: [{ kind: 'set-memory-limit', bytes: healthy }] } : null;
+}
 
 function revertMount({ name: path, healthy, current }: Difference): Change {
   if (current === null) return { kind: 'mount', path, operation: 'mount' };

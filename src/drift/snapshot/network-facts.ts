@@ -4,6 +4,9 @@ import type { Records } from './records.js';
 /** Devices that come and go with containers. */
 const TRANSIENT_DEVICE = /(^|dev )(veth|cali|lxc|tap|vnet)\S*/;
 
+/** The rules that lead to Docker's DNS server in a container. Their ports change at each start. */
+const DOCKER_DNS = /\bDOCKER_(OUTPUT|POSTROUTING)\b/;
+
 type TableParser = (lines: readonly string[], records: Records) => readonly string[];
 
 const PARSERS: Readonly<Record<NetworkTable, TableParser>> = {
@@ -37,7 +40,9 @@ export const parseNetworkTables = (records: Records): readonly (readonly [Networ
     .filter((table) => records.output(table) !== undefined)
     .map((table) => [
       table,
-      PARSERS[table](records.outputLines(table), records).filter((entry) => !TRANSIENT_DEVICE.test(entry)),
+      PARSERS[table](records.outputLines(table), records).filter(
+        (entry) => !TRANSIENT_DEVICE.test(entry) && !DOCKER_DNS.test(entry),
+      ),
     ]);
 
 /** Returns the MTU and the administrative state of each interface. */

@@ -115,7 +115,7 @@ const Container = z.object({
 });
 
 const CONTAINER_PROPERTIES =
-  'Memory MemorySwap NanoCpus CpuQuota CpusetCpus PidsLimit Ulimits ReadonlyRootfs NetworkMode PortBindings RestartPolicy';
+  'Memory NanoCpus CpuQuota CpusetCpus PidsLimit Ulimits ReadonlyRootfs NetworkMode PortBindings RestartPolicy';
 
 function parseContainer(text: string | undefined): ManagerReport | null {
   const container = Container.safeParse(parseJsonOrUndefined(text ?? '')).data;
@@ -123,6 +123,7 @@ function parseContainer(text: string | undefined): ManagerReport | null {
   const { state, restarts, mounts, image, command, entrypoint, user, host } = container;
   const properties = {
     ...Object.fromEntries(CONTAINER_PROPERTIES.split(' ').map((name) => [name, host[name]])),
+    Swap: describeSwap(Number(host.Memory), Number(host.MemorySwap)),
     Image: image,
     Cmd: command,
     Entrypoint: entrypoint,
@@ -140,6 +141,12 @@ function parseContainer(text: string | undefined): ManagerReport | null {
     ]),
     failure: state.Pid === 0 && (state.ExitCode !== 0 || state.Error) ? reasons.filter(Boolean).join(', ') : null,
   };
+}
+
+/** The engine reports the total of memory and swap, which would show a second difference when only the memory changes. */
+function describeSwap(memoryBytes: number, totalBytes: number): string {
+  if (totalBytes === 2 * memoryBytes || !totalBytes) return 'default';
+  return totalBytes < 0 ? 'unlimited' : String(totalBytes - memoryBytes);
 }
 
 const LabNode = z.object({

@@ -26,6 +26,10 @@ export function checkHostChange(change: Change, site: ChangeSite, limits: PathLi
         : forbid(`${change.name} is not one of the kernel tuning parameters that Medic may change`);
     case 'set-process-limit':
       return RESOURCES.includes(change.resource) ? null : reject(`the resource must be one of ${RESOURCES.join(', ')}`);
+    case 'set-memory-limit':
+      return site.unit?.manager === 'docker' || site.unit?.manager === 'podman'
+        ? null
+        : reject('the node does not run in a container: change `MemoryMax` in its unit file instead');
     default:
       return null;
   }

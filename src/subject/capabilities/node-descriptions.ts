@@ -32,7 +32,8 @@ export interface NodeDescription {
 export type NodeRunner =
   /** `name` has no `.service` suffix. */
   | { readonly kind: 'systemd'; readonly name: string; readonly isUserUnit: boolean }
-  | { readonly kind: 'container'; readonly name: string; readonly engine: 'docker' | 'podman' }
+  /** `isHost` is set if the host's commands run inside this container. */
+  | { readonly kind: 'container'; readonly name: string; readonly engine: 'docker' | 'podman'; readonly isHost?: true }
   /** A process of a local lab. Nothing outside `directory` is read. */
   | { readonly kind: 'lab'; readonly name: string; readonly directory: string }
   /** The process is found by its port. */

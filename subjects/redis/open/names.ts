@@ -1,4 +1,5 @@
 import type { Target } from '../../../src/domain/ids.js';
+import { isAddressOf } from '../../../src/host/container/names.js';
 import { formatAddress, parseAddress } from '../../../src/subject/address.js';
 import type { HostSettings } from '../../../src/subject/settings.js';
 import type { PodDirectory } from '../../shared/pods/observe/directory.js';
@@ -10,7 +11,7 @@ export const createNodeNamer =
   (hosts: readonly HostSettings[], pods?: PodDirectory) =>
   (address: string): Target => {
     const { host, port } = parseAddress(address);
-    const found = hosts.find((one) => one.address.toLowerCase() === host);
+    const found = hosts.find((one) => isAddressOf(one, host));
     return formatAddress({ host: pods?.findPodName(host) ?? found?.name ?? host, port });
   };
 

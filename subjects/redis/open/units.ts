@@ -1,3 +1,4 @@
+import { isAddressOf } from '../../../src/host/container/names.js';
 import { parseAddress } from '../../../src/subject/address.js';
 import type { HostSettings } from '../../../src/subject/settings.js';
 import { buildService } from '../../shared/processes/build-service.js';
@@ -12,9 +13,9 @@ export const mapNodesToUnits = (nodes: readonly NodeIdentity[], hosts: readonly 
   hosts
     .filter(({ transport }) => transport !== 'none')
     .flatMap((host) => {
-      const here = nodes.filter(({ address }) => parseAddress(address).host === host.address.toLowerCase());
+      const here = nodes.filter(({ address }) => isAddressOf(host, parseAddress(address).host));
       return here.flatMap((node) => {
-        const name = findUnit(node, host.services, here);
+        const name = host.container ?? findUnit(node, host.services, here);
         return name === null ? [] : [buildService(host, { node: node.name, name })];
       });
     });

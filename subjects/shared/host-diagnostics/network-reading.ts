@@ -7,6 +7,12 @@ import type { NetworkReading } from './traffic.js';
 /** Marker printed as the last line of a command's output, which shows that the output was not truncated. */
 export const END_OF_READING = 'end of network reading';
 
+/**
+ * Matches the rules that lead to Docker's DNS server in a container. They affect no member, but would seem to affect one
+ * whose name does not resolve because its container is stopped.
+ */
+const DOCKER_DNS_RULE = /^\S+ -A DOCKER_(OUTPUT|POSTROUTING) -[sd] 127\.0\.0\.11\/32 .*\n/gm;
+
 /** Checks whether the output of the host state command shows that `nft` is installed. */
 export const hasNft = (output: string): boolean => output.split('\n').includes(NFT);
 
@@ -16,7 +22,7 @@ export const hasNft = (output: string): boolean => output.split('\n').includes(N
  * @param nftOutput - The complete nftables listing, or `null` if it was not read.
  */
 export function parseNetworkReading(output: string, nftOutput: string | null): NetworkReading {
-  const iptables = parseIptables(output);
+  const iptables = parseIptables(output.replaceAll(DOCKER_DNS_RULE, ''));
   const nftables = nftOutput === null ? null : parseNftables(nftOutput, output);
   const isWhole = output.trimEnd().endsWith(END_OF_READING);
   return {

@@ -85,10 +85,10 @@ async function readHost(hostQuery: HostStateQuery, service: Service): Promise<Re
   const seen = { at: instant(hostQuery.clock()), source: host };
   const state = buildHostStateQuery(withSudoIfAllowed(hostQuery, service), hostQuery.programs).command;
   const routes = buildRoutesCommand(hostQuery.members.map(({ address }) => address));
-  const answer = await runOnHost(hostQuery, host, `${state}; ${routes}; ${LIST_QUEUES}; echo ${END_OF_READING}`);
+  const answer = await readNetwork(hostQuery, service, `${state}; ${routes}`);
   if (!answer.ok) return gap(answer.failure, seen);
   if (SUDO_REFUSAL.test(answer.output)) hostQuery.refused.add(host);
-  const network = parseNetworkReading(answer.output, await readNft(hostQuery, service, answer.output));
+  const { network } = answer;
   const parsed = parseHostState(answer.output);
   const full = findFullVolume(parsed);
   const found = full && (await runOnHost(hostQuery, host, buildStrayFilesQuery(host, full).command));
@@ -100,13 +100,27 @@ async function readHost(hostQuery: HostStateQuery, service: Service): Promise<Re
 
 async function readCounters(hostQuery: HostStateQuery, service: Service): Promise<NetworkReading | null> {
   const iptables = buildIptablesSaveCommand(withSudoIfAllowed(hostQuery, service));
-  const answer = await runOnHost(
-    hostQuery,
-    service.host,
-    `sleep 0.5; ${iptables}; ls ${NFT}; ${LIST_QUEUES}; echo ${END_OF_READING}`,
-  );
-  return answer.ok ? parseNetworkReading(answer.output, await readNft(hostQuery, service, answer.output)) : null;
+  const answer = await readNetwork(hostQuery, service, `sleep 0.5; ${iptables}; ls ${NFT}`);
+  return answer.ok ? answer.network : null;
 }
+
+/**
+ * Runs a command that lists the iptables rules, and also reads the queues and the nftables rules. A container needs no
+ * `sudo` and has few rules, so it is entered only once.
+ */
+async function readNetwork(hostQuery: HostStateQuery, service: Service, command: string) {
+  const end = `echo ${END_OF_READING}`;
+  const alsoNft = service.machine ? `; echo ${NFT_FOLLOWS}; ${buildNftQuery(service).command} && ${end}` : '';
+  const answer = await runOnHost(hostQuery, service.host, `${command}; ${LIST_QUEUES}; ${end}${alsoNft}`);
+  if (!answer.ok) return answer;
+  const [output = '', listing = ''] = answer.output.split(`${NFT_FOLLOWS}\n`);
+  const nft = service.machine ? keepIfComplete(listing) : await readNft(hostQuery, service, output);
+  return { ok: true as const, output, network: parseNetworkReading(output, nft) };
+}
+
+const NFT_FOLLOWS = 'start of nftables listing';
+
+const keepIfComplete = (output: string): string | null => (output.trimEnd().endsWith(END_OF_READING) ? output : null);
 
 /** Returns the nftables listing, or `null` if the host has no `nft` or the listing failed or was truncated. */
 async function readNft(hostQuery: HostStateQuery, service: Service, output: string): Promise<string | null> {
@@ -118,7 +132,7 @@ async function readNft(hostQuery: HostStateQuery, service: Service, output: stri
     `${buildNftQuery(service).command} && echo ${END_OF_READING}`,
   );
   if (answer.ok && SUDO_REFUSAL.test(answer.output)) hostQuery.refused.add(key);
-  return answer.ok && answer.output.trimEnd().endsWith(END_OF_READING) ? answer.output : null;
+  return answer.ok ? keepIfComplete(answer.output) : null;
 }
 
 const withSudoIfAllowed = ({ refused }: HostStateQuery, { host, sudo }: Service) => ({

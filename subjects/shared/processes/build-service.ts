@@ -1,16 +1,22 @@
 import type { Target } from '../../../src/domain/ids.js';
+import { getMachineName } from '../../../src/host/container/machine.js';
 import type { HostSettings } from '../../../src/subject/settings.js';
 import type { Service } from './manager.js';
 
 /** Builds the service description for a node's process, using the name that medic.yaml gives it on its host. */
-export const buildService = (
-  { name: host, sudo, systemd, containers }: HostSettings,
+export function buildService(
+  settings: HostSettings,
   { node, name }: { readonly node: Target; readonly name: string },
-): Service => ({
-  node,
-  host,
-  name,
-  sudo,
-  ...(systemd === 'user' ? { systemd } : {}),
-  ...(containers ? { engine: containers } : {}),
-});
+): Service {
+  const { name: host, sudo, systemd, containers, container } = settings;
+  return {
+    node,
+    host,
+    name,
+    sudo,
+    ...(systemd === 'user' ? { systemd } : {}),
+    ...(containers ? { engine: containers } : {}),
+    // Commands in a container already run as root.
+    ...(container ? { sudo: false, machine: { host: getMachineName(settings), sudo } } : {}),
+  };
+}

@@ -1,5 +1,5 @@
 import type { ShellCall } from '../../../src/domain/diagnosis/query.js';
-import { buildContainerClassifiers, RESUME_COMMAND } from './containers/classifiers.js';
+import { buildContainerClassifiers, RESUME_COMMAND, RESUME_FROM_VIEW } from './containers/classifiers.js';
 import { getContainerStatus, parseContainers } from './containers/show.js';
 import { buildProcessStatesCommand } from './kernel.js';
 import { type ProcessCommands, type ProcessManager, type Service, splitNonEmptyLines } from './manager.js';
@@ -15,11 +15,12 @@ export interface ContainerManagerOptions {
 }
 
 /** Creates a process manager for Docker and Podman containers, which accept the same commands. */
-export function createContainerManager({ services, programs }: ContainerManagerOptions): ProcessManager {
+export function createContainerManager({ services: listServices, programs }: ContainerManagerOptions): ProcessManager {
+  const services = () => listServices().map((service) => ({ ...service, ...service.machine, ownHost: service.host }));
   const show = (containers: readonly Service[]) =>
     `${buildProcessStatesCommand(programs)}; ${getEngineCommand(containers[0])} inspect --type container --format '${INSPECT_FORMAT}' ${containers.map(({ name }) => name).join(' ')}`;
-  const commandsFor = (service: Service): ProcessCommands => {
-    const { host, name } = service;
+  const commandsFor = (service: Service & { readonly ownHost: string }): ProcessCommands => {
+    const { host, name, machine, ownHost } = service;
     const engine = getEngineCommand(service);
     const on = (command: string): ShellCall => ({ kind: 'shell', host, command });
     return {
@@ -28,7 +29,9 @@ export function createContainerManager({ services, programs }: ContainerManagerO
       start: on(`${engine} start ${name}`),
       // The container may be paused by the engine or stopped by a signal. Each case needs its own command, and the
       // other command has no effect.
-      resume: on(`${engine} unpause ${name} || ${engine} ${buildResumeArguments(name)}`),
+      resume: machine
+        ? { kind: 'shell', host: ownHost, command: `${service.engine} unpause ${name} || ${RESUME_FROM_VIEW}` }
+        : on(`${engine} unpause ${name} || ${engine} ${buildResumeArguments(name)}`),
       stop: on(`${engine} stop ${name}`),
     };
   };
@@ -60,7 +63,7 @@ export function createContainerManager({ services, programs }: ContainerManagerO
       const statuses = here.map(({ node, name }) => [node, getContainerStatus(parsedContainers, name)] as const);
       return { kind: 'statuses', statuses: new Map(statuses) };
     },
-    rows: buildContainerClassifiers(services),
+    rows: buildContainerClassifiers(listServices),
   };
 }
 

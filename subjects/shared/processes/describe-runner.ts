@@ -8,8 +8,11 @@ export const describeRunner = ({
   name,
   engine,
   systemd,
+  machine,
 }: Service): Pick<NodeDescription, 'host' | 'sudo' | 'runner'> => ({
   host,
   sudo,
-  runner: engine ? { kind: 'container', name, engine } : { kind: 'systemd', name, isUserUnit: systemd === 'user' },
+  runner: engine
+    ? { kind: 'container', name, engine, ...(machine && { isHost: true }) }
+    : { kind: 'systemd', name, isUserUnit: systemd === 'user' },
 });

@@ -65,6 +65,8 @@ export interface Service {
   readonly systemd?: 'user';
   /** The engine that runs the container. If omitted, the service is a systemd unit. */
   readonly engine?: 'docker' | 'podman';
+  /** Set if the container is the host, so that the host's commands run inside it. The engine's commands run here. */
+  readonly machine?: { readonly host: string; readonly sudo: boolean };
   /** Path of the process's own log file. Omitted if none is known. */
   readonly logFile?: string;
 }
@@ -105,6 +107,7 @@ export interface HostServices {
   readonly sudo: boolean;
   readonly systemd?: 'system' | 'user';
   readonly containers?: 'docker' | 'podman';
+  readonly container?: string;
 }
 
 /** The access that Medic's login user has to a host's services. */

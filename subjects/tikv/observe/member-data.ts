@@ -1,5 +1,7 @@
 import { getValueOrNull, mapReading } from '../../../src/domain/monitor/reading.js';
 import { runAndCollect } from '../../../src/host/collect.js';
+import { VIEW } from '../../../src/host/container/paths.js';
+import { isWithin } from '../../../src/policy/classifiers/paths.js';
 import type { Service } from '../../shared/processes/manager.js';
 import type { ProcessQuery, ProcessStatusLookup } from '../../shared/processes/observe.js';
 
@@ -15,7 +17,9 @@ export async function withMemberData(
   members: readonly Service[],
   queryOptions: HostQueryOptions,
 ): Promise<ProcessStatusLookup> {
-  const ended = members.filter(({ node, engine }) => !engine && getValueOrNull(lookupStatus(node))?.state === 'exited');
+  const ended = members.filter(
+    ({ node, engine, machine }) => (!engine || machine) && getValueOrNull(lookupStatus(node))?.state === 'exited',
+  );
   const found = new Map(
     await Promise.all(ended.map(async (one) => [one.node, await hasRaftLog(one, queryOptions)] as const)),
   );
@@ -38,11 +42,12 @@ async function hasRaftLog(
   const host = hosts.get(service.host);
   if (!host) return undefined;
   const run = (command: string) => runAndCollect(host, { command, timeoutMs, maxBytes: MAX_BYTES }, signal);
-  const { output: start } = await run(`systemctl ${service.systemd ? '--user ' : ''}show ${service.name} -p ExecStart`);
+  const { output: start } = await run(buildStartOptionsCommand(service));
   // TiUP's units start a script, which contains the options.
   const script = start.split(/[\s'"=]+/).find((word) => word.endsWith('.sh') && SAFE_PATH.test(word));
   const folder = parseDataFolder(script ? `${start}\n${(await run(`cat ${script}`)).output}` : start);
   if (folder === null) return undefined;
+  if (service.machine && !isShown(folder, (await run(`cat ${VIEW.shownFile}`)).output)) return undefined;
   // Only the user that runs etcd can list its write-ahead log, so retry with sudo if that is allowed.
   for (const asWhom of service.sudo ? ['', 'sudo -n '] : ['']) {
     const { outcome, output } = await run(`LC_ALL=C ${asWhom}ls -R ${folder}`);
@@ -53,6 +58,15 @@ async function hasRaftLog(
   }
   return undefined;
 }
+
+const buildStartOptionsCommand = ({ engine, systemd, name }: Service): string =>
+  engine
+    ? `${engine} inspect --type container --format '{{.Path}}{{range .Args}} {{.}}{{end}}' ${name}`
+    : `systemctl ${systemd ? '--user ' : ''}show ${name} -p ExecStart`;
+
+/** Checks whether Medic sees a container's folder. It may see only the volumes of a stopped container. */
+const isShown = (folder: string, shown: string): boolean =>
+  shown.split('\n').some((path) => path.startsWith('/') && isWithin(folder, path));
 
 /**
  * Extracts the data directory from the start options. Returns `null` if there is not exactly one, if it is not a plain

@@ -21,7 +21,7 @@ export function mapNodesToUnits({ pd, stores }: TikvInventory, hosts: readonly H
     .flatMap((host) => {
       const here = nodes.filter(({ address }) => address === host.address);
       return here.flatMap(({ node, port, engine }) => {
-        const name = findUnit({ port, engine }, host.services, here.length === 1);
+        const name = host.container ?? findUnit({ port, engine }, host.services, here.length === 1);
         return name === null ? [] : [buildService(host, { node, name })];
       });
     });

@@ -3,6 +3,7 @@ import { parseAddress } from '../../../subject/address.js';
 import type { NodeDescription } from '../../../subject/capabilities/node-descriptions.js';
 import { HOST_FILES } from '../snapshot.js';
 import { bash } from './bash.js';
+import { CONTAINER_FUNCTIONS } from './container.js';
 import { DISCOVERY_FUNCTIONS } from './discovery.js';
 import { FILE_FUNCTIONS } from './files.js';
 import { HOST_FUNCTIONS } from './host.js';
@@ -59,6 +60,7 @@ function buildVariables(node: NodeDescription, { known, readsErrors, part }: Scr
     name: runner.kind === 'unknown' ? '' : runner.name,
     user_flag: runner.kind === 'systemd' && runner.isUserUnit ? '--user' : '',
     engine: runner.kind === 'container' ? [runner.engine] : [],
+    inside: runner.kind === 'container' && runner.isHost ? '1' : '',
     scope: runner.kind === 'lab' ? runner.directory : '',
     use_sudo: node.sudo ? '1' : '',
     part: part ?? '',
@@ -102,12 +104,13 @@ capture() {
     { emit skip "$what" "$1 failed, took too long or printed too much"; return 1; }
   emit out "$what" "$text"
 }
-${DISCOVERY_FUNCTIONS}${PROCESS_FUNCTIONS}${FILE_FUNCTIONS}${HOST_FUNCTIONS}
+${DISCOVERY_FUNCTIONS}${PROCESS_FUNCTIONS}${FILE_FUNCTIONS}${HOST_FUNCTIONS}${CONTAINER_FUNCTIONS}
 main() {
   emit out clock "$(date '+%s.%N %z') $(< /proc/uptime)"
   export TZ=UTC
   emit out uid $EUID
-  if [ -z "$scope" ]; then
+  if [ -n "$inside" ]; then read_container_host
+  elif [ -z "$scope" ]; then
     emit out hostname "$HOSTNAME"
     [ "$part" = node ] || { read_network; read_sysctls; }
     [ "$part" = network ] || { read_listeners; capture mount cat /proc/mounts; }
@@ -133,8 +136,9 @@ read_node() {
   add_path "$cwd" && emit out cwd "$path"
   [ -z "$reads_errors" ] || read_logs
   if [ -z "$scope" ]; then
-    for file in ${HOST_FILES.join(' ')}; do add_path $file; read_file $file unscanned; done
-    read_accounts; read_space; find_locks; find_jobs
+    for file in ${HOST_FILES.join(' ')}; do add_path $file && read_file $file unscanned; done
+    read_space; find_locks
+    [ -n "$inside" ] || { read_accounts; find_jobs; }
   fi
   for file in "\${known_paths[@]}"; do add_path "$file"; done
   list_directories; find_outliers; read_metadata; find_moved

@@ -20,6 +20,7 @@ add_path() {
   [[ $path == /* && \${#path} -le 1024 ]] || return
   [[ $path/ != *//* && $path/ != */./* && $path/ != */../* ]] || path=$(realpath -ms -- "$path") || return
   case $path/ in /proc/* | /sys/* | /dev/*) return 1 ;; "$scope"/*) ;; *) return 1 ;; esac
+  [ -z "$inside" ] || is_shown "$path" || return
   local next=$path
   while [ -n "$next" ] && [ -z "\${is_added[$next]}" ] && [[ $next/ == "$scope"/* ]]; do
     [ \${#paths[@]} -lt ${MAX_PATHS} ] || { too_many=1; return 1; }
@@ -112,6 +113,7 @@ list_directory() {
   [ -r "$directory" ] && [ -x "$directory" ] || { emit denied "$directory" ''; return 1; }
   while IFS= read -r -d '' entry; do
     [ "$entry" != / ] || { emit listing "$directory" "$2"; return; }
+    [ -z "$inside" ] || is_shown "$directory/$entry" || continue
     [ $((count += 1)) -le ${MAX_LISTED_ENTRIES} ] && add_path "$directory/$entry" || break
     entries+=("$path")
   done < <({ timeout 1 find -H "$directory" -mindepth 1 -maxdepth 1 -printf '%f\0' && printf '/\0'; } |
@@ -132,7 +134,7 @@ list_directories() {
   for file in "$cwd/." "\${start_files[@]}"; do
     directory=\${file%/*}
     case $directory/ in
-      / | /etc/ | /etc/default/ | /etc/sysconfig/ | /etc/ssl/* | /tmp/ | /root/ | /usr/* | /lib* | /bin/ | /sbin/ | /run/* | */systemd/*) ;;
+      / | // | /etc/ | /etc/default/ | /etc/sysconfig/ | /etc/ssl/* | /tmp/ | /root/ | /usr/* | /lib* | /bin/ | /sbin/ | /run/* | */systemd/*) ;;
       *) [ -n "\${has_role[data$directory]}\${has_role[listed$directory]}" ] || list_directory "$directory" stable
         has_role[listed$directory]=1 ;;
     esac

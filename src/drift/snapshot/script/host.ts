@@ -15,8 +15,12 @@ read_listeners() {
 
 read_network() {
   capture route ip -o route show table all
-  capture routing-rule ip rule
   capture address ip -o address
+  read_traffic_rules
+}
+
+read_traffic_rules() {
+  capture routing-rule ip rule
   capture neighbour ip neigh show nud permanent
   capture interface ip -o link
   capture qdisc tc qdisc show

@@ -56,6 +56,7 @@ inspect_container() {
   [ $EUID = 0 ] || [ -z "$use_sudo" ] || engine=(sudo -n "\${engine[@]}")
   capture container "\${engine[@]}" inspect --type container --format '${CONTAINER_FORMAT}' "$name" || return
   [[ $text =~ \"Pid\":([0-9]+) ]] && pid=\${BASH_REMATCH[1]}
+  [ -z "$inside" ] || { inspect_from_inside; return; }
   while IFS= read -r source; do
     if [ -f "\${source#* }" ]; then consider "\${source#* }"
     elif [[ \${source#* }/ =~ ^(/|/usr|/s?bin|/lib(64)?|/run|/tmp)/ && \${source#* } != /tmp/?* ]]; then add_role named "\${source#* }"
@@ -80,7 +81,7 @@ inspect_process() {
   emit out process-stat "$(< /proc/$pid/stat)"
   emit out limits "$(< /proc/$pid/limits)"
   # The paths of a container's process are not paths on the host.
-  [ $runner != container ] || return
+  [ $runner != container ] || [ -n "$inside" ] || return
   word=$(ps -o user:64= -p $pid || stat -c %U /proc/$pid) && process_user=\${word// /}
   if word=$(readlink /proc/$pid/cwd); then
     cwd=\${word% (deleted)}

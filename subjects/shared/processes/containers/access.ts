@@ -5,8 +5,12 @@ import { findLineSuffix, type HostAccess, type HostServices } from '../manager.j
 const getRepairArguments = (services: readonly string[]): readonly string[] =>
   services.flatMap((name) => [`start ${name}`, `unpause ${name}`, buildResumeArguments(name)]);
 
+/** Commands in a container that is a host already run as root. */
+const usesSudo = ({ sudo, container }: HostServices): boolean => sudo && container === undefined;
+
 export function buildEngineAccessCommand(host: HostServices): string {
-  const { services, sudo, containers } = host;
+  const { services, containers } = host;
+  const sudo = usesSudo(host);
   const engine = getEngineCommand({ sudo, engine: containers });
   const states = services.map(
     (name) =>
@@ -19,7 +23,9 @@ export function buildEngineAccessCommand(host: HostServices): string {
   return [...known, ...(sudo ? repairs : []), 'true'].join('; ');
 }
 
-export function parseEngineAccess({ services, sudo, containers }: HostServices, output: string): HostAccess {
+export function parseEngineAccess(host: HostServices, output: string): HostAccess {
+  const { services, containers } = host;
+  const sudo = usesSudo(host);
   const version = findLineSuffix(output, 'version ');
   const states = services.map((name) => ({ name, state: findLineSuffix(output, `container ${name} `) }));
   const missing = states.filter(({ state }) => state === null).map(({ name }) => name);

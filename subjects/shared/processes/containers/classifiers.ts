@@ -1,3 +1,4 @@
+import { VIEW } from '../../../../src/host/container/paths.js';
 import {
   type CommandClass,
   type CommandClassifier,
@@ -12,7 +13,10 @@ import type { Service } from '../manager.js';
  * Read-only and other commands fall through to later classifiers.
  */
 export const buildContainerClassifiers = (services: () => readonly Service[]): readonly CommandClassifier[] => {
-  const on = (host: string | null) => services().filter((service) => host === null || service.host === host);
+  const on = (host: string | null) =>
+    services().filter((service) => host === null || getEngineHost(service) === findEngineHost(host));
+  // The engine's client works in any container of a machine, and can name each of them.
+  const findEngineHost = (host: string) => services().find((one) => one.host === host)?.machine?.host ?? host;
   return [
     ...ENGINES.map(
       (program): CommandClassifier => ({
@@ -35,11 +39,24 @@ export const buildContainerClassifiers = (services: () => readonly Service[]): r
         return service ? classifyNodeStart(service.node) : null;
       },
     },
+    {
+      program: 'pkill',
+      classify: ({ words }, host) => {
+        const service = services().find((one) => one.machine && one.host === host);
+        const isResume = words.map(({ text }) => text).join('\n') === RESUME_FROM_VIEW.replaceAll(' ', '\n');
+        return service && isResume ? classifyNodeStart(service.node) : null;
+      },
+    },
   ];
 };
 
+/** Command that resumes the main process of a container that is a host. It needs nothing in the image. */
+export const RESUME_FROM_VIEW = `pkill -CONT --pidfile ${VIEW.pidFile}`;
+
 /** Command that resumes a container's main process. It must be run inside the container. */
 export const RESUME_COMMAND = 'kill -CONT 1';
+
+const getEngineHost = ({ host, machine }: Service): string => machine?.host ?? host;
 
 const ENGINES: readonly string[] = ['docker', 'podman'];
 

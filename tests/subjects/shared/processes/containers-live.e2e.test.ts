@@ -1,60 +1,81 @@
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { hostFindings } from '../../../../app/cli/doctor/hosts.js';
 import { createHostTransport } from '../../../../app/config/hosts.js';
+import { STATE_FOLDER } from '../../../../src/host/container/paths.js';
 import type { Host } from '../../../../src/host/host.js';
 import type { HostSettings } from '../../../../src/subject/settings.js';
+import { buildService } from '../../../../subjects/shared/processes/build-service.js';
 import type { Service } from '../../../../subjects/shared/processes/manager.js';
 import { createServicesManager } from '../../../../subjects/tikv/processes.js';
 import { createIsolatedPodman, describeContainers, type IsolatedPodman } from '../../../support/podman.js';
 import { EXPECTED_LIFECYCLE, readLogTail, runProcessLifecycle } from '../../../support/process-lifecycle.js';
 import { until } from '../../../support/until.js';
 
-/** No Docker engine is available here. Docker takes the same commands, so Podman runs under the name `docker`. */
-describeContainers('containers', () => {
+describeContainers('Podman containers', () => {
   const folder = mkdtempSync(join(tmpdir(), 'medic-podman-'));
   let own: IsolatedPodman;
-  const names = { podman: 'tikv-20160', docker: 'tikv-20161' } as const;
-  const settings = (engine: 'docker' | 'podman'): HostSettings => ({
+  const NAME = 'tikv-20160';
+  const settings: HostSettings = {
     name: 'kv-1',
     address: '10.0.1.4',
     transport: 'local',
     sudo: false,
-    services: [names[engine]],
-    containers: engine,
-  });
-  const life = (engine: 'docker' | 'podman') => {
-    const service: Service = { node: 'kv-1:20160', host: 'kv-1', name: names[engine], sudo: false, engine };
-    const host = createHostTransport(settings(engine), { path: own.path, env: {} }) as Host;
-    return { manager: createServicesManager(() => [service]), host, node: service.node, dir: join(folder, engine) };
+    services: [NAME],
+    containers: 'podman',
+  };
+  const life = () => {
+    const service: Service = { node: 'kv-1:20160', host: 'kv-1', name: NAME, sudo: false, engine: 'podman' };
+    const host = createHostTransport(settings, { path: own.path, env: {} }) as Host;
+    return { manager: createServicesManager(() => [service]), host, node: service.node, dir: join(folder, 'journal') };
   };
 
   const serve = `trap 'exit 0' TERM; echo serving; while :; do sleep 0.1; done`;
 
   beforeAll(() => {
     own = createIsolatedPodman(folder);
-    for (const name of Object.values(names))
-      own.run(name, ['/bin/bash:/tikv-server:ro'], ['/tikv-server', '-c', serve]);
+    own.run(NAME, ['/bin/bash:/tikv-server:ro'], ['/tikv-server', '-c', serve]);
   }, 120_000);
   afterAll(async () => {
     await own?.close();
     rmSync(folder, { recursive: true, force: true });
   }, 60_000);
 
-  it.each(['podman', 'docker'] as const)(
-    'can be inspected, frozen, resumed, started and stopped with %s',
-    async (engine) => {
-      expect(await runProcessLifecycle(life(engine))).toEqual(EXPECTED_LIFECYCLE);
-      expect(await readLogTail(life(engine))).toContain('serving');
-    },
-    120_000,
-  );
+  it('can be inspected, frozen, resumed, started and stopped', async () => {
+    expect(await runProcessLifecycle(life())).toEqual(EXPECTED_LIFECYCLE);
+    expect(await readLogTail(life())).toContain('serving');
+  }, 120_000);
+
+  it('can be hosts, and are resumed and restarted from inside', async () => {
+    const name = basename(folder);
+    own.run(name, ['/bin/bash:/tikv-server:ro'], ['/tikv-server', '-c', serve], ['--network=none']);
+    const inside = { ...settings, services: [name], container: name };
+    const host = createHostTransport(inside, { path: own.path, env: {} }) as Host;
+    const run = async (command: string) => (await host.run({ command, timeoutMs: 60_000 })).head;
+    const getPid = () => Number(own.podman('inspect', '--format', '{{.State.Pid}}', name));
+    const isStopped = () => /^State:\tT/m.test(readFileSync(`/proc/${getPid()}/status`, 'utf8'));
+    const service = buildService(inside, { node: 'kv-1:20161', name });
+    try {
+      expect(await run('ls /tikv-server /sys/class/net')).toBe('/tikv-server\n\n/sys/class/net:\nlo\n');
+      process.kill(getPid(), 'SIGSTOP');
+      await until('the process to stop', () => isStopped() || undefined);
+      await run(createServicesManager(() => [service]).commands(service.node)!.resume.command);
+      expect(isStopped()).toBe(false);
+
+      const before = getPid();
+      await run(`podman restart ${name}`);
+      expect(getPid()).not.toBe(before);
+      expect(await run('cat /.medic/pid')).toBe(`${getPid()}\n`);
+    } finally {
+      rmSync(join(STATE_FOLDER, name), { recursive: true, force: true });
+    }
+  }, 120_000);
 
   it('can also be resumed after the engine paused them', async () => {
-    own.podman('pause', names.podman);
-    const { manager, host, node } = life('podman');
+    own.podman('pause', NAME);
+    const { manager, host, node } = life();
     const commands = manager.commands(node)!;
     expect(await host.run({ command: commands.resume.command, timeoutMs: 30_000 })).toMatchObject({ exitCode: 0 });
     expect((await host.run({ command: commands.status.command, timeoutMs: 30_000 })).head).toContain(
@@ -74,7 +95,7 @@ describeContainers('containers', () => {
 
     process.kill(pid, 'SIGSTOP');
     await until('the process to stop', () => isStopped() || undefined);
-    expect(await life('podman').host.run({ command, timeoutMs: 30_000 })).toMatchObject({ exitCode: 0 });
+    expect(await life().host.run({ command, timeoutMs: 30_000 })).toMatchObject({ exitCode: 0 });
     expect(isStopped()).toBe(false);
 
     process.kill(pid, 'SIGKILL');
@@ -87,10 +108,10 @@ describeContainers('containers', () => {
   it('are found by doctor, which reports a wrong container name', async () => {
     const getHostFindings = (host: HostSettings) =>
       hostFindings({ name: 'prod', hosts: [host] }, { path: own.path, env: {} });
-    expect(await getHostFindings(settings('podman'))).toMatchObject([
+    expect(await getHostFindings(settings)).toMatchObject([
       { state: 'ok', seen: expect.stringMatching(/^as root, podman version \S+, tikv-20160 running$/) },
     ]);
-    expect(await getHostFindings({ ...settings('podman'), services: ['tikv-1'] })).toMatchObject([
+    expect(await getHostFindings({ ...settings, services: ['tikv-1'] })).toMatchObject([
       { state: 'fix', seen: expect.stringContaining('check that this host has a container named tikv-1') },
     ]);
   }, 60_000);

@@ -74,6 +74,52 @@ describe('the classification of container engine commands', () => {
   });
 });
 
+describe('containers that are hosts', () => {
+  const machine = { host: 'docker@localhost', sudo: true };
+  const units = ['a', 'b'].map(
+    (host): Service => ({
+      node: `${host}:20160`,
+      host,
+      name: `shop-${host}-1`,
+      sudo: false,
+      engine: 'docker',
+      machine,
+    }),
+  );
+  const manager = createServicesManager(() => units);
+  const rules = { ...createFleetTikv({ name: 'prod', hosts: ['a', 'b'], units: () => units }), endpoints: {} };
+  const judge = ({ host, command }: { host: string; command: string }) =>
+    classify({ kind: 'shell', host, command }, { ...rules, self: EMPTY_SELF_SCOPE }).worst;
+
+  it('are queried together on their machine', () => {
+    expect(manager.listStatusQueries()).toMatchObject([
+      { host: machine.host, command: expect.stringMatching(/sudo -n docker inspect .* shop-a-1 shop-b-1$/) },
+    ]);
+  });
+
+  it('are started and resumed by restorative commands that need no program of the image', () => {
+    const { start, resume } = manager.commands('b:20160')!;
+    for (const call of [start, resume]) {
+      expect(call.command).not.toContain('exec');
+      expect(judge(call)).toMatchObject({ influence: { touches: ['b:20160'], takesAway: [] }, restorative: true });
+    }
+  });
+
+  it('count as taken out of service when they are stopped from another container', () => {
+    expect(judge({ host: 'a', command: 'docker stop shop-b-1' })).toMatchObject({
+      influence: { takesAway: ['b:20160'] },
+    });
+  });
+
+  it.each([
+    ['a', 'pkill -KILL --pidfile /.medic/pid'],
+    ['a', 'pkill -CONT --pidfile /run/other.pid'],
+    [machine.host, 'pkill -CONT --pidfile /.medic/pid'],
+  ])('allow no other use of pkill: on %s, %s', (host, command) => {
+    expect(judge({ host, command }).kind).toBe('forbidden');
+  });
+});
+
 describe('a container', () => {
   const [asked] = CONTAINERS as [Service, ...Service[]];
   const question = MANAGER.commands(asked.node)!.status;

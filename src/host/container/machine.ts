@@ -1,0 +1,18 @@
+import type { HostSettings } from '../../subject/settings.js';
+
+/**
+ * Returns the host name of the machine that runs a container, such as `docker@localhost`. A name in medic.yaml cannot
+ * contain `@`, so it never clashes.
+ */
+export function getMachineName({ containers = 'docker', transport, ssh = {} }: HostSettings): string {
+  if (transport === 'local') return `${containers}@localhost`;
+  return `${containers}@${ssh.address}${ssh.port === undefined ? '' : `:${ssh.port}`}`;
+}
+
+/** Lists the machines of the hosts that are containers. The engine's commands run there, for all containers at once. */
+export function listMachines(hosts: readonly HostSettings[]): readonly HostSettings[] {
+  const machines = hosts.flatMap(({ container, ...host }) =>
+    container === undefined ? [] : [{ ...host, name: getMachineName(host), services: [] }],
+  );
+  return machines.filter(({ name }, index) => machines.findIndex((other) => other.name === name) === index);
+}

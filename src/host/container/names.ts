@@ -1,0 +1,64 @@
+import dns from 'node:dns';
+import { existsSync } from 'node:fs';
+import { isIP, type LookupFunction } from 'node:net';
+import type { HostSettings } from '../../subject/settings.js';
+import type { Env } from '../../util/env.js';
+import { createLocalHost } from '../local.js';
+import { type AddressBook, createAddressBook } from './address-book.js';
+
+interface Entry {
+  readonly container: string;
+  readonly book: AddressBook;
+}
+
+const isAlive = (pid: number): boolean => existsSync(`/proc/${pid}`);
+
+const books = new Map<string, AddressBook>();
+const entries = new Map<string, Entry>();
+
+/**
+ * Makes this process resolve the address of each local container host to the container's current IP address. Members of
+ * a Compose deployment advertise service names, which only the engine's own DNS server knows.
+ *
+ * It wraps `dns.lookup`, which every client library uses, so the name is still the one that TLS verifies.
+ */
+export function resolveContainerNames(hosts: readonly HostSettings[], env: Env): void {
+  const machine = createLocalHost({ name: 'here', path: env.PATH || '/usr/bin:/bin' });
+  for (const { address, transport, sudo, container, containers = 'docker' } of hosts) {
+    if (container === undefined || transport !== 'local' || isIP(address)) continue;
+    if (entries.size === 0) dns.lookup = withContainers(dns.lookup);
+    const engine = `${sudo ? 'sudo -n ' : ''}${containers}`;
+    const book = books.get(engine) ?? createAddressBook({ engine, machine, isAlive, clock: () => performance.now() });
+    books.set(engine, book);
+    book.add(container);
+    entries.set(address.toLowerCase(), { container, book });
+    void book.find(container);
+  }
+}
+
+/** Checks whether a host name or IP address belongs to a host. An IP address may be that of the host's container. */
+export const isAddressOf = ({ address, container }: HostSettings, other: string): boolean =>
+  address.toLowerCase() === other ||
+  (container !== undefined && entries.get(address.toLowerCase())?.book.findOwner(other) === container);
+
+function withContainers(system: typeof dns.lookup): typeof dns.lookup {
+  const lookup: LookupFunction = (hostname, options, callback) => {
+    const entry = entries.get(String(hostname).toLowerCase());
+    // Sockets always pass an options object.
+    if (!entry || typeof options !== 'object') return (system as LookupFunction)(hostname, options, callback);
+    findIp(entry).then(
+      (address) => (options.all ? callback(null, [{ address, family: 4 }]) : callback(null, address, 4)),
+      (error: NodeJS.ErrnoException) => callback(error, ''),
+    );
+  };
+  // The copied symbols tell `util.promisify` the names of the results.
+  return Object.defineProperties(lookup, Object.getOwnPropertyDescriptors(system)) as unknown as typeof dns.lookup;
+}
+
+/** A stopped container gives the same error as a closed port, because it proves as much. */
+async function findIp({ container, book }: Entry): Promise<string> {
+  const found = await book.find(container);
+  if (found.kind === 'running') return found.ips[0] ?? '';
+  const [code, why] = found.kind === 'stopped' ? ['ECONNREFUSED', 'it is not running'] : ['ENOTFOUND', found.why];
+  throw Object.assign(new Error(`the container ${container} has no known address: ${why}`), { code });
+}
