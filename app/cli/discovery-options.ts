@@ -15,6 +15,9 @@ export interface DiscoveryCliOptions {
   readonly [entrance: string]: unknown;
 }
 
+/** The options of `medic init` that say where the service is, and that belong to no subject type. */
+export const INIT_SOURCES = ['kube', 'compose', 'template'] as const;
+
 /** A service as specified on the command line. */
 export interface DiscoveryTarget {
   readonly type: SubjectType;
@@ -71,7 +74,7 @@ export function requireDiscoveryTarget(
 function discoveryUsageError(commandName: Parameters<typeof listDiscoveryOptions>[0]): MedicError {
   const flags = listDiscoveryOptions(commandName)
     .map(({ flag }) => `--${flag}`)
-    .concat(commandName === 'init' ? ['--kube', '--template'] : []);
+    .concat(commandName === 'init' ? INIT_SOURCES.map((flag) => `--${flag}`) : []);
   return new MedicError(
     'MEDIC_USAGE',
     `expected ${flags.length > 1 ? 'one of ' : ''}${flags.join(', ')}`,

@@ -1,7 +1,7 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { NAME } from '../../src/config/name.js';
-import { renderMedicConfig, toShortName } from '../../src/config/render-config.js';
+import { type DraftedSubject, renderMedicConfig, toShortName } from '../../src/config/render-config.js';
 import { MedicError } from '../../src/domain/errors.js';
 import { formatCountWithNoun } from '../../src/domain/render/format-values.js';
 import type { SubjectDraft } from '../../src/subject/onboarding.js';
@@ -11,6 +11,7 @@ import {
   type DiscoveryCliOptions,
   type DiscoveryTarget,
   getConnectionDeps,
+  INIT_SOURCES,
   listDiscoveryOptions,
   loadOnboarding,
   parseDiscoveryTarget,
@@ -29,10 +30,12 @@ export interface InitOptions {
   readonly template?: string;
   /** `NAMESPACE` or `NAMESPACE/NAME` in Kubernetes. */
   readonly kube?: string;
+  /** A Compose file or the name of a Compose project. */
+  readonly compose?: string;
 }
 
 /**
- * Implements `medic init`. Writes a commented starter medic.yaml that observes one subject. The text is validated
+ * Implements `medic init`. Writes a commented starter medic.yaml that only observes. The text is validated
  * before it is written, and an existing file is never overwritten.
  *
  * @throws MedicError `MEDIC_USAGE`, `MEDIC_INIT_EXISTS`, `MEDIC_PD_UNREADABLE`, `MEDIC_TIUP_UNKNOWN`,
@@ -44,23 +47,44 @@ export async function init(options: InitOptions & DiscoveryCliOptions, screen: S
     throw new MedicError('MEDIC_USAGE', `--subject must be a short name like \`prod-east\`, not \`${subject}\``);
   if (options.kube === undefined && (options.kubeconfig ?? options.context) !== undefined)
     throw new MedicError('MEDIC_USAGE', '--kubeconfig and --context need --kube');
-  if (template !== undefined && options.kube === undefined) return initFromTemplate({ ...options, template }, screen);
-  const { type, sketch } = await discoverSubject(options);
-  const name = options.subject ?? toShortName(sketch.name ?? type, 'c');
+  checkSingleSource(options);
+  if (template !== undefined) return initFromTemplate({ ...options, template }, screen);
+  const subjects = await draftSubjects(options, screen);
   const path = resolve(options.out);
-  const text = renderMedicConfig({ name, type, sketch });
+  const text = renderMedicConfig(...subjects);
   parseMedicConfig({ path, text });
   await writeNewFile(path, text);
   screen.out(options.out);
-  const hosts = options.kube === undefined ? `, ${formatCountWithNoun(sketch.hosts.length, 'host')}` : '';
-  screen.err(`${name}: ${sketch.summary}${hosts}, autonomy observe`);
+  for (const { name, sketch } of subjects) {
+    const hosts = options.kube === undefined ? `, ${formatCountWithNoun(sketch.hosts.length, 'host')}` : '';
+    screen.err(`${name}: ${sketch.summary}${hosts}, autonomy observe`);
+  }
   printNextSteps(options.out, screen);
   return EXIT.ok;
 }
 
-async function initFromTemplate(options: TemplateOptions & DiscoveryCliOptions, screen: Screen): Promise<number> {
-  const other = parseDiscoveryTarget('init', options);
-  if (other) throw new MedicError('MEDIC_USAGE', `--template cannot be combined with --${other.flags.flag}`);
+async function draftSubjects(
+  options: InitOptions & DiscoveryCliOptions,
+  screen: Screen,
+): Promise<readonly DraftedSubject[]> {
+  const { compose, subject } = options;
+  if (compose !== undefined) {
+    const { draftComposeSubjects } = await import('./init-compose.js');
+    return draftComposeSubjects({ compose, subject }, screen);
+  }
+  const { type, sketch } = await discoverSubject(options);
+  return [{ name: subject ?? toShortName(sketch.name ?? type, 'c'), type, sketch }];
+}
+
+/** Refuses two options that each say where the service is. */
+function checkSingleSource(options: InitOptions & DiscoveryCliOptions): void {
+  const own = INIT_SOURCES.filter((flag) => options[flag] !== undefined);
+  const target = parseDiscoveryTarget('init', options);
+  const [first, second] = [...own, ...(target ? [target.flags.flag] : [])];
+  if (second) throw new MedicError('MEDIC_USAGE', `--${first} cannot be combined with --${second}`);
+}
+
+async function initFromTemplate(options: TemplateOptions, screen: Screen): Promise<number> {
   for (const [index, { path, text }] of (await renderTemplate(options)).entries()) {
     if (index > 0) await mkdir(dirname(path), { recursive: true });
     await writeNewFile(path, text);
@@ -86,8 +110,6 @@ async function discoverSubject(
     const entered = requireDiscoveryTarget('init', options);
     return { type: entered.type.name, sketch: await buildConfigDraft(entered) };
   }
-  const other = options.template === undefined ? parseDiscoveryTarget('init', options)?.flags.flag : 'template';
-  if (other) throw new MedicError('MEDIC_USAGE', `--kube cannot be combined with --${other}`);
   const { draftFromKubernetes } = await import('./init-kube.js');
   return draftFromKubernetes({ ...options, kube }, process.env);
 }

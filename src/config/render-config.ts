@@ -1,29 +1,21 @@
 import { stringify } from 'yaml';
 import type { SubjectDraft } from '../subject/onboarding.js';
 
-/** Generates a commented medic.yaml that observes one subject. All other settings are commented out. */
-export function renderMedicConfig({
-  name,
-  type,
-  sketch,
-}: {
-  name: string;
-  type: string;
-  sketch: SubjectDraft;
-}): string {
+export interface DraftedSubject {
+  readonly name: string;
+  readonly type: string;
+  readonly sketch: SubjectDraft;
+}
+
+/** Generates a commented medic.yaml that observes the subjects. All other settings are commented out. */
+export function renderMedicConfig(...subjects: readonly DraftedSubject[]): string {
   return [
-    `# What Medic monitors and who it notifies. Generated from ${sketch.from}; edit as needed.`,
+    `# What Medic monitors and who it notifies. Generated from ${subjects[0]?.sketch.from}; edit as needed.`,
     '# Check this file with `./medic doctor`; `./medic up` loads it. See docs/cluster.md, docs/notifications.md',
     'version: 1',
     '',
     'subjects:',
-    `  - name: ${name}`,
-    `    type: ${type}`,
-    '    environment: production',
-    '    # observe: only propose plans · ask: run plans after approval · playbooks: run plans that a `policy` pre-approves',
-    '    autonomy: observe',
-    ...sketch.lines.map((line) => `    ${line}`),
-    ...formatHostLines(sketch),
+    ...subjects.flatMap(formatSubjectLines),
     '',
     '# Who is notified about tickets. Refer to secrets by variable or file; never put their values here.',
     '# notify:',
@@ -40,12 +32,30 @@ export function renderMedicConfig({
   ].join('\n');
 }
 
+const formatSubjectLines = ({ name, type, sketch }: DraftedSubject): string[] => [
+  `  - name: ${name}`,
+  `    type: ${type}`,
+  '    environment: production',
+  '    # observe: only propose plans · ask: run plans after approval · playbooks: run plans that a `policy` pre-approves',
+  '    autonomy: observe',
+  ...sketch.lines.map((line) => `    ${line}`),
+  ...formatHostLines(sketch),
+];
+
+const HOSTS_COMMENT = [
+  '    # Medic refers to members by these names. With `transport: ssh`, tickets can inspect processes on a host;',
+  '    # `./medic doctor` shows what Medic can read on each host. Monitoring works without a transport.',
+];
+
+const CONTAINERS_COMMENT = [
+  '    # Each container is a host, and `address` is its name in its network. See docs/docker.md',
+];
+
 function formatHostLines({ hosts }: SubjectDraft): string[] {
   if (hosts.length === 0) return [];
   const names = deriveHostNames(hosts.map(({ address }) => address));
   return [
-    '    # Medic refers to members by these names. With `transport: ssh`, tickets can inspect processes on a host;',
-    '    # `./medic doctor` shows what Medic can read on each host. Monitoring works without a transport.',
+    ...(hosts.every(({ container }) => container) ? CONTAINERS_COMMENT : HOSTS_COMMENT),
     '    hosts:',
     ...hosts.map(({ address, ...rest }, index) => {
       const host = { name: names[index], address, transport: 'none', ...rest };

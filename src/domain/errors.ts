@@ -205,6 +205,10 @@ export const ERRORS = {
     what: 'The file already exists, and `init` never overwrites files.',
     next: 'Pass a different --out, or move the existing file.',
   },
+  MEDIC_COMPOSE_UNREADABLE: {
+    what: 'Docker has no usable containers for this Compose file or project, or could not be queried.',
+    next: 'Start the project with `docker compose up -d`, and run `medic init` on the same machine.',
+  },
   MEDIC_TIUP_UNKNOWN: {
     what: 'TiUP has no cluster with this name on this machine.',
     next: 'List clusters with `tiup cluster list`, or pass a topology with `--tiup FILE`.',

@@ -89,8 +89,8 @@ export interface SubjectDraft {
   readonly summary: string;
 }
 
-/** A host entry for medic.yaml that does not have a name or an access method yet. */
-export type HostDraft = Pick<HostSettings, 'address' | 'services' | 'ssh' | 'systemd'>;
+/** A host entry for medic.yaml. By default, it is named after its address and has no transport. */
+export type HostDraft = Pick<HostSettings, 'address'> & Partial<HostSettings>;
 
 /** Sizes of a lab cluster by name, such as `{ stores: 4 }`. Omitted sizes use their defaults. */
 export type LabShape = Readonly<Record<string, number>>;

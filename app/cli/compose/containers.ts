@@ -1,0 +1,127 @@
+import { existsSync, realpathSync, statSync } from 'node:fs';
+import { resolve } from 'node:path';
+import * as z from 'zod';
+import { MedicError } from '../../../src/domain/errors.js';
+import { parseJsonOrUndefined } from '../../../src/domain/text/json.js';
+import { toOneLine } from '../../../src/domain/text/plain-text.js';
+import { explainMissingExitCode, runAndCollect } from '../../../src/host/collect.js';
+import type { Host } from '../../../src/host/host.js';
+import { quote } from '../../../src/host/quote.js';
+
+/** A container that Compose created. */
+export interface ComposeContainer {
+  readonly name: string;
+  readonly project: string;
+  readonly service: string;
+  readonly image: string;
+  /** The command line, joined by spaces. It may contain a password, so it is never shown or stored. */
+  readonly command: string;
+  /** The TCP ports that the image or the Compose file exposes, in ascending order. */
+  readonly ports: readonly number[];
+  /** True for a job that ran to its end, such as a migration. */
+  readonly isFinished: boolean;
+  /** False if it uses the network of the machine or of another container, or has none. */
+  readonly hasOwnNetwork: boolean;
+}
+
+const MAX_CONTAINERS = 200;
+const TIMEOUT_MS = 30_000;
+const MAX_BYTES = 8 * 1024 * 1024;
+const LABEL = 'com.docker.compose';
+
+/**
+ * Lists the containers of a Compose project, whether they are running or not. It reads the labels that Compose sets, so
+ * it needs neither Compose nor the variables that the file refers to.
+ *
+ * @param source - A Compose file, or the name of a project.
+ * @throws MedicError `MEDIC_COMPOSE_UNREADABLE`
+ */
+export async function listComposeContainers(source: string, machine: Host): Promise<readonly ComposeContainer[]> {
+  const format = `{{.ID}}\t{{.Label "${LABEL}.project"}}\t{{.Label "${LABEL}.project.config_files"}}`;
+  const listing = await runDocker(machine, `ps --all --filter label=${LABEL}.oneoff=False --format ${quote(format)}`);
+  const all = listing.flatMap((line) => {
+    const [id = '', project = '', files = ''] = line.split('\t');
+    return /^[\da-f]+$/.test(id) ? [{ id, project, files: files.split(',') }] : [];
+  });
+  const isFile = statSync(source, { throwIfNoEntry: false })?.isFile() === true;
+  const projects = listProjects(
+    all.filter(({ project, files }) => (isFile ? files.some((file) => isSameFile(file, source)) : project === source)),
+  );
+  if (projects.length !== 1) throw buildProjectError(source, { matching: projects, all: listProjects(all) });
+  const ids = all.filter(({ project }) => project === projects[0]).map(({ id }) => id);
+  if (ids.length > MAX_CONTAINERS)
+    throw new MedicError(
+      'MEDIC_COMPOSE_UNREADABLE',
+      `the project has ${ids.length} containers, and the limit is ${MAX_CONTAINERS}`,
+      'List the containers in medic.yaml by hand: see docs/docker.md.',
+    );
+  const lines = await runDocker(machine, `inspect --type container --format '${INSPECT_FORMAT}' ${ids.join(' ')}`);
+  return lines.flatMap(parseContainer).sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));
+}
+
+const listProjects = (containers: readonly { readonly project: string }[]): readonly string[] =>
+  [...new Set(containers.map(({ project }) => project))].sort();
+
+const isSameFile = (labelled: string, given: string): boolean =>
+  labelled === resolve(given) || (existsSync(labelled) && realpathSync(labelled) === realpathSync(given));
+
+function buildProjectError(source: string, { matching, all }: Record<'matching' | 'all', readonly string[]>) {
+  const list = (names: readonly string[]) => toOneLine(names.join(', '), 300);
+  return matching.length > 1
+    ? new MedicError(
+        'MEDIC_COMPOSE_UNREADABLE',
+        `${source} was started as several projects: ${list(matching)}`,
+        'Pass one of these names to `--compose`.',
+      )
+    : new MedicError(
+        'MEDIC_COMPOSE_UNREADABLE',
+        `Docker has no containers of a Compose file or project \`${source}\` (projects: ${list(all) || 'none'})`,
+      );
+}
+
+async function runDocker(machine: Host, words: string): Promise<readonly string[]> {
+  const request = { command: `docker ${words}`, timeoutMs: TIMEOUT_MS, maxBytes: MAX_BYTES };
+  const { outcome, output } = await runAndCollect(machine, request);
+  if (outcome.exitCode === 0) return output.split('\n');
+  throw new MedicError(
+    'MEDIC_COMPOSE_UNREADABLE',
+    `Docker could not be queried: ${explainMissingExitCode(outcome) ?? toOneLine(output, 300)}`,
+    'Run this command on the Docker host, as a user who can run `docker ps`.',
+  );
+}
+
+/** Selects fields, because the full output includes the environment, which may contain secrets. */
+const INSPECT_FORMAT =
+  '{"name":{{json .Name}},"labels":{{json .Config.Labels}},"image":{{json .Config.Image}},"path":{{json .Path}},"args":{{json .Args}},"ports":{{json .NetworkSettings.Ports}},"status":{{json .State.Status}},"exitCode":{{json .State.ExitCode}},"restart":{{json .HostConfig.RestartPolicy.Name}},"network":{{json .HostConfig.NetworkMode}}}';
+
+const Inspected = z.object({
+  name: z.string(),
+  labels: z.record(z.string(), z.string()),
+  image: z.string(),
+  path: z.string(),
+  args: z.array(z.string()).nullable(),
+  ports: z.record(z.string(), z.unknown()).nullable(),
+  status: z.string(),
+  exitCode: z.number(),
+  restart: z.string(),
+  network: z.string(),
+});
+
+function parseContainer(line: string): readonly ComposeContainer[] {
+  const found = Inspected.safeParse(parseJsonOrUndefined(line)).data;
+  if (!found) return [];
+  const { name, labels, image, path, args, ports, status, exitCode, restart, network } = found;
+  const tcpPorts = Object.keys(ports ?? {}).flatMap((port) => (port.endsWith('/tcp') ? Number.parseInt(port, 10) : []));
+  return [
+    {
+      name: name.replace(/^\//, ''),
+      project: labels[`${LABEL}.project`] ?? '',
+      service: labels[`${LABEL}.service`] ?? '',
+      image,
+      command: [path, ...(args ?? [])].join(' '),
+      ports: tcpPorts.sort((a, b) => a - b),
+      isFinished: status === 'exited' && exitCode === 0 && !/always|unless-stopped/.test(restart),
+      hasOwnNetwork: !/^(host$|none$|container:)/.test(network),
+    },
+  ];
+}

@@ -1,0 +1,171 @@
+import { type DraftedSubject, toShortName } from '../../../src/config/render-config.js';
+import { formatCountWithNoun } from '../../../src/domain/render/format-values.js';
+import type { HostDraft } from '../../../src/subject/onboarding.js';
+import type { ComposeContainer } from './containers.js';
+
+export interface ComposeDraftOptions {
+  /** The name of the first subject, and the start of the others' names. */
+  readonly name: string;
+  /** Whether Medic needs `sudo` to enter a container. */
+  readonly sudo: boolean;
+}
+
+export interface ComposeDraft {
+  readonly subjects: readonly DraftedSubject[];
+  /** The containers that were left out, each with the reason. */
+  readonly skipped: readonly string[];
+}
+
+type Role = 'pd' | 'store' | 'sentinel' | 'redis' | 'other';
+
+/** A role is recognised by the program on the command line, or by the image if an entry point script hides that. */
+const ROLES: readonly { readonly role: Role; readonly program: RegExp; readonly image: RegExp }[] = [
+  { role: 'pd', program: /\bpd-server(\s|$)/, image: /^pd$/ },
+  { role: 'store', program: /\b(tikv-server|tiflash)(\s|$)/, image: /^(tikv|tiflash)$/ },
+  {
+    role: 'sentinel',
+    program: /\b(redis|valkey)-(sentinel(\s|$)|server .*--sentinel\b)/s,
+    image: /^(redis|valkey)-sentinel$/,
+  },
+  { role: 'redis', program: /\b(redis|valkey)-server(\s|$)/, image: /^(redis|valkey)-cluster$/ },
+];
+
+interface ComposeNode extends ComposeContainer {
+  readonly role: Role;
+  readonly host: HostDraft & { readonly name: string };
+}
+
+/** Drafts one subject for TiKV, one for Redis, and one for each other service that keeps running. */
+export function draftFromCompose(containers: readonly ComposeContainer[], options: ComposeDraftOptions): ComposeDraft {
+  const nodes = containers.map((container) => describeNode(container, containers, options));
+  const kept = nodes.filter((node) => explainSkip(node) === null);
+  const withRole = (...roles: readonly Role[]) => kept.filter(({ role }) => roles.includes(role));
+  const services = [...new Set(withRole('other').map(({ service }) => service))];
+  const drafts = [
+    ...(withRole('pd').length > 0 ? [draftTikv(withRole('pd', 'store'))] : []),
+    ...(withRole('redis', 'sentinel').length > 0 ? [draftRedis(withRole('redis', 'sentinel'))] : []),
+    ...services.map((service) => draftService(withRole('other').filter((node) => node.service === service))),
+  ];
+  const names = drafts.map(({ suffix }) => toShortName(`${options.name}-${suffix}`, 'c'));
+  return {
+    subjects: drafts.map(({ type, lines, summary, members }, index) => ({
+      name: drafts.length === 1 ? options.name : makeUnique(names, index),
+      type,
+      sketch: { from: `the Compose project ${containers[0]?.project}`, lines, summary, hosts: listHosts(members) },
+    })),
+    skipped: nodes.flatMap((node) => {
+      const hasNoPd = node.role === 'store' && withRole('pd').length === 0;
+      const reason = explainSkip(node) ?? (hasNoPd ? 'its PD is not in this project' : null);
+      return reason === null ? [] : [`${node.name}: ${reason}`];
+    }),
+  };
+}
+
+function explainSkip({ role, isFinished, hasOwnNetwork }: ComposeNode): string | null {
+  if (role === 'other' && isFinished) return 'it is a job that has finished';
+  return hasOwnNetwork ? null : 'it has no network of its own, so list it under `services` of its machine';
+}
+
+/** Names are cut to a maximum length, which can make two of them equal. */
+function makeUnique(names: readonly string[], index: number): string {
+  const name = names[index] ?? '';
+  return names.indexOf(name) === index ? name : `${name.slice(0, -4)}-${index + 1}`;
+}
+
+function listHosts(members: readonly ComposeNode[]): readonly HostDraft[] {
+  const names = members.map(({ host }) => host.name);
+  return members.map(({ host }, index) => ({ ...host, name: makeUnique(names, index) }));
+}
+
+function describeNode(
+  container: ComposeContainer,
+  all: readonly ComposeContainer[],
+  { sudo }: ComposeDraftOptions,
+): ComposeNode {
+  const { name, project, service, command } = container;
+  const role = findRole(container);
+  const isScaled = all.some((other) => other !== container && other.service === service);
+  const advertised = role === 'other' ? undefined : findAdvertised(command)?.host;
+  // Only cluster members need their service's name. A container's name cannot clash with that of another project.
+  const address = advertised ?? (isScaled || role === 'other' ? name : service);
+  const shortName = isScaled && name.startsWith(project) ? name.slice(project.length) : service;
+  const host = { name: toShortName(shortName, 'c'), address, transport: 'local', container: name } as const;
+  return { ...container, role, host: { ...host, ...(sudo && { sudo }) } };
+}
+
+function findRole({ command, image }: ComposeContainer): Role {
+  const imageName = image.replace(/@.*/, '').replace(/^.*\//, '').replace(/:.*/, '');
+  const found = ROLES.find(({ program }) => program.test(command)) ?? ROLES.find((one) => one.image.test(imageName));
+  if (found) return found.role;
+  // Redis's image also runs clients, and passes options and configuration files on to the server.
+  return /^(redis|valkey)$/.test(imageName) && !/-(cli|benchmark)\b/.test(command) ? 'redis' : 'other';
+}
+
+const ADDRESS_OPTIONS = ['advertise-client-urls', 'advertise-addr', 'client-urls?', 'addr'];
+
+/** Finds the address at which a PD member or a store tells others to reach it. */
+function findAdvertised(command: string): { readonly host: string; readonly origin: string } | undefined {
+  const matches = ADDRESS_OPTIONS.map((option) =>
+    new RegExp(`\\s--?${option}[= ]["']?((?:https?://)?(\\w[\\w.-]*):\\d+)`).exec(command),
+  );
+  const [, origin, host] =
+    matches.find((match) => match && !/^(0\.0\.0\.0|127\.|localhost$)/.test(match[2] ?? '')) ?? [];
+  return origin && host ? { host, origin } : undefined;
+}
+
+interface Draft {
+  readonly type: string;
+  readonly suffix: string;
+  readonly lines: readonly string[];
+  readonly summary: string;
+  readonly members: readonly ComposeNode[];
+}
+
+const countRole = (members: readonly ComposeNode[], role: Role, noun: string): string =>
+  formatCountWithNoun(members.filter((member) => member.role === role).length, noun);
+
+const draftTikv = (members: readonly ComposeNode[]): Draft => ({
+  type: 'tikv',
+  suffix: 'tikv',
+  members,
+  summary: `${countRole(members, 'pd', 'PD member')}, ${countRole(members, 'store', 'store')}`,
+  lines: [
+    'pd:',
+    '  endpoints:',
+    ...members
+      .filter(({ role }) => role === 'pd')
+      .map(({ command, host }) => `    - ${findAdvertised(command)?.origin ?? `http://${host.address}:2379`}`),
+    '  # For https endpoints:',
+    '  # tls: { ca: { file: ca.crt }, cert: { file: client.crt }, key: { file: client.pem } }',
+  ],
+});
+
+const draftRedis = (members: readonly ComposeNode[]): Draft => ({
+  type: 'redis',
+  suffix: 'redis',
+  members,
+  summary: `${countRole(members, 'redis', 'server')}, ${countRole(members, 'sentinel', 'Sentinel')}`,
+  lines: [
+    'redis:',
+    '  endpoints:',
+    ...members.map(({ role, command, host }) => {
+      const port = /\s--port (\d+)/.exec(command)?.[1] ?? (role === 'sentinel' ? 26_379 : 6_379);
+      return `    - redis://${host.address}:${port}`;
+    }),
+    '  # Password of a read-only user. `medic doctor` prints the command to create the user:',
+    '  # password: { env: REDISCLI_AUTH }',
+  ],
+});
+
+function draftService(members: readonly ComposeNode[]): Draft {
+  const [port, ...others] = members[0]?.ports ?? [];
+  // An image may expose ports that this deployment does not use, and a closed port would open a ticket.
+  const portLine = others.length === 0 ? `port: ${port}` : `# port: ${port}   # or ${others.slice(0, 8).join(', ')}`;
+  return {
+    type: 'service',
+    suffix: members[0]?.service ?? '',
+    members,
+    summary: countRole(members, 'other', 'node'),
+    lines: port === undefined ? [] : [portLine],
+  };
+}

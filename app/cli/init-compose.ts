@@ -1,0 +1,25 @@
+import { type DraftedSubject, toShortName } from '../../src/config/render-config.js';
+import { MedicError } from '../../src/domain/errors.js';
+import { createLocalHost } from '../../src/host/local.js';
+import { listComposeContainers } from './compose/containers.js';
+import { draftFromCompose } from './compose/draft.js';
+import type { Screen } from './screen.js';
+
+/**
+ * Drafts the subjects for `medic init --compose`, and reports the containers that it leaves out.
+ *
+ * @throws MedicError `MEDIC_COMPOSE_UNREADABLE`
+ */
+export async function draftComposeSubjects(
+  { compose, subject }: { readonly compose: string; readonly subject?: string },
+  screen: Screen,
+): Promise<readonly DraftedSubject[]> {
+  // The worker reaches Docker with the same minimal environment, so both see the same engine.
+  const machine = createLocalHost({ name: 'here', path: process.env.PATH || '/usr/bin:/bin' });
+  const containers = await listComposeContainers(compose, machine);
+  const name = subject ?? toShortName(containers[0]?.project ?? 'compose', 'c');
+  const { subjects, skipped } = draftFromCompose(containers, { name, sudo: process.getuid?.() !== 0 });
+  for (const line of skipped) screen.err(`left out ${line}`);
+  if (subjects.length > 0) return subjects;
+  throw new MedicError('MEDIC_COMPOSE_UNREADABLE', `\`${compose}\` has no container that Medic can monitor`);
+}

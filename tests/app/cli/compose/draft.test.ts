@@ -1,0 +1,114 @@
+import { describe, expect, it } from '@jest/globals';
+import { type ComposeContainer, listComposeContainers } from '../../../../app/cli/compose/containers.js';
+import { draftFromCompose } from '../../../../app/cli/compose/draft.js';
+import { parseMedicConfig } from '../../../../app/config/medic.js';
+import { renderMedicConfig } from '../../../../src/config/render-config.js';
+import { EMPTY_OUTCOME, type Host } from '../../../../src/host/host.js';
+
+const container = (service: string, command: string, more: Partial<ComposeContainer> = {}): ComposeContainer => ({
+  ...{ name: `shop-${service}-1`, project: 'shop', service, image: 'shop/app:1', command },
+  ...{ ports: [], isFinished: false, hasOwnNetwork: true, ...more },
+});
+
+function draft(containers: readonly ComposeContainer[], sudo = false) {
+  const { subjects, skipped } = draftFromCompose(containers, { name: 'shop', sudo });
+  const text = renderMedicConfig(...subjects);
+  return { text, skipped, subjects: parseMedicConfig({ path: '/etc/medic.yaml', text }).subjects };
+}
+
+describe('the draft of a Compose project', () => {
+  it('uses the addresses that PD and the stores advertise, or else their service names', () => {
+    const { subjects } = draft(
+      [
+        container('pd', '/pd-server --client-urls=http://0.0.0.0:2479 --advertise-client-urls=http://meta:2479'),
+        container('pd_b', '/entrypoint.sh --config /pd.toml', { image: 'registry.example.com:5000/pingcap/pd:v8.5' }),
+        container('kv', 'sh -c exec /tikv-server --addr 0.0.0.0:20160 --advertise-addr 172.30.0.9:20160 --pd=pd:2379'),
+      ],
+      true,
+    );
+    expect(subjects).toMatchObject([
+      {
+        name: 'shop',
+        pd: { endpoints: ['http://meta:2479', 'http://pd_b:2379'] },
+        hosts: [
+          { name: 'pd', address: 'meta', container: 'shop-pd-1', containers: 'docker', sudo: true },
+          { name: 'pd-b', address: 'pd_b' },
+          { name: 'kv', address: '172.30.0.9' },
+        ],
+      },
+    ]);
+  });
+
+  it('tells servers, Sentinels and other services apart, and copies no password', () => {
+    const { subjects, text } = draft([
+      container('cache', 'docker-entrypoint.sh --port 7000 --requirepass hunter2', { image: 'redis:7' }),
+      container('watch', 'redis-server /s.conf --sentinel'),
+      container('web', 'nginx', { ports: [80] }),
+      container('web', 'nginx', { ports: [80], name: 'shop-web-2' }),
+      container('queue', 'rabbitmq-server', { ports: [4369, 5672] }),
+    ]);
+    expect(subjects).toMatchObject([
+      { name: 'shop-redis', redis: { endpoints: ['cache:7000', 'watch:26379'] } },
+      { name: 'shop-web', port: 80, hosts: [{ name: 'web-1', address: 'shop-web-1' }, { name: 'web-2' }] },
+      { name: 'shop-queue' },
+    ]);
+    expect(subjects[2]).not.toHaveProperty('port');
+    expect(text).not.toContain('hunter2');
+  });
+
+  it('says which containers it leaves out', () => {
+    const { subjects, skipped } = draft([
+      container('web', 'nginx'),
+      container('migrate', 'migrate', { isFinished: true }),
+      container('agent', 'agent', { hasOwnNetwork: false }),
+      container('kv', '/tikv-server --pd=elsewhere:2379'),
+    ]);
+    expect(subjects).toHaveLength(1);
+    expect(skipped.map((line) => line.split(':')[0])).toEqual(['shop-migrate-1', 'shop-agent-1', 'shop-kv-1']);
+  });
+
+  it('keeps long names apart', () => {
+    const names = ['a', 'b'].map((end) => `${'long'.repeat(10)}-${end}`);
+    expect(draft(names.map((name) => container(name, 'app'))).subjects).toHaveLength(2);
+  });
+});
+
+describe('listing the containers of a Compose project', () => {
+  const engine = (exitCode: number, output: string): Host => ({
+    name: 'here',
+    async run({ sink }) {
+      sink?.(Buffer.from(output));
+      return { ...EMPTY_OUTCOME, exitCode, head: output, bytes: output.length };
+    },
+  });
+
+  it.each([
+    ['an unknown project', engine(0, 'ab12\tblog\t/srv/compose.yaml\n'), /projects: blog/],
+    ['a Docker that cannot be reached', engine(1, 'permission denied\n'), /permission denied/],
+    ['too many containers', engine(0, 'ab12\tshop\t/srv/compose.yaml\n'.repeat(201)), /the limit is 200/],
+  ])('refuses %s', async (_what, machine, message) => {
+    await expect(listComposeContainers('shop', machine)).rejects.toMatchObject({
+      code: 'MEDIC_COMPOSE_UNREADABLE',
+      message: expect.stringMatching(message),
+    });
+  });
+});
+
+describe('a host that is a container', () => {
+  const parse = (...hosts: readonly object[]) => {
+    const subjects = hosts.map((host, index) => ({
+      ...{ name: `s${index}`, type: 'service', environment: 'production' },
+      hosts: [{ name: 'web', address: 'web', transport: 'local', container: 'web-1', ...host }],
+    }));
+    return () => parseMedicConfig({ path: '/etc/medic.yaml', text: JSON.stringify({ version: 1, subjects }) });
+  };
+
+  it.each([
+    ['other services', [{ services: ['db'] }], /cannot be combined with `services`/],
+    ['SSH without the address of its machine', [{ transport: 'ssh' }], /needs `ssh.address`/],
+    ['a name with a path', [{ container: '../web' }], /must be a container name/],
+    ['the address of another container', [{}, { container: 'web-2' }], /already the address of the container web-1/],
+  ])('cannot have %s', (_what, hosts, message) => {
+    expect(parse(...hosts)).toThrow(message);
+  });
+});
