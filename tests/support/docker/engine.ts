@@ -25,6 +25,16 @@ const COMPOSE = {
 };
 const COMMAND_TIMEOUT_MS = 300_000;
 
+/**
+ * A DNS server that knows no name. Docker forwards the name of a stopped container to the host's server, and without one
+ * each such lookup would wait 10 s. The argument is the address to listen on.
+ */
+const EMPTY_DNS_SERVER = `const socket = require('dgram').createSocket('udp4').bind(53, process.argv[1]);
+socket.on('message', (query, { port, address }) => {
+  query.writeUInt16BE(0x8183, 2);
+  socket.send(query, port, address);
+});`;
+
 export async function startDockerEngine(): Promise<DockerEngine> {
   const [debian, conda] = await Promise.all([unpackDebianPackage('docker.io'), installCondaPrograms(COMPOSE)]);
   const host = await startIsolatedHost({ path: [join(debian, 'usr/bin'), join(debian, 'usr/sbin')] });
@@ -57,6 +67,7 @@ async function startDaemon(host: IsolatedHost): Promise<void> {
     config,
     JSON.stringify({ 'exec-opts': ['native.cgroupdriver=cgroupfs'], 'oom-score-adjust': 0, 'init-path': init }),
   );
+  host.startDaemon('dns', process.execPath, ['-e', EMPTY_DNS_SERVER, host.address]);
   host.startDaemon('dockerd', 'dockerd', ['--config-file', config]);
   const isReady = async () => (await host.run('docker', ['version'], { reject: false })).exitCode === 0 || undefined;
   await until('the Docker engine to respond', isReady, {

@@ -37,13 +37,13 @@ export const runIsolatedCli = (
 export async function startIsolatedMedic(
   host: IsolatedHost,
   folder: string,
-  { env = {} }: { readonly env?: NodeJS.ProcessEnv } = {},
+  { env = {}, profile = 'fast' }: { readonly env?: NodeJS.ProcessEnv; readonly profile?: 'fast' | 'real' } = {},
 ): Promise<IsolatedMedic> {
   const cli = (...args: string[]) => runIsolatedCli(host, folder, args, env);
   appendFileSync(join(folder, 'medic.yaml'), await createApprover(cli));
   const name = `medic-${basename(folder)}-${Date.now()}`;
   const script = join(packageRoot(), 'tests/support/isolated-host/run-medic.mjs');
-  host.startDaemon(name, process.execPath, [script, folder], {
+  host.startDaemon(name, process.execPath, [script, folder, profile], {
     cwd: folder,
     env: { TEMPORAL_CLI_PATH: (await temporalCli()).path, ...env },
   });

@@ -1,0 +1,150 @@
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { runAndCollect } from '../../../src/host/collect.js';
+import type { Host } from '../../../src/host/host.js';
+import { createChangeRunner, createHostContext } from '../../support/change-runner.js';
+import { openComparedNodes } from '../../support/compared-nodes.js';
+import { openContainerHost } from '../../support/docker/container-host.js';
+import type { DockerEngine } from '../../support/docker/engine.js';
+import { redisLayer } from '../../support/images/layers.js';
+
+const IMAGE = 'localhost/db:1';
+const IN_IMAGE = '/usr/local/etc/db/db.conf';
+const MOUNTED = '/etc/extra.conf';
+const RULE = '-A INPUT -s 10.9.9.9/32 -j DROP';
+const TIMEOUT_MS = 120_000;
+
+export function describeContainerHost(getEngine: () => DockerEngine): void {
+  describe('a container without a shell, as a host', () => {
+    let host: Host;
+    let folder: string;
+    const docker = (...args: string[]) => getEngine().docker(...args);
+    const run = async (command: string) =>
+      (await runAndCollect(host, { command, timeoutMs: 60_000, maxBytes: 64_000 })).output.trim();
+    const readInContainer = async (path: string) =>
+      (await getEngine().host.run('sh', ['-c', `docker cp db:${path} - | tar -xO`])).stdout;
+    const createRunner = () => createChangeRunner(createHostContext(host), { home: folder });
+
+    beforeAll(async () => {
+      folder = join(getEngine().host.folder, 'a container');
+      mkdirSync(folder);
+      writeFileSync(join(folder, 'extra.conf'), 'timeout 0\n');
+      const files = {
+        [IN_IMAGE]: `include ${MOUNTED}\ndir /data\nmaxclients 100\n`,
+        '/etc/ld.so.cache': 'not a cache',
+      };
+      await getEngine().loadImage({ name: IMAGE, layers: [await redisLayer(), { files, folders: ['/data'] }] });
+      const mounts = ['--volume', `${folder}/extra.conf:${MOUNTED}:ro`, '--volume', 'db:/data'];
+      await docker('run', '--detach', '--name', 'db', '--memory', '64m', ...mounts, IMAGE, 'redis-server', IN_IMAGE);
+      host = openContainerHost(getEngine(), 'db');
+    }, TIMEOUT_MS);
+    afterAll(() => docker('rm', '--force', 'db'), TIMEOUT_MS);
+
+    it(
+      "shows the container's files and network to the machine's programs",
+      async () => {
+        expect((await getEngine().host.run('docker', ['exec', 'db', 'sh'], { reject: false })).exitCode).not.toBe(0);
+        const ip = await docker('inspect', '--format', '{{.NetworkSettings.IPAddress}}', 'db');
+        expect(
+          await run(`tail -qn 1 ${IN_IMAGE} ${MOUNTED}; ip -o -4 address show eth0 | grep -o 'inet [0-9.]*'`),
+        ).toBe(`maxclients 100\ntimeout 0\ninet ${ip}`);
+      },
+      TIMEOUT_MS,
+    );
+
+    it(
+      'neither runs nor loads code from the container',
+      async () => {
+        expect(await run(`wc -c < /etc/ld.so.cache; ${IN_IMAGE}`)).toMatch(/^0\n.*Permission denied$/);
+      },
+      TIMEOUT_MS,
+    );
+
+    it(
+      'applies typed changes to files, the firewall and the memory limit, and rolls them back',
+      async () => {
+        const read = async () => ({
+          inImage: (await readInContainer(IN_IMAGE)).split('\n').at(-1),
+          mounted: readFileSync(join(folder, 'extra.conf'), 'utf8'),
+          hasRule: (await run('iptables -S')).includes(RULE),
+          memory: await docker('inspect', '--format', '{{.HostConfig.Memory}} {{.HostConfig.MemorySwap}}', 'db'),
+        });
+        const before = await read();
+        const runner = createRunner();
+
+        const plan = await runner.apply(
+          { kind: 'edit-file', path: MOUNTED, edits: [{ old: 'timeout 0', new: 'timeout 5' }] },
+          { kind: 'set-mode', path: IN_IMAGE, mode: '0644' },
+          { kind: 'edit-file', path: IN_IMAGE, edits: [{ old: 'maxclients 100', new: '' }] },
+          { kind: 'network', table: 'iptables', operation: 'add', entry: `-t filter ${RULE}` },
+          { kind: 'set-memory-limit', bytes: 2 ** 27 },
+        );
+
+        expect(await read()).toEqual({
+          inImage: 'dir /data',
+          mounted: 'timeout 5\n',
+          hasRule: true,
+          memory: `${2 ** 27} ${2 ** 28}`,
+        });
+        expect((await getEngine().host.run('iptables', ['-S'])).stdout).not.toContain(RULE);
+        await runner.undo(plan);
+        expect(await read()).toEqual(before);
+      },
+      TIMEOUT_MS,
+    );
+
+    it(
+      'refuses to lower the memory limit',
+      async () => {
+        const { ruling } = await createRunner().judge({ kind: 'set-memory-limit', bytes: 2 ** 24 });
+        expect(ruling).toMatchObject({ kind: 'refused', reason: expect.stringContaining('could kill the process') });
+        expect(await docker('inspect', '--format', '{{.HostConfig.Memory}}', 'db')).toBe(String(2 ** 26));
+      },
+      TIMEOUT_MS,
+    );
+
+    it(
+      'finds an edit in the image of a stopped container, and reports its network as not checked',
+      async () => {
+        const runner = { kind: 'container', name: 'db', engine: 'docker', isHost: true } as const;
+        const nodes = openComparedNodes({
+          dir: join(folder, 'state'),
+          hosts: new Map([['db', host]]),
+          nodes: [{ name: 'db', role: 'db', host: 'db', sudo: false, isUp: true, addresses: ['db:6379'], runner }],
+        });
+        try {
+          await nodes.takeSnapshots();
+          await run(`echo 'maxclinets 5' >> ${IN_IMAGE}; docker restart --time 0 db; docker wait db`);
+
+          const { differences, errors, notChecked, dependencies } = await nodes.compare('db', { isUp: false });
+
+          expect(differences.filter(({ kind }) => kind !== 'listener')).toMatchObject([
+            { kind: 'file', name: IN_IMAGE, hunks: [{ current: ['maxclinets 5'] }] },
+          ]);
+          expect(errors).toContainEqual(expect.objectContaining({ text: expect.stringContaining('maxclinets') }));
+          expect(notChecked).toEqual([{ what: 'network', why: 'the container is not running' }]);
+          expect(dependencies).toMatchObject({ dataDirs: ['/data'], startFiles: expect.arrayContaining([MOUNTED]) });
+          expect(await run('ip -o link | cut -d : -f 2')).not.toMatch(/docker0|node0|eth0/);
+        } finally {
+          await nodes.close();
+        }
+      },
+      TIMEOUT_MS,
+    );
+
+    it(
+      'runs nothing if the container does not exist',
+      async () => {
+        const marker = join(folder, 'ran');
+        const outcome = await openContainerHost(getEngine(), 'gone').run({
+          command: `touch '${marker}'`,
+          timeoutMs: 60_000,
+        });
+        expect(outcome).toMatchObject({ exitCode: null, failure: expect.stringMatching(/cannot enter.*gone/) });
+        expect(() => readFileSync(marker)).toThrow(/ENOENT/);
+      },
+      TIMEOUT_MS,
+    );
+  });
+}

@@ -1,0 +1,136 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { parseDocument } from 'yaml';
+import type { TicketStatus } from '../../../workflows/contract.js';
+import type { DockerEngine } from '../../support/docker/engine.js';
+import { IS_REAL_TIKV, MEMORY_BYTES, STORE_CONFIG, STORE_NAMES, startTikvProject } from '../../support/docker/tikv.js';
+import { createTikvFaults, type TikvFaults } from '../../support/docker/tikv-faults.js';
+import { type IsolatedMedic, runIsolatedCli, startIsolatedMedic } from '../../support/isolated-host/medic.js';
+import { until } from '../../support/until.js';
+
+const SUBJECT = 'shop-tikv';
+const TIMEOUT_MS = 600_000;
+
+/** A policy in the format and with the action names of the first release. Typed changes always need approval. */
+const POLICY = {
+  version: 1,
+  environment: 'production',
+  autonomy: 'playbooks',
+  preApproved: [
+    ...['start-store', 'start-pd-member', 'resume-process'],
+    ...['delete-filter-rule', 'delete-queue', 'remove-scheduler'],
+  ].map((action) => ({ action, agent: 'on-call-triage', max: '9 per target per 1h', evenIfUnreadable: true })),
+};
+
+export function describeComposeTikv(getEngine: () => DockerEngine): void {
+  describe(`${IS_REAL_TIKV ? 'real' : 'simulated'} TiKV in a Compose project`, () => {
+    let folder: string;
+    let faults: TikvFaults;
+    let medic: IsolatedMedic;
+    const finished = new Set<string>();
+
+    beforeAll(async () => {
+      const engine = getEngine();
+      folder = join(engine.host.folder, 'shop');
+      faults = createTikvFaults(engine, await startTikvProject(engine, folder));
+      const isServing = async () =>
+        (await faults.listStores()).filter(({ status }) => status.leader_count > 0).length === STORE_NAMES.length;
+      await until('all stores to lead regions', async () => (await isServing()) || undefined, {
+        deadlineMs: 300_000,
+        everyMs: 1_000,
+      });
+      expect(await runIsolatedCli(engine.host, folder, ['init', '--compose', 'compose.yaml'])).toMatchObject({
+        exitCode: 0,
+        stderr: expect.stringContaining(`${SUBJECT}: 3 PD members, 4 stores, 7 hosts`),
+      });
+      allowRepairs(folder, `http://${await faults.getIp('clients')}:9180`);
+      medic = await startIsolatedMedic(engine.host, folder, { profile: IS_REAL_TIKV ? 'real' : 'fast' });
+    }, TIMEOUT_MS);
+    afterAll(() => medic?.stop(), TIMEOUT_MS);
+
+    /** Waits until Medic has diagnosed a cause, repaired it and verified the repair. Returns the ticket's timeline. */
+    async function waitForRepair(cause: string): Promise<string> {
+      const isActing = ({ ticket, phase, belief }: TicketStatus) =>
+        !finished.has(ticket) &&
+        belief?.cause.startsWith(cause) === true &&
+        ['awaiting-approval', 'verifying', 'resolved'].includes(phase);
+      const { ticket } = await medic.waitForTicket(SUBJECT, `a repair for ${cause}`, isActing);
+      finished.add(ticket);
+      await medic.approveUntil(ticket, 'resolved');
+      return JSON.stringify(await medic.timeline(ticket));
+    }
+    const waitForSnapshot = (store: string) =>
+      until(
+        `a snapshot of ${store}`,
+        async () => (await medic.cli('diff', `${store}:20160`)).stdout.includes('its snapshot of') || undefined,
+        { deadlineMs: 180_000, everyMs: 1_000 },
+      );
+    const itRepairs = (what: string, test: () => Promise<void>) => it(`repairs ${what}`, test, TIMEOUT_MS);
+
+    itRepairs('a bad configuration file', async () => {
+      await waitForSnapshot('tikv3');
+      await faults.breakConfig('tikv3');
+      expect(await waitForRepair('file-changed/tikv3:20160')).toContain('edit /tikv.toml');
+      expect(readFileSync(join(folder, 'tikv3.toml'), 'utf8')).toBe(STORE_CONFIG.good);
+    });
+
+    itRepairs('a killed store', async () => {
+      await faults.kill('tikv0');
+      expect(await waitForRepair('process-dead/tikv0:20160')).toContain('docker start shop-tikv0-1');
+      expect(await faults.inspect('tikv0', '{{.State.Status}}')).toBe('running');
+    });
+
+    itRepairs('a frozen process', async () => {
+      const pid = await faults.inspect('tikv1', '{{.State.Pid}}');
+      await faults.freeze('tikv1');
+      await waitForRepair('process-frozen/tikv1:20160');
+      expect((await getEngine().host.run('ps', ['-o', 'state=', pid])).stdout).toMatch(/^[RSD]$/);
+    });
+
+    itRepairs('an out-of-memory loop', async () => {
+      await waitForSnapshot('tikv2');
+      await faults.starveOfMemory('tikv2');
+      expect(await waitForRepair('unit-changed/tikv2:20160')).toContain('out of memory');
+      expect(await faults.inspect('tikv2', '{{.State.Status}} {{.HostConfig.Memory}}')).toBe(`running ${MEMORY_BYTES}`);
+    });
+
+    itRepairs('a killed PD leader', async () => {
+      const leader = await faults.getPdLeader();
+      await faults.kill(leader);
+      await waitForRepair(`pd-member-dead/${leader}`);
+      expect(await faults.inspect(leader, '{{.State.Status}}')).toBe('running');
+    });
+
+    const NETWORK_FAULTS: readonly (readonly [string, string, string, (node: string) => Promise<unknown>])[] = [
+      ['latency', 'slow-queue', 'tikv0', (node) => faults.delay(node)],
+      ['a one-way partition', 'packet-filter', 'tikv1', (node) => faults.dropFrom(node, 'tikv2')],
+      ['packet loss', 'packet-filter', 'tikv2', (node) => faults.losePackets(node)],
+      ['a partition', 'packet-filter', 'tikv3', (node) => faults.partition(node)],
+    ];
+    for (const [what, cause, node, inject] of NETWORK_FAULTS)
+      itRepairs(what, async () => {
+        await inject(node);
+        expect(await faults.listRules(node)).not.toEqual([]);
+        await waitForRepair(`${cause}/${node}:20160`);
+        expect(await faults.listRules(node)).toEqual([]);
+      });
+
+    itRepairs('leader concentration', async () => {
+      await faults.concentrateLeaders('tikv0');
+      await waitForRepair('foreign-scheduler/');
+      expect(await faults.callPd('/schedulers')).not.toContain('evict-leader-scheduler');
+    });
+  });
+}
+
+/** Changes what a user would change in the generated medic.yaml, and leaves out the subject of the load generator. */
+function allowRepairs(folder: string, clients: string): void {
+  const file = join(folder, 'medic.yaml');
+  const config = parseDocument(readFileSync(file, 'utf8'));
+  config.deleteIn(['subjects', 1]);
+  for (const [key, value] of Object.entries({ autonomy: 'playbooks', policy: 'policy.yaml', clients }))
+    config.setIn(['subjects', 0, key], value);
+  writeFileSync(file, String(config));
+  writeFileSync(join(folder, 'policy.yaml'), JSON.stringify(POLICY));
+}

@@ -1,0 +1,100 @@
+import { appendFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { DELAY_PROGRAM } from '../../../chaos/tikv/packet-check.js';
+import { until } from '../until.js';
+import type { DockerEngine } from './engine.js';
+import { IS_REAL_TIKV, PD_NAMES, STORE_CONFIG, STORE_NAMES } from './tikv.js';
+
+interface PdStore {
+  readonly store: { readonly id: number; readonly address: string; readonly state_name: string };
+  readonly status: { readonly leader_count: number; readonly region_count: number };
+}
+
+const DELAY_MS = 100;
+const LOSS_RATE = 0.3;
+/** Less than a store needs to start. */
+const SMALL_MEMORY = IS_REAL_TIKV ? '48m' : '12m';
+
+/** Injects faults into the project of `startTikvProject`, and reads its state. It uses none of Medic's code for that. */
+export function createTikvFaults({ docker, host }: DockerEngine, composeFile: string) {
+  const getContainer = (node: string) => `shop-${node}-1`;
+  const inspect = async (node: string, format: string) => docker('inspect', '--format', format, getContainer(node));
+  const getIp = (node: string) => inspect(node, '{{range .NetworkSettings.Networks}}{{.IPAddress}}{{end}}');
+  const signal = async (node: string, name: string) => host.run('kill', [`-${name}`, await getPid(node)]);
+  const inNetwork = async (node: string, script: string) =>
+    (await host.run('nsenter', ['--net', '--target', await getPid(node), 'sh', '-ec', script])).stdout;
+  const addRules = (node: string, ...rules: string[]) =>
+    inNetwork(node, rules.map((rule) => `iptables -w -A ${rule}`).join('\n'));
+
+  async function getPid(node: string): Promise<string> {
+    const pid = await inspect(node, '{{.State.Pid}}');
+    if (pid === '0') throw new Error(`${node} is not running`);
+    return pid;
+  }
+
+  async function callPd<T>(path: string, body?: object): Promise<T> {
+    const request = ['-sf', '--max-time', '5', ...(body ? ['--json', JSON.stringify(body)] : [])];
+    const tryEachMember = async () => {
+      for (const member of PD_NAMES) {
+        const url = `http://${await getIp(member)}:2379/pd/api/v1${path}`;
+        const { exitCode, stdout } = await host.run('curl', [...request, url], { reject: false });
+        if (exitCode === 0) return JSON.parse(stdout) as T;
+      }
+      return undefined;
+    };
+    return until(`PD to answer ${path}`, tryEachMember, { deadlineMs: 120_000, everyMs: 500 });
+  }
+  const listStores = async () => (await callPd<{ stores: readonly PdStore[] | null }>('/stores')).stores ?? [];
+
+  return {
+    inspect,
+    getIp,
+    callPd,
+    listStores,
+    getPdLeader: async () => (await callPd<{ name: string }>('/leader')).name,
+    listRules: async (node: string) => (await inNetwork(node, 'iptables -w -S')).match(/^-A .*/gm) ?? [],
+    kill: (node: string) => signal(node, 'KILL'),
+    freeze: (node: string) => signal(node, 'STOP'),
+    /** A program holds back each outgoing packet, because not every kernel has `netem`. */
+    async delay(node: string) {
+      const command = ['--net', '--target', await getPid(node), 'perl', '-e', DELAY_PROGRAM, '7', String(DELAY_MS)];
+      host.startDaemon(`delay-${node}`, 'nsenter', command);
+      await addRules(node, 'OUTPUT -o eth0 -j NFQUEUE --queue-num 7 --queue-bypass');
+    },
+    losePackets: (node: string) =>
+      addRules(
+        node,
+        `INPUT -p tcp -m multiport --ports 20160 -m statistic --mode random --probability ${LOSS_RATE} -j DROP`,
+      ),
+    async partition(node: string) {
+      const ips = (await Promise.all([...PD_NAMES, ...STORE_NAMES].map(getIp))).sort();
+      const range = `${ips[0]}-${ips.at(-1)}`;
+      await addRules(
+        node,
+        `INPUT -m iprange --src-range ${range} -j DROP`,
+        `OUTPUT -m iprange --dst-range ${range} -j DROP`,
+      );
+    },
+    dropFrom: async (node: string, other: string) => addRules(node, `INPUT -s ${await getIp(other)} -j DROP`),
+    async concentrateLeaders(node: string) {
+      for (const { store } of await listStores())
+        if (!store.address.startsWith(`${node}:`))
+          await callPd('/schedulers', { name: 'evict-leader-scheduler', store_id: store.id });
+    },
+    /** The limit is lowered while the container is stopped, because a cgroup refuses one below its current use. */
+    async starveOfMemory(node: string) {
+      await signal(node, 'KILL');
+      await docker('wait', getContainer(node));
+      const limits = ['--memory', SMALL_MEMORY, '--memory-swap', `${2 * Number.parseInt(SMALL_MEMORY, 10)}m`];
+      await docker('update', '--restart', 'always', ...limits, getContainer(node));
+      await docker('start', getContainer(node));
+    },
+    async breakConfig(node: string) {
+      appendFileSync(join(dirname(composeFile), `${node}.toml`), STORE_CONFIG.badLine);
+      await docker('update', '--restart', 'always', getContainer(node));
+      await docker('restart', '--time', '0', getContainer(node));
+    },
+  };
+}
+
+export type TikvFaults = ReturnType<typeof createTikvFaults>;
