@@ -2,6 +2,7 @@ import { readFile } from 'node:fs/promises';
 import type { RequestOptions } from 'node:https';
 import { dirname, resolve } from 'node:path';
 import type { KubeConfig } from '@kubernetes/client-node';
+import { parse } from 'yaml';
 import type { KubernetesAccess } from '../config/kubernetes.js';
 import { readSecret } from '../config/secret-source.js';
 import { readTls } from '../config/tls-files.js';
@@ -41,15 +42,21 @@ export const loadClientLibrary = () => import('@kubernetes/client-node');
 /** Creates the source of credentials. It never looks for a kubeconfig that the settings do not name. */
 export function createCredentialSource(access: KubernetesAccess, env: Env): CredentialSource {
   // The library caches an exec plugin's token in the `KubeConfig`, so that object is kept until the file changes.
-  let cached: { readonly text: string; readonly config: KubeConfig } | null = null;
+  let cached: { readonly text: string; readonly config: KubeConfig; readonly tokenFile?: string } | null = null;
   let pending: Promise<Credentials> | null = null;
   let shared: { readonly id: string; readonly agent: RequestOptions['agent'] } | null = null;
 
   async function getConfig(): Promise<KubeConfig> {
     if (!access.kubeconfig) return buildConfig(access, env);
     const text = await readFile(access.kubeconfig.file, 'utf8');
-    if (cached?.text !== text) cached = { text, config: await parseKubeconfig(text, access.kubeconfig) };
-    return cached.config;
+    if (cached?.text !== text) {
+      const config = await parseKubeconfig(text, access.kubeconfig);
+      cached = { text, config, tokenFile: findTokenFile(text, config) };
+    }
+    const { config, tokenFile } = cached;
+    const file = tokenFile && resolve(dirname(access.kubeconfig.file), tokenFile);
+    if (file) Object.assign(config.getCurrentUser() ?? {}, { token: await readSecret({ file }, env) });
+    return config;
   }
 
   async function authenticate(): Promise<Credentials> {
@@ -97,6 +104,12 @@ async function parseKubeconfig(
   const names = config.getContexts().map(({ name }) => name);
   const wanted = context ? `context \`${context}\`` : 'current context';
   throw new Error(`${file} has no ${wanted} with a cluster; set \`context\` to one of: ${names.join(', ') || 'none'}`);
+}
+
+/** Returns the current user's `tokenFile`, which kubectl supports but the library ignores. */
+function findTokenFile(text: string, config: KubeConfig): string | undefined {
+  const { users }: { users?: { name: string; user?: { tokenFile?: string } }[] } = parse(text, { logLevel: 'silent' });
+  return users?.find(({ name }) => name === config.getCurrentUser()?.name)?.user?.tokenFile;
 }
 
 async function buildConfig({ url = '', token, tls = {}, proxy }: KubernetesAccess, env: Env): Promise<KubeConfig> {

@@ -22,7 +22,7 @@ export const observePods =
       .flatMap((workload) => workload.pods)
       .map(async (pod) => {
         const node = toNodeLayout(pod, settings.port);
-        const process = pods.getProcessStatus(`${pod.name}:${settings.port ?? ''}`);
+        const process = pods.getProcessStatus(pod.name, node.address);
         return { ...node, process, connection: await probeNode(node, deps), recentRestarts: 0 };
       });
     const minUp = settings.minUp ?? Math.max(0, replicas - 1);

@@ -138,7 +138,7 @@ async function openObserver(
       units,
       fetchProcessStatus: async (tier, signal, services = []) =>
         pods
-          ? (node) => pods.getProcessStatus(findServingAddress(inventory, node) ?? node)
+          ? (node) => pods.getProcessStatus(node, findServingAddress(inventory, node))
           : observeProcesses({
               manager: createServicesManager(() => (tier === 'placement' ? services : [])),
               ...reached,

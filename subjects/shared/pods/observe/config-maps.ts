@@ -93,9 +93,12 @@ function listChanges(good: ConfigMapContent, current: ConfigMapContent): readonl
     });
 }
 
+/** Matches a line such as `password abc`. The general redaction leaves this form alone, because it occurs in prose. */
+const SECRET_DIRECTIVE = /^([ \t]*[\w.-]{0,60}(?:password|passwd|secret|token))[ \t]+[^\s=:].*$/gim;
+
 function toRedactedLines(key: string, value: string | undefined): readonly string[] {
   if (value === undefined) return [];
   // A key such as `DB_PASSWORD` is the only sign that its value is a secret.
   const isSecret = redact(`${key}=${value.split('\n', 1)[0]}`, { known: [] }).text.startsWith(`${key}=${MASK}`);
-  return isSecret ? [MASK] : redact(value, { known: [] }).text.split('\n');
+  return isSecret ? [MASK] : redact(value, { known: [] }).text.replace(SECRET_DIRECTIVE, `$1 ${MASK}`).split('\n');
 }

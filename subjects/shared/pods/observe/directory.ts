@@ -1,6 +1,6 @@
 import { isIP } from 'node:net';
 import { NOT_AVAILABLE } from '../../../../src/domain/diagnosis/evidence.js';
-import { instant } from '../../../../src/domain/ids.js';
+import { instant, type Target } from '../../../../src/domain/ids.js';
 import { gap, known, type Reading } from '../../../../src/domain/monitor/reading.js';
 import { KubernetesError } from '../../../../src/kubernetes/objects.js';
 import { formatAddress, parseAddress } from '../../../../src/subject/address.js';
@@ -18,8 +18,11 @@ export interface PodDirectory {
   findPodName(host: string): string | undefined;
   /** Returns the address at which a node listens now. It differs only if the node's pod has a new IP address. */
   relocate(address: string): string;
-  /** Returns the status of the container that listens at an address, or else that of the pod's main container. */
-  getProcessStatus(address: string): Reading<ProcessStatus>;
+  /**
+   * Returns the status of the container that has a node's port, or else that of the pod's main container. The pod is
+   * found by the node's address, or else by its name.
+   */
+  getProcessStatus(node: Target, address?: string): Reading<ProcessStatus>;
 }
 
 export interface PodWatcher extends PodDirectory {
@@ -62,12 +65,12 @@ export function createPodWatcher(refs: readonly WorkloadRef[], deps: WorkloadDep
       const ip = isIP(host) ? pods.get(findPodName(host) ?? '')?.ip : undefined;
       return ip ? formatAddress({ host: ip, port }) : address;
     },
-    getProcessStatus(address) {
+    getProcessStatus(node, address = node) {
       if (!latest.known) return latest;
       const { host, port } = parseAddress(address);
       const origin = { at: latest.observedAt, source: latest.source };
-      const pod = pods.get(findPodName(host) ?? '');
-      if (!pod) return gap(`${NOT_AVAILABLE}${address} is not a pod of the workloads in medic.yaml`, origin);
+      const pod = pods.get(findPodName(host) ?? findPodName(parseAddress(node).host) ?? '');
+      if (!pod) return gap(`${NOT_AVAILABLE}${node} is not in a pod of the workloads in medic.yaml`, origin);
       if (isProblem(pod.health) && pod.health.isStale) return gap(`pod ${pod.name} ${pod.health.message}`, origin);
       return known(toProcessStatus(pod, Number(port)), origin);
     },

@@ -1,0 +1,97 @@
+import type { Evidence } from '../../../../src/domain/diagnosis/evidence.js';
+import { type Call, type HttpCall, serializeCall } from '../../../../src/domain/diagnosis/query.js';
+import { evidenceId, instant } from '../../../../src/domain/ids.js';
+import type { Violation } from '../../../../src/domain/monitor/violation.js';
+import { evaluateStepPolicy } from '../../../../src/policy/evaluate.js';
+import { findMatchingRule } from '../../../../src/reasoner/rules/matching.js';
+import type { OpenDeps, OpenSubject } from '../../../../src/subject/type.js';
+import { openService } from '../../../../subjects/service/open.js';
+import { openInPods } from '../../../../subjects/shared/pods/open.js';
+import { RULES } from '../../../src/policy/rules.js';
+import { type MockCluster, NOW_MS } from './mock-cluster.js';
+
+export function createDeps(now = () => NOW_MS): OpenDeps {
+  const createStore = (stored: unknown = null) => ({
+    read: async () => stored,
+    async write(value: unknown) {
+      stored = JSON.parse(JSON.stringify(value));
+    },
+  });
+  return {
+    profile: 'real',
+    hosts: new Map(),
+    env: {},
+    memory: createStore(),
+    podMemory: createStore(),
+    warn() {},
+    now,
+  };
+}
+
+/** Opens a service on `statefulset/web`, and takes a first sample. */
+export async function openWeb(
+  cluster: MockCluster,
+  { minUp, deps = createDeps() }: { minUp?: number; deps?: OpenDeps } = {},
+) {
+  const kubernetes = { namespace: 'db', workloads: ['statefulset/web'] };
+  const settings = { name: 'web', type: 'service', hosts: [], kubernetes, minUp };
+  const open = await openInPods(kubernetes, deps, (pods) => openService(settings, deps, pods), cluster);
+  await open.observer.observe('vitals');
+  return open;
+}
+
+export const listViolations = ({ subject }: OpenSubject, state: unknown): readonly Violation[] =>
+  subject.checks.flatMap((healthCheck) =>
+    healthCheck.check(state).broken.map((failure) => ({
+      ...failure,
+      invariant: healthCheck.name,
+      fingerprint: `${healthCheck.name}:${failure.target}`,
+      since: instant(NOW_MS),
+    })),
+  );
+
+/** Runs the queries of the matching rule, and returns its candidate causes with the likeliest first. */
+export async function diagnose(open: OpenSubject, cluster: MockCluster) {
+  const state = await open.observer.observe('placement');
+  const violations = listViolations(open, state);
+  const match = findMatchingRule(open.subject.rules, violations);
+  const candidates = match?.rule.candidates(match.target, state, violations) ?? [];
+  const bodies = new Map<string, string>();
+  for (const call of candidates.flatMap(({ queries }) => queries))
+    if (call.kind === 'http')
+      bodies.set(serializeCall(call), call.api === 'workloads' ? (await open.observer.http(call)).body : cluster.log);
+  const getResponse = (call: Call) => {
+    const body = bodies.get(serializeCall(call));
+    return body === undefined ? null : { evidence: { id: evidenceId(2), exit: 200 } as Evidence, body };
+  };
+  return candidates
+    .map((one) => ({ ...one, ...one.assess({ state, stateId: evidenceId(1), getResponse }), name: one.cause.class }))
+    .sort((a, b) => b.confidence - a.confidence);
+}
+
+/** Makes the policy decision on an action, or on a free-form call. */
+export async function decide(open: OpenSubject, target: string, proposed: string | Call) {
+  const { subject } = open;
+  const state = await open.observer.observe('placement');
+  const action = subject.actions.find(({ name }) => name === proposed);
+  const call = action?.call(target, state) ?? (proposed as Call);
+  const inverse = action?.inverse(state, target) ?? { kind: 'irreversible', why: '' };
+  const quorum = subject.quorum(state);
+  const { ruling, basis } = evaluateStepPolicy({
+    step: { describe: '', action: action?.name ?? null, target, call, inverse, timeoutMs: 1_000 },
+    phase: 'proposing',
+    cause: { class: 'bad-rollout', target },
+    scope: { agent: 'on-call-triage', actions: [] },
+    autonomy: 'ask',
+    policy: { version: 1, environment: 'test', autonomy: 'ask', preApproved: [] },
+    rules: { ...subject, self: RULES.self, endpoints: {} },
+    quorum,
+    precondition: action?.precondition(state, target) ?? null,
+    recentActs: 0,
+    askFirst: null,
+    now: quorum.observedAt,
+    maxPictureAgeMs: 5_000,
+    targetFacts: subject.identity(state, target),
+  });
+  return { ...ruling, basis, call: call as HttpCall, inverse };
+}

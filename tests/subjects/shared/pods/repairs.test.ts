@@ -1,0 +1,192 @@
+import { describe, expect, it } from '@jest/globals';
+import { basisChanges } from '../../../../src/domain/approval/proposal.js';
+import type { Call, HttpCall } from '../../../../src/domain/diagnosis/query.js';
+import { createKubernetes } from '../../../../src/tools/kubernetes.js';
+import { withTools } from '../../../../src/tools/with-tools.js';
+import { ago, buildTemplate, crashing, MockCluster, OUT_OF_MEMORY, type PodOptions } from './mock-cluster.js';
+import { decide, openWeb } from './pod-subject.js';
+
+const UNREADY = { unreadySeconds: 20 };
+
+async function openWith(
+  pods: Readonly<Record<string, PodOptions>>,
+  changes: Partial<MockCluster> = {},
+  minUp?: number,
+) {
+  const cluster = new MockCluster({ 'web-0': {}, 'web-1': {}, 'web-2': {} });
+  const open = await openWeb(cluster, { minUp });
+  Object.assign(cluster, changes).setPods(pods);
+  return { cluster, open };
+}
+
+const BAD_ROLLOUT = [
+  { 'web-2': { ...crashing(), revision: 'new' } },
+  { rollout: buildTemplate({ image: 'app:2' }) },
+] as const;
+
+describe('restarting a pod', () => {
+  it('evicts exactly the pod that the approver saw', async () => {
+    const { cluster, open } = await openWith({ 'web-1': UNREADY });
+    const { kind, call } = await decide(open, 'web-1', 'restart-pod');
+    expect([kind, cluster.writes]).toEqual(['needs-approval', []]);
+    await open.observer.http(call);
+    expect(cluster.writes).toMatchObject([
+      {
+        path: '/api/v1/namespaces/db/pods/web-1/eviction',
+        body: { deleteOptions: { preconditions: { uid: 'uid-web-1' } } },
+      },
+    ]);
+  });
+
+  it.each([
+    ['has crashed', crashing()],
+    ['is not ready', UNREADY],
+    ['is being replaced', { metadata: { deletionTimestamp: ago(1) } }],
+  ])('is refused while another pod %s, also as a free-form call', async (_, other) => {
+    const { open } = await openWith({ 'web-0': other, 'web-1': UNREADY });
+    const { code, call } = await decide(open, 'web-1', 'restart-pod');
+    expect(code).toBe('MEDIC_POLICY_QUORUM');
+    expect((await decide(open, 'web-0', call)).code).toBe('MEDIC_POLICY_QUORUM');
+  });
+
+  it('is refused while Kubernetes is replacing the pod', async () => {
+    const { open } = await openWith({ 'web-1': { metadata: { deletionTimestamp: ago(1) } } });
+    expect(await decide(open, 'web-1', 'restart-pod')).toMatchObject({
+      kind: 'forbidden',
+      code: 'MEDIC_POLICY_PRECONDITION',
+    });
+  });
+
+  it('has an unknown outcome after a server error, and fails after a refusal', async () => {
+    const { cluster, open } = await openWith({ 'web-1': UNREADY }, { writeStatus: 504 });
+    const { call } = await decide(open, 'web-1', 'restart-pod');
+    expect((await open.observer.http(call)).status).toBeNull();
+    cluster.writeStatus = 429;
+    expect((await open.observer.http(call)).status).toBe(429);
+  });
+});
+
+describe('rolling back a revision', () => {
+  it('keeps its approval while the container restarts', async () => {
+    const { cluster, open } = await openWith(...BAD_ROLLOUT);
+    const before = await decide(open, 'web-2', 'roll-back-revision');
+    const status = { ...crashing().status, restartCount: 6, state: { running: { startedAt: ago(1) } } };
+    cluster.setPods({ 'web-2': { status, revision: 'new' } });
+    expect(before.kind).toBe('needs-approval');
+    expect(basisChanges(before.basis, (await decide(open, 'web-2', 'roll-back-revision')).basis)).toEqual([]);
+  });
+
+  it('patches the template conditionally, evicts the stuck pod, and changes nothing a second time', async () => {
+    const { cluster, open } = await openWith(...BAD_ROLLOUT);
+    const { call } = await decide(open, 'web-2', 'roll-back-revision');
+    expect((await open.observer.http(call)).status).toBe(200);
+    expect(cluster.writes.map(({ body }) => body)).toMatchObject([
+      [
+        { op: 'test', path: '/metadata/uid', value: 'uid-web' },
+        { op: 'test', path: '/metadata/generation', value: 4 },
+        { path: '/spec/template', value: buildTemplate() },
+      ],
+      { kind: 'Eviction', metadata: { name: 'web-2' } },
+    ]);
+    cluster.rollout = null;
+    expect((await open.observer.http(call)).status).toBe(409);
+    expect(cluster.writes).toHaveLength(2);
+  });
+
+  it('puts the tool that may revert it among the facts of any card', async () => {
+    const metadata = { labels: { 'argocd.argoproj.io/instance': 'shop' } };
+    const { open } = await openWith(BAD_ROLLOUT[0], { ...BAD_ROLLOUT[1], metadata });
+    expect(JSON.stringify((await decide(open, 'web-2', 'roll-back-revision')).basis)).toMatch(
+      /Argo CD.*may be reverted/,
+    );
+  });
+
+  it('is left to the operator that controls the workload', async () => {
+    const metadata = { ownerReferences: [{ kind: 'RedisFailover', name: 'cache', controller: true }] };
+    const { open } = await openWith(BAD_ROLLOUT[0], { ...BAD_ROLLOUT[1], metadata });
+    expect(await decide(open, 'web-2', 'roll-back-revision')).toMatchObject({
+      kind: 'forbidden',
+      reason: expect.stringContaining('RedisFailover cache controls statefulset/web'),
+    });
+  });
+});
+
+describe('raising a memory limit', () => {
+  it('doubles it, even while all pods are down', async () => {
+    const { open } = await openWith({ 'web-0': OUT_OF_MEMORY, 'web-1': OUT_OF_MEMORY, 'web-2': OUT_OF_MEMORY });
+    const { kind, call } = await decide(open, 'web-0', 'raise-memory-limit');
+    expect(kind).toBe('needs-approval');
+    expect(JSON.parse(call.body ?? '')).toMatchObject({ from: '512Mi', to: '1024Mi', evict: { 'web-2': 'uid-web-2' } });
+  });
+
+  it.each([
+    [
+      'the controller would restart a healthy pod at once',
+      { spec: { podManagementPolicy: 'Parallel' } },
+      2,
+      'Parallel',
+    ],
+    ['no pod may be restarted', {}, 3, 'would also restart web-1'],
+    ['the pod is held back', { spec: { updateStrategy: { rollingUpdate: { partition: 2 } } } }, 2, 'partition'],
+  ])('is refused if %s', async (_, changes, minUp, reason) => {
+    const { open } = await openWith({ 'web-0': OUT_OF_MEMORY }, changes, minUp);
+    expect(await decide(open, 'web-0', 'raise-memory-limit')).toMatchObject({
+      kind: 'forbidden',
+      reason: expect.stringContaining(reason),
+    });
+  });
+});
+
+describe('restoring a ConfigMap', () => {
+  const edit = { config: { 'app.conf': 'wrokers 4\n' }, configEditedAt: ago(60) };
+
+  it('restores the content without putting it in the plan, and can be rolled back', async () => {
+    const { cluster, open } = await openWith({ 'web-2': crashing() }, edit);
+    const { call, inverse } = await decide(open, 'web-2', 'restore-configmap');
+    expect(JSON.stringify([call, inverse])).not.toMatch(/hunter|workers/);
+    await open.observer.http(call);
+    const good = new MockCluster({}).config;
+    expect(cluster.writes[0]?.body).toMatchObject([{}, { path: '/metadata/resourceVersion' }, { value: good }, {}]);
+    cluster.config = good;
+    await open.observer.http((inverse as { call: HttpCall }).call);
+    expect(cluster.writes.at(-1)?.body).toMatchObject([{}, {}, { value: edit.config }, {}]);
+  });
+
+  it('does not overwrite a later edit', async () => {
+    const { cluster, open } = await openWith({ 'web-2': crashing() }, edit);
+    const { call } = await decide(open, 'web-2', 'restore-configmap');
+    cluster.config = { 'app.conf': 'workers 8\n' };
+    expect([(await open.observer.http(call)).status, cluster.writes]).toEqual([409, []]);
+  });
+});
+
+describe('whatever a model asks,', () => {
+  const http = (api: string, method: HttpCall['method'], path: string, body?: object): Call => ({
+    kind: 'http',
+    api,
+    method,
+    path,
+    ...(body && { body: JSON.stringify(body) }),
+  });
+  const shell = (command: string): Call => ({ kind: 'shell', host: 'bastion', command });
+
+  it.each([
+    http('kubernetes', 'GET', '/api/v1/namespaces/db/secrets/password'),
+    http('kubernetes', 'GET', '/api/v1/namespaces/db/pods/web-0%2Fexec'),
+    http('kubernetes', 'DELETE', '/api/v1/namespaces/db/persistentvolumeclaims/data-web-0'),
+    http('workloads', 'GET', '/secrets/password'),
+    http('workloads', 'DELETE', '/pods/web-0'),
+    http('workloads', 'POST', '/restart-pod', { workload: 'statefulset/web', evict: { 'other-0': 'uid' } }),
+    http('workloads', 'POST', '/restart-pod', { workload: 'statefulset/other', evict: { 'web-0': 'uid' } }),
+    shell('kubectl -n db get secret password -o yaml'),
+    shell('sudo kubectl delete pvc/data-web-0'),
+    shell("sh -c 'kubectl delete pod,persistentvolumeclaims --all'"),
+    shell('kubectl delete namespace db'),
+    shell('kubectl delete -f claims.yaml'),
+  ])('policy forbids %j', async (call) => {
+    const { cluster, open } = await openWith({});
+    const tool = createKubernetes({ namespace: 'db', operator: [], url: 'https://127.0.0.1:1' }, {});
+    expect((await decide(withTools(open, [tool]), 'web-0', call)).kind).toBe('forbidden');
+    expect(cluster.writes).toEqual([]);
+  });
+});
