@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, describe } from '@jest/globals';
 import { describeIsolated } from '../support/isolated-host/describe.js';
 import { type KubernetesNode, startKubernetesNode } from '../support/kubernetes-node/node.js';
+import { describePodFaults } from './kubernetes/pod-faults.js';
 import { describeRoles } from './kubernetes/roles.js';
 
 describeIsolated('containers', () => {
@@ -13,5 +14,6 @@ describeIsolated('containers', () => {
     afterAll(() => node?.stop(), 120_000);
 
     describeRoles(() => node);
+    describePodFaults(() => node);
   });
 });

@@ -1,7 +1,7 @@
 import { appendFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { connectClient } from '../../../app/client/connection.js';
-import { createTicketRepository } from '../../../app/client/ticket-repository.js';
+import { createTicketRepository, type TicketRepository } from '../../../app/client/ticket-repository.js';
 import { NAMESPACE } from '../../../app/instance/start-temporal.js';
 import { temporalCli } from '../../../app/instance/temporal-cli/provide.js';
 import { createArchive } from '../../../src/evidence/archive.js';
@@ -11,6 +11,7 @@ import { until } from '../until.js';
 import type { IsolatedHost } from './host.js';
 
 export interface IsolatedMedic extends ServicesMedic {
+  readonly tickets: TicketRepository;
   /** Sends SIGKILL to the worker. Medic then starts a new one. */
   killWorker(): Promise<void>;
 }
@@ -58,6 +59,7 @@ export async function startIsolatedMedic(
   const tickets = createTicketRepository({ client, archive: createArchive({ home: join(folder, 'home') }) });
   return {
     cli,
+    tickets,
     ...createTicketHelpers(tickets, cli),
     async killWorker() {
       await host.run('sh', ['-ec', KILL_WORKER, 'kill-worker', pid]);

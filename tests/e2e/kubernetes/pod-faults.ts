@@ -1,0 +1,163 @@
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import type { TicketId } from '../../../src/domain/ids.js';
+import type { KubernetesNode } from '../../support/kubernetes-node/node.js';
+import { runRedisCli } from '../../support/kubernetes-node/redis.js';
+import { until } from '../../support/until.js';
+import { type PodLab, startPodLab } from './pod-setup.js';
+import { NAMESPACE } from './workloads.js';
+
+type Scenario = (lab: PodLab) => Promise<void>;
+
+const WAIT = { deadlineMs: 180_000, everyMs: 1_000 };
+
+const show = async ({ medic }: PodLab, ticket: TicketId) =>
+  (await medic.cli('show', ticket)).stdout.replace(/\s+/g, ' ');
+
+const getField = ({ kubectl }: PodLab, object: string, path: string) =>
+  kubectl('get', object, `--output=jsonpath={${path}}`);
+
+/** Waits for the hand-off of a fault that Medic cannot repair. It must name the deciding value and what to do next. */
+const expectDiagnosis =
+  (cause: string, ...texts: readonly string[]): Scenario =>
+  async ({ medic }) => {
+    const { brief } = await medic.waitForTicket(
+      'broken',
+      cause,
+      (status) => status.phase === 'escalated' && JSON.stringify(status.brief).includes(`${cause}:`),
+    );
+    for (const text of texts) expect(JSON.stringify(brief)).toContain(text);
+  };
+
+const SCENARIOS: Readonly<Record<string, Scenario>> = {
+  "diagnoses CrashLoopBackOff with the previous container's log": expectDiagnosis(
+    'crash-loop-backoff(crash-0)',
+    'exited with code 3',
+    'fatal: cannot reach the database',
+    'logs crash-0 -c app --previous',
+  ),
+  'diagnoses an unschedulable pod': expectDiagnosis('unschedulable(big-0)', 'Insufficient cpu', 'resource requests'),
+  'diagnoses a missing image': expectDiagnosis('missing-image(image-0)', 'localhost/nothing:1', 'Correct the image'),
+  'diagnoses an unbound volume': expectDiagnosis('unbound-volume(unbound-0)', 'data-unbound-0', 'class nothing'),
+  'diagnoses a full volume': expectDiagnosis('full-volume(full-0)', 'No space left on device', 'edit pvc data-full-0'),
+  'diagnoses a failing liveness probe': expectDiagnosis('failing-probe(live-0)', 'Liveness probe failed', '404'),
+
+  async 'rolls back a StatefulSet once although the worker dies, and warns that Helm owns it'(lab) {
+    const { medic, kubectl, getPod } = lab;
+    const [healthy, good] = await Promise.all([getPod('shop-0'), getField(lab, 'sts/shop', '.spec.template')]);
+    const command = ['sh', '-c', 'echo "error: unknown flag --fast"; exit 2'];
+    const containers = [{ name: 'app', command, env: [{ name: 'PLAIN', value: 'not-for-tickets' }] }];
+    await kubectl('patch', 'sts/shop', `--patch=${JSON.stringify({ spec: { template: { spec: { containers } } } })}`);
+    const ticket = await medic.waitForProposal('shop', { class: 'bad-rollout', target: 'shop-1' });
+    const card = await show(lab, ticket);
+    expect(card).toContain('unknown flag --fast');
+    expect(card).toMatch(/Helm release shop manages statefulset\/shop, so this change may be reverted/);
+    expect(card).not.toContain('not-for-tickets');
+
+    const resolved = medic.approveUntil(ticket, 'resolved');
+    await kubectl('wait', 'sts/shop', '--for=jsonpath={.metadata.generation}=3', '--timeout=240s');
+    await medic.killWorker();
+    await resolved;
+    expect(await getField(lab, 'sts/shop', '.spec.template')).toBe(good);
+    expect(await getField(lab, 'sts/shop', '.metadata.generation')).toBe('3');
+    expect((await getPod('shop-0')).metadata?.uid).toBe(healthy.metadata?.uid);
+  },
+
+  async 'rolls back a Deployment whose new image is missing, and replays the ticket'(lab) {
+    const { medic, kubectl } = lab;
+    await kubectl('set', 'image', 'deployment/api', 'app=localhost/busybox:2');
+    const { ticket, pending } = await medic.waitForTicket(
+      'api',
+      'a card',
+      ({ phase }) => phase === 'awaiting-approval',
+    );
+    expect(pending?.proposal.cause.class).toBe('bad-rollout');
+    expect(pending?.proposal.effect).toContain('image localhost/busybox:1 -> localhost/busybox:2');
+    await medic.approveUntil(ticket, 'resolved');
+    expect(await getField(lab, 'deployment/api', '.spec.template.spec.containers[0].image')).toBe(
+      'localhost/busybox:1',
+    );
+    expect((await medic.cli('whatif', ticket, '--at', '1', '--reasoner', 'rules')).stdout).toContain(
+      'ends as resolved',
+    );
+  },
+
+  async 'doubles the memory limit of a container that is OOMKilled'(lab) {
+    const ticket = await lab.medic.waitForProposal('hungry', { class: 'oom-killed', target: 'hungry-0' });
+    await lab.medic.approveUntil(ticket, 'resolved');
+    expect(await getField(lab, 'pod/hungry-0', '.spec.containers[0].resources.limits.memory')).toBe('64Mi');
+  },
+
+  async 'changes the TidbCluster instead of its StatefulSet (the test plays the operator)'(lab) {
+    const { medic, kubectl } = lab;
+    const ticket = await medic.waitForProposal('operated', { class: 'oom-killed', target: 'basic-tikv-0' });
+    const resolved = medic.approveUntil(ticket, 'resolved');
+    await kubectl('wait', 'tidbcluster/basic', '--for=jsonpath={.spec.tikv.limits.memory}=64Mi', '--timeout=240s');
+    expect(await getField(lab, 'sts/basic-tikv', '.metadata.generation')).toBe('1');
+    await kubectl('set', 'resources', 'sts/basic-tikv', '--limits=memory=64Mi');
+    await kubectl('wait', 'sts/basic-tikv', '--for=jsonpath={.status.observedGeneration}=2', '--timeout=60s');
+    await kubectl('delete', 'pod/basic-tikv-0', '--wait=false');
+    await resolved;
+  },
+
+  async 'restarts a pod that fails its readiness probe, but only once its disruption budget allows'(lab) {
+    const { medic, kubectl, getPod } = lab;
+    const before = await getPod('guarded-1');
+    await kubectl('create', 'pdb', 'guarded', '--selector=app=guarded', '--min-available=2');
+    await kubectl('exec', 'guarded-1', '--', 'rm', '/tmp/www/ready');
+    const ticket = await medic.waitForProposal('guarded', { class: 'failing-probe', target: 'guarded-1' });
+    await medic.approveUntil(ticket, 'escalated');
+    expect(JSON.stringify(await medic.timeline(ticket))).toContain(
+      'The disruption budget guarded needs 2 healthy pods',
+    );
+    expect((await getPod('guarded-1')).metadata?.uid).toBe(before.metadata?.uid);
+
+    await kubectl('patch', 'pdb/guarded', '--patch={"spec":{"minAvailable":1}}');
+    expect(await medic.cli('retry', ticket, 'the budget is lower')).toMatchObject({ exitCode: 0 });
+    await medic.approveUntil(ticket, 'resolved');
+    expect((await getPod('guarded-1')).metadata?.uid).not.toBe(before.metadata?.uid);
+  },
+
+  async 'restores the ConfigMap that a Redis replica rejects, and follows the replica to its new IP address'(lab) {
+    const { node, medic, kubectl, getPod } = lab;
+    const getConfig = () => getField(lab, 'configmap/redis', '.data.redis\\.conf');
+    const [before, good] = await Promise.all([getPod('redis-2'), getConfig()]);
+    await until('Medic has a copy of the ConfigMap', () => lab.hasCopyOfRedisConfig() || undefined, WAIT);
+    await runRedisCli(node, { namespace: NAMESPACE, pod: 'redis-0' }, 'set', 'greeting', 'hello');
+    const data = { 'redis.conf': `${good}\nmaxmemroy 64mb\n` };
+    await kubectl('patch', 'configmap/redis', `--patch=${JSON.stringify({ data })}`);
+    await kubectl('delete', 'pod/redis-2', '--wait=false');
+    const ticket = await medic.waitForProposal('cache', { class: 'bad-configmap', target: 'redis-2:6379' });
+    expect(await show(lab, ticket)).toContain('reports ">>> \'maxmemroy 64mb\'"');
+    await medic.approveUntil(ticket, 'resolved');
+    expect(await getConfig()).toBe(good);
+    expect((await getPod('redis-2')).status?.podIP).not.toBe(before.status?.podIP);
+    expect(await runRedisCli(node, { namespace: NAMESPACE, pod: 'redis-2' }, 'get', 'greeting')).toBe('hello');
+  },
+};
+
+/** Runs all scenarios at the same time, on separate workloads. Each test waits for the result of its own scenario. */
+export function describePodFaults(getNode: () => KubernetesNode): void {
+  describe('nodes in pods', () => {
+    let lab: PodLab;
+    const results = new Map<string, Promise<void>>();
+    beforeAll(async () => {
+      lab = await startPodLab(getNode());
+      for (const [title, run] of Object.entries(SCENARIOS)) results.set(title, run(lab));
+      await Promise.allSettled(results.values());
+    }, 900_000);
+    afterAll(async () => {
+      await lab?.medic.stop();
+      await getNode().kubectl('delete', 'namespace', NAMESPACE, '--wait=false');
+    }, 120_000);
+
+    for (const title of Object.keys(SCENARIOS)) it(title, () => results.get(title));
+
+    it('`doctor` lists the permissions that an account lacks', async () => {
+      const { stdout } = await lab.medic.cli('doctor');
+      const report = stdout.replace(/\s+/g, ' ');
+      expect(report).toMatch(/broken permissions to observe .*?all 10 granted/);
+      expect(report).toContain('missing in faults: create pods/eviction, patch configmaps, patch statefulsets.apps');
+      expect(report).toMatch(/operated permissions to repair .*?all 6 granted/);
+    }, 120_000);
+  });
+}

@@ -1,0 +1,99 @@
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { V1Pod } from '@kubernetes/client-node';
+import { stringify } from 'yaml';
+import { type IsolatedMedic, startIsolatedMedic } from '../../support/isolated-host/medic.js';
+import type { KubernetesNode } from '../../support/kubernetes-node/node.js';
+import { deployRedisWithSentinel } from '../../support/kubernetes-node/redis.js';
+import { createTicketHelpers } from '../../support/services-medic.js';
+import { shareTicketReads } from '../../support/shared-ticket-reads.js';
+import { buildWorkload, createAccount, MOCK_TIDB_CRD, NAMESPACE, SERVE, USE_40_MIB } from './workloads.js';
+
+/** One Medic that monitors several small workloads, so that independent faults can happen at the same time. */
+export interface PodLab {
+  readonly node: KubernetesNode;
+  readonly medic: IsolatedMedic;
+  kubectl(...args: string[]): Promise<string>;
+  getPod(name: string): Promise<V1Pod>;
+  hasCopyOfRedisConfig(): boolean;
+}
+
+const HELM = { annotations: { 'meta.helm.sh/release-name': 'shop' } };
+const LIMIT = { resources: { limits: { memory: '32Mi' } } };
+
+/** Workloads that are broken from their first start, in ways that Medic cannot repair. */
+const BROKEN = {
+  crash: { script: 'echo "fatal: cannot reach the database"; exit 3' },
+  big: { container: { resources: { requests: { cpu: '500' } } } },
+  image: { container: { image: 'localhost/nothing:1' } },
+  unbound: { storageClass: 'nothing' },
+  full: { storageClass: 'small', script: `dd if=/dev/zero of=/data/table bs=1M count=5 2>&1; ${SERVE}` },
+  live: {
+    container: { livenessProbe: { httpGet: { path: '/live', port: 8080 }, periodSeconds: 1, failureThreshold: 1 } },
+  },
+};
+
+const WORKLOADS = [
+  ...Object.entries(BROKEN).map(([name, options]) => buildWorkload(name, options)),
+  buildWorkload('shop', { replicas: 2, metadata: HELM }),
+  buildWorkload('api', { kind: 'Deployment' }),
+  buildWorkload('hungry', { script: USE_40_MIB, container: LIMIT }),
+  buildWorkload('guarded', { replicas: 2 }),
+  buildWorkload('basic-pd'),
+];
+
+export async function startPodLab(node: KubernetesNode): Promise<PodLab> {
+  const kubectl = (...args: string[]) => node.kubectl(`--namespace=${NAMESPACE}`, ...args);
+  await Promise.all([node.createNamespace(NAMESPACE), node.addVolumes(1, { sizeMiB: 1, storageClass: 'small' })]);
+  const [observe, repair] = await Promise.all([
+    createAccount(node, 'observe'),
+    createAccount(node, 'repair'),
+    deployRedisWithSentinel(node, NAMESPACE),
+    node.apply(WORKLOADS, NAMESPACE).then(() => deployMockTidbCluster(node)),
+  ]);
+  for (const name of ['statefulset/shop', 'deployment/api', 'statefulset/guarded'])
+    await kubectl('rollout', 'status', name, '--timeout=180s');
+  const getPod = (name: string) => node.getJson<V1Pod>(`--namespace=${NAMESPACE}`, `pod/${name}`);
+  const subject = (name: string, workloads: readonly string[], settings: object = { type: 'service', port: 8080 }) => ({
+    name,
+    environment: 'test',
+    autonomy: 'ask',
+    kubernetes: { namespace: NAMESPACE, workloads, kubeconfig: { file: name === 'broken' ? observe : repair } },
+    ...settings,
+  });
+  const endpoints = await Promise.all(
+    ['redis-2', 'sentinel-0'].map(
+      async (pod) => `${(await getPod(pod)).status?.podIP}:${pod === 'redis-2' ? 6379 : 26379}`,
+    ),
+  );
+  const broken = [...Object.keys(BROKEN), 'basic-pd'].map((name) => `statefulset/${name}`);
+  const subjects = [
+    subject('broken', broken, { type: 'service', minUp: 0 }),
+    subject('shop', ['statefulset/shop']),
+    subject('api', ['deployment/api']),
+    subject('hungry', ['statefulset/hungry']),
+    subject('guarded', ['statefulset/guarded']),
+    subject('operated', ['tidbcluster/basic']),
+    subject('cache', ['statefulset/redis', 'statefulset/sentinel'], { type: 'redis', redis: { endpoints } }),
+  ];
+  const folder = join(node.host.folder, 'pod-faults');
+  mkdirSync(folder);
+  writeFileSync(join(folder, 'medic.yaml'), stringify({ version: 1, subjects }));
+  const memory = join(folder, 'home/subjects/cache.pods.json');
+  const hasCopyOfRedisConfig = () => existsSync(memory) && readFileSync(memory, 'utf8').includes('redis.conf');
+  const started = await startIsolatedMedic(node.host, folder);
+  const medic = { ...started, ...createTicketHelpers(shareTicketReads(started.tickets), started.cli) };
+  return { node, medic, kubectl, getPod, hasCopyOfRedisConfig };
+}
+
+/** Creates a TidbCluster, and the StatefulSet that TiDB Operator would create for it. Its pod runs out of memory. */
+async function deployMockTidbCluster(node: KubernetesNode): Promise<void> {
+  await node.apply([MOCK_TIDB_CRD]);
+  await node.kubectl('wait', '--for=condition=Established', 'crd/tidbclusters.pingcap.com', '--timeout=120s');
+  const cluster = { apiVersion: 'pingcap.com/v1alpha1', kind: 'TidbCluster' };
+  await node.apply([{ ...cluster, metadata: { name: 'basic' }, spec: { tikv: LIMIT.resources } }], NAMESPACE);
+  const { uid } = (await node.getJson<V1Pod>(`--namespace=${NAMESPACE}`, 'tidbcluster/basic')).metadata ?? {};
+  const metadata = { ownerReferences: [{ ...cluster, name: 'basic', uid, controller: true }] };
+  const container = { name: 'tikv', ...LIMIT };
+  await node.apply([buildWorkload('basic-tikv', { script: USE_40_MIB, container, metadata })], NAMESPACE);
+}

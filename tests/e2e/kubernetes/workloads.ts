@@ -1,0 +1,108 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { parse, stringify } from 'yaml';
+import { OBSERVE_PERMISSIONS, REPAIR_PERMISSIONS } from '../../../src/kubernetes/permissions.js';
+import { BUSYBOX_IMAGE, type KubernetesNode } from '../../support/kubernetes-node/node.js';
+
+export const NAMESPACE = 'faults';
+export const SERVE = 'mkdir -p /tmp/www; touch /tmp/www/ready; exec httpd -f -p 8080 -h /tmp/www';
+/** Holds 40 MiB in the main process, which blocks on a pipe that is never read. */
+export const USE_40_MIB = `mkfifo /tmp/pipe; (${SERVE}) & exec dd if=/dev/zero bs=40M 1<>/tmp/pipe`;
+
+export interface WorkloadOptions {
+  readonly kind?: 'StatefulSet' | 'Deployment';
+  readonly replicas?: number;
+  readonly script?: string;
+  readonly metadata?: object;
+  readonly container?: object;
+  readonly pod?: object;
+  /** Mounts a claim of this storage class at /data. */
+  readonly storageClass?: string;
+}
+
+/** Builds a workload of busybox web servers on port 8080. */
+export function buildWorkload(name: string, options: WorkloadOptions = {}): object {
+  const { kind = 'StatefulSet', replicas = 1, script = SERVE, metadata, container, pod, storageClass } = options;
+  const labels = { app: name };
+  const claim = {
+    storageClassName: storageClass,
+    accessModes: ['ReadWriteOnce'],
+    resources: { requests: { storage: '1Gi' } },
+  };
+  const main = {
+    name: 'app',
+    image: BUSYBOX_IMAGE,
+    imagePullPolicy: 'Never',
+    command: ['sh', '-ec', script],
+    readinessProbe: { httpGet: { path: '/ready', port: 8080 }, periodSeconds: 2, timeoutSeconds: 5 },
+    ...(storageClass && { volumeMounts: [{ name: 'data', mountPath: '/data' }] }),
+    ...container,
+  };
+  return {
+    apiVersion: 'apps/v1',
+    kind,
+    metadata: { name, ...metadata },
+    spec: {
+      replicas,
+      selector: { matchLabels: labels },
+      template: { metadata: { labels }, spec: { terminationGracePeriodSeconds: 1, containers: [main], ...pod } },
+      ...(storageClass && { volumeClaimTemplates: [{ metadata: { name: 'data' }, spec: claim }] }),
+    },
+  };
+}
+
+/** Accepts any TidbCluster. No operator runs. */
+export const MOCK_TIDB_CRD = {
+  apiVersion: 'apiextensions.k8s.io/v1',
+  kind: 'CustomResourceDefinition',
+  metadata: { name: 'tidbclusters.pingcap.com' },
+  spec: {
+    group: 'pingcap.com',
+    scope: 'Namespaced',
+    names: { plural: 'tidbclusters', kind: 'TidbCluster' },
+    versions: [
+      {
+        name: 'v1alpha1',
+        served: true,
+        storage: true,
+        schema: { openAPIV3Schema: { type: 'object', 'x-kubernetes-preserve-unknown-fields': true } },
+      },
+    ],
+  },
+};
+
+/** Creates an account with exactly the permissions of a role, and a kubeconfig that gets its token from an exec plugin. */
+export async function createAccount(node: KubernetesNode, role: 'observe' | 'repair'): Promise<string> {
+  const permissions = [...OBSERVE_PERMISSIONS, ...(role === 'repair' ? REPAIR_PERMISSIONS : [])];
+  const rules = permissions.map(({ group, resource, verb }) => ({
+    apiGroups: [group],
+    resources: [resource],
+    verbs: [verb],
+  }));
+  const [apiGroup, metadata] = ['rbac.authorization.k8s.io', { name: role }];
+  const subjects = [{ kind: 'ServiceAccount', name: role, namespace: NAMESPACE }];
+  await node.apply(
+    [
+      { apiVersion: 'v1', kind: 'ServiceAccount', metadata },
+      { apiVersion: `${apiGroup}/v1`, kind: 'Role', metadata, rules },
+      {
+        apiVersion: `${apiGroup}/v1`,
+        kind: 'RoleBinding',
+        metadata,
+        subjects,
+        roleRef: { apiGroup, kind: 'Role', name: role },
+      },
+    ],
+    NAMESPACE,
+  );
+  const file = await node.createKubeconfig(NAMESPACE, role);
+  const config = parse(readFileSync(file, 'utf8'));
+  const credential = join(node.host.folder, `${role}-credential.json`);
+  const status = { token: config.users[0].user.token, expirationTimestamp: new Date(Date.now() + 3_000_000) };
+  writeFileSync(credential, JSON.stringify({ kind: 'ExecCredential', status }));
+  config.users[0].user = {
+    exec: { apiVersion: 'client.authentication.k8s.io/v1', command: 'cat', args: [credential] },
+  };
+  writeFileSync(file, stringify(config));
+  return file;
+}
