@@ -72,9 +72,9 @@ describe('TiKV under TiDB Operator, with a recorded PD and a mock API server', (
   it("takes the members' names and liveness from their pods, and asks the operator for a graceful restart", async () => {
     const { open, cluster } = await withTikv({});
     const { members } = open.subject.quorum(await open.observer.observe('placement'));
-    expect(members.map(({ id, alive }) => `${id} ${alive}`)).toEqual([
-      ...[0, 1, 2, 3].map((at) => `basic-tikv-${at}:20160 yes`),
+    expect(members.map(({ id, alive }) => `${id} ${alive}`).sort()).toEqual([
       ...[0, 1, 2].map((at) => `basic-pd-${at} yes`),
+      ...[0, 1, 2, 3].map((at) => `basic-tikv-${at}:20160 yes`),
     ]);
     await open.observer.http((await decide(open, STORE, 'restart-pod')).call);
     await open.observer.close();
