@@ -107,10 +107,16 @@ function parseResourcePath(path: string): ResourcePath {
   return { group, namespace: second, resource: inside[0] ?? '', name: inside[1] };
 }
 
+function formatLogFlags(query: URLSearchParams): string {
+  const container = query.get('container') ?? '';
+  const containerFlag = /^[a-z0-9-]+$/.test(container) ? ` --container ${container}` : '';
+  return `${containerFlag}${query.get('previous') === 'true' ? ' --previous' : ''}`;
+}
+
 /** Returns the equivalent `kubectl` command. */
 function toKubectlCommand(path: string): string {
   const { group, namespace, resource, name } = parseResourcePath(path);
   const where = namespace ? ` --namespace ${namespace}` : '';
-  if (isLog(path)) return `kubectl logs${where} ${name}`;
+  if (isLog(path)) return `kubectl logs${where} ${name}${formatLogFlags(toUrl(path).searchParams)}`;
   return `kubectl get${where} ${resource}${group ? `.${group}` : ''}${name ? ` ${name}` : ''}`;
 }

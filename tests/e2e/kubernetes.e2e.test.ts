@@ -2,6 +2,7 @@ import { afterAll, beforeAll, describe } from '@jest/globals';
 import { describeIsolated } from '../support/isolated-host/describe.js';
 import { type KubernetesNode, startKubernetesNode } from '../support/kubernetes-node/node.js';
 import { describePodFaults } from './kubernetes/pod-faults.js';
+import { describeRealTikv } from './kubernetes/real-tikv.js';
 import { describeRoles } from './kubernetes/roles.js';
 
 describeIsolated('containers', () => {
@@ -15,5 +16,6 @@ describeIsolated('containers', () => {
 
     describeRoles(() => node);
     describePodFaults(() => node);
+    describeRealTikv(() => node);
   });
 });

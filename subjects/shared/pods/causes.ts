@@ -13,7 +13,7 @@ const TITLES = {
   'unbound-volume': 'a volume claim is not bound to a volume',
   'full-volume': 'a volume is full',
   'bad-rollout': 'the latest revision of the pod template does not work',
-  'stuck-rollout': 'the workload was rolled back, but the pod is still on the bad revision',
+  'stuck-rollout': 'the workload was corrected, but the pod is still on the bad revision',
   'bad-configmap': 'a change to a ConfigMap broke the pod',
   'pod-stuck': 'Kubernetes cannot create, start or remove the pod',
   'pod-starting': 'Kubernetes is replacing or restarting the pod',

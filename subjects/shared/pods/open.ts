@@ -1,4 +1,5 @@
 import type { SubjectKubernetesConfig } from '../../../src/config/kubernetes.js';
+import { NOT_AVAILABLE } from '../../../src/domain/diagnosis/evidence.js';
 import type { HttpCall } from '../../../src/domain/diagnosis/query.js';
 import type { Target } from '../../../src/domain/ids.js';
 import { mapReading } from '../../../src/domain/monitor/reading.js';
@@ -64,6 +65,7 @@ export async function openInPods<P>(
 
   return {
     ...own,
+    ...(own.hosts.size === 0 && { noHostReason: `${NOT_AVAILABLE}the nodes run in pods` }),
     subject: withPods(own.subject, () => ticketState),
     observer: {
       ...own.observer,

@@ -6,7 +6,8 @@ import { until } from '../../support/until.js';
 import { type PodLab, startPodLab } from './pod-setup.js';
 import { NAMESPACE } from './workloads.js';
 
-type Scenario = (lab: PodLab) => Promise<void>;
+/** `afterOthers` resolves when all other scenarios have ended. Only one scenario may wait for it. */
+type Scenario = (lab: PodLab, afterOthers: () => Promise<unknown>) => Promise<void>;
 
 const WAIT = { deadlineMs: 180_000, everyMs: 1_000 };
 
@@ -23,25 +24,25 @@ const expectDiagnosis =
     const { brief } = await medic.waitForTicket(
       'broken',
       cause,
-      (status) => status.phase === 'escalated' && JSON.stringify(status.brief).includes(`${cause}:`),
+      (status) => status.phase === 'escalated' && status.brief?.includes(`${cause}:`) === true,
     );
-    for (const text of texts) expect(JSON.stringify(brief)).toContain(text);
+    for (const text of texts) expect(brief).toContain(text);
   };
 
 const SCENARIOS: Readonly<Record<string, Scenario>> = {
   "diagnoses CrashLoopBackOff with the previous container's log": expectDiagnosis(
-    'crash-loop-backoff(crash-0)',
+    'crash-loop-backoff/crash-0',
     'exited with code 3',
     'fatal: cannot reach the database',
     'logs crash-0 -c app --previous',
   ),
-  'diagnoses an unschedulable pod': expectDiagnosis('unschedulable(big-0)', 'Insufficient cpu', 'resource requests'),
-  'diagnoses a missing image': expectDiagnosis('missing-image(image-0)', 'localhost/nothing:1', 'Correct the image'),
-  'diagnoses an unbound volume': expectDiagnosis('unbound-volume(unbound-0)', 'data-unbound-0', 'class nothing'),
-  'diagnoses a full volume': expectDiagnosis('full-volume(full-0)', 'No space left on device', 'edit pvc data-full-0'),
-  'diagnoses a failing liveness probe': expectDiagnosis('failing-probe(live-0)', 'Liveness probe failed', '404'),
+  'diagnoses an unschedulable pod': expectDiagnosis('unschedulable/big-0', 'Insufficient cpu', 'resource requests'),
+  'diagnoses a missing image': expectDiagnosis('missing-image/image-0', 'localhost/nothing:1', 'Correct the image'),
+  'diagnoses an unbound volume': expectDiagnosis('unbound-volume/unbound-0', 'data-unbound-0', 'class nothing'),
+  'diagnoses a full volume': expectDiagnosis('full-volume/full-0', 'No space left on device', 'edit pvc data-full-0'),
+  'diagnoses a failing liveness probe': expectDiagnosis('failing-probe/live-0', 'Liveness probe failed', '404'),
 
-  async 'rolls back a StatefulSet once although the worker dies, and warns that Helm owns it'(lab) {
+  async 'rolls back a StatefulSet once although the worker dies, and warns that Helm owns it'(lab, afterOthers) {
     const { medic, kubectl, getPod } = lab;
     const [healthy, good] = await Promise.all([getPod('shop-0'), getField(lab, 'sts/shop', '.spec.template')]);
     const command = ['sh', '-c', 'echo "error: unknown flag --fast"; exit 2'];
@@ -53,10 +54,10 @@ const SCENARIOS: Readonly<Record<string, Scenario>> = {
     expect(card).toMatch(/Helm release shop manages statefulset\/shop, so this change may be reverted/);
     expect(card).not.toContain('not-for-tickets');
 
-    const resolved = medic.approveUntil(ticket, 'resolved');
-    await kubectl('wait', 'sts/shop', '--for=jsonpath={.metadata.generation}=3', '--timeout=240s');
-    await medic.killWorker();
-    await resolved;
+    // The worker is shared, so it must not die while it runs another scenario's step.
+    await afterOthers();
+    const patched = kubectl('wait', 'sts/shop', '--for=jsonpath={.metadata.generation}=3', '--timeout=240s');
+    await Promise.all([medic.approveUntil(ticket, 'resolved'), patched.then(medic.killWorker)]);
     expect(await getField(lab, 'sts/shop', '.spec.template')).toBe(good);
     expect(await getField(lab, 'sts/shop', '.metadata.generation')).toBe('3');
     expect((await getPod('shop-0')).metadata?.uid).toBe(healthy.metadata?.uid);
@@ -92,9 +93,9 @@ const SCENARIOS: Readonly<Record<string, Scenario>> = {
     const ticket = await medic.waitForProposal('operated', { class: 'oom-killed', target: 'basic-tikv-0' });
     const resolved = medic.approveUntil(ticket, 'resolved');
     await kubectl('wait', 'tidbcluster/basic', '--for=jsonpath={.spec.tikv.limits.memory}=64Mi', '--timeout=240s');
-    expect(await getField(lab, 'sts/basic-tikv', '.metadata.generation')).toBe('1');
+    expect(await getField(lab, 'sts/basic-tikv', '.metadata.generation')).toBe('2');
     await kubectl('set', 'resources', 'sts/basic-tikv', '--limits=memory=64Mi');
-    await kubectl('wait', 'sts/basic-tikv', '--for=jsonpath={.status.observedGeneration}=2', '--timeout=60s');
+    await kubectl('wait', 'sts/basic-tikv', '--for=jsonpath={.status.observedGeneration}=3', '--timeout=60s');
     await kubectl('delete', 'pod/basic-tikv-0', '--wait=false');
     await resolved;
   },
@@ -105,14 +106,14 @@ const SCENARIOS: Readonly<Record<string, Scenario>> = {
     await kubectl('create', 'pdb', 'guarded', '--selector=app=guarded', '--min-available=2');
     await kubectl('exec', 'guarded-1', '--', 'rm', '/tmp/www/ready');
     const ticket = await medic.waitForProposal('guarded', { class: 'failing-probe', target: 'guarded-1' });
-    await medic.approveUntil(ticket, 'escalated');
-    expect(JSON.stringify(await medic.timeline(ticket))).toContain(
-      'The disruption budget guarded needs 2 healthy pods',
-    );
+    const approveUntilRefused = async () => {
+      if (JSON.stringify(await medic.timeline(ticket)).includes('The disruption budget guarded needs 2')) return true;
+      return void (await medic.cli('approve', ticket, '--reason', 'the diagnosis is right'));
+    };
+    await until('the budget refuses the eviction', approveUntilRefused, { ...WAIT, everyMs: 10_000 });
     expect((await getPod('guarded-1')).metadata?.uid).toBe(before.metadata?.uid);
 
     await kubectl('patch', 'pdb/guarded', '--patch={"spec":{"minAvailable":1}}');
-    expect(await medic.cli('retry', ticket, 'the budget is lower')).toMatchObject({ exitCode: 0 });
     await medic.approveUntil(ticket, 'resolved');
     expect((await getPod('guarded-1')).metadata?.uid).not.toBe(before.metadata?.uid);
   },
@@ -142,7 +143,13 @@ export function describePodFaults(getNode: () => KubernetesNode): void {
     const results = new Map<string, Promise<void>>();
     beforeAll(async () => {
       lab = await startPodLab(getNode());
-      for (const [title, run] of Object.entries(SCENARIOS)) results.set(title, run(lab));
+      for (const [title, run] of Object.entries(SCENARIOS)) {
+        const listOthers = () => [...results].flatMap(([other, result]) => (other === title ? [] : [result]));
+        results.set(
+          title,
+          run(lab, () => Promise.allSettled(listOthers())),
+        );
+      }
       await Promise.allSettled(results.values());
     }, 900_000);
     afterAll(async () => {

@@ -34,10 +34,10 @@ const BROKEN = {
 };
 
 const WORKLOADS = [
-  ...Object.entries(BROKEN).map(([name, options]) => buildWorkload(name, options)),
+  ...Object.entries(BROKEN).map(([name, options]) => buildWorkload(name, { ...options, replicas: 0 })),
   buildWorkload('shop', { replicas: 2, metadata: HELM }),
   buildWorkload('api', { kind: 'Deployment' }),
-  buildWorkload('hungry', { script: USE_40_MIB, container: LIMIT }),
+  buildWorkload('hungry', { script: USE_40_MIB, container: LIMIT, replicas: 0 }),
   buildWorkload('guarded', { replicas: 2 }),
   buildWorkload('basic-pd'),
 ];
@@ -81,7 +81,10 @@ export async function startPodLab(node: KubernetesNode): Promise<PodLab> {
   writeFileSync(join(folder, 'medic.yaml'), stringify({ version: 1, subjects }));
   const memory = join(folder, 'home/subjects/cache.pods.json');
   const hasCopyOfRedisConfig = () => existsSync(memory) && readFileSync(memory, 'utf8').includes('redis.conf');
-  const started = await startIsolatedMedic(node.host, folder);
+  // The real profile samples every 5 s, which leaves more CPU for the pods than the fast one does.
+  const started = await startIsolatedMedic(node.host, folder, { profile: 'real' });
+  // The broken pods start last, because the kubelet's back-off grows with each crash.
+  await kubectl('scale', 'statefulset', '--replicas=1', ...Object.keys(BROKEN), 'hungry', 'basic-tikv');
   const medic = { ...started, ...createTicketHelpers(shareTicketReads(started.tickets), started.cli) };
   return { node, medic, kubectl, getPod, hasCopyOfRedisConfig };
 }
@@ -95,5 +98,5 @@ async function deployMockTidbCluster(node: KubernetesNode): Promise<void> {
   const { uid } = (await node.getJson<V1Pod>(`--namespace=${NAMESPACE}`, 'tidbcluster/basic')).metadata ?? {};
   const metadata = { ownerReferences: [{ ...cluster, name: 'basic', uid, controller: true }] };
   const container = { name: 'tikv', ...LIMIT };
-  await node.apply([buildWorkload('basic-tikv', { script: USE_40_MIB, container, metadata })], NAMESPACE);
+  await node.apply([buildWorkload('basic-tikv', { script: USE_40_MIB, container, metadata, replicas: 0 })], NAMESPACE);
 }

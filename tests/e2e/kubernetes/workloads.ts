@@ -44,6 +44,7 @@ export function buildWorkload(name: string, options: WorkloadOptions = {}): obje
     metadata: { name, ...metadata },
     spec: {
       replicas,
+      ...(kind === 'StatefulSet' && { serviceName: name }),
       selector: { matchLabels: labels },
       template: { metadata: { labels }, spec: { terminationGracePeriodSeconds: 1, containers: [main], ...pod } },
       ...(storageClass && { volumeClaimTemplates: [{ metadata: { name: 'data' }, spec: claim }] }),

@@ -50,6 +50,7 @@ export function createPodWatcher(refs: readonly WorkloadRef[], deps: WorkloadDep
 
   async function rememberAddresses(): Promise<void> {
     const current = [...pods.values()].flatMap(({ ip, name }) => (ip ? [[ip, name] as const] : []));
+    if (current.every(([ip, name]) => memory.current().addresses[ip] === name)) return;
     const taken = new Set(current.map(([ip]) => ip));
     await memory.update((old) => {
       const former = Object.entries(old.addresses).filter(([ip, name]) => pods.has(name) && !taken.has(ip));
@@ -83,6 +84,8 @@ export function createPodWatcher(refs: readonly WorkloadRef[], deps: WorkloadDep
         latest = known(found, getOrigin());
       } catch (error) {
         if (!(error instanceof KubernetesError)) throw error;
+        // A canceled caller says nothing about Kubernetes, so the other callers keep the last reading.
+        if (signal?.aborted) return gap(error.message, getOrigin());
         latest = gap(error.message, getOrigin());
       }
       const reading = latest;

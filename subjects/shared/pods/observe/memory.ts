@@ -25,7 +25,7 @@ export interface PodMemoryStore {
   current(): PodMemory;
   /** Reads the value again, because another worker may have changed it. */
   reload(): Promise<PodMemory>;
-  /** Applies a change. Nothing is read or written if the change has no effect. */
+  /** Applies a change to the stored value. */
   update(change: (memory: PodMemory) => PodMemory): Promise<void>;
 }
 
@@ -44,7 +44,6 @@ export function openPodMemory(store: SubjectStateStore | undefined): PodMemorySt
     reload: () => inOrder(load),
     update: (change) =>
       inOrder(async () => {
-        if (JSON.stringify(change(memory)) === JSON.stringify(memory)) return;
         const changed = change(await load());
         await store?.write(changed);
         memory = changed;

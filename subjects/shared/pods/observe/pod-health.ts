@@ -145,4 +145,4 @@ const findCondition = ({ status }: V1Pod, type: string): V1PodCondition | undefi
 
 const starting = (message: string): PodHealth => ({ kind: 'starting', message });
 
-const shorten = (text = 'no reason given'): string => toOneLine(text, MAX_MESSAGE_LENGTH);
+const shorten = (text = 'no reason given'): string => toOneLine(text.replace(/\.$/, ''), MAX_MESSAGE_LENGTH);

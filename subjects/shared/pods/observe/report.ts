@@ -42,7 +42,7 @@ async function readEvents({ client, namespace }: Namespace, field: string, signa
       at: instant(getTimeMs(event)),
       type: event.type ?? '',
       reason: event.reason ?? '',
-      message: toOneLine(event.message ?? '', MAX_MESSAGE_LENGTH),
+      message: toOneLine(event.message?.replace(/\.$/, '') ?? '', MAX_MESSAGE_LENGTH),
     }));
 }
 

@@ -63,6 +63,8 @@ export function chooseGoodRevision(
 
 const MAX_CHANGES = 20;
 const MAX_VALUE_LENGTH = 120;
+/** Matches the path of an environment variable or of a probe's HTTP header. */
+const HIDDEN_ENTRY = /\.(env|httpHeaders)\[[^\]]*\]$/;
 
 /** Lists the fields that differ between two pod templates. The values of environment variables are left out. */
 export function diffTemplates(before: V1PodTemplateSpec, after: V1PodTemplateSpec): readonly TemplateChange[] {
@@ -74,7 +76,7 @@ export function diffTemplates(before: V1PodTemplateSpec, after: V1PodTemplateSpe
     .slice(0, MAX_CHANGES)
     .map((path) => {
       const show = (value = 'unset') => toOneLine(redact(value, { known: [] }).text, MAX_VALUE_LENGTH);
-      const isHidden = /\.(env|httpHeaders)\[/.test(path);
+      const isHidden = HIDDEN_ENTRY.test(path);
       return { path, text: `${path} ${isHidden ? 'changed' : `${show(old.get(path))} -> ${show(current.get(path))}`}` };
     });
 }
@@ -83,6 +85,7 @@ export function diffTemplates(before: V1PodTemplateSpec, after: V1PodTemplateSpe
 function flatten(value: unknown, path: string): readonly (readonly [string, string])[] {
   if (value === null || value === undefined) return [];
   if (typeof value !== 'object') return [[path, String(value)]];
+  if (HIDDEN_ENTRY.test(path)) return [[path, JSON.stringify(value)]];
   if (!Array.isArray(value))
     return Object.entries(value).flatMap(([key, entry]) => flatten(entry, path ? `${path}.${key}` : key));
   if (value.every((entry) => typeof entry !== 'object')) return [[path, value.join(' ')]];

@@ -64,7 +64,8 @@ export function createWorkloadReader(ref: WorkloadRef, deps: WorkloadDeps): Work
     const pods = addMissingPods({ ...shape, firstOrdinal: ordinals?.start ?? 0 }, existing, clock);
     const uid = object.metadata?.uid ?? '';
     const goodRevision = chooseGoodRevision(revisions, pods, memory.current().revisions[uid]);
-    if (goodRevision) await memory.update((old) => ({ ...old, revisions: { ...old.revisions, [uid]: goodRevision } }));
+    if (goodRevision && goodRevision !== memory.current().revisions[uid])
+      await memory.update((old) => ({ ...old, revisions: { ...old.revisions, [uid]: goodRevision } }));
     const lacksCopy = configMaps?.uses.some(({ current, goodHash }) => current && !goodHash);
     if (!configMaps || isForTicket || lacksCopy || now() - configMaps.atMs >= timings.stableMs / 2) {
       const uses = listConfigMapNames(template?.spec).map((one) => readConfigMap(deps, { ref, pods }, one, signal));

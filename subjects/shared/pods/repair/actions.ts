@@ -8,7 +8,7 @@ import type { PodCause } from '../causes.js';
 import { describePod, findPod, findWorkload, formatWorkload, isProblem, listRevertWarning } from '../lookup.js';
 import { POD_ACTIONS, type PodActionName } from '../names.js';
 import type { WithPods, Workload } from '../state.js';
-import { listChangedConfigMaps, type PlannedRepair, planRepair } from './plan.js';
+import { isRolloutStuck, listChangedConfigMaps, type PlannedRepair, planRepair } from './plan.js';
 import { type Repair, toBytes, toRepairCall } from './requests.js';
 
 interface ActionDefinition {
@@ -114,7 +114,10 @@ export const buildPodActions = (getQuorum: (state: WithPods) => QuorumState): re
       call: (target, state) => toRepairCall(plan(state, target).repair ?? { action: name }),
       inverse: (state, target) => getInverse(plan(state, target).repair),
       isDone(state, target) {
-        const workload = findWorkload(state, target);
+        const [found, workload] = [findPod(state, target), findWorkload(state, target)];
+        // A worker that dies between a change and its eviction leaves this state, which the rules then repair.
+        if (found && isRolloutStuck(found))
+          return no(`${formatWorkload(found.workload)} has changed, but has not replaced pod ${found.pod.name}`);
         return workload ? isDone(workload, state, target) : unknown(`the workload of ${target} is not known`);
       },
       timeoutMs: 30_000,

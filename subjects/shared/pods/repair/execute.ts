@@ -32,7 +32,7 @@ export async function executeRepair(repair: Repair, context: RepairContext): Pro
     // A server error, such as a timeout, does not show that the write failed.
     const isUncertain = error.status === null || error.status >= 500;
     if (isUncertain) return { status: null, body: '', failure: error.message, node: null };
-    return { status: error.status, body: error.message, node: null };
+    return { status: error.status, body: error.message.replace(/^HTTP \d+: /, ''), node: null };
   }
 }
 

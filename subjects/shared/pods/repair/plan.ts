@@ -1,7 +1,7 @@
 import type { QuorumState } from '../../../../src/policy/quorum-state.js';
 import { describePod, formatWorkload, getOrdinal, isProblem, listTargets, type PodInWorkload } from '../lookup.js';
 import type { PodActionName } from '../names.js';
-import type { ConfigMapUse, Pod, Workload } from '../state.js';
+import type { ConfigMapUse, Pod, PodReport, Workload } from '../state.js';
 import { doubleQuantity, MAX_EVICTIONS, type Repair, toBytes } from './requests.js';
 import { findUnsafeStart, isPodDown } from './rollout-safety.js';
 
@@ -26,6 +26,21 @@ const PLANNERS: Readonly<Record<PodActionName, (target: RepairTarget) => Planned
   'restore-configmap': planConfigMapRestore,
   'raise-memory-limit': planMemoryLimit,
 };
+
+/**
+ * Recognises a StatefulSet that was rolled back or given more memory, but waits for its broken pod to become ready
+ * instead of replacing it.
+ */
+export function isRolloutStuck({ pod, workload }: Pick<PodReport, 'pod' | 'workload'>): boolean {
+  const { kind, owner, revision, goodRevision, memoryLimits } = workload;
+  if (kind !== 'statefulset' || owner || !isProblem(pod.health)) return false;
+  if (!revision || !pod.revision || pod.revision === revision) return false;
+  const { kind: problem, container = '' } = pod.health;
+  const ownLimit = pod.containers.find(({ name }) => name === container)?.memoryLimit;
+  return (
+    revision === goodRevision || (problem === 'out-of-memory' && toBytes(memoryLimits[container]) > toBytes(ownLimit))
+  );
+}
 
 function planRestart({ pod, workload, quorum }: RepairTarget): PlannedRepair {
   if (!pod.uid) return { refusal: describePod(pod) };

@@ -5,10 +5,10 @@ import { tooEarly, undecided } from '../../verdicts/assessment.js';
 import type { PodCause } from '../causes.js';
 import { describePod, findPod, isProblem } from '../lookup.js';
 import type { PodActionName } from '../names.js';
-import { planRepair, type RepairTarget } from '../repair/plan.js';
+import { isRolloutStuck, planRepair, type RepairTarget } from '../repair/plan.js';
 import type { PodProblem, WithPods } from '../state.js';
 import { getAdvice } from './advice.js';
-import { assessConfigMap, assessRollout, assessStuckRollout, isRolloutStuck } from './changes.js';
+import { assessConfigMap, assessRollout, assessStuckRollout } from './changes.js';
 import { buildReportQuery, getPodFacts, listLogQueries, type PodFacts } from './queries.js';
 import { buildRepairPlan } from './repairs.js';
 import {
@@ -100,7 +100,7 @@ function listCauses(target: RepairTarget, isUnresponsive: boolean): readonly Pod
   const { health } = target.pod;
   if (health.kind === 'starting') return ['pod-starting'];
   if (health.kind === 'ready') return isUnresponsive ? ['pod-unresponsive', 'pod-starting'] : [];
-  return [...(isRolloutStuck(target) ? ['stuck-rollout' as const] : []), ...CAUSES[health.kind]];
+  return [...(isRolloutStuck(target) ? ['stuck-rollout' as const] : []), ...CAUSES[health.kind], 'pod-starting'];
 }
 
 /**

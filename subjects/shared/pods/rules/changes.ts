@@ -2,7 +2,7 @@ import { toOneLine } from '../../../../src/domain/text/plain-text.js';
 import type { Assessment } from '../../../../src/subject/diagnosis-rule.js';
 import { open, refuted, supported } from '../../verdicts/assessment.js';
 import { describePod, formatWorkload } from '../lookup.js';
-import { listChangedConfigMaps } from '../repair/plan.js';
+import { isRolloutStuck, listChangedConfigMaps } from '../repair/plan.js';
 import type { ConfigChange, ConfigMapUse, PodHealth, TemplateChange } from '../state.js';
 import type { PodFacts } from './queries.js';
 import { describeExit } from './symptoms.js';
@@ -36,18 +36,10 @@ export function assessRollout(facts: PodFacts): Assessment {
   return supported(0.9, because, { for: [reportId, facts.log?.id ?? null] });
 }
 
-/** Recognises a StatefulSet that was rolled back, but waits for its broken pod instead of replacing it. */
-export const isRolloutStuck = ({ pod, workload }: Pick<PodFacts, 'pod' | 'workload'>): boolean =>
-  workload.kind === 'statefulset' &&
-  pod.revision !== undefined &&
-  workload.revision !== undefined &&
-  workload.revision === workload.goodRevision &&
-  pod.revision !== workload.revision;
-
 export function assessStuckRollout(facts: PodFacts): Assessment {
   const { pod, workload, reportId } = facts;
   if (!isRolloutStuck(facts)) return refuted(`${pod.name} runs the current revision`, { against: [reportId] });
-  const because = `${formatWorkload(workload)} is at the good revision ${workload.revision}, but has not replaced ${pod.name}, which is on ${pod.revision}; ${describePod(pod)}`;
+  const because = `${formatWorkload(workload)} was corrected in revision ${workload.revision}, but has not replaced ${pod.name}, which is on ${pod.revision}; ${describePod(pod)}`;
   return supported(0.95, because, { for: [reportId] });
 }
 
@@ -96,10 +88,12 @@ const toWords = (text: string): readonly string[] =>
 const listChangedWords = ({ key, removed, added }: ConfigChange): readonly string[] =>
   toWords([key, ...[...removed, ...added].filter((line) => !/^\s*(#|;|\/\/)/.test(line))].join(' '));
 
-export function describeConfigChange({ name, changes }: ConfigMapUse): string {
-  const quote = (lines: readonly string[]) => (lines.length > 0 ? `"${lines.join(' | ')}"` : 'nothing');
-  const parts = changes.map(({ key, removed, added }) =>
-    removed.length + added.length > 0 ? `${key} from ${quote(removed)} to ${quote(added)}` : `${key} (not shown)`,
-  );
-  return `configmap/${name} changed ${parts.join(', ')}`;
+export const describeConfigChange = ({ name, changes }: ConfigMapUse): string =>
+  `configmap/${name} ${changes.map(describeKeyChange).join(', ')}`;
+
+function describeKeyChange({ key, removed, added }: ConfigChange): string {
+  const [before, after] = [removed, added].map((lines) => lines.filter(Boolean).join(' | '));
+  if (before && after) return `changed ${key} from "${before}" to "${after}"`;
+  if (after) return `added "${after}" to ${key}`;
+  return before ? `removed "${before}" from ${key}` : `changed ${key} (the difference is binary, blank or redacted)`;
 }

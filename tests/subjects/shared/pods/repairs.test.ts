@@ -4,7 +4,7 @@ import type { Call, HttpCall } from '../../../../src/domain/diagnosis/query.js';
 import { createKubernetes } from '../../../../src/tools/kubernetes.js';
 import { withTools } from '../../../../src/tools/with-tools.js';
 import { ago, buildTemplate, crashing, MockCluster, OUT_OF_MEMORY, type PodOptions } from './mock-cluster.js';
-import { decide, openWeb } from './pod-subject.js';
+import { decide, diagnose, openWeb } from './pod-subject.js';
 
 const UNREADY = { unreadySeconds: 20 };
 
@@ -112,6 +112,19 @@ describe('rolling back a revision', () => {
 });
 
 describe('raising a memory limit', () => {
+  it('is finished by a restart if the worker died before it evicted the pod', async () => {
+    const rollout = buildTemplate({ resources: { limits: { memory: '1Gi' } } });
+    const metadata = { annotations: { 'medic/memory-limit': 'app=1024Mi' } };
+    const { cluster, open } = await openWith({ 'web-0': OUT_OF_MEMORY }, { rollout, metadata });
+    const action = open.subject.actions.find(({ name }) => name === 'raise-memory-limit');
+    const getVerdict = async () => action?.isDone(await open.observer.observe('placement'), 'web-0').verdict;
+    expect(await getVerdict()).toBe('no');
+    expect((await decide(open, 'web-0', 'raise-memory-limit')).code).toBe('MEDIC_POLICY_PRECONDITION');
+    expect((await diagnose(open, cluster))[0]?.repair?.steps).toMatchObject([{ action: 'restart-pod' }]);
+    cluster.setPods({ 'web-0': { revision: 'new', ageSeconds: 5 } });
+    expect(await getVerdict()).toBe('yes');
+  });
+
   it('doubles it, even while all pods are down', async () => {
     const { open } = await openWith({ 'web-0': OUT_OF_MEMORY, 'web-1': OUT_OF_MEMORY, 'web-2': OUT_OF_MEMORY });
     const { kind, call } = await decide(open, 'web-0', 'raise-memory-limit');
