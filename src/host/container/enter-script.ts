@@ -106,6 +106,8 @@ build_view() {
   export PATH=${VIEW.folder}/bin:/usr/sbin:/usr/bin:/sbin:/bin HOME=${VIEW.folder}/tmp TMPDIR=${VIEW.folder}/tmp
   cd root && pivot_root . .${VIEW.folder}/machine && cd / || fail 'its root could not be changed'
   for at in "#{!sources[@]}"; do add_mount "${VIEW.folder}/machine#{sources[at]}" "#{targets[at]}" none bind,$safe; done
+  # These interpreters import modules from /etc, /usr/share and /usr/local, which noexec does not prevent.
+  for path in {,/usr}/bin/{perl,python3,ruby,node}; do [ ! -e $path ] || add_mount /dev/null $path none bind; done
   mount_all $TMPDIR/fstab
   umount -n -l ${VIEW.folder}/machine
   export XTABLES_LOCKFILE=$TMPDIR/xtables.lock OPENSSL_CONF=/dev/null GIT_CONFIG_NOSYSTEM=1

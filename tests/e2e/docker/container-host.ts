@@ -3,16 +3,19 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { runAndCollect } from '../../../src/host/collect.js';
 import type { Host } from '../../../src/host/host.js';
+import { createServicesManager } from '../../../subjects/redis/processes.js';
 import { createChangeRunner, createHostContext } from '../../support/change-runner.js';
 import { openComparedNodes } from '../../support/compared-nodes.js';
-import { openContainerHost } from '../../support/docker/container-host.js';
+import { openContainerHost, openMachineHost } from '../../support/docker/container-host.js';
 import type { DockerEngine } from '../../support/docker/engine.js';
-import { redisLayer } from '../../support/images/layers.js';
+import { busyboxLayer, redisLayer } from '../../support/images/layers.js';
+import { EXPECTED_LIFECYCLE, runProcessLifecycle } from '../../support/process-lifecycle.js';
 
 const IMAGE = 'localhost/db:1';
 const IN_IMAGE = '/usr/local/etc/db/db.conf';
 const MOUNTED = '/etc/extra.conf';
 const RULE = '-A INPUT -s 10.9.9.9/32 -j DROP';
+const SERVICE = { node: 'db-1', host: 'machine', name: 'listed', sudo: false, engine: 'docker' } as const;
 const TIMEOUT_MS = 120_000;
 
 export function describeContainerHost(getEngine: () => DockerEngine): void {
@@ -54,9 +57,10 @@ export function describeContainerHost(getEngine: () => DockerEngine): void {
     );
 
     it(
-      'neither runs nor loads code from the container',
+      "blocks the container's programs, its loader cache, and interpreters",
       async () => {
         expect(await run(`wc -c < /etc/ld.so.cache; ${IN_IMAGE}`)).toMatch(/^0\n.*Permission denied$/);
+        expect(await run('perl -e 1')).toContain('Permission denied');
       },
       TIMEOUT_MS,
     );
@@ -95,10 +99,22 @@ export function describeContainerHost(getEngine: () => DockerEngine): void {
     );
 
     it(
+      'is resumed after the engine paused it',
+      async () => {
+        const machine = { host: 'machine', sudo: false };
+        const manager = createServicesManager(() => [{ ...SERVICE, host: 'db', name: 'db', machine }]);
+        await docker('pause', 'db');
+        await run(manager.commands(SERVICE.node)?.resume.command ?? '');
+        expect(await docker('inspect', '--format', '{{.State.Status}}', 'db')).toBe('running');
+      },
+      TIMEOUT_MS,
+    );
+
+    it(
       'refuses to lower the memory limit',
       async () => {
         const { ruling } = await createRunner().judge({ kind: 'set-memory-limit', bytes: 2 ** 24 });
-        expect(ruling).toMatchObject({ kind: 'refused', reason: expect.stringContaining('could kill the process') });
+        expect(ruling).toMatchObject({ kind: 'forbidden', reason: expect.stringContaining('could kill the process') });
         expect(await docker('inspect', '--format', '{{.HostConfig.Memory}}', 'db')).toBe(String(2 ** 26));
       },
       TIMEOUT_MS,
@@ -143,6 +159,23 @@ export function describeContainerHost(getEngine: () => DockerEngine): void {
         });
         expect(outcome).toMatchObject({ exitCode: null, failure: expect.stringMatching(/cannot enter.*gone/) });
         expect(() => readFileSync(marker)).toThrow(/ENOENT/);
+      },
+      TIMEOUT_MS,
+    );
+  });
+
+  describe('a container that is listed under the services of its machine', () => {
+    it(
+      'can be inspected, frozen, resumed, started and stopped',
+      async () => {
+        const engine = getEngine();
+        await engine.loadImage({ name: 'localhost/listed:1', layers: [await redisLayer(), await busyboxLayer()] });
+        await engine.docker('run', '--detach', '--name', SERVICE.name, 'localhost/listed:1', 'redis-server');
+        const manager = createServicesManager(() => [SERVICE]);
+        const dir = join(engine.host.folder, 'journal');
+        const seen = await runProcessLifecycle({ manager, host: openMachineHost(engine), node: SERVICE.node, dir });
+        await engine.docker('rm', '--force', SERVICE.name);
+        expect(seen).toEqual(EXPECTED_LIFECYCLE);
       },
       TIMEOUT_MS,
     );

@@ -4,7 +4,7 @@ import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { parseDocument } from 'yaml';
 import type { TicketStatus } from '../../../workflows/contract.js';
 import type { DockerEngine } from '../../support/docker/engine.js';
-import { IS_REAL_TIKV, MEMORY_BYTES, STORE_CONFIG, STORE_NAMES, startTikvProject } from '../../support/docker/tikv.js';
+import { IS_REAL_TIKV, MEMORY_BYTES, STORE_CONFIG, startTikvProject } from '../../support/docker/tikv.js';
 import { createTikvFaults, type TikvFaults } from '../../support/docker/tikv-faults.js';
 import { type IsolatedMedic, runIsolatedCli, startIsolatedMedic } from '../../support/isolated-host/medic.js';
 import { until } from '../../support/until.js';
@@ -34,12 +34,7 @@ export function describeComposeTikv(getEngine: () => DockerEngine): void {
       const engine = getEngine();
       folder = join(engine.host.folder, 'shop');
       faults = createTikvFaults(engine, await startTikvProject(engine, folder));
-      const isServing = async () =>
-        (await faults.listStores()).filter(({ status }) => status.leader_count > 0).length === STORE_NAMES.length;
-      await until('all stores to lead regions', async () => (await isServing()) || undefined, {
-        deadlineMs: 300_000,
-        everyMs: 1_000,
-      });
+      await faults.waitUntilServing();
       expect(await runIsolatedCli(engine.host, folder, ['init', '--compose', 'compose.yaml'])).toMatchObject({
         exitCode: 0,
         stderr: expect.stringContaining(`${SUBJECT}: 3 PD members, 4 stores, 7 hosts`),

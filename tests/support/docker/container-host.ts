@@ -1,11 +1,17 @@
 import { getContainerShell } from '../../../src/host/container/shell.js';
 import { EMPTY_OUTCOME, type Host } from '../../../src/host/host.js';
 import type { LocalHost } from '../../../src/host/local.js';
-import { createSupervisedHost } from '../../../src/host/supervised.js';
+import { createSupervisedHost, type HostShell, LOGIN_SHELL } from '../../../src/host/supervised.js';
 import type { DockerEngine } from './engine.js';
 
 /** Opens a container of a test engine as a host, for code that runs in the test's own process. */
-export function openContainerHost({ host }: DockerEngine, name: string): Host {
+export const openContainerHost = (engine: DockerEngine, name: string): Host =>
+  openHost(engine, name, getContainerShell({ engine: 'docker', name }, false));
+
+/** Opens the machine of a test engine as the host `machine`. */
+export const openMachineHost = (engine: DockerEngine): Host => openHost(engine, 'machine', LOGIN_SHELL);
+
+function openHost({ host }: DockerEngine, name: string, shell: HostShell): Host {
   const from: LocalHost = {
     name: 'machine',
     async run({ command, input, sink }) {
@@ -14,7 +20,6 @@ export function openContainerHost({ host }: DockerEngine, name: string): Host {
       return { ...EMPTY_OUTCOME, exitCode };
     },
   };
-  const shell = getContainerShell({ engine: 'docker', name }, false);
   return {
     ...createSupervisedHost({ name, ...shell, from, explain: (output) => output }),
     control: { sudo: false, manager: 'docker' },

@@ -33,7 +33,7 @@ export function createTikvFaults({ docker, host }: DockerEngine, composeFile: st
   }
 
   async function callPd<T>(path: string, body?: object): Promise<T> {
-    const request = ['-sf', '--max-time', '5', ...(body ? ['--json', JSON.stringify(body)] : [])];
+    const request = ['-sf', '--max-time', '30', ...(body ? ['--json', JSON.stringify(body)] : [])];
     const tryEachMember = async () => {
       for (const member of PD_NAMES) {
         const url = `http://${await getIp(member)}:2379/pd/api/v1${path}`;
@@ -46,11 +46,33 @@ export function createTikvFaults({ docker, host }: DockerEngine, composeFile: st
   }
   const listStores = async () => (await callPd<{ stores: readonly PdStore[] | null }>('/stores')).stores ?? [];
 
+  const waitForStores = (what: string, matches: (store: PdStore) => boolean) =>
+    until(what, async () => (await listStores()).filter(matches).length === STORE_NAMES.length || undefined, {
+      deadlineMs: 300_000,
+      everyMs: 1_000,
+    });
+
+  /** A real cluster starts with a few regions on the first stores. The simulator starts with 24 that are spread out. */
+  async function spreadRegions(): Promise<void> {
+    const keys = Array.from({ length: 24 }, (_, index) => `${(0x41 + index).toString(16)}00000000000000f8`);
+    await callPd('/regions/split', { split_keys: keys });
+    const isReplicated = async () => (await callPd<{ count: number }>('/regions/check/miss-peer')).count === 0;
+    await until('all regions to have their replicas', async () => (await isReplicated()) || undefined, {
+      deadlineMs: 300_000,
+      everyMs: 1_000,
+    });
+    await callPd('/regions/scatter', { start_key: '', end_key: '' });
+  }
+
   return {
+    async waitUntilServing() {
+      await waitForStores('all stores to be up', ({ store }) => store.state_name === 'Up');
+      if (IS_REAL_TIKV) await spreadRegions();
+      await waitForStores('all stores to lead regions', ({ status }) => status.leader_count > 0);
+    },
     inspect,
     getIp,
     callPd,
-    listStores,
     getPdLeader: async () => (await callPd<{ name: string }>('/leader')).name,
     listRules: async (node: string) => (await inNetwork(node, 'iptables -w -S')).match(/^-A .*/gm) ?? [],
     kill: (node: string) => signal(node, 'KILL'),

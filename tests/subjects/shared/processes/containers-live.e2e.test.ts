@@ -44,6 +44,7 @@ describeContainers('Podman containers', () => {
   }, 60_000);
 
   it('can be inspected, frozen, resumed, started and stopped', async () => {
+    expect(life().manager.commands(life().node)?.start.command).toBe(`podman start ${NAME}`);
     expect(await runProcessLifecycle(life())).toEqual(EXPECTED_LIFECYCLE);
     expect(await readLogTail(life())).toContain('serving');
   }, 120_000);
