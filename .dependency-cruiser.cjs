@@ -65,7 +65,7 @@ module.exports = {
       ...PURE_SUBJECT,
       // These only build or parse text.
       '^subjects/[^/]+/observe/pd-schemas\\.ts$',
-      '^src/host/quote\\.ts$',
+      '^src/host/(quote|container/(machine|paths))\\.ts$',
     ]),
     allowOnly('workflows-are-sandboxed', 'Workflow code is bundled and replayed.', '^workflows/', [
       '^(workflows|src/domain)/',

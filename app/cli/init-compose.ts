@@ -1,8 +1,8 @@
 import { type DraftedSubject, toShortName } from '../../src/config/render-config.js';
 import { MedicError } from '../../src/domain/errors.js';
 import { createLocalHost } from '../../src/host/local.js';
-import { listComposeContainers } from './compose/containers.js';
-import { draftFromCompose } from './compose/draft.js';
+import { draftFromCompose } from '../../subjects/shared/compose-drafts.js';
+import { listComposeContainers } from './compose-containers.js';
 import type { Screen } from './screen.js';
 
 /**

@@ -1,7 +1,22 @@
-import { type DraftedSubject, toShortName } from '../../../src/config/render-config.js';
-import { formatCountWithNoun } from '../../../src/domain/render/format-values.js';
-import type { HostDraft } from '../../../src/subject/onboarding.js';
-import type { ComposeContainer } from './containers.js';
+import { type DraftedSubject, toShortName } from '../../src/config/render-config.js';
+import { formatCountWithNoun } from '../../src/domain/render/format-values.js';
+import type { HostDraft } from '../../src/subject/onboarding.js';
+
+/** A container that Compose created. */
+export interface ComposeContainer {
+  readonly name: string;
+  readonly project: string;
+  readonly service: string;
+  readonly image: string;
+  /** The command line, joined by spaces. It may contain a password, so it is never shown or stored. */
+  readonly command: string;
+  /** The TCP ports that the image or the Compose file exposes, in ascending order. */
+  readonly ports: readonly number[];
+  /** True for a job that ran to its end, such as a migration. */
+  readonly isFinished: boolean;
+  /** False if it uses the network of the machine or of another container, or has none. */
+  readonly hasOwnNetwork: boolean;
+}
 
 export interface ComposeDraftOptions {
   /** The name of the first subject, and the start of the others' names. */

@@ -1,9 +1,9 @@
 import { describe, expect, it } from '@jest/globals';
-import { type ComposeContainer, listComposeContainers } from '../../../../app/cli/compose/containers.js';
-import { draftFromCompose } from '../../../../app/cli/compose/draft.js';
-import { parseMedicConfig } from '../../../../app/config/medic.js';
-import { renderMedicConfig } from '../../../../src/config/render-config.js';
-import { EMPTY_OUTCOME, type Host } from '../../../../src/host/host.js';
+import { listComposeContainers } from '../../../app/cli/compose-containers.js';
+import { parseMedicConfig } from '../../../app/config/medic.js';
+import { renderMedicConfig } from '../../../src/config/render-config.js';
+import { EMPTY_OUTCOME, type Host } from '../../../src/host/host.js';
+import { type ComposeContainer, draftFromCompose } from '../../../subjects/shared/compose-drafts.js';
 
 const container = (service: string, command: string, more: Partial<ComposeContainer> = {}): ComposeContainer => ({
   ...{ name: `shop-${service}-1`, project: 'shop', service, image: 'shop/app:1', command },

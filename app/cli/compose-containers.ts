@@ -1,28 +1,13 @@
 import { existsSync, realpathSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import * as z from 'zod';
-import { MedicError } from '../../../src/domain/errors.js';
-import { parseJsonOrUndefined } from '../../../src/domain/text/json.js';
-import { toOneLine } from '../../../src/domain/text/plain-text.js';
-import { explainMissingExitCode, runAndCollect } from '../../../src/host/collect.js';
-import type { Host } from '../../../src/host/host.js';
-import { quote } from '../../../src/host/quote.js';
-
-/** A container that Compose created. */
-export interface ComposeContainer {
-  readonly name: string;
-  readonly project: string;
-  readonly service: string;
-  readonly image: string;
-  /** The command line, joined by spaces. It may contain a password, so it is never shown or stored. */
-  readonly command: string;
-  /** The TCP ports that the image or the Compose file exposes, in ascending order. */
-  readonly ports: readonly number[];
-  /** True for a job that ran to its end, such as a migration. */
-  readonly isFinished: boolean;
-  /** False if it uses the network of the machine or of another container, or has none. */
-  readonly hasOwnNetwork: boolean;
-}
+import { MedicError } from '../../src/domain/errors.js';
+import { parseJsonOrUndefined } from '../../src/domain/text/json.js';
+import { toOneLine } from '../../src/domain/text/plain-text.js';
+import { explainMissingExitCode, runAndCollect } from '../../src/host/collect.js';
+import type { Host } from '../../src/host/host.js';
+import { quote } from '../../src/host/quote.js';
+import type { ComposeContainer } from '../../subjects/shared/compose-drafts.js';
 
 const MAX_CONTAINERS = 200;
 const TIMEOUT_MS = 30_000;
