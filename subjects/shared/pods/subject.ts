@@ -52,9 +52,10 @@ export function withPods(subject: Subject<unknown>, getState: () => WithPods | n
     identity: (state, target) => getIdentityFacts(own.identity(state, target), state, target),
     summary: (state) => [...own.summary(state), summarizePods(state)],
     initialQueries(violations, state) {
-      const isAboutPod = violations.some(({ target }) => findPod(state, target ?? ''));
-      if (!isAboutPod) return own.initialQueries?.(violations, state) ?? [];
-      return listRuleQueries(rules, { violations, state }).filter(({ kind }) => kind === 'http');
+      const usual = own.initialQueries?.(violations, state) ?? [];
+      if (!violations.some(({ target }) => findPod(state, target ?? ''))) return usual;
+      const queries = listRuleQueries(rules, { violations, state }, usual);
+      return (queries.length > 0 ? queries : usual).filter(({ kind }) => kind === 'http');
     },
     getParameters(state, target) {
       const pod = findPod(state, target)?.pod.name;
