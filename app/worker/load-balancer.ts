@@ -46,18 +46,22 @@ export function createWatchLoadBalancer({
   now,
   everyMs = POLL_INTERVAL_MS,
 }: LoadBalancerOptions): WatchLoadBalancer {
-  const watched = new Set<string>();
+  // Temporal can give this worker the retry of a monitor whose timed-out attempt is still running here, so a subject
+  // can have several attempts at once.
+  const watched = new Map<string, number>();
+  const countAttempts = (subject: string, change: 1 | -1) => {
+    const attempts = (watched.get(subject) ?? 0) + change;
+    if (attempts > 0) watched.set(subject, attempts);
+    else watched.delete(subject);
+    onChange(subject, attempts > 0);
+  };
   let tooMany = 0;
   let lastBegunMs = 0;
   return {
     begin(subject) {
-      watched.add(subject);
+      countAttempts(subject, 1);
       lastBegunMs = now();
-      onChange(subject, true);
-      return () => {
-        watched.delete(subject);
-        onChange(subject, false);
-      };
+      return () => countAttempts(subject, -1);
     },
     has: (subject) => watched.has(subject),
     isOverloaded() {

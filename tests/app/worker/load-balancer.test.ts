@@ -6,7 +6,7 @@ import { until } from '../../support/until.js';
 /** Runs `use` with a worker that watches six subjects. `workers` returns the number of workers. */
 async function withSixSubjects(
   { workers }: { readonly workers: () => Promise<number> },
-  use: (share: WatchLoadBalancer, clock: { now: number }) => Promise<void>,
+  use: (share: WatchLoadBalancer, clock: { now: number }, ends: readonly (() => void)[]) => Promise<void>,
 ): Promise<void> {
   const clock = { now: 1_000_000 };
   const share = createWatchLoadBalancer({
@@ -16,11 +16,11 @@ async function withSixSubjects(
     now: () => clock.now,
     everyMs: 1,
   });
-  for (const subject of ['a', 'b', 'c', 'd', 'e', 'f']) share.begin(subject);
+  const ends = ['a', 'b', 'c', 'd', 'e', 'f'].map((subject) => share.begin(subject));
   const end = new AbortController();
   const running = share.run(end.signal);
   try {
-    await use(share, clock);
+    await use(share, clock, ends);
   } finally {
     end.abort();
     await running;
@@ -29,16 +29,30 @@ async function withSixSubjects(
 
 describe("a worker's share of subjects", () => {
   it('shrinks to an even share once the number of workers is stable', () =>
-    withSixSubjects({ workers: async () => 3 }, async (share, clock) => {
+    withSixSubjects({ workers: async () => 3 }, async (share, clock, ends) => {
       await until('some looks', () => (share.isOverloaded() ? undefined : true));
       clock.now += 91_000;
-      const ends: (() => void)[] = ['a', 'b', 'c', 'd'].map((subject) => () => share.begin(subject)());
       await until('a watch may end', () => share.isOverloaded() || undefined);
-      for (const end of ends) end();
+      for (const end of ends.slice(0, 4)) end();
       clock.now += 91_000;
       await until('two of six are its share', () => (share.isOverloaded() ? undefined : true));
       expect(['a', 'b', 'c', 'd', 'e', 'f'].filter((subject) => share.has(subject))).toEqual(['e', 'f']);
     }));
+
+  it('keeps a subject when a timed-out attempt ends after its retry has begun', () => {
+    const changes: boolean[] = [];
+    const share = createWatchLoadBalancer({
+      subjects: 1,
+      countWorkers: async () => 1,
+      onChange: (_, isWatched) => changes.push(isWatched),
+      now: () => 0,
+    });
+    const [endFirst, endRetry] = [share.begin('a'), share.begin('a')];
+    endFirst();
+    expect([share.has('a'), changes.at(-1)]).toEqual([true, true]);
+    endRetry();
+    expect([share.has('a'), changes.at(-1)]).toEqual([false, false]);
+  });
 
   it('includes every subject while the number of workers is unknown', () =>
     withSixSubjects({ workers: () => Promise.reject(new Error('no answer')) }, async (share, clock) => {
