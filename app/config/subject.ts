@@ -2,6 +2,7 @@ import { isIPv6 } from 'node:net';
 import * as z from 'zod';
 import { CHECK_FIELDS } from '../../src/checks/schema.js';
 import { formatZodIssue } from '../../src/config/issue-message.js';
+import type { PodSettings } from '../../src/config/kubernetes.js';
 import { checkUniqueNames, shortNameSchema } from '../../src/config/name.js';
 import { parseDuration } from '../../src/config/parse-duration.js';
 import { Source } from '../../src/config/source.js';
@@ -118,7 +119,7 @@ const COMMON_FIELDS = {
 };
 
 /** The medic.yaml settings of an existing service that are common to all subject types. */
-export interface FleetSubject extends SubjectSettings {
+export interface FleetSubject extends SubjectSettings, PodSettings {
   readonly environment: string;
   readonly autonomy: Autonomy;
   readonly module?: string;

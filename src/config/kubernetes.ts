@@ -67,3 +67,8 @@ export const SubjectKubernetes = z
   .describe('a Kubernetes');
 
 export type SubjectKubernetesConfig = z.infer<typeof SubjectKubernetes>;
+
+/** The setting that a subject type adds if it can run in pods. */
+export interface PodSettings {
+  readonly kubernetes?: SubjectKubernetesConfig;
+}

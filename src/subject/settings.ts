@@ -1,13 +1,9 @@
-import type { SubjectKubernetesConfig } from '../config/kubernetes.js';
-
 /** Settings common to all subjects in medic.yaml. Each type adds its own. */
 export interface SubjectSettings {
   readonly name: string;
   readonly type: string;
   readonly hosts: readonly HostSettings[];
   readonly source?: SourceSettings;
-  /** The workloads that run the nodes, for a type that can run in pods. */
-  readonly kubernetes?: SubjectKubernetesConfig;
 }
 
 /** A mistake in a subject's settings. */

@@ -1,5 +1,5 @@
+import type { PodSettings } from '../config/kubernetes.js';
 import type { ToolsConfig } from '../config/tools.js';
-import type { SubjectSettings } from '../subject/settings.js';
 import { createAlertmanager } from './alertmanager.js';
 import { createKubernetes } from './kubernetes.js';
 import { createLoki } from './loki.js';
@@ -11,7 +11,7 @@ import type { Tool } from './tool.js';
 export function getSubjectTools({
   tools = {},
   kubernetes,
-}: SubjectSettings & { readonly tools?: ToolsConfig }): ToolsConfig {
+}: PodSettings & { readonly tools?: ToolsConfig }): ToolsConfig {
   if (!kubernetes) return tools;
   const { workloads, ...access } = kubernetes;
   const hasOperator = workloads.some((workload) => workload.startsWith('tidbcluster/'));

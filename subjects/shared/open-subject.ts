@@ -1,9 +1,10 @@
+import type { PodSettings } from '../../src/config/kubernetes.js';
 import type { SubjectSettings } from '../../src/subject/settings.js';
 import type { OpenDeps, OpenSubject } from '../../src/subject/type.js';
 import type { PodDirectory } from './pods/observe/directory.js';
 
 /** Opens a subject on hosts or in pods. The code for pods is loaded only if medic.yaml has `kubernetes`. */
-export async function openSubject<Settings extends SubjectSettings, P>(
+export async function openSubject<Settings extends SubjectSettings & PodSettings, P>(
   settings: Settings,
   deps: OpenDeps,
   open: (settings: Settings, deps: OpenDeps, pods?: PodDirectory) => OpenSubject<P> | Promise<OpenSubject<P>>,
