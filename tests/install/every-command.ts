@@ -1,6 +1,5 @@
 import { readFileSync } from 'node:fs';
 import type { Command } from '@commander-js/extra-typings';
-import { expect } from '@jest/globals';
 import { EXIT } from '../../app/cli/exit-codes.js';
 import { findSubcommand } from '../../app/cli/find-command.js';
 import { createProgram } from '../../app/cli/program.js';
@@ -39,7 +38,7 @@ function createSession(sandbox: InstallSandbox) {
   async function run(line: string, expected: readonly number[] | `MEDIC_${string}` = [EXIT.ok]): Promise<string> {
     const { exitCode, stdout, stderr } = await sandbox.run(toArguments(line));
     const isExpected = typeof expected === 'string' ? stderr.includes(expected) : expected.includes(exitCode ?? -1);
-    expect({ line, exitCode, stdout, stderr, isExpected }).toMatchObject({ isExpected: true });
+    if (!isExpected) throw new Error(`medic ${line} exited with ${exitCode}, not ${expected}:\n${stderr}\n${stdout}`);
     return stdout;
   }
   const read = async <T>(line: string): Promise<T> => JSON.parse(await run(`${line} --json`)).value;
