@@ -57,7 +57,10 @@ export function describeHelmChart(getNode: () => KubernetesNode, image: MedicIma
         `--set-file=config=${config}`,
         `--set=${values}`,
       ];
-      await node.host.run('helm', [...install, '--wait'], { timeoutMs: 330_000 });
+      await node.host.run('helm', [...install, '--wait'], { timeoutMs: 330_000 }).catch(async (error) => {
+        const script = `kubectl describe -n ${MEDIC} pods; kubectl logs -n ${MEDIC} medic-0`;
+        throw new Error(`${error}\n${(await node.host.run('sh', ['-c', script], { reject: false })).stdout}`);
+      });
     }, 900_000);
     afterAll(() => node?.kubectl('delete', 'namespace', MEDIC, CACHE, '--wait=false'), 120_000);
 
@@ -70,7 +73,8 @@ export function describeHelmChart(getNode: () => KubernetesNode, image: MedicIma
     }, 120_000);
 
     it('passes `doctor` with the repair role', async () => {
-      expect(await runInPod(['medic', 'doctor'])).toMatchObject({ exitCode: 0 });
+      const { exitCode, stdout } = await runInPod(['medic', 'doctor']);
+      expect({ exitCode, stdout }).toEqual({ exitCode: 0, stdout: expect.stringMatching(/permissions to repair\tok/) });
     }, 120_000);
 
     it('restarts the pod of a frozen Redis replica after approval, and the replica keeps its data', async () => {
