@@ -34,7 +34,7 @@ export function describeContainerHost(getEngine: () => DockerEngine): void {
       mkdirSync(folder);
       writeFileSync(join(folder, 'extra.conf'), 'timeout 0\n');
       const files = {
-        [IN_IMAGE]: `include ${MOUNTED}\ndir /data\nmaxclients 100\n`,
+        [IN_IMAGE]: `include ${MOUNTED}\nsave ""\ndir /data\nmaxclients 100\n`,
         '/etc/ld.so.cache': 'not a cache',
       };
       await getEngine().loadImage({ name: IMAGE, layers: [await redisLayer(), { files, folders: ['/data'] }] });
@@ -135,9 +135,9 @@ export function describeContainerHost(getEngine: () => DockerEngine): void {
 
           const { differences, errors, notChecked, dependencies } = await nodes.compare('db', { isUp: false });
 
-          expect(differences.filter(({ kind }) => kind !== 'listener')).toMatchObject([
-            { kind: 'file', name: IN_IMAGE, hunks: [{ current: ['maxclinets 5'] }] },
-          ]);
+          const found = differences.filter(({ kind }) => kind !== 'listener');
+          expect(found.map(({ kind, name }) => `${kind} ${name}`)).toEqual([`file ${IN_IMAGE}`]);
+          expect(found).toMatchObject([{ hunks: [{ current: ['maxclinets 5'] }] }]);
           expect(errors).toContainEqual(expect.objectContaining({ text: expect.stringContaining('maxclinets') }));
           expect(notChecked).toEqual([{ what: 'network', why: 'the container is not running' }]);
           expect(dependencies).toMatchObject({ dataDirs: ['/data'], startFiles: expect.arrayContaining([MOUNTED]) });
