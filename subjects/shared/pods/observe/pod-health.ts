@@ -70,10 +70,12 @@ function findCrashLoop(pod: V1Pod, status: V1ContainerStatus, { nowMs, stableMs 
   if (!exit || restartCount < 2 || (isInit && state.terminated?.exitCode === 0)) return null;
   const runMs = toMs(exit.finishedAt) - toMs(exit.startedAt);
   const startedMs = toMs(state.running?.startedAt);
+  // A container waits without a reason between its creation and its start, and with RunContainerError if that fails.
+  const isBetweenRuns = !state.waiting?.reason || state.waiting.reason === 'RunContainerError';
   const isLooping = state.running
     ? nowMs - startedMs < stableMs && startedMs - toMs(exit.finishedAt) >= MIN_BACK_OFF_MS
     : state.waiting?.reason === 'CrashLoopBackOff' ||
-      (state.terminated !== undefined && (runMs < BACK_OFF_RESET_MS || exit.reason === 'StartError'));
+      (isBetweenRuns && (runMs < BACK_OFF_RESET_MS || exit.reason === 'StartError'));
   if (!isLooping) return null;
   const restarts = `${restartCount} restarts`;
   if (exit.reason !== 'OOMKilled') {

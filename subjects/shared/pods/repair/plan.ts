@@ -84,7 +84,7 @@ function planConfigMapRestore(target: RepairTarget): PlannedRepair {
 
 function planMemoryLimit(target: RepairTarget): PlannedRepair {
   const { pod, workload } = target;
-  if (pod.health.kind !== 'out-of-memory') return { refusal: `pod ${pod.name} is not being OOMKilled` };
+  if (pod.health.kind !== 'out-of-memory') return { refusal: `no container is being OOMKilled: ${describePod(pod)}` };
   if (workload.owner && !workload.owner.component) return refuseOwned(workload);
   const { container = '' } = pod.health;
   const from = workload.memoryLimits[container];

@@ -95,6 +95,14 @@ describe('a crash loop', () => {
     expect((await listProblems({ status }))[0]).toContain('CrashLoopBackOff');
   });
 
+  it.each([{}, { reason: 'RunContainerError' }])(
+    'keeps its kind while the container waits with %j',
+    async (waiting) => {
+      const status = { ...OUT_OF_MEMORY.status, state: { waiting } };
+      expect((await listProblems({ ...OUT_OF_MEMORY, status }))[0]).toContain('is OOMKilled');
+    },
+  );
+
   it('is not inferred from restarts long ago and one now', async () => {
     const lastState = { terminated: { exitCode: 1, startedAt: ago(90_000), finishedAt: ago(3) } };
     const status = { restartCount: 5, lastState, state: { running: { startedAt: ago(2) } } };
