@@ -63,6 +63,13 @@ export function describeComposeTikv(getEngine: () => DockerEngine): void {
       );
     const itRepairs = (what: string, test: () => Promise<void>) => it(`repairs ${what}`, test, TIMEOUT_MS);
 
+    // This comes first, because the other faults move leaders, and a ticket about that could still be open.
+    itRepairs('leader concentration', async () => {
+      await faults.concentrateLeaders('tikv0');
+      await waitForRepair('foreign-scheduler/');
+      expect(await faults.callPd('/schedulers')).not.toContain('evict-leader-scheduler');
+    });
+
     itRepairs('a bad configuration file', async () => {
       await waitForSnapshot('tikv3');
       await faults.breakConfig('tikv3');
@@ -110,12 +117,6 @@ export function describeComposeTikv(getEngine: () => DockerEngine): void {
         await waitForRepair(`${cause}/${node}:20160`);
         expect(await faults.listRules(node)).toEqual([]);
       });
-
-    itRepairs('leader concentration', async () => {
-      await faults.concentrateLeaders('tikv0');
-      await waitForRepair('foreign-scheduler/');
-      expect(await faults.callPd('/schedulers')).not.toContain('evict-leader-scheduler');
-    });
   });
 }
 
