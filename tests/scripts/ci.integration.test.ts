@@ -23,13 +23,13 @@ async function runCi(npmCases: string, programs = PROGRAMS) {
 }
 
 describe('.ci/run', () => {
-  it('ends with the total of npm test, the e2e lane, the browser test and the lab lane', async () => {
-    expect(await runCi('')).toMatchObject({ exitCode: 0, lastLine: '8 passed, 0 failed, 4 skipped' });
+  it('ends with the total of npm test, the three parts of the e2e lane and the lab lane', async () => {
+    expect(await runCi('')).toMatchObject({ exitCode: 0, lastLine: '10 passed, 0 failed, 5 skipped' });
   });
 
   it('runs the remaining lanes after a lane fails', async () => {
     const result = await runCi("*Ignore*) echo '1 passed, 3 failed, 0 skipped'; exit 1;;");
-    expect(result).toMatchObject({ exitCode: 1, lastLine: '7 passed, 3 failed, 3 skipped' });
+    expect(result).toMatchObject({ exitCode: 1, lastLine: '9 passed, 3 failed, 4 skipped' });
   });
 
   it('repeats every failure just before the total', async () => {
@@ -39,14 +39,14 @@ describe('.ci/run', () => {
     expect(stdout.split('\n').slice(-3)).toEqual([
       'FAILED npm run check: exit code 7',
       'FAILED a.test.ts: adds: 100% wrong',
-      '7 passed, 2 failed, 3 skipped',
+      '9 passed, 2 failed, 4 skipped',
     ]);
   });
 
   it.each([
     ['setup', '0 passed, 1 failed, 0 skipped'],
-    ['check', '8 passed, 1 failed, 4 skipped'],
-    ['test:lab', '6 passed, 1 failed, 3 skipped'],
+    ['check', '10 passed, 1 failed, 5 skipped'],
+    ['test:lab', '8 passed, 1 failed, 4 skipped'],
   ])('counts one failure if %s fails without printing counts', async (script, lastLine) => {
     expect(await runCi(`*${script}) exit 7;;`)).toMatchObject({ exitCode: 1, lastLine });
   });
