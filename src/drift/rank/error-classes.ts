@@ -132,4 +132,4 @@ export const classifyError = (message: string): readonly ErrorClass[] =>
   ERROR_CLASSES.filter(({ pattern }) => pattern.test(message));
 
 /** Matches the unit properties and kernel parameters that cap a resource. */
-export const RESOURCE_LIMIT = /^(Limit[A-Z]|Memory(Max|High|Limit)|TasksMax|(fs|kernel|vm)\.\S*(max|nr_open))/;
+export const RESOURCE_LIMIT = /^(Limit[A-Z]|Memory(Max|High|Limit|$)|TasksMax|(fs|kernel|vm)\.\S*(max|nr_open))/;

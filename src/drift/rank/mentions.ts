@@ -68,6 +68,17 @@ export function measureMention(message: string, terms: readonly string[], words:
 
 const UNITS = ' KMGT';
 
+/** Lists the ways in which a message could quote a size in bytes. A number below 1 MiB could appear by chance. */
+export function listSizeTerms(value: string): readonly string[] {
+  const bytes = Number(value);
+  if (!Number.isSafeInteger(bytes) || bytes < 1024 ** 2) return [];
+  const inUnits = ['M', 'G'].flatMap((unit) => {
+    const count = bytes / 1024 ** UNITS.indexOf(unit);
+    return Number.isInteger(count) ? [`${count}${unit}iB`, `${count}${unit}B`, `${count} ${unit}iB`] : [];
+  });
+  return [value, ...inUnits];
+}
+
 /** Checks whether a limit such as `1024:4096`, `2G` or `infinity` was raised. A higher limit cannot cause a shortage. */
 export function isRaised(before: string, after: string): boolean {
   const toNumber = (text: string) => {

@@ -3,7 +3,7 @@ import { msBetween } from '../../domain/ids.js';
 import { type LineChange, rankLineChanges } from './changed-lines.js';
 import { type Clue, findStrongest, listClues, POINTS, type Signal, sumPoints } from './clues.js';
 import { RESOURCE_LIMIT } from './error-classes.js';
-import { containsTerm, isRaised, listDistinctiveTerms, listWords, measureMention } from './mentions.js';
+import { containsTerm, isRaised, listDistinctiveTerms, listSizeTerms, listWords, measureMention } from './mentions.js';
 import { listNetworkSignals } from './network-signals.js';
 import { isNeededPath, listPathSignals } from './path-signals.js';
 
@@ -104,11 +104,17 @@ function countPorts(range: string | null): number {
 }
 
 function listSettingSignals({ kind, name, healthy, current }: Difference, clues: readonly Clue[]): readonly Signal[] {
-  if ((kind === 'limit' || RESOURCE_LIMIT.test(name)) && isRaised(healthy ?? '', current ?? '')) return [];
+  const isResourceLimit = kind === 'limit' || RESOURCE_LIMIT.test(name);
+  // A container without a memory limit has a `Memory` of 0.
+  const toLimit = (value: string | null) => (name === 'Memory' && value === '0' ? 'infinity' : (value ?? ''));
+  if (isResourceLimit && isRaised(toLimit(healthy), toLimit(current))) return [];
   // This only reports that one of the unit's files is invalid.
   if (name === 'LoadState' && (current === 'bad-setting' || current === 'error')) return [];
   const shortName = name.split('.').at(-1) ?? name;
-  const terms = listDistinctiveTerms(`${name} ${shortName}`);
+  const terms = [
+    ...listDistinctiveTerms(`${name} ${shortName}`),
+    ...(isResourceLimit ? listSizeTerms(current ?? '') : []),
+  ];
   // Limits apply to the process whatever it does. Most kernel parameters and service settings do not concern it.
   const isLimit = kind === 'unit' || kind === 'limit';
   const applies = isLimit || (shortName === 'ip_local_port_range' && countPorts(current) < MIN_LOCAL_PORTS);

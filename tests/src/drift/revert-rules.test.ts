@@ -293,6 +293,24 @@ describe('changing nothing', () => {
     expect(diagnose({ ...killed, isCrashLooping: true })).toMatchObject({ cause: 'unit-changed' });
   });
 
+  it.each([
+    ['the caches need more than memory-usage-limit: 128MiB + 0KiB > 48MiB', 'unit-changed'],
+    ['the limit is greater than the capacity (50331648)', 'unit-changed'],
+    ['the caches need more than memory-usage-limit: 256MiB > 148MiB', undefined],
+  ])('blames a lower memory limit only if the fatal error quotes it: %s', (text, cause) => {
+    const differences = [differs('unit', 'Memory', ['2147483648', '50331648'])];
+    expect(diagnose({ errors: [fatal(text)], differences })?.cause).toBe(cause);
+  });
+
+  it.each([
+    ['50331648', '2147483648', undefined],
+    ['50331648', '0', undefined],
+    ['0', '50331648', 'unit-changed'],
+  ])("blames a container's memory limit of %s, now %s, only if it was lowered", (healthy, current, cause) => {
+    const differences = [differs('unit', 'Memory', [healthy, current])];
+    expect(diagnose({ errors: [fatal('out of memory')], differences })?.cause).toBe(cause);
+  });
+
   it('does not blame a raised limit that a leak still exhausts', () => {
     const differences = [
       differs('unit', 'LimitNOFILE', ['1024', '65536']),

@@ -22,7 +22,7 @@ const SIMULATOR = '/opt/medic';
 /** A valid configuration file of a store, and a line that makes the store exit at start-up. */
 export const STORE_CONFIG = IS_REAL_TIKV
   ? {
-      good: '[rocksdb]\nmax-open-files = 4096\n[raftdb]\nmax-open-files = 4096\n[storage]\nreserve-space = "0"\n[storage.block-cache]\ncapacity = "128MB"\n',
+      good: '[rocksdb]\nmax-open-files = 4096\n[raftdb]\nmax-open-files = 4096\n[storage]\nreserve-space = "0"\n[storage.block-cache]\ncapacity = "16MB"\n',
       badLine: 'shared = 4 GB\n',
     }
   : { good: 'region-mib = 0\n', badLine: 'regoin-size = 4\n' };
