@@ -14,22 +14,12 @@ subjects:
   - { name: cache, type: redis, environment: test, autonomy: observe, redis: { endpoints: ["redis://store:6379"] } }
 `;
 
-/**
- * Answers every DNS query with "no such name". Docker forwards the queries that it cannot answer, such as gRPC's for a
- * TXT record, and without a server they would time out.
- */
-const EMPTY_DNS_SERVER = `const socket = require('dgram').createSocket('udp4', (query, from) => {
-  query.writeUInt16BE(0x8183, 2);
-  socket.send(query, from.port, from.address);
-}).bind(53, process.argv[1]);`;
-
 /** Tests Medic's image and the Compose files on a real Docker engine. */
 export function describeImage(image: MedicImage): void {
   describe("Medic's image on Docker", () => {
     let engine: DockerEngine;
     beforeAll(async () => {
       engine = await startDockerEngine();
-      engine.host.startDaemon('dns', process.execPath, ['-e', EMPTY_DNS_SERVER, engine.host.address]);
       await image.build(engine);
     }, 900_000);
     afterAll(() => engine?.stop(), 120_000);
