@@ -48,6 +48,8 @@ export interface PolicyActivityDeps extends PolicyDecisionDeps {
    * recorded result instead.
    */
   readonly onlyRestoresHealthyValues?: typeof onlyRestoresHealthyValues;
+  /** Reads the cluster state for the decision. A what-if run has one recorded state, so it does not poll. */
+  readonly decideOnFreshState?: typeof decideOnFreshState;
 }
 
 /**
@@ -91,7 +93,8 @@ async function prepareAndEvaluate(
   const guard = await discoverDataGuard(open, input.drafts, signal);
   const commandClassifiers = [...open.subject.commandClassifiers, ...(guard ? [guard] : [])];
   const context = { ...open, subject: { ...open.subject, commandClassifiers } };
-  const evaluation = await decideOnFreshState(context, { now: deps.now, signal }, (facts) =>
+  const decide = deps.decideOnFreshState ?? decideOnFreshState;
+  const evaluation = await decide(context, { now: deps.now, signal }, (facts) =>
     evaluateProposal(deps, context, input, { facts, changes }),
   );
   const { upstream = [], proposal } = evaluation;

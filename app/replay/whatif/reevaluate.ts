@@ -6,6 +6,7 @@ import { describeCall } from '../../../src/domain/diagnosis/query.js';
 import type { ActionRecord } from '../../../src/domain/dispatch/dispatcher.js';
 import { countActionRuns } from '../../../src/domain/dispatch/lease.js';
 import { getTicketSubject, instant } from '../../../src/domain/ids.js';
+import { toDisplayName } from '../../../src/domain/render/card.js';
 import { EMPTY_AUTHORITY } from '../../../src/policy/authority.js';
 import type { PolicyFile } from '../../../src/policy/policy-file.js';
 import type { PolicyEvaluation, PolicyEvaluationInput } from '../../../workflows/activity-contract.js';
@@ -81,7 +82,7 @@ async function evaluateOnRecordedState(request: ReevaluateRequest, deps: Reevalu
   if (changes.length > 0)
     return {
       kind: 'cannot-tell',
-      why: `the facts changed after this turn's cluster state was read: ${changes.join('; ')}`,
+      why: `the facts changed after this turn's cluster state was read: ${changes.map(toDisplayName).join('; ')}`,
     };
   return { kind: 'judged', judgement, caveat: describeCaveat(judgement, await deps.runs()) };
 }
@@ -100,8 +101,15 @@ const diffApprovalFacts = (a: ApprovalFacts, b: ApprovalFacts): string[] => [
  */
 const SELF_POLICY_CODE = 'MEDIC_POLICY_SELF';
 
-function runPolicyActivity({ input, at, recorded }: ReevaluateRequest, deps: ReevaluateDeps, context: SubjectContext) {
-  const now = () => at;
+async function runPolicyActivity(
+  { input, at, recorded }: ReevaluateRequest,
+  deps: ReevaluateDeps,
+  context: SubjectContext,
+) {
+  const picture = await context.observer.observe('placement');
+  // The turn's state substitutes for the fresh one that policy reads for itself, so a slow read must not make it stale.
+  const { observedAt } = context.subject.quorum(picture);
+  const now = () => Date.parse(observedAt);
   const { judge } = createPolicyActivities({
     subjectContexts: new Map([[getTicketSubject(input.ticket), context]]),
     desk: {
@@ -118,6 +126,7 @@ function runPolicyActivity({ input, at, recorded }: ReevaluateRequest, deps: Ree
     journalDir: '',
     prepareChanges: async () => new Map(recorded?.proposal.steps.entries()),
     onlyRestoresHealthyValues: async () => recorded?.upstream?.length === 0,
+    decideOnFreshState: (_context, _clock, decide) => decide({ picture, at: observedAt }),
     onPolicyDecision: () => {},
   });
   return runInActivityContext('rejudge', () => judge(input));

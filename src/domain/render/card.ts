@@ -106,7 +106,7 @@ export function formatApprovalFacts(approvalFacts: ApprovalFacts, steps: number)
 }
 
 /** Renames a fact for display only. Stored fact names must not change, because they are compared with older records. */
-const toDisplayName = (fact: string): string => fact.replace('gaps in the picture', 'gaps in the cluster state');
+export const toDisplayName = (fact: string): string => fact.replace('gaps in the picture', 'gaps in the cluster state');
 
 const stripStepPrefix = (text: string): string => text.replace(/^step \d+: /, '');
 

@@ -313,6 +313,29 @@ describe('a what-if run with a different policy', () => {
     ]);
   });
 
+  it('decides on a cluster state that took a minute to read', async () => {
+    const { when, reevaluate } = await buildReevaluation({ preApproved: [] });
+    const rule: WhatIfOptions['rule'] = {
+      when,
+      reevaluate: (request) => reevaluate({ ...request, at: request.at + 60_000 }),
+    };
+    expect((await run({ turn: 1, rule })).divergence?.now).toMatch(/^needs-approval: /);
+  });
+
+  it('does not wait for a reading that the recorded cluster state lacks', async () => {
+    const { when, reevaluate } = await buildReevaluation({ preApproved: [] });
+    const withoutPlacement = (picture: string) => {
+      const state = JSON.parse(picture);
+      const { observedAt, source } = state.placement;
+      return JSON.stringify({ ...state, placement: { known: false, reason: 'timed out', observedAt, source } });
+    };
+    const rule: WhatIfOptions['rule'] = {
+      when,
+      reevaluate: (request) => reevaluate({ ...request, recorded: null, picture: withoutPlacement(request.picture) }),
+    };
+    expect((await run({ turn: 1, rule })).divergence?.now).toMatch(/^needs-approval: /);
+  }, 20_000);
+
   it('cannot decide when the policy decision was not based on the cluster state of the turn', async () => {
     const { facts } = readRecording(record);
     const requestedAt = facts.find(({ name, turn }) => name === 'lookAtPicture' && turn === 2)?.askedAt ?? 0;
