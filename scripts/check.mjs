@@ -14,7 +14,7 @@ const root = join(dirname(fileURLToPath(import.meta.url)), '..');
 
 const CHECKS = {
   'biome: format and lint': createToolCheck('@biomejs/biome', 'biome', ['check', '--error-on-warnings', '.']),
-  'eslint: type-aware rules': createToolCheck('eslint', 'eslint', ['--max-warnings', '0', '.']),
+  'oxlint: type-aware rules': createToolCheck('oxlint', 'oxlint', ['--type-aware', '--deny-warnings']),
   'tsc: types': createToolCheck('typescript-7', 'tsc', ['-p', 'tsconfig.json']),
   'tsc: types of the browser scripts': createToolCheck('typescript-7', 'tsc', ['-p', 'app/web/assets']),
   'dependency-cruiser: import rules': checkBoundaries,

@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from '@jest/globals';
+import semver from 'semver';
 import { NODE_RANGE, requireNode } from '../../../scripts/setup/node-version.mjs';
 
 const read = (file: string) => JSON.parse(readFileSync(file, 'utf8'));
@@ -18,8 +19,7 @@ describe('the Node version', () => {
     expect(read('package-lock.json').packages[''].engines.node).toBe(NODE_RANGE);
   });
 
-  it('matches the range that the linter supports', () => {
-    const bare = (range: string) => range.replaceAll(/(\d+\.\d+)\.0/g, '$1');
-    expect(bare(read('node_modules/eslint/package.json').engines.node)).toBe(NODE_RANGE);
+  it('is within the range that the linter supports', () => {
+    expect(semver.subset(NODE_RANGE, read('node_modules/oxlint/package.json').engines.node)).toBe(true);
   });
 });
