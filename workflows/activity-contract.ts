@@ -41,11 +41,21 @@ import type { CampaignTally, Decision, TicketTimes } from './contract.js';
 export interface WatchActivities {
   /**
    * Samples the subject until the activity is cancelled or has taken its configured number of samples. Reports to the
-   * dispatcher on every change and once a minute.
+   * dispatcher when the findings change, and periodically.
    *
    * @returns The heartbeat timeout for the following runs, if the worker's setting differs from this run's.
    */
   watch(input: { readonly subject: string }): Promise<{ readonly heartbeatMs: number } | undefined>;
+}
+
+/** The activity whose heartbeats show that a worker is alive. It completes when the worker shuts down. */
+export interface HeartbeatActivities {
+  sendHeartbeats(): Promise<void>;
+}
+
+export interface TakeoverActivities {
+  /** Makes Temporal give each monitor that runs on this worker to any available worker. */
+  releaseMonitors(input: { readonly worker: string }): Promise<void>;
 }
 
 /** Short, retried activities for configuration and bookkeeping. */

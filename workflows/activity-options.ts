@@ -8,6 +8,7 @@ import type {
   BudgetActivities,
   DeliverActivities,
   ExamineActivities,
+  HeartbeatActivities,
   MeasureActivities,
   MemoryActivities,
   PlaybookActivities,
@@ -15,6 +16,7 @@ import type {
   ProbeActivities,
   QueryActivities,
   ReasonerActivities,
+  TakeoverActivities,
   TrialActivities,
   WatchActivities,
 } from './activity-contract.js';
@@ -158,6 +160,23 @@ export const createWatchActivities = (taskQueue: string, heartbeatMs = 5_000) =>
     heartbeatTimeout: heartbeatMs,
     retry: { initialInterval: '500ms', maximumInterval: '2s' },
   });
+
+/** A worker's heartbeat. It is never retried, because its failure means that the worker is lost. */
+export const createHeartbeatActivities = (taskQueue: string, timeoutMs: number) =>
+  proxyActivities<HeartbeatActivities>({
+    taskQueue,
+    scheduleToStartTimeout: '20s',
+    startToCloseTimeout: '3650d',
+    heartbeatTimeout: timeoutMs,
+    retry: { maximumAttempts: 1 },
+  });
+
+/** The takeover of a lost worker's monitors. That worker may receive the task itself, so its loss must be noticed soon. */
+export const takeoverActivities = proxyActivities<TakeoverActivities>({
+  startToCloseTimeout: '5m',
+  heartbeatTimeout: '4s',
+  retry: { initialInterval: '200ms', maximumInterval: '2s' },
+});
 
 /**
  * Activities that run campaign trials. If the process running a trial dies, the trial restarts on a new service. A

@@ -5,3 +5,4 @@ export { desk } from './dispatcher.js';
 export { patrol } from './monitor.js';
 export { notice } from './notice.js';
 export { ticket } from './ticket/ticket.js';
+export { workerHeartbeat } from './worker-heartbeat.js';

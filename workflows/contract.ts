@@ -31,6 +31,7 @@ import type { EscalationLevel, ScheduledWaitEvent } from '../src/domain/ticket/w
 // ---- workflow ids and types ----
 
 export const getMonitorId = (subject: string): string => `patrol/${subject}`;
+export const getWorkerHeartbeatId = (worker: string): string => `worker/${worker}`;
 export const getDispatcherId = (subject: string): string => `desk/${subject}`;
 /** ID of the budget workflow. Each Medic instance has one, which holds its spending ledger. */
 export const BUDGET_ID = 'budget/instance';
@@ -45,6 +46,7 @@ export const WORKFLOWS = {
   budget: 'budget',
   notice: 'notice',
   campaign: 'campaign',
+  workerHeartbeat: 'workerHeartbeat',
 } as const;
 
 /**
@@ -52,6 +54,12 @@ export const WORKFLOWS = {
  * monitoring.
  */
 export const getTaskQueues = (prefix: string) => ({ main: prefix, watch: `${prefix}-watch` });
+
+/**
+ * Priorities in Temporal's task queue, where a lower key comes first. When hundreds of subjects fail at once, opening
+ * their tickets must not wait for the investigations that have already begun. A server without priorities ignores them.
+ */
+export const TASK_PRIORITIES = { dispatcher: { priorityKey: 2 }, ticket: { priorityKey: 3 } } as const;
 
 /** Search attributes, all of type Keyword. */
 export const SEARCH_ATTRIBUTES = ['MedicPhase', 'MedicSubject', 'MedicSeverity', 'MedicCause', 'MedicTarget'] as const;
@@ -71,6 +79,15 @@ export interface MonitorInput {
    * @default 5_000
    */
   readonly heartbeatMs?: number;
+}
+
+export interface WorkerHeartbeatInput {
+  /** The worker's identity in Temporal, such as `4711@east-1`. */
+  readonly worker: string;
+  /** A task queue that only this worker polls. */
+  readonly taskQueue: string;
+  /** Time without a heartbeat after which the worker counts as lost. */
+  readonly timeoutMs: number;
 }
 
 export interface DispatcherInput {

@@ -60,6 +60,7 @@ import {
   MEMO_KEYS,
   MESSAGES,
   QUERIES,
+  TASK_PRIORITIES,
   type TicketClosed,
   type TicketInput,
   type TicketReopened,
@@ -285,6 +286,7 @@ async function openNewTicket({ input, books }: ReportContext, target: string | n
     workflowId: ticketWorkflowId(id),
     args: [ticket],
     parentClosePolicy: ParentClosePolicy.ABANDON,
+    priority: TASK_PRIORITIES.ticket,
     ...buildTicketStartOptions(ticket),
   });
 }

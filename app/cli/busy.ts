@@ -65,17 +65,19 @@ const POLL_INTERVAL_MS = 5_000;
 const BUSY_POLLS_BEFORE_WARNING = 6;
 
 /**
- * Prints one message when the worker finds the machine too busy for reliable health checks, and one when it recovers.
+ * Prints one message when the machine is too busy for reliable health checks or the worker falls behind, and one when
+ * that ends.
  */
 export function warnWhenBusy({ metricsUrl }: { readonly metricsUrl: string }, printLine: LinePrinter): void {
   let times = 0;
   const pollHealth = async () => {
     const health = await fetchWorkerHealth(metricsUrl);
     if (!health) return;
-    if (!health.busy && times >= BUSY_POLLS_BEFORE_WARNING)
+    const overload = health.busy ? `${health.busy}. Timing-sensitive checks are paused` : health.behind;
+    if (!overload && times >= BUSY_POLLS_BEFORE_WARNING)
       printLine('busy', 'the machine is no longer overloaded: all health checks are running again');
-    times = health.busy ? times + 1 : 0;
-    if (times === BUSY_POLLS_BEFORE_WARNING) printLine('busy', `${health.busy}. Timing-sensitive checks are paused`);
+    times = overload ? times + 1 : 0;
+    if (overload && times === BUSY_POLLS_BEFORE_WARNING) printLine('busy', overload);
   };
   setInterval(() => void pollHealth(), POLL_INTERVAL_MS).unref();
 }

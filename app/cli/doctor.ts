@@ -270,6 +270,7 @@ async function checkTemporal(instance: TemporalTarget): Promise<string> {
 async function workerFinding({ ports }: RunningInstance): Promise<Finding> {
   const health = await fetchWorkerHealth(`http://127.0.0.1:${ports.metrics}`);
   if (!health) return unreachable('worker', `no healthy worker is responding on port ${ports.metrics}`);
+  if (!health.busy && health.behind) return { check: 'worker', state: 'busy', seen: health.behind };
   if (!health.busy) return ok('worker', 'running all health checks');
   return { check: 'worker', state: 'busy', seen: `${health.busy}. Timing-sensitive checks are paused` };
 }

@@ -14,6 +14,7 @@ import {
   MEMO_KEYS,
   MESSAGES,
   QUERIES,
+  TASK_PRIORITIES,
   type TicketRow,
   WORKFLOWS,
 } from '../../workflows/contract.js';
@@ -89,6 +90,7 @@ export function createDispatcherClient({
         args: [input],
         signal: MESSAGES.report,
         signalArgs: [report],
+        priority: TASK_PRIORITIES.dispatcher,
         staticSummary: `dispatcher for ${report.subject}`,
         memo: { [MEMO_KEYS.desk]: { back: false } satisfies DispatcherHolds },
       });

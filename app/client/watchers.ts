@@ -1,4 +1,4 @@
-import type { Client } from '@temporalio/client';
+import { ActivityNotFoundError, ApplicationFailure, type Client, WorkflowNotFoundError } from '@temporalio/client';
 import proto from '@temporalio/proto';
 import pLimit from 'p-limit';
 import { type Instant, instant } from '../../src/domain/ids.js';
@@ -35,13 +35,34 @@ export function findWatchers(client: Client, subjects: readonly string[]): Promi
   return allSettled(subjects.map((subject) => turns(() => findWatcher(client, subject))));
 }
 
+/** Fails the `watch` activities that a worker has for these subjects, so that Temporal retries them on any worker. */
+export async function releaseMonitors(
+  client: Client,
+  { worker, subjects }: { readonly worker: string; readonly subjects: readonly string[] },
+): Promise<void> {
+  const turns = pLimit(MAX_CONCURRENCY);
+  const release = async (subject: string) => {
+    try {
+      const watch = await findPendingWatch(client, subject);
+      if (watch?.state !== STARTED || watch.lastWorkerIdentity !== worker) return;
+      const failure = ApplicationFailure.retryable(`the worker ${worker} is no longer running this monitor`);
+      await client.activity.fail({ workflowId: getMonitorId(subject), activityId: watch.activityId ?? '' }, failure);
+    } catch (error) {
+      if (!(error instanceof ActivityNotFoundError || error instanceof WorkflowNotFoundError)) throw error;
+    }
+  };
+  await allSettled(subjects.map((subject) => turns(() => release(subject))));
+}
+
+const findPendingWatch = async (client: Client, subject: string) =>
+  (await client.workflow.getHandle(getMonitorId(subject)).describe()).raw.pendingActivities?.[0];
+
 /**
  * Finds the worker that monitors a subject. It is the worker running the `watch` activity, which is the monitor
  * workflow's only long-running activity.
  */
 async function findWatcher(client: Client, subject: string): Promise<Watcher> {
-  const { raw } = await client.workflow.getHandle(getMonitorId(subject)).describe();
-  const [watch] = raw.pendingActivities ?? [];
+  const watch = await findPendingWatch(client, subject);
   if (watch?.state === STARTED)
     return { subject, by: watch.lastWorkerIdentity || 'a worker', since: toInstant(watch.lastStartedTime) };
   return { subject, by: null, since: toInstant(watch?.lastAttemptCompleteTime ?? watch?.scheduledTime) };

@@ -20,7 +20,7 @@ import { createSampleActivities } from '../../activities/sample.js';
 import { createSettleActivities } from '../../activities/settle.js';
 import { getSubjectContext, type SubjectContext, type SubjectContexts } from '../../activities/subject-context.js';
 import { createTargetsActivities } from '../../activities/targets.js';
-import { createWatchActivities, type WatchShare } from '../../activities/watch.js';
+import { createWatchActivities, type WatchDeps, type WatchShare } from '../../activities/watch.js';
 import { getAgentAnalyzer } from '../../src/agents/tools.js';
 import { loadAgent } from '../../src/config/agent.js';
 import { readSecret } from '../../src/config/secret-source.js';
@@ -51,6 +51,7 @@ import type {
   ProbeActivities,
   QueryActivities,
   ReasonerActivities,
+  TakeoverActivities,
   WatchActivities,
 } from '../../workflows/activity-contract.js';
 import type { DispatcherPort } from '../../workflows/contract.js';
@@ -59,6 +60,7 @@ import { hasEnded } from '../client/has-ended.js';
 import { fetchHistoryText } from '../client/history.js';
 import { createNeedsAttributeCheck } from '../client/needs-attribute.js';
 import type { Outbox } from '../client/outbox.js';
+import { releaseMonitors } from '../client/watchers.js';
 import { agentsFolder } from '../config/content.js';
 import { knownNames } from '../config/known-names.js';
 import { loadMedicConfig, type MedicConfig } from '../config/medic.js';
@@ -112,7 +114,8 @@ export type MainActivities = BookkeepingActivities &
   ReasonerActivities &
   PolicyActivities &
   AuthoriseActivities &
-  ActionActivities;
+  ActionActivities &
+  TakeoverActivities;
 
 /** Creates all activities of the main queue, wired to their real dependencies. */
 export function createMainActivities(deps: ActivityDeps): MainActivities {
@@ -208,6 +211,8 @@ export function createMainActivities(deps: ActivityDeps): MainActivities {
         secrets: deps.secrets,
       }),
       ...createTargetsActivities({ subjectContexts }),
+      releaseMonitors: ({ worker }: { readonly worker: string }) =>
+        releaseMonitors(client, { worker, subjects: [...subjectContexts.keys()] }),
       ...createPlaybookActivities({ subjectContexts, policy: policyDeps.policy }),
       ...createExamineActivities({ run: examineInThread, evidence, secrets: deps.secrets, now }),
       ...createMeasureActivities({
@@ -237,14 +242,14 @@ export function createMainActivities(deps: ActivityDeps): MainActivities {
 export const createWatchQueueActivities = (
   { subjectContexts, desk, share, metrics, oversight, log, now }: ActivityDeps,
   coverage: Map<string, Coverage>,
-  heartbeatMs?: number,
+  pacing: Pick<WatchDeps, 'heartbeatMs' | 'pacer' | 'countLapses'>,
 ): WatchActivities =>
   createWatchActivities({
     subjectContexts,
     desk,
     share,
     now,
-    heartbeatMs,
+    ...pacing,
     onSample: (subject, at, reported, gaps) => {
       metrics.recordSample({ subject, at, unknown: gaps.unknown });
       coverage.set(subject, gaps.coverage);

@@ -7,7 +7,7 @@ import { openJsonStore } from './json-store.js';
 import { buildSelfScope } from './self-scope.js';
 import type { WorkerSettings } from './settings.js';
 
-export interface AttachChecksDeps extends Pick<ChecksDeps, 'watch' | 'env' | 'now' | 'warn' | 'isOnDemand'> {
+export interface AttachChecksDeps extends Pick<ChecksDeps, 'watch' | 'env' | 'now' | 'warn' | 'isOnDemand' | 'pacer'> {
   readonly settings: WorkerSettings;
 }
 

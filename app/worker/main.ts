@@ -9,6 +9,7 @@ import type { Coverage } from '../../src/domain/monitor/unknown-checks.js';
 import { createArchive } from '../../src/evidence/archive.js';
 import { createFileStore } from '../../src/evidence/file-store.js';
 import { getSharedStoreLocation, openHomeStore } from '../../src/evidence/home.js';
+import { createPacer, describePollingDelay } from '../../src/host/pacer.js';
 import { describeSlowdown, isTooSlowFor, startSlowdownWatch } from '../../src/host/slowdown.js';
 import { findLastSettingChange } from '../../src/knowledge/setting-history.js';
 import { registerBudgetMetrics } from '../../src/telemetry/budget-metrics.js';
@@ -39,6 +40,7 @@ import { workflowBundlePath } from '../replay/replay.js';
 import { type ActivityDeps, createMainActivities, createWatchQueueActivities } from './activities.js';
 import { openAgentReasoners } from './agent-reasoners.js';
 import { createFleetView } from './fleet-view.js';
+import { registerWorker } from './heartbeat.js';
 import { openIntake } from './intake.js';
 import { openJsonStore } from './json-store.js';
 import { serveLists } from './lists.js';
@@ -51,7 +53,14 @@ import { createSelfMonitor } from './self-monitor.js';
 import { readWorkerSettings } from './settings.js';
 import { createSettingsTracker } from './settings-tracker.js';
 import { openSlack, protectSlackFiles } from './slack.js';
-import { getWorkflowCacheSize, HEARTBEAT_SHARE, watchHeartbeatMs, watchSlots } from './slots.js';
+import {
+  BACKSTOP_HEARTBEAT_TIMEOUT_MS,
+  getHeartbeatTimeoutMs,
+  getStickyTimeoutMs,
+  getWorkflowCacheSize,
+  HEARTBEAT_SHARE,
+  watchSlots,
+} from './slots.js';
 import { saveAndThrowStartError } from './start-error.js';
 import { createStoreWatch } from './store-watch.js';
 import { openSubjectContexts } from './subject-contexts.js';
@@ -87,7 +96,13 @@ await assertHistoriesReplay({ client, taskQueue: main, bundlePath, stateDir: set
 const archive = createArchive({ home: settings.home });
 const slowdown = startSlowdownWatch();
 const isTooBusy = () => isTooSlowFor(settings.profile, slowdown.worst());
-const metrics = createMetrics({ clock: { now }, ticketCounts: createTicketCounter(client, now), isTooBusy });
+const pacer = createPacer();
+const metrics = createMetrics({
+  clock: { now },
+  ticketCounts: createTicketCounter(client, now),
+  isTooBusy,
+  getPollingDelayMs: () => pacer.getDelayMs('sample'),
+});
 const budget = createInstanceBudget({ ...settings, client, now });
 registerBudgetMetrics({ registry: metrics.registry, read: budget.view });
 const stopPump = pumpSdkMetrics({ source: buffer, registry: metrics.registry });
@@ -96,6 +111,7 @@ const reasonerDeps = { evidence, budget: budget.port, secrets, now, files: setti
 const { subjectContexts, close: closeRooms } = await openSubjectContexts(settings, {
   ...reasonerDeps,
   archive,
+  pacer,
   env: process.env,
   warn: (why) => log.warn(why),
 }).catch(failStartup);
@@ -212,9 +228,7 @@ const mainWorker = await Worker.create({
     void recordOpenedTicket(settings.stateDir, event);
   }, 'live'),
   maxCachedWorkflows: getWorkflowCacheSize(subjectContexts.size),
-  // With the default timeout, each workflow cached by a killed worker would wait 10 seconds before another worker took
-  // it over.
-  stickyQueueScheduleToStartTimeout: '1s',
+  stickyQueueScheduleToStartTimeout: getStickyTimeoutMs(subjectContexts.size),
   shutdownGraceTime: SHUTDOWN_GRACE_MS,
   shutdownForceTime: SHUTDOWN_GRACE_MS + 10_000,
 });
@@ -238,7 +252,21 @@ const web =
       warn: (why) => log.warn(why),
     })
     .catch(failStartup));
-const heartbeatMs = watchHeartbeatMs(subjectContexts.size, (await getConfig()).heartbeatIntervalMs);
+const timeoutMs = getHeartbeatTimeoutMs(subjectContexts.size, (await getConfig()).heartbeatIntervalMs);
+// With a single subject, the heartbeat of its monitor already is one heartbeat per worker.
+const heartbeat =
+  subjectContexts.size > 1
+    ? await registerWorker({
+        client,
+        taskQueue: settings.taskQueue,
+        worker: mainWorker.options.identity,
+        timeoutMs,
+        subjects: [...subjectContexts.keys()],
+        isWatchedHere: loadBalancer.has,
+        warn: (why) => log.warn(why),
+      }).catch(failStartup)
+    : undefined;
+const heartbeatMs = heartbeat ? Math.max(timeoutMs, BACKSTOP_HEARTBEAT_TIMEOUT_MS) : timeoutMs;
 const coverage = new Map<string, Coverage>();
 const watchWorker = await Worker.create({
   ...common,
@@ -248,7 +276,7 @@ const watchWorker = await Worker.create({
   activities: createWatchQueueActivities(
     { ...activityDeps, subjectContexts: web?.subjectContexts ?? subjectContexts },
     coverage,
-    heartbeatMs,
+    { heartbeatMs, pacer, countLapses: heartbeat?.countLapses },
   ),
 });
 const lists = await serveLists(settings.home, {
@@ -276,11 +304,15 @@ const server = await startTelemetryServer({
   health: () => ({
     status: 'ok',
     ...(isTooBusy() && { busy: describeSlowdown(slowdown.worst()) }),
+    behind: describePollingDelay(pacer) ?? undefined,
     watched: Object.fromEntries([...subjectContexts.keys()].map((subject) => [subject, metrics.lastObserved(subject)])),
     coverage: Object.fromEntries([...coverage].filter(([subject]) => loadBalancer.has(subject))),
   }),
 }).catch(failStartup);
+const stopped = new AbortController();
 const running = Promise.all([mainWorker.run(), watchWorker.run()]);
+// Start at once, because starting hundreds of monitors takes longer than the heartbeat timeout.
+const heartbeats = heartbeat?.run(stopped.signal);
 const limitMonitorStarts = pLimit(MAX_CONCURRENT_MONITOR_STARTS);
 const startMonitor = (subject: string) =>
   client.workflow.start(WORKFLOWS.patrol, {
@@ -292,13 +324,12 @@ const startMonitor = (subject: string) =>
   });
 await Promise.all([...subjectContexts.keys()].map((subject) => limitMonitorStarts(() => startMonitor(subject))));
 log.info({ address: settings.address, queue: main }, 'worker is up');
-const stopped = new AbortController();
 const backgroundTasks = Promise.all(
   [selfMonitor, settingsTracker, loadBalancer, ...(store ? [store] : [])].map((each) => each.run(stopped.signal)),
 );
 await running;
 stopped.abort();
-await backgroundTasks;
+await Promise.all([backgroundTasks, heartbeats]);
 await tracer?.close();
 await slack?.close();
 await intake?.close();

@@ -17,26 +17,34 @@ export const watchSlots = (subjects: number): Slots => ({
   activityTaskPollerBehavior: { type: 'simple-maximum', maximum: 1 },
 });
 
-/**
- * Maximum number of subjects for which the short heartbeat timeout is used. With more, heartbeats make up most of the
- * writes on a single-machine Temporal server.
- */
-const SMALL_FLEET_SIZE = 20;
+/** Maximum number of subjects for which the short heartbeat timeout is used. A worker with more is often busy. */
+const SMALL_FLEET_SIZE = 10;
 
 /**
- * Returns the heartbeat timeout after which a monitoring activity's worker is considered dead. A small fleet gets a
- * shorter timeout, and so faster failover. Another worker must take over within 30 s, and both values allow that even
- * after two consecutive timeouts.
+ * Returns the time without a heartbeat after which a worker counts as lost. A small fleet gets a shorter timeout, and so
+ * faster failover. Both values let another worker take over within 30 s.
  *
  * @param intervalMs - The interval between heartbeats that medic.yaml asks for, which overrides both values.
  */
-export function watchHeartbeatMs(subjects: number, intervalMs?: number): number {
+export function getHeartbeatTimeoutMs(subjects: number, intervalMs?: number): number {
   if (intervalMs !== undefined) return Math.round(intervalMs / HEARTBEAT_SHARE);
   return subjects <= SMALL_FLEET_SIZE ? 5_000 : 12_000;
 }
 
-/** The interval between a monitor's heartbeats, as a share of its heartbeat timeout. */
+/** The interval between heartbeats, as a share of their timeout. */
 export const HEARTBEAT_SHARE = 0.6;
+
+/**
+ * The heartbeat timeout of monitors whose worker sends one heartbeat for all of them. Their own heartbeats then only let
+ * them learn that they were cancelled.
+ */
+export const BACKSTOP_HEARTBEAT_TIMEOUT_MS = 500_000;
+
+/**
+ * Returns the time for which a workflow task waits for the worker that has the workflow cached. A short wait lets another
+ * worker take over quickly. A large fleet can keep its worker busy for longer, and each timeout costs a replay.
+ */
+export const getStickyTimeoutMs = (subjects: number): number => (subjects <= SMALL_FLEET_SIZE ? 1_000 : 10_000);
 
 /**
  * Returns the workflow cache size. It fits a monitor, a dispatcher and a ticket per subject, so that a fleet-wide

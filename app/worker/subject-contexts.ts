@@ -6,6 +6,7 @@ import { parseDuration } from '../../src/config/parse-duration.js';
 import type { WatchTimings } from '../../src/domain/profile.js';
 import { withDrift } from '../../src/drift/with-drift.js';
 import { openHomeStore } from '../../src/evidence/home.js';
+import type { Pacer } from '../../src/host/pacer.js';
 import { getPlaybookFolder, readProbedPlaybooks } from '../../src/playbooks/folder.js';
 import { tryPlaybooksFirst } from '../../src/playbooks/try-first.js';
 import { openSource } from '../../src/source/open.js';
@@ -35,6 +36,7 @@ type Deps = Omit<ReasonerDeps, 'subject' | 'hosts'> & {
   readonly warn: (why: string) => void;
   /** Passed on when each subject is opened. See `OpenDeps`. */
   readonly isOnDemand?: true;
+  readonly pacer?: Pacer;
   /** The state directory that has the healthy snapshots, if it is not the one in the settings. */
   readonly snapshotDir?: string;
 };

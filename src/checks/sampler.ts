@@ -1,5 +1,6 @@
 import type { Target } from '../domain/ids.js';
 import type { WatchTimings } from '../domain/profile.js';
+import type { Pacer } from '../host/pacer.js';
 import { startTimeout } from '../host/responsive-clock.js';
 import type { SubjectNode } from '../subject/capabilities/nodes.js';
 import { type CheckSet, findVariant } from './definition.js';
@@ -13,6 +14,7 @@ export interface SamplerDeps extends ReadDeps {
   readonly watch: Pick<WatchTimings, 'sampleMs'>;
   /** The number of subjects that this process monitors. @default 1 */
   readonly watched?: number;
+  readonly pacer?: Pacer;
 }
 
 /**
@@ -48,7 +50,7 @@ export interface Sampler {
 export function createSampler({ sources }: CheckSet, plan: readonly PlannedSource[], deps: SamplerDeps): Sampler {
   const { open, now, watch } = deps;
   const read = (request: ReadRequest) => readSource(request, deps);
-  const poller = createPoller({ plan, read, sampleMs: watch.sampleMs, watched: deps.watched, now });
+  const poller = createPoller({ plan, read, sampleMs: watch.sampleMs, watched: deps.watched, pacer: deps.pacer, now });
   let latest: { state: unknown; nodes: readonly SubjectNode[]; atMs: number } | null = null;
 
   function getReading(name: string, node: SubjectNode | null, freshness?: FreshnessRule): SourceReading {

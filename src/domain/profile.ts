@@ -7,6 +7,11 @@ export interface WatchTimings {
   readonly sampleMs: number;
   /** Number of consecutive bad samples before a violation opens a ticket. */
   readonly graceSamples: number;
+  /**
+   * Interval between the samples that confirm a definite failure, such as a refused connection. If omitted, every
+   * failure is confirmed by the regular samples.
+   */
+  readonly confirmMs?: number;
   /** Number of consecutive fresh, good samples before a violation clears. */
   readonly clearSamples: number;
   /** Timeout for one request to a member. */
@@ -30,6 +35,7 @@ export const DEFAULT_WATCH: Readonly<Record<ProfileName, WatchTimings>> = {
   real: {
     sampleMs: 5_000,
     graceSamples: 3,
+    confirmMs: 500,
     clearSamples: 6,
     requestMs: 3_000,
     proofSamples: 6,

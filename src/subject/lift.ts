@@ -13,7 +13,11 @@ export type PartSelector<Whole, Part> = (whole: Whole) => Part;
 export const liftHealthCheck = <Whole, Part>(
   healthCheck: HealthCheck<Part>,
   selectPart: PartSelector<Whole, Part>,
-): HealthCheck<Whole> => ({ ...healthCheck, check: (whole) => healthCheck.check(selectPart(whole)) });
+): HealthCheck<Whole> => ({
+  ...healthCheck,
+  check: (whole) => healthCheck.check(selectPart(whole)),
+  isDefinite: (whole, target) => healthCheck.isDefinite?.(selectPart(whole), target) ?? false,
+});
 
 export const liftCause = <Whole, Part>(
   cause: CauseClass<Part>,

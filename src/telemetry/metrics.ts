@@ -36,6 +36,8 @@ export interface MetricsOptions {
   readonly ticketCountsWithinMs?: number;
   /** Checks whether this machine is too busy for the timing profile. Called on each scrape. */
   readonly isTooBusy?: () => boolean;
+  /** Returns the time for which the most overdue sample has been waiting. Called on each scrape. */
+  readonly getPollingDelayMs?: () => number;
 }
 
 /** Medic's metrics about itself. Only activities and sinks record them, never workflow code, which gets replayed. */
@@ -94,6 +96,7 @@ export function createMetrics({
   ticketCounts,
   ticketCountsWithinMs = 2_000,
   isTooBusy,
+  getPollingDelayMs,
 }: MetricsOptions): Metrics {
   const registry = new Registry();
   const registers = [registry];
@@ -153,6 +156,15 @@ export function createMetrics({
       registers,
       collect() {
         this.set(isTooBusy() ? 1 : 0);
+      },
+    });
+  if (getPollingDelayMs)
+    new Gauge({
+      name: 'medic_polling_delay_seconds',
+      help: 'Time for which the most overdue sample has been waiting because this worker is overloaded.',
+      registers,
+      collect() {
+        this.set(getPollingDelayMs() / 1_000);
       },
     });
   const since = new Gauge({

@@ -15,6 +15,8 @@ export interface HealthyWorker {
    * checks are evaluated.
    */
   readonly busy?: string;
+  /** Says how late polling is. Set only while the worker has more to poll than it can handle. */
+  readonly behind?: string;
   /** Time of each subject's last observation, or `null` if there has been none. */
   readonly watched?: Readonly<Record<string, Instant | null>>;
   /** The readings missing from the last sample, for each subject that this worker monitors. */

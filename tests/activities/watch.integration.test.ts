@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { MockActivityEnvironment } from '@temporalio/testing';
 import { createQueryActivities } from '../../activities/query.js';
 import { createSampleActivities } from '../../activities/sample.js';
-import { createWatchActivities } from '../../activities/watch.js';
+import { createWatchActivities, type WatchDeps } from '../../activities/watch.js';
 import { evidenceId, ticketId } from '../../src/domain/ids.js';
 import type { Report } from '../../src/domain/monitor/violation.js';
 import type { DispatcherPort } from '../../workflows/contract.js';
@@ -16,6 +16,7 @@ describe('the watch activity', () => {
   async function watching(
     lamp: Lamp,
     work: (reports: Report[], desk: { deaf: boolean; samples: number; aheadMs: number }) => Promise<void>,
+    overrides: Partial<WatchDeps> = {},
   ): Promise<void> {
     const reports: Report[] = [];
     const dispatcher = { deaf: false, samples: 0, aheadMs: 0 };
@@ -34,6 +35,7 @@ describe('the watch activity', () => {
         dispatcher.samples += 1;
       },
       warn: () => {},
+      ...overrides,
     });
     const ended = env
       .run(() => watch.watch({ subject: 'lamp' }))
@@ -70,16 +72,71 @@ describe('the watch activity', () => {
     });
   });
 
-  it('sends a keepalive report every minute when nothing has changed', async () => {
-    await watching({ on: true, serial: 's' }, async (reports, dispatcher) => {
+  it.each([
+    ['every minute while a check fails', false, 60_000],
+    ['every five minutes while the subject is healthy', true, 300_000],
+  ])('repeats an unchanged report %s', async (_, on, intervalMs) => {
+    await watching({ on, serial: 's' }, async (reports, dispatcher) => {
       const before = await report(reports, 'the judged invariant', (r) => r.judged.length === 1);
-      dispatcher.aheadMs = 59_000;
+      dispatcher.aheadMs = intervalMs - 10_000;
       await moreSamples(dispatcher);
       expect(reports.at(-1)?.seq).toBe(before.seq);
-      dispatcher.aheadMs = 121_000;
+      dispatcher.aheadMs = intervalMs + 1_000;
       const again = await report(reports, 'the keep-alive', (r) => r.seq > before.seq);
       expect(again).toMatchObject({ active: before.active, suspect: before.suspect, judged: before.judged });
     });
+  });
+
+  it('confirms a definite failure without waiting for the next sample, and no other failure', async () => {
+    const context = createLampContext({ on: false, serial: 's' }, '/nowhere');
+    const [check] = context.subject.checks;
+    const checks = [
+      { ...check, isDefinite: () => true },
+      { ...check, name: 'slow', check: (lamp) => ({ ...check.check(lamp), invariant: 'slow' }) },
+    ];
+    const watch = { ...context.watch, sampleMs: 3_600_000, graceSamples: 3, confirmMs: 1 };
+    const subjectContexts = new Map([['lamp', { ...context, watch, subject: { ...context.subject, checks } }]]);
+    await watching(
+      { on: false, serial: 's' },
+      async (reports, dispatcher) => {
+        const { active, suspect } = await report(reports, 'the violation', (r) => r.active.length > 0);
+        expect([active.map(({ invariant }) => invariant), suspect]).toEqual([['lamp-on'], ['lamp:slow:lamp']]);
+        await until('the third sample', () => dispatcher.samples === 3 || undefined);
+      },
+      { subjectContexts },
+    );
+  });
+
+  it('takes a sample only in its turn, asks for an earlier turn once it suspects a failure, and can be cancelled meanwhile', async () => {
+    const turns: { priority: string; start: () => void }[] = [];
+    const pacer = { schedule: (priority, start) => void turns.push({ priority, start }), getDelayMs: () => 0 };
+    await watching(
+      { on: false, serial: 's' },
+      async (_, dispatcher) => {
+        const first = await until('the first turn', () => turns[0]);
+        expect(dispatcher.samples).toBe(0);
+        first.start();
+        await until('the second turn', () => turns[1]);
+        expect([dispatcher.samples, ...turns.map(({ priority }) => priority)]).toEqual([1, 'sample', 'confirmation']);
+      },
+      { pacer },
+    );
+  });
+
+  it('ends once its worker has been considered lost', async () => {
+    let lapses = 0;
+    const { watch } = createWatchActivities({
+      subjectContexts: createSubjectContexts({ on: true, serial: 's' }),
+      desk: { report: async () => {} } as unknown as DispatcherPort,
+      now: Date.now,
+      countLapses: () => lapses,
+      onSample: () => {
+        lapses += 1;
+      },
+      warn: () => {},
+    });
+    await expect(new MockActivityEnvironment().run(() => watch({ subject: 'lamp' }))).rejects.toThrow('taken over');
+    expect(lapses).toBe(1);
   });
 
   it('resends a report that the dispatcher did not receive', async () => {

@@ -1,5 +1,6 @@
 import pLimit, { type LimitFunction } from 'p-limit';
 import type { Target } from '../../domain/ids.js';
+import type { Pacer } from '../../host/pacer.js';
 import type { SubjectNode } from '../../subject/capabilities/nodes.js';
 import { findVariant, type RequestVariant } from '../definition.js';
 import { listReadTargets, type PlannedSource } from './plan.js';
@@ -15,6 +16,8 @@ export interface PollerOptions {
    * on bandwidth and reads per second. @default 1
    */
   readonly watched?: number;
+  /** Delays scheduled reads while the process is overloaded. If omitted, each read starts when it is due. */
+  readonly pacer?: Pacer;
   readonly now: () => number;
 }
 
@@ -42,6 +45,8 @@ export interface PendingRead {
 interface Slot {
   reading: SourceReading | null;
   inProgress: Promise<void> | null;
+  /** True while a scheduled read waits for its turn. */
+  isQueued: boolean;
   dueAtMs: number;
   tookMs: number;
   /** The size of the latest response. */
@@ -86,7 +91,7 @@ const RETRIES_PER_SECOND = 2;
 const RETRY_SAMPLES = 6;
 
 export function createPoller(options: PollerOptions): Poller {
-  const { plan, sampleMs, now } = options;
+  const { plan, sampleMs, pacer, now } = options;
   const closing = new AbortController();
   const sources = new Map<string, PolledSource>(
     plan.map((planned) => [planned.source.name, { planned, slots: new Map(), queue: pLimit(CONCURRENT_READS) }]),
@@ -103,9 +108,19 @@ export function createPoller(options: PollerOptions): Poller {
           const isTooOld = (slot.reading?.atMs ?? 0) < (getOldestMs?.(name, node?.name ?? null) ?? 0);
           // Start a read up to half a sample interval early. Sample times vary, so a nearly due read could otherwise be
           // a whole sample late.
-          if (isTooOld || now() >= slot.dueAtMs - sampleMs / 2) {
+          const isDue = () => now() >= slot.dueAtMs - sampleMs / 2;
+          const start = () => {
             const read = { variant, node, signal: closing.signal, phase: (index + 1) / targets.length };
             slot.inProgress ??= polled.queue(() => readIntoSlot(polled, slot, read, options));
+          };
+          if (isTooOld || (isDue() && !pacer)) start();
+          else if (pacer && isDue() && !slot.isQueued && !slot.inProgress) {
+            slot.isQueued = true;
+            pacer.schedule('source', () => {
+              slot.isQueued = false;
+              // A ticket may have had the source read in the meantime.
+              if (isDue()) start();
+            });
           }
           return slot.inProgress ? [{ done: slot.inProgress, previousMs: slot.tookMs }] : [];
         });
@@ -129,7 +144,7 @@ export function createPoller(options: PollerOptions): Poller {
 
 function getSlot({ slots }: PolledSource, node: SubjectNode | null): Slot {
   const name = node?.name ?? null;
-  const slot = slots.get(name) ?? { reading: null, inProgress: null, dueAtMs: 0, tookMs: 0, bytes: 0 };
+  const slot = slots.get(name) ?? { reading: null, inProgress: null, isQueued: false, dueAtMs: 0, tookMs: 0, bytes: 0 };
   slots.set(name, slot);
   return slot;
 }

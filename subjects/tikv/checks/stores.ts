@@ -32,6 +32,8 @@ export const storeReachableCheck: HealthCheck<TikvState> = {
       { isAffected: isUnresponsive, formatMessage },
     );
   },
+  isDefinite: ({ vitals }, target) =>
+    vitals.stores.some(({ name, reach }) => name === target && reach.known && reach.value.kind === 'refused'),
 };
 
 /**

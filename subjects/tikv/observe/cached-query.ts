@@ -8,6 +8,8 @@ export interface CachedQueryOptions<T> {
   readonly clock: () => number;
   /** Checks whether a result is complete. Incomplete results are not cached. */
   readonly isComplete: (seen: T) => boolean;
+  /** Checks whether the cached result must be replaced before it expires. */
+  readonly isOutdated?: () => boolean;
 }
 
 /** A query whose caching depends on `tier`, the level of detail of the cluster state being collected. */
@@ -17,11 +19,12 @@ export type TieredQuery<T> = (tier: ObservationTier, signal?: AbortSignal) => Pr
  * Caches a query for data that rarely changes. The monitor reuses the last result, with its original timestamp, until
  * it expires. Tickets always get fresh data, because they base decisions, repairs and verification on it.
  */
-export function createCachedQuery<T>({ query, everyMs, clock, isComplete }: CachedQueryOptions<T>): TieredQuery<T> {
+export function createCachedQuery<T>(options: CachedQueryOptions<T>): TieredQuery<T> {
+  const { query, everyMs, clock, isComplete, isOutdated } = options;
   let last: { readonly at: number; readonly seen: T } | null = null;
   return async (tier, signal) => {
     const now = clock();
-    if (tier === 'vitals' && last && now - last.at < everyMs) return last.seen;
+    if (tier === 'vitals' && last && now - last.at < everyMs && !isOutdated?.()) return last.seen;
     const seen = await query(signal);
     last = isComplete(seen) ? { at: now, seen } : null;
     return seen;

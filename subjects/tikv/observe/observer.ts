@@ -101,8 +101,11 @@ export function createTikvObserver(options: TikvObserverOptions): SubjectObserve
   const reader: PdReader = { pd, clock };
   const trackLeadership = createLeaderWatch();
   const trackTrends = createTrendWatch(profile.cluster.regionHeartbeatMs, { isOnDemand });
+  // A store that has just stopped may be in a planned restart, whose leader eviction is newer than the cached schedulers.
+  let hasStoreJustStopped = false;
   const observePd = createPdQuery({
     reader,
+    isSchedulingOutdated: () => hasStoreJustStopped,
     everyMs: profile.cluster.storeHeartbeatMs,
     gently,
     doors: endpoints.map(({ name }) => name),
@@ -154,6 +157,9 @@ export function createTikvObserver(options: TikvObserverOptions): SubjectObserve
       scheduling,
     };
     const nodes = [...seen.pd, ...seen.stores];
+    hasStoreJustStopped = seen.stores.some(
+      ({ name, reach }) => answering.has(name) && getValueOrNull(reach)?.kind === 'refused',
+    );
     answering = new Set(nodes.flatMap(({ name, reach }) => (getValueOrNull(reach)?.kind === 'answers' ? [name] : [])));
     const slower = slowdown.worst();
     const busy = isTooSlowFor(profile.name, slower) ? describeSlowdown(slower) : undefined;

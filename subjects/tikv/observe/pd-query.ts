@@ -25,6 +25,8 @@ export interface PdQueryOptions {
   readonly reader: PdReader;
   /** Cache lifetime of the scheduler configuration. */
   readonly everyMs: number;
+  /** Checks whether the scheduler configuration must be read again although it is cached. */
+  readonly isSchedulingOutdated: () => boolean;
   readonly gently: PollingBudget | undefined;
   /** Names of the PD endpoints. */
   readonly doors: readonly string[];
@@ -34,8 +36,8 @@ export interface PdQueryOptions {
  * Creates the PD query, which sends all its requests in parallel. With rate-limited polling it first checks that PD
  * responds, to avoid adding load to a struggling PD.
  */
-export function createPdQuery({ reader, everyMs, gently, doors }: PdQueryOptions) {
-  const observeScheduling = createSchedulingQuery(reader, gently?.everyMs ?? everyMs);
+export function createPdQuery({ reader, everyMs, isSchedulingOutdated, gently, doors }: PdQueryOptions) {
+  const observeScheduling = createSchedulingQuery(reader, gently?.everyMs ?? everyMs, isSchedulingOutdated);
   const countRegions = createRegionCounts(reader, 0);
   const countGently = createRegionTotals({ reader, everyMs: gently?.everyMs ?? 0, doors });
   const members = (signal?: AbortSignal) =>

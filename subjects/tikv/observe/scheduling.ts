@@ -15,11 +15,16 @@ import { createReplicaRulesQuery } from './replica-rules.js';
  * Creates the query for PD's scheduler configuration. Only operators change it, so the result is cached for `everyMs`
  * with its original timestamp. Incomplete results are not cached.
  */
-export function createSchedulingQuery(reader: PdReader, everyMs: number): TieredQuery<Scheduling> {
+export function createSchedulingQuery(
+  reader: PdReader,
+  everyMs: number,
+  isOutdated: () => boolean,
+): TieredQuery<Scheduling> {
   const observeReplicaRules = createReplicaRulesQuery(reader);
   const observeSchedulerConfig = createCachedQuery({
     query: (signal) => fetchSchedulerConfig(reader, signal),
     everyMs,
+    isOutdated,
     clock: reader.clock,
     isComplete: (orders) => Object.values(orders).every(({ known }) => known),
   });

@@ -1,19 +1,19 @@
 import { expect, it } from '@jest/globals';
 import { parseMedicConfig } from '../../../app/config/medic.js';
-import { getWorkflowCacheSize, HEARTBEAT_SHARE, watchHeartbeatMs, watchSlots } from '../../../app/worker/slots.js';
+import { getHeartbeatTimeoutMs, getWorkflowCacheSize, HEARTBEAT_SHARE, watchSlots } from '../../../app/worker/slots.js';
 
 it.each([1, 101, 1_000])('gives each of %i subjects its own watch slot', (subjects) => {
   expect(watchSlots(subjects).maxConcurrentActivityTaskExecutions).toBeGreaterThan(subjects);
 });
 
 it('sends heartbeats less often when there are many subjects', () => {
-  expect(watchHeartbeatMs(200)).toBeGreaterThan(watchHeartbeatMs(1));
+  expect(getHeartbeatTimeoutMs(200)).toBeGreaterThan(getHeartbeatTimeoutMs(1));
 });
 
 it('sends heartbeats at the interval in medic.yaml, whatever the number of subjects', () => {
   const parse = (interval: string) =>
     parseMedicConfig({ path: 'medic.yaml', text: `version: 1\nheartbeatInterval: ${interval}` }).heartbeatIntervalMs;
-  for (const subjects of [1, 200]) expect(HEARTBEAT_SHARE * watchHeartbeatMs(subjects, parse('1m'))).toBe(60_000);
+  for (const subjects of [1, 200]) expect(HEARTBEAT_SHARE * getHeartbeatTimeoutMs(subjects, parse('1m'))).toBe(60_000);
   expect(() => parse('1h')).toThrow('between `3s` and `10m`');
 });
 

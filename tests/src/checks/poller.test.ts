@@ -36,3 +36,24 @@ it.each([
   expect(first).toBe(NODES.length);
   expect(new Set(later)).toEqual(new Set([1]));
 });
+
+it('leaves scheduled reads to the pacer, but reads at once for a ticket and then drops the scheduled read', async () => {
+  const set = await loadChecks('sources: { s: { http: "http://db/" } }\nchecks: [{ id: a, when: s > 1 }]');
+  const turns: (() => void)[] = [];
+  let reads = 0;
+  const poller = createPoller({
+    plan: planSources(set, set.checks),
+    sampleMs: SAMPLE_MS,
+    now: () => 1,
+    pacer: { schedule: (_, start) => void turns.push(start), getDelayMs: () => 0 },
+    async read() {
+      reads += 1;
+      return { kind: 'response', value: 1 };
+    },
+  });
+  const node = NODES.slice(0, 1);
+  expect([poller.poll(node), poller.poll(node), turns.length]).toEqual([[], [], 1]);
+  await Promise.all(poller.poll(node, () => 1).map(({ done }) => done));
+  turns[0]?.();
+  expect([poller.poll(node), reads]).toEqual([[], 1]);
+});

@@ -112,6 +112,19 @@ describe('rate-limited polling of a production cluster', () => {
     expect([everyMs('real'), everyMs('fast')]).toEqual([12_500, 2_500]);
   });
 
+  it('reads the scheduler configuration again right after a store stops, to see a planned restart', async () => {
+    const { pd, samples } = await startObservedCluster();
+    const countReads = () => pd.requestsByPath()['/pd/api/v1/schedulers'];
+    await samples(1);
+    await pd.stores[0]?.close();
+    await samples(1);
+    expect(countReads()).toBe(1);
+    await samples(1);
+    expect(countReads()).toBe(2);
+    await samples(2);
+    expect(countReads()).toBe(2);
+  });
+
   it('yields the same information as in a lab, with the time of each response', async () => {
     const { observer, pd, samples } = await startObservedCluster();
     const first = await samples(1);

@@ -1,0 +1,97 @@
+/**
+ * The kinds of routine polling, most important first. `confirmation` is a sample of a subject with a suspected failure,
+ * `sample` is any other sample, and `source` is a scheduled read of a data source of the YAML checks.
+ */
+const PRIORITIES = ['confirmation', 'sample', 'source'] as const;
+export type Priority = (typeof PRIORITIES)[number];
+
+/**
+ * Starts routine polling only as fast as this process can handle it. Work for tickets is never paced, so it comes first.
+ * Without pacing, an overloaded process has thousands of requests open, and is too slow to finish any of them in time.
+ */
+export interface Pacer {
+  /** Calls `start` at once if the process has time for it, and otherwise when its turn comes. */
+  schedule(priority: Priority, start: () => void): void;
+  /** Returns the time for which the oldest work of this priority has been waiting, or 0 if none is waiting. */
+  getDelayMs(priority: Priority): number;
+}
+
+/** Returns the total time that the event loop has spent working and waiting, in ms. */
+export type LoadMeter = () => { readonly active: number; readonly idle: number };
+
+/** The share of the event loop's time above which routine polling waits. */
+const MAX_UTILIZATION = 0.7;
+/** Limits on how much idle or busy time from the past still counts. */
+const SPARE_MS = { min: -200, max: 20 };
+/** Work that starts however busy the process is, so that polling never stops and a few subjects never wait. */
+const GUARANTEED = { perSecond: 40, burst: 100 };
+/** While samples are waiting, one turn in this many still goes to a data source. */
+const SOURCE_TURN = 5;
+const WAIT_WHEN_BUSY_MS = 10;
+
+interface Waiting {
+  readonly start: () => void;
+  readonly sinceMs: number;
+}
+
+export function createPacer(meter: LoadMeter = () => performance.eventLoopUtilization()): Pacer {
+  const queues: Record<Priority, Waiting[]> = { confirmation: [], sample: [], source: [] };
+  const getTimeMs = ({ active, idle } = meter()) => active + idle;
+  let measured = meter();
+  let spareMs = SPARE_MS.max;
+  let guaranteed = GUARANTEED.burst;
+  let turn = 0;
+  let timer: NodeJS.Timeout | null = null;
+
+  function measure(): void {
+    const now = meter();
+    const elapsedMs = getTimeMs(now) - getTimeMs(measured);
+    const gainedMs = MAX_UTILIZATION * elapsedMs - (now.active - measured.active);
+    spareMs = Math.min(SPARE_MS.max, Math.max(SPARE_MS.min, spareMs + gainedMs));
+    guaranteed = Math.min(GUARANTEED.burst, guaranteed + (GUARANTEED.perSecond * elapsedMs) / 1_000);
+    measured = now;
+  }
+
+  function takeGuaranteedTurn(): boolean {
+    if (guaranteed < 1) return false;
+    guaranteed -= 1;
+    return true;
+  }
+
+  /** Starts one piece of work per iteration of the event loop, so that responses are handled in between. */
+  function startNext(): void {
+    measure();
+    const hasTime = takeGuaranteedTurn() || spareMs > 0;
+    if (hasTime) turn += 1;
+    const first = turn % SOURCE_TURN === 0 && queues.confirmation.length === 0 ? queues.source : [];
+    const queue = [first, ...PRIORITIES.map((priority) => queues[priority])].find(({ length }) => length > 0);
+    timer = queue ? setTimeout(startNext, hasTime ? 0 : WAIT_WHEN_BUSY_MS).unref() : null;
+    if (hasTime) queue?.shift()?.start();
+  }
+
+  return {
+    schedule(priority, start) {
+      measure();
+      if (timer === null && takeGuaranteedTurn()) return start();
+      queues[priority].push({ start, sinceMs: getTimeMs() });
+      timer ??= setTimeout(startNext, 0).unref();
+    },
+    getDelayMs(priority) {
+      const [oldest] = queues[priority];
+      return oldest ? getTimeMs() - oldest.sinceMs : 0;
+    },
+  };
+}
+
+/** Delays up to these limits are normal, for example when many subjects are due at once. */
+const NORMAL_DELAY_MS = { sample: 5_000, source: 60_000 };
+
+/** Describes how far routine polling has fallen behind. Returns `null` if it is on time. */
+export function describePollingDelay(pacer: Pacer): string | null {
+  const late = (['sample', 'source'] as const).flatMap((priority) => {
+    const delayMs = pacer.getDelayMs(priority);
+    const what = priority === 'sample' ? 'samples' : 'reads of metrics and settings';
+    return delayMs > NORMAL_DELAY_MS[priority] ? `${what} start ${Math.round(delayMs / 1_000)} s late` : [];
+  });
+  return late.length === 0 ? null : `the worker is overloaded and polls less often: ${late.join(', and ')}`;
+}

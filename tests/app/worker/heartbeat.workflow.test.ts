@@ -1,0 +1,104 @@
+import { describe, expect, it } from '@jest/globals';
+import { Context } from '@temporalio/activity';
+import { findWatchers, releaseMonitors } from '../../../app/client/watchers.js';
+import { registerWorker } from '../../../app/worker/heartbeat.js';
+import { getMonitorId, getWorkerHeartbeatId } from '../../../workflows/contract.js';
+import { withTemporal } from '../../support/temporal.js';
+import { until } from '../../support/until.js';
+
+const temporal = withTemporal();
+
+/** Runs two monitors that send no heartbeats themselves, and a heartbeat for their worker that the test can interrupt. */
+async function withMonitors(
+  { isWatchedHere = true },
+  use: (scene: {
+    attempts: Map<string, number>;
+    network: { isDown: boolean };
+    countLapses: () => number;
+    shutDown: () => Promise<unknown>;
+  }) => Promise<void>,
+): Promise<void> {
+  const { client } = temporal;
+  const subjects = ['east', 'west'];
+  const attempts = new Map<string, number>();
+  const activities = {
+    watch: ({ subject }: { subject: string }) => {
+      attempts.set(subject, Context.current().info.attempt);
+      return Context.current().cancelled;
+    },
+    releaseMonitors: ({ worker }: { worker: string }) => releaseMonitors(client, { worker, subjects }),
+  };
+  await temporal.withWorker(activities, async (queue) => {
+    for (const subject of subjects)
+      await client.workflow.start('patrol', {
+        workflowId: getMonitorId(subject),
+        taskQueue: queue,
+        args: [{ subject, watchQueue: queue, heartbeatMs: 500_000 }],
+        workflowIdConflictPolicy: 'TERMINATE_EXISTING',
+      });
+    await until('both monitors', () => attempts.size === 2 || undefined);
+    const worker = (await findWatchers(client, subjects))[0]?.by ?? '';
+    const network = { isDown: false };
+    const activity = Object.assign(Object.create(client.activity), {
+      heartbeat: async (token: Uint8Array) => (network.isDown ? undefined : client.activity.heartbeat(token)),
+    });
+    const heartbeat = await registerWorker({
+      client: Object.create(client, { activity: { value: activity } }),
+      taskQueue: queue,
+      worker,
+      timeoutMs: isWatchedHere ? 5_000 : 60_000,
+      subjects,
+      isWatchedHere: () => isWatchedHere,
+      warn: () => {},
+    });
+    const stopped = new AbortController();
+    const running = heartbeat.run(stopped.signal);
+    const handle = client.workflow.getHandle(getWorkerHeartbeatId(worker));
+    const waitForHeartbeat = () =>
+      until(
+        'a heartbeat',
+        async () => (await handle.describe()).raw.pendingActivities?.[0]?.lastHeartbeatTime ?? undefined,
+      );
+    const shutDown = async () => {
+      await waitForHeartbeat();
+      stopped.abort();
+      return handle.result();
+    };
+    try {
+      await waitForHeartbeat();
+      await use({ attempts, network, countLapses: heartbeat.countLapses, shutDown });
+    } finally {
+      stopped.abort();
+      await running;
+    }
+  });
+}
+
+const waitForRetries = (attempts: Map<string, number>) =>
+  until('both monitors to be retried', () => [...attempts.values()].every((attempt) => attempt > 1) || undefined, {
+    deadlineMs: 60_000,
+  });
+
+describe("a worker's heartbeat", () => {
+  it('releases all its monitors when it stops, and registers again when the worker returns', () =>
+    withMonitors({}, async ({ attempts, network, countLapses }) => {
+      network.isDown = true;
+      await waitForRetries(attempts);
+      network.isDown = false;
+      await until('the worker to notice', () => countLapses() > 0 || undefined);
+      const query = 'WorkflowType = "workerHeartbeat"';
+      await until('a second run', async () => (await temporal.client.workflow.count(query)).count > 1 || undefined);
+    }));
+
+  it('ends without releasing anything when the worker shuts down', () =>
+    withMonitors({}, async ({ attempts, shutDown }) => {
+      await shutDown();
+      expect([...attempts.values()]).toEqual([1, 1]);
+    }));
+
+  it('releases monitors that Temporal has assigned to the worker but that are not running there', () =>
+    withMonitors({ isWatchedHere: false }, async ({ attempts, countLapses }) => {
+      await waitForRetries(attempts);
+      expect(countLapses()).toBe(0);
+    }));
+});

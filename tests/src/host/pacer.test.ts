@@ -1,0 +1,49 @@
+import { describe, expect, it } from '@jest/globals';
+import { createPacer, describePollingDelay, type Priority } from '../../../src/host/pacer.js';
+import { until } from '../../support/until.js';
+
+/** Creates a pacer whose event loop works and rests only when the test says so. */
+function createBusyPacer() {
+  const load = { active: 0, idle: 0 };
+  const pacer = createPacer(() => ({ ...load }));
+  const started: string[] = [];
+  const schedule = (priority: Priority, name: string = priority) => pacer.schedule(priority, () => started.push(name));
+  load.active += 1_000;
+  for (let count = 0; count < 100; count += 1) schedule('sample');
+  expect(started.splice(0)).toHaveLength(100);
+  const waitForStarts = (count: number) => until(`${count} starts`, () => started.length >= count || undefined);
+  return { load, pacer, started, schedule, waitForStarts };
+}
+
+describe('the pacer of a fully busy process', () => {
+  it('keeps starting 40 polls a second, and the rest as soon as the process has time', async () => {
+    const { load, pacer, started, schedule, waitForStarts } = createBusyPacer();
+    for (let count = 0; count < 60; count += 1) schedule('sample');
+    expect(started).toEqual([]);
+    load.active += 1_000;
+    await waitForStarts(40);
+    expect([started.length, pacer.getDelayMs('sample')]).toEqual([40, 1_000]);
+    load.idle += 300;
+    await waitForStarts(60);
+    expect(pacer.getDelayMs('sample')).toBe(0);
+  });
+
+  it('confirms suspected failures first, and prefers samples to data sources without starving them', async () => {
+    const { load, started, schedule, waitForStarts } = createBusyPacer();
+    for (const priority of ['source', 'sample', 'confirmation'] as const)
+      for (let count = 0; count < 10; count += 1) schedule(priority);
+    load.idle += 1_000;
+    await waitForStarts(30);
+    expect(started.slice(0, 10)).toEqual(Array(10).fill('confirmation'));
+    expect(started.slice(10, 20).filter((name) => name === 'source')).toHaveLength(2);
+  });
+
+  it('says how late polling is, unless the delay is normal', () => {
+    const describeDelay = (sample: number, source: number) =>
+      describePollingDelay({ schedule: () => {}, getDelayMs: (priority) => (priority === 'sample' ? sample : source) });
+    expect(describeDelay(4_000, 50_000)).toBeNull();
+    expect(describeDelay(12_000, 95_000)).toBe(
+      'the worker is overloaded and polls less often: samples start 12 s late, and reads of metrics and settings start 95 s late',
+    );
+  });
+});
