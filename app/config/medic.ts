@@ -35,6 +35,15 @@ const HeartbeatInterval = Duration.refine((ms) => ms >= 3_000 && ms <= 600_000, 
   error: 'must be between `3s` and `10m`',
 });
 
+const RetentionPeriod = Duration.refine((ms) => ms >= 86_400_000, { error: 'must be at least `1d`' });
+const RetentionSection = z.strictObject({
+  evidence: RetentionPeriod.optional(),
+  snapshots: RetentionPeriod.optional(),
+});
+
+/** How long each kind of data is kept, in ms. A kind that is omitted is kept for ever. */
+export type Retention = z.output<typeof RetentionSection>;
+
 /** Builds the schema of medic.yaml, for the subject types that are registered now. */
 export const buildMedicConfigSchema = () =>
   z
@@ -48,6 +57,7 @@ export const buildMedicConfigSchema = () =>
       subjects: buildSubjectsSchema(),
       intake: Intake,
       heartbeatInterval: HeartbeatInterval.optional(),
+      retention: RetentionSection.optional(),
       knowledge: KnowledgeConfigSchema,
       tools: Tools.optional(),
       deploys: Deploys,
@@ -73,8 +83,10 @@ export interface MedicConfig {
   readonly subjects: readonly FleetSubject[];
   /** Settings of the intake endpoint. If omitted, no alerts are accepted. */
   readonly intake?: IntakeConfig;
-  /** Interval between each monitor's heartbeats to Temporal. If omitted, it depends on the number of subjects. */
+  /** Interval between each worker's heartbeats to Temporal. If omitted, it depends on the number of subjects. */
   readonly heartbeatIntervalMs?: number;
+  /** If omitted, nothing is deleted. */
+  readonly retention?: Retention;
   /**
    * Knowledge base settings. If omitted, `knowledge/` next to medic.yaml is used and no external publishing target is
    * set.
@@ -134,6 +146,7 @@ export function parseMedicConfig(text: YamlText, known: KnownNames = {}): MedicC
     ...(value.claude && { claude: value.claude }),
     ...(intake ? { intake } : {}),
     ...(value.heartbeatInterval && { heartbeatIntervalMs: value.heartbeatInterval }),
+    ...(value.retention && { retention: value.retention }),
     ...(knowledge ? { knowledge } : {}),
     ...(tools ? { tools } : {}),
     ...(deploys ? { deploys } : {}),

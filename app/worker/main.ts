@@ -49,6 +49,7 @@ import { createNarrativeSink } from './narrative-sink.js';
 import { assertHistoriesReplay } from './open-histories.js';
 import { recordOpenedTicket } from './opened-tickets.js';
 import { createFailureRedactor } from './redact-failures.js';
+import { enforceRetention } from './retention.js';
 import { createSelfMonitor } from './self-monitor.js';
 import { readWorkerSettings } from './settings.js';
 import { createSettingsTracker } from './settings-tracker.js';
@@ -327,9 +328,20 @@ log.info({ address: settings.address, queue: main }, 'worker is up');
 const backgroundTasks = Promise.all(
   [selfMonitor, settingsTracker, loadBalancer, ...(store ? [store] : [])].map((each) => each.run(stopped.signal)),
 );
+const retention = enforceRetention(
+  {
+    ...settings,
+    subjects: [...subjectContexts.keys()],
+    tickets: createTicketRepository({ client, archive }),
+    getRetention: async () => (await getConfig()).retention,
+    now,
+  },
+  log,
+  stopped.signal,
+);
 await running;
 stopped.abort();
-await Promise.all([backgroundTasks, heartbeats]);
+await Promise.all([backgroundTasks, heartbeats, retention]);
 await tracer?.close();
 await slack?.close();
 await intake?.close();

@@ -96,7 +96,7 @@ export const CheckSchema = z
     when: text('A CEL expression that is true while the check fails.'),
     for: Delay.optional().describe('How long `when` must stay true before the check fails, such as `2m`.'),
     roles: roles('The roles of the nodes to check. The default is every role that has the sources.'),
-    scope: scope('Whether the check is evaluated for each node, or once. The default follows from `when`.'),
+    scope: scope('Whether the check is evaluated for each node, or once. By default, this is inferred from `when`.'),
     params: z
       .record(z.string().regex(/^[a-zA-Z]\w*$/), Parameter)
       .optional()

@@ -280,7 +280,7 @@ export const ERRORS = {
   },
   MEDIC_EVIDENCE_MISSING: {
     what: 'Recorded content is missing from the evidence store.',
-    next: 'Check that --home points to the right directory.',
+    next: 'Check that --home points to the right directory. The `retention` setting in medic.yaml deletes old evidence.',
   },
   MEDIC_EVIDENCE_CORRUPT: {
     what: 'Recorded evidence does not match its hash.',

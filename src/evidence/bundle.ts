@@ -42,7 +42,7 @@ export async function collectBundle(archived: ArchivedTicket, { store, ...rest }
   return { archived, bodies, ...rest };
 }
 
-const findHashes = (text: string): readonly string[] => text.match(/\b[0-9a-f]{64}\b/g) ?? [];
+export const findHashes = (text: string): readonly string[] => text.match(/\b[0-9a-f]{64}\b/g) ?? [];
 
 /** Decodes the payloads in a history. Temporal stores workflow inputs and outputs in base64. */
 const decodePayloads = (history: string): string =>

@@ -14,6 +14,8 @@ export function createFileStore({ home }: { readonly home: string }): EvidenceSt
       const name = getObjectName(sha256);
       // Compare contents, so that storing a body again repairs a corrupted copy.
       if (!(await objects.read(name))?.equals(content)) await objects.write(name, content);
+      // Retention counts from the last time that a body was stored. The body is safe even if its time cannot be set.
+      else await objects.touch(name).catch(() => {});
       return { sha256, bytes: content.length };
     },
 
@@ -32,6 +34,22 @@ export function createFileStore({ home }: { readonly home: string }): EvidenceSt
 
     has: async (sha256) => isHash(sha256) && (await objects.has(getObjectName(sha256))),
   };
+}
+
+/** Deletes the bodies that were last stored before a time, except those with a hash in `kept`. Returns their number. */
+export async function removeOldEvidence(options: {
+  readonly home: string;
+  readonly beforeMs: number;
+  readonly kept: ReadonlySet<string>;
+}): Promise<number> {
+  const objects = openHomeStore(options.home);
+  let removed = 0;
+  for (let byte = 0; byte < 256; byte += 1) {
+    const start = byte.toString(16).padStart(2, '0');
+    const isKept = (rest: string) => !isHash(start + rest) || options.kept.has(start + rest);
+    removed += await objects.removeOlder(`evidence/${start}`, options.beforeMs, isKept);
+  }
+  return removed;
 }
 
 const getObjectName = (sha256: string): string => `evidence/${sha256.slice(0, 2)}/${sha256.slice(2)}`;

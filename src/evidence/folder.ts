@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { access, link, mkdir, readdir, readFile, rm } from 'node:fs/promises';
+import { access, link, mkdir, readdir, readFile, rm, stat, utimes } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import type { ObjectStore } from './object-store.js';
 import { syncFolder, withDiskFullError, writeAtomically } from './write-atomically.js';
@@ -9,6 +9,7 @@ import { syncFolder, withDiskFullError, writeAtomically } from './write-atomical
  */
 export function openFolder(folder: string): ObjectStore {
   const getLocation = (name: string) => join(folder, name);
+  const list = async (name: string) => (await readdir(getLocation(name)).catch(nullIfMissing)) ?? [];
   return {
     getLocation,
     read: (name) => readFile(getLocation(name)).catch(nullIfMissing),
@@ -24,7 +25,19 @@ export function openFolder(folder: string): ObjectStore {
         await mkdir(dirname(getLocation(second)), { recursive: true, mode: 0o700 });
         await link(getLocation(name), getLocation(second)).catch(ignoreMissingOrExists);
       }),
-    list: async (name) => (await readdir(getLocation(name)).catch(nullIfMissing)) ?? [],
+    list,
+    touch: (name) => utimes(getLocation(name), new Date(), new Date()),
+    async removeOlder(name, beforeMs, isKept) {
+      let removed = 0;
+      for (const entry of await list(name)) {
+        const path = join(getLocation(name), entry);
+        const found = isKept?.(entry) ? null : await stat(path).catch(nullIfMissing);
+        if (!found?.isFile() || found.mtimeMs >= beforeMs) continue;
+        await rm(path, { force: true });
+        removed += 1;
+      }
+      return removed;
+    },
   };
 }
 

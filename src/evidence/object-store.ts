@@ -25,6 +25,13 @@ export interface ObjectStore {
    * Lists the base names of the entries directly under `folder`. Returns an empty list if the folder does not exist.
    */
   list(folder: string): Promise<string[]>;
+  /** Makes an existing object count as written now. */
+  touch(name: string): Promise<void>;
+  /**
+   * Deletes the objects directly under `folder` that were last written before a time, except those whose base name
+   * `isKept` accepts. Returns their number.
+   */
+  removeOlder(folder: string, beforeMs: number, isKept?: (name: string) => boolean): Promise<number>;
   /** Returns the object's location, for display. */
   getLocation(name: string): string;
 }

@@ -95,6 +95,25 @@ export function openBucket({ bucket, prefix, endpoint, region, pageSize, ...rest
     return { ...answer, retryAfterMs: 1_000 * Number(response.headers.get('retry-after')) };
   }
 
+  async function listEntries(folder: string): Promise<{ name: string; writtenMs: number }[]> {
+    const below = `${prefix}${folder}/`;
+    const entries: { name: string; writtenMs: number }[] = [];
+    for (let page: string | undefined = ''; page !== undefined; ) {
+      const query = { 'list-type': '2', 'encoding-type': 'url', delimiter: '/', prefix: below };
+      const rest = { ...(page && { 'continuation-token': page }), ...(pageSize && { 'max-keys': `${pageSize}` }) };
+      const path: string = `?${new URLSearchParams({ ...query, ...rest })}`;
+      const text = String((await sendRequest(folder, { path, answers: [200] })).body);
+      for (const entry of text.split('</Contents>'))
+        for (const key of extractXmlTexts(entry, 'Key'))
+          entries.push({
+            name: decodeURIComponent(key.replaceAll('+', ' ')).slice(below.length),
+            writtenMs: Date.parse(extractXmlTexts(entry, 'LastModified')[0] ?? ''),
+          });
+      page = extractXmlTexts(text, 'NextContinuationToken')[0];
+    }
+    return entries.filter(({ name }) => name !== '');
+  }
+
   const objects: ObjectStore = {
     getLocation,
     async read(name) {
@@ -117,29 +136,23 @@ export function openBucket({ bucket, prefix, endpoint, region, pageSize, ...rest
       const content = await objects.read(name);
       if (content) await objects.create(second, content);
     },
-    async list(folder) {
-      const below = `${prefix}${folder}/`;
-      const names: string[] = [];
-      for (let page: string | undefined = ''; page !== undefined; ) {
-        const query = { 'list-type': '2', 'encoding-type': 'url', delimiter: '/', prefix: below };
-        const rest = { ...(page && { 'continuation-token': page }), ...(pageSize && { 'max-keys': `${pageSize}` }) };
-        const path: string = `?${new URLSearchParams({ ...query, ...rest })}`;
-        const text = String((await sendRequest(folder, { path, answers: [200] })).body);
-        names.push(
-          ...extractXmlTexts(text, 'Key').map((key) =>
-            decodeURIComponent(key.replaceAll('+', ' ')).slice(below.length),
-          ),
-        );
-        page = extractXmlTexts(text, 'NextContinuationToken')[0];
-      }
-      return names.filter((name) => name !== '');
+    list: async (folder) => (await listEntries(folder)).map(({ name }) => name),
+    async touch(name) {
+      const content = await objects.read(name);
+      if (content) await objects.write(name, content);
+    },
+    async removeOlder(folder, beforeMs, isKept) {
+      const old = (await listEntries(folder)).filter(({ name, writtenMs }) => writtenMs < beforeMs && !isKept?.(name));
+      for (const { name } of old)
+        await sendRequest(`${folder}/${name}`, { method: 'DELETE', answers: [200, 204, 404] });
+      return old.length;
     },
   };
   return objects;
 }
 
 interface S3Request {
-  readonly method?: 'GET' | 'HEAD' | 'PUT';
+  readonly method?: 'GET' | 'HEAD' | 'PUT' | 'DELETE';
   readonly body?: string | Uint8Array;
   readonly headers?: Readonly<Record<string, string>>;
   /** Path within the bucket. Defaults to the object's path. */

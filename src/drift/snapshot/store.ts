@@ -31,6 +31,10 @@ export const listNodesWithSnapshots = async (objects: ObjectStore, subject: stri
     .filter((name) => name.endsWith(SUFFIX))
     .map((name) => decodeURIComponent(name.slice(0, -SUFFIX.length)));
 
+/** Deletes the snapshots of a subject's nodes that were last written before a time. Returns their number. */
+export const removeOldSnapshots = (objects: ObjectStore, subject: string, beforeMs: number): Promise<number> =>
+  objects.removeOlder(getFolder(subject), beforeMs, (name) => !name.endsWith(SUFFIX));
+
 /** Stores one compressed object for each node. The checksum of the compression detects damage. */
 export function openBaselineStore(objects: ObjectStore, subject: string): BaselineStore {
   const getName = ({ name }: NodeDescription) => `${getFolder(subject)}/${encodeURIComponent(name)}${SUFFIX}`;

@@ -70,6 +70,15 @@ describe.each(Object.entries(LOCATIONS))('objects in %s', (_, getLocation) => {
     ]);
   });
 
+  it('are deleted by age, except those that are kept or in a subfolder', async () => {
+    for (const name of ['a b', 'kept', 'below/c']) await objects.write(`aged/${name}`, name);
+    await objects.touch('aged/a b');
+    expect(await objects.removeOlder('aged', Date.now() - 3_600_000)).toBe(0);
+    expect(await objects.removeOlder('aged', Date.now() + 3_600_000, (name) => name === 'kept')).toBe(1);
+    const remains = await Promise.all(['a b', 'kept', 'below/c'].map((name) => objects.has(`aged/${name}`)));
+    expect(remains).toEqual([false, true, true]);
+  });
+
   it('can be linked under a second name, which keeps its content when the first is overwritten', async () => {
     await objects.write('second/now', 'before');
     await objects.link('second/now', 'second/earlier/then');

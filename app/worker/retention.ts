@@ -1,0 +1,60 @@
+import { setTimeout as pause } from 'node:timers/promises';
+import type { Logger } from 'pino';
+import { removeOldSnapshots } from '../../src/drift/snapshot/store.js';
+import { findHashes } from '../../src/evidence/bundle.js';
+import { removeOldEvidence } from '../../src/evidence/file-store.js';
+import { openHomeStore } from '../../src/evidence/home.js';
+import type { TicketRepository } from '../client/ticket-repository.js';
+import type { Retention } from '../config/medic.js';
+
+export interface RetentionOptions {
+  readonly home: string;
+  readonly stateDir: string;
+  readonly subjects: readonly string[];
+  readonly tickets: Pick<TicketRepository, 'listOpen' | 'ticket' | 'timeline'>;
+  /** Returns the current `retention` section of medic.yaml. */
+  readonly getRetention: () => Promise<Retention | undefined>;
+  readonly now: () => number;
+}
+
+const FIRST_RUN_AFTER_MS = 60_000;
+const RUN_INTERVAL_MS = 6 * 3_600_000;
+
+/** Applies the retention settings periodically, until the signal is aborted. */
+export async function enforceRetention(options: RetentionOptions, log: Logger, signal: AbortSignal): Promise<void> {
+  for (let waitMs = FIRST_RUN_AFTER_MS; ; waitMs = RUN_INTERVAL_MS) {
+    await pause(waitMs, undefined, { signal }).catch(() => {});
+    if (signal.aborted) return;
+    try {
+      const removed = await removeExpiredData(options);
+      if (removed.evidence + removed.snapshots > 0) log.info(removed, 'deleted data that is older than its retention');
+    } catch (error) {
+      log.warn({ error: String(error) }, 'failed to apply the retention settings');
+    }
+  }
+}
+
+/** Deletes what has expired, and returns the number of objects. If an open ticket cannot be read, no evidence is deleted. */
+export async function removeExpiredData(options: RetentionOptions): Promise<{ evidence: number; snapshots: number }> {
+  const { home, stateDir, subjects, tickets, now } = options;
+  const { evidence: evidenceMs, snapshots: snapshotsMs } = (await options.getRetention()) ?? {};
+  const removed = { evidence: 0, snapshots: 0 };
+  if (snapshotsMs !== undefined)
+    for (const subject of subjects)
+      removed.snapshots += await removeOldSnapshots(openHomeStore(stateDir), subject, now() - snapshotsMs);
+  if (evidenceMs !== undefined)
+    removed.evidence = await removeOldEvidence({
+      home,
+      beforeMs: now() - evidenceMs,
+      kept: await listHashesInUse(tickets),
+    });
+  return removed;
+}
+
+async function listHashesInUse(tickets: RetentionOptions['tickets']): Promise<ReadonlySet<string>> {
+  const hashes = new Set<string>();
+  for (const { ticket } of await tickets.listOpen())
+    for (const hash of findHashes(JSON.stringify([await tickets.ticket(ticket), await tickets.timeline(ticket)])))
+      hashes.add(hash);
+  return hashes;
+}
