@@ -20,11 +20,12 @@ import { startWorkerFleet, type WorkerFleet } from './worker-fleet.js';
  *     node dist/bench/clusters.js --clusters 500 --workers 2 --add  # two workers; adds to the results file
  *     node dist/bench/clusters.js --clusters 1 --stores 300 --regions 200000 --out bench/results/large-cluster.json
  *
- * Also accepts `--out FILE` and `--note TEXT`. Exits with 1 if a limit is exceeded.
+ * Also accepts `--calm-seconds N`, `--out FILE` and `--note TEXT`. Exits with 1 if a limit is exceeded.
  */
 
 const PROFILE = 'real';
 const SAMPLE_MS = 5_000;
+const MONTH_MS = 30 * 86_400_000;
 /**
  * Limits on the time to open each ticket and on the PD load per cluster. The limits apply to fleets of up to
  * `upToClusters` clusters.
@@ -38,17 +39,16 @@ const BOUNDS = {
 };
 /** Maximum worker CPU, as a percentage of one core, for monitoring a single cluster of any size. */
 const MAX_WORKER_CPU_PERCENT = 5;
-const FIRST_POLL_TIMEOUT_MS = 120_000;
+const FIRST_POLL_TIMEOUT_MS = 600_000;
 /** Warm-up time before steady state. The first samples discover which ports are open. */
 const WARM_UP_MS = 25_000;
-const HEALTHY_PHASE_MS = 30_000;
 /**
  * Measurement time after every cluster loses a store. Long enough for tickets to be investigated and for any false
  * ticket to appear.
  */
 const FAILURE_PHASE_MS = 75_000;
 /** Extra wait for tickets that missed the deadline, to measure how late they are. */
-const LATE_TICKET_POLLING = { withinMs: 180_000, everyMs: 5_000 };
+const LATE_TICKET_POLLING = { withinMs: 900_000, everyMs: 5_000 };
 
 interface FleetSize {
   readonly clusters: number;
@@ -64,6 +64,7 @@ async function main(): Promise<void> {
       stores: { type: 'string', default: '3' },
       regions: { type: 'string', default: '100' },
       workers: { type: 'string', default: '1' },
+      'calm-seconds': { type: 'string', default: '30' },
       add: { type: 'boolean', default: false },
       out: { type: 'string', default: 'bench/results/clusters.json' },
       note: { type: 'string' },
@@ -74,7 +75,7 @@ async function main(): Promise<void> {
   mkdirSync(dirname(values.out), { recursive: true });
   for (const clusters of values.clusters.split(',').map(Number)) {
     const size = { clusters, stores, regions, workers };
-    const measured = { ...(await measureSize(size)), note: values.note };
+    const measured = { ...(await measureSize(size, 1_000 * Number(values['calm-seconds']))), note: values.note };
     sizes.splice(0, sizes.length, ...sizes.filter((one) => !isSameSize(one, size)), measured);
     sizes.sort((a, b) => a.workers - b.workers || a.clusters - b.clusters);
     const whole = {
@@ -106,7 +107,7 @@ const getBounds = ({ clusters }: FleetSize) => ({
 });
 
 /** Runs the benchmark for one fleet size, from starting a fresh Medic until every cluster has a ticket. */
-async function measureSize(size: FleetSize) {
+async function measureSize(size: FleetSize, calmMs: number) {
   const clusters = await Promise.all(
     Array.from({ length: size.clusters }, (_, id) => startSyntheticCluster({ id, ...size })),
   );
@@ -117,7 +118,7 @@ async function measureSize(size: FleetSize) {
   try {
     const watched = await waitUntilAllPolled(fleet, size);
     await pause(WARM_UP_MS);
-    const baseline = await measure({ fleet, clusters, forMs: HEALTHY_PHASE_MS });
+    const baseline = await measure({ fleet, clusters, forMs: calmMs });
     const lostAt = Date.now();
     for (const cluster of clusters) cluster.killLastStore();
     const storm = await measure({ fleet, clusters, forMs: FAILURE_PHASE_MS });
@@ -176,6 +177,7 @@ async function measure({ fleet, clusters, forMs }: MeasureOptions) {
   const pids = Object.entries(fleet.processes).map(([name, leader]) => [name, listProcessGroupPids(leader)] as const);
   const costs = () => pids.map(([name, group]) => ({ name, ...readTotalProcessCost(group) }));
   for (const cluster of clusters) cluster.traffic();
+  const actionsBefore = await fleet.countActions();
   const [began, before, samples] = [performance.now(), costs(), await fetchTotalSamples(fleet)];
   await pause(forMs);
   const [tookMs, after] = [performance.now() - began, costs()];
@@ -189,6 +191,9 @@ async function measure({ fleet, clusters, forMs }: MeasureOptions) {
     memoryMiB: Object.fromEntries(after.map(({ name, rssBytes }) => [name, Math.round(rssBytes / 2 ** 20)])),
     samplesOfThoseDue: Number((((await fetchTotalSamples(fleet)) - samples) / due).toFixed(2)),
     ...getPeakTraffic(clusters, tookMs),
+    temporalActionsPerClusterMonth: Math.round(
+      (((await fleet.countActions()) - actionsBefore) * MONTH_MS) / tookMs / clusters.length,
+    ),
     machineLoad1: loadavg()[0],
   };
 }

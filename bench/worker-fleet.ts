@@ -1,4 +1,4 @@
-import { mkdirSync } from 'node:fs';
+import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Client } from '@temporalio/client';
 import { allSettled } from '../app/client/all-settled.js';
@@ -25,6 +25,8 @@ export interface WorkerFleet {
   readonly metricsUrls: readonly string[];
   /** Process group leaders keyed by name, such as `temporal` or `worker-1`. */
   readonly processes: Readonly<Record<string, number>>;
+  /** Returns the server's own count of the operations that Temporal Cloud bills as Actions. */
+  countActions(): Promise<number>;
   stop(): Promise<void>;
 }
 
@@ -81,6 +83,14 @@ export async function startWorkerFleet({
     client: connected.client,
     metricsUrls: started.map(({ metricsUrl }) => metricsUrl),
     processes: { ...supervisor.processes(), ...Object.fromEntries(leaders) },
+    countActions: () => countActions(join(folder, 'logs', 'temporal.log')),
     stop,
   };
+}
+
+async function countActions(logFile: string): Promise<number> {
+  const [url] = /http:\S+\/metrics/.exec(readFileSync(logFile, 'utf8')) ?? [];
+  if (!url) throw new Error(`${logFile} does not name the server's metrics address`);
+  const counts = (await (await fetch(url)).text()).matchAll(/^action(?:_total)?\{.*namespace="default".*\} (\S+)/gm);
+  return [...counts].reduce((sum, [, count]) => sum + Number(count), 0);
 }
