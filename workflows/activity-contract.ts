@@ -100,7 +100,7 @@ export interface TicketNotice {
   readonly ticket: TicketId;
   readonly kind: NoticeKind;
   readonly text: string;
-  /** The ticket's severity. Missing in histories from version 0.1. */
+  /** The ticket's severity. Missing in histories stored by Medic 0.1. */
   readonly severity?: Severity;
   /**
    * Names of the only targets to notify, regardless of their subscriptions. If omitted, every subscriber to this kind
@@ -186,7 +186,7 @@ export interface StateObservation {
   readonly unknown: readonly string[];
   /** Conditions in the cluster state that look wrong but that Medic recognizes as expected, such as a planned stop. */
   readonly expected: readonly Expectation[];
-  /** The first queries to run for these violations. Omitted in histories from version 0.1. */
+  /** The first queries to run for these violations. Omitted in histories stored by Medic 0.1. */
   readonly firstLooks?: readonly Call[];
 }
 
@@ -285,7 +285,7 @@ export interface PolicyEvaluation {
   readonly upstream: readonly string[];
   /**
    * The workflow run that made the policy decision, used to detect a Temporal workflow reset. This field and `need` are
-   * omitted in histories from version 0.1.
+   * omitted in histories stored by Medic 0.1.
    */
   readonly run?: string;
   /** The approvals that are required. */
@@ -374,11 +374,11 @@ export interface ActionInput extends StepRef {
   /** `null` if the action is pre-approved. */
   readonly approvedBy: string | null;
   /**
-   * The approvals for the action, which are validated again before it runs. Omitted in histories from version 0.1,
+   * The approvals for the action, which are validated again before it runs. Omitted in histories stored by Medic 0.1,
    * which count as one anonymous approval.
    */
   readonly approvals?: readonly Approval[];
-  /** The workflow run in which the action was approved. Omitted in histories from version 0.1. */
+  /** The workflow run in which the action was approved. Omitted in histories stored by Medic 0.1. */
   readonly run?: string;
   /**
    * For a rollback step, the time at which the original step ran. Approvals that were valid then also cover the

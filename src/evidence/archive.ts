@@ -31,7 +31,7 @@ export interface ArchivedTicket {
   readonly history: string | null;
   /**
    * ID of the workflow run that produced this record. A ticket that is reset ends again in another run. Missing in
-   * records from version 0.1.
+   * records stored by Medic 0.1.
    */
   readonly run?: string;
 }

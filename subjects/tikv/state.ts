@@ -73,7 +73,7 @@ export interface Scheduling {
   readonly limits: Reading<ScheduleLimits>;
   /** IDs of the stores that the evict and grant schedulers apply to, by scheduler. */
   readonly held: Reading<Readonly<Record<string, readonly string[]>>>;
-  /** Replica counts and placement constraints. Omitted in evidence from version 0.1. */
+  /** Replica counts and placement constraints. Omitted in evidence stored by Medic 0.1. */
   readonly copies?: Reading<ReplicaRules>;
 }
 
@@ -84,9 +84,9 @@ export interface ReplicaRules {
   readonly mostVoters: number;
   /** The distinct sets of label constraints that allow a store to be a leader. An empty set allows every store. */
   readonly leadersOn: readonly (readonly LabelConstraint[])[];
-  /** The distinct requirements of the rules. Omitted in evidence from version 0.1. */
+  /** The distinct requirements of the rules. Omitted in evidence stored by Medic 0.1. */
   readonly demands?: readonly PlacementDemand[];
-  /** The labels by which PD separates replicas. Omitted in evidence from version 0.1. */
+  /** The labels by which PD separates replicas. Omitted in evidence stored by Medic 0.1. */
   readonly locationLabels?: readonly string[];
 }
 
@@ -142,16 +142,18 @@ export interface Trends {
   readonly deafSince: Readonly<Record<string, Instant>>;
   /** Time since which each store's client port has not accepted connections. */
   readonly shutSince: Readonly<Record<string, Instant>>;
-  /** Time since which PD has reported no leader. Omitted while there is a leader, and in evidence from version 0.1. */
+  /** Time since which PD has reported no leader. Omitted while there is one, and in evidence stored by Medic 0.1. */
   readonly leaderlessSince?: Instant;
-  /** Time since which many regions have had a pending peer. Omitted while few do, and in evidence from version 0.1. */
+  /**
+   * Time since which many regions have had a pending peer. Omitted while few do, and in evidence stored by Medic 0.1.
+   */
   readonly pendingSince?: Instant;
   /**
    * Response times of each store's status port, excluding stores with too few measurements. Omitted in evidence from
    * version 0.1.
    */
   readonly answers?: Readonly<Record<string, ResponseTimes>>;
-  /** Time since which each store has had its leaders evicted, by store ID. Omitted in evidence from version 0.1. */
+  /** Time since which each store has had its leaders evicted, by store ID. Omitted in evidence stored by Medic 0.1. */
   readonly heldSince?: Readonly<Record<string, Instant>>;
 }
 
@@ -257,7 +259,7 @@ export type StoreState = 'Up' | 'Disconnected' | 'Down' | 'Offline' | 'Tombstone
 export interface PdStore {
   /** The store ID. It is a decimal string, because IDs are 64 bits wide. */
   readonly id: string;
-  /** Client address that the store advertises to PD. Omitted in evidence from version 0.1. */
+  /** Client address that the store advertises to PD. Omitted in evidence stored by Medic 0.1. */
   readonly address?: string;
   /** Labels set by operators. A TiFlash store has `engine: tiflash`. Omitted if there are none. */
   readonly labels?: Readonly<Record<string, string>>;
@@ -277,7 +279,7 @@ export interface PdStore {
   readonly regionScore: number;
   /**
    * The weights by which PD divides the leader and region scores. Omitted if PD did not report them, and in evidence
-   * from version 0.1.
+   * stored by Medic 0.1.
    */
   readonly weights?: StoreWeights;
   readonly pendingPeers: number;

@@ -28,7 +28,7 @@ export function registerCardAnswers(
   toIncoming: (decision: Decision) => IncomingDecision,
 ): void {
   for (const answer of [MESSAGES.approve, MESSAGES.deny]) {
-    const description = `Unsigned: ${answer} the pending plan. The data is the card code from the User Metadata tab.`;
+    const description = `Use this to ${answer} the pending plan without a signature. In the Data field, enter the code that the User Metadata tab shows above the plan.`;
     const read = (data: unknown): Decision | Refusal => {
       const result = toDecision(run, answer, data);
       if ('code' in result)

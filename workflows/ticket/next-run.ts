@@ -5,7 +5,7 @@ import type { TicketRun } from './run.js';
 
 /**
  * Checks whether the history is long enough that a wait should continue in a new run. The server terminates a workflow
- * whose history keeps growing, and a ticket may wait a year for an operator. Tickets from version 0.1 continued as new
+ * whose history keeps growing, and a ticket may wait a year for an operator. In Medic 0.1, tickets continued as new
  * only between turns.
  */
 export const isHistoryTooLong = (): boolean =>

@@ -124,7 +124,7 @@ function findOwnLock(
   return [];
 }
 
-/** Checks for a pair such as `api-package-lock.json` and `web-audit.json`. */
+/** Checks whether the file names refer to different projects, as `api-package-lock.json` and `web-audit.json` do. */
 function isNamedForOtherProject(lock: string, report: string): boolean {
   const [ofLock, ofReport] = [getProjectWords(lock), getProjectWords(report)];
   return /\w[-_.]package-lock\.json$/.test(lock) && !ofReport.includes(ofLock) && !ofLock.includes(ofReport);

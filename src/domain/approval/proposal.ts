@@ -185,7 +185,7 @@ const parseNameList = (list: string | number): string[] => (list === 'none' ? []
 
 /**
  * Returns the text that is hashed for `basisHash`, which approvals refer to. It covers the `equal` facts and the
- * decision card, which displays all other facts. Approval facts from version 0.1 do not include the card.
+ * decision card, which displays all other facts. Approval facts stored by Medic 0.1 do not include the card.
  */
 export const serializeApprovalFacts = (approvalFacts: ApprovalFacts): string =>
   toCanonicalJson(

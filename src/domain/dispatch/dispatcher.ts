@@ -116,7 +116,7 @@ export interface DispatcherState {
   /** Times at which tickets were opened, by target, for rate limiting. */
   readonly filed: readonly { readonly target: Target | null; readonly at: Instant }[];
   readonly lastReport: LastReport | null;
-  /** Missing in dispatcher state from version 0.1. */
+  /** Missing in dispatcher state stored by Medic 0.1. */
   readonly maintenance?: MaintenanceState;
 }
 

@@ -38,7 +38,7 @@ export const buildRationaleSections = (rationale: ProposalRationale): readonly [
 /** A plan and its policy decisions. */
 export interface EvaluatedPlan {
   readonly proposal: Proposal;
-  /** The policy decision on each step. Tickets from version 0.1 lack this field and `margin`. */
+  /** The policy decision on each step. Tickets stored by Medic 0.1 lack this field and `margin`. */
   readonly steps?: readonly StepPolicyDecision[];
   readonly basis: ApprovalFacts;
   readonly margin?: string;

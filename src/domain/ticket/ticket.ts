@@ -59,7 +59,7 @@ export interface Ticket {
   readonly pending: PendingProposal | null;
   /** The last ten messages that told the reasoner why its result was rejected, newest last. */
   readonly refusals: readonly string[];
-  /** The objections to the reasoner's results that still apply. Missing in tickets from version 0.1. */
+  /** The objections to the reasoner's results that still apply. Missing in tickets stored by Medic 0.1. */
   readonly objections?: readonly Objection[];
   readonly hints: readonly { readonly by: string; readonly text: string; readonly at: Instant }[];
   /** Tracks whether the turns are still making progress. */

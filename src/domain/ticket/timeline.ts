@@ -169,7 +169,7 @@ export type TimelineEventData =
   /** A rollback of a completed step was performed or attempted. */
   | {
       readonly type: 'undid';
-      /** Number of the proposal that the step belongs to. Missing in histories from version 0.1. */
+      /** Number of the proposal that the step belongs to. Missing in histories stored by Medic 0.1. */
       readonly proposal?: number;
       readonly step: number;
       readonly command: string;

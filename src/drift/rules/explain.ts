@@ -58,7 +58,8 @@ export function listSilentExitSuspects(comparison: Comparison): readonly Suspect
     .flatMap((one) => splitByLine([{ ...one, reasons: [SILENT_EXIT_REASON] }]));
 }
 
-const SILENT_EXIT_REASON = 'the process exits without a message, and nothing else that it starts with has changed';
+const SILENT_EXIT_REASON =
+  'the process exits without a message, and this is the only change to what it uses at startup';
 
 const SET_IN_FILES: readonly FactKind[] = ['unit', 'limit', 'setting'];
 
