@@ -206,7 +206,8 @@ describe('a ticket that an operator takes over', () => {
   it('drops its plan, only monitors, and resumes when the same operator returns it with a hint', async () => {
     const counts = createActivityCalls();
     const activities = createMockActivities(counts, { ruling: 'needs-approval' });
-    await withTicket(temporal, { activities }, async (ticket) => {
+    // The violation clears for a while, which must not last long enough to count as a recovery.
+    await withTicket(temporal, { activities, input: ticketInput({ stabilityMs: 600_000 }) }, async (ticket) => {
       const awaitingStatus = await waitForPhase(ticket, 'awaiting-approval');
       await ticket.signal(MESSAGES.take, { by: 'ana', reason: 'I know this one' });
       const taken = await waitForPhase(ticket, 'escalated');
