@@ -1,5 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Logger } from 'pino';
+import { getTicketSubject, type TicketId } from '../../src/domain/ids.js';
 import { removeOldSnapshots } from '../../src/drift/snapshot/store.js';
 import { findHashes } from '../../src/evidence/bundle.js';
 import { removeOldEvidence } from '../../src/evidence/file-store.js';
@@ -39,21 +40,26 @@ export async function removeExpiredData(options: RetentionOptions): Promise<{ ev
   const { home, stateDir, subjects, tickets, now } = options;
   const { evidence: evidenceMs, snapshots: snapshotsMs } = (await options.getRetention()) ?? {};
   const removed = { evidence: 0, snapshots: 0 };
+  if (evidenceMs === undefined && snapshotsMs === undefined) return removed;
+  const open = (await tickets.listOpen()).map(({ ticket }) => ticket);
   if (snapshotsMs !== undefined)
-    for (const subject of subjects)
+    for (const subject of subjects.filter((name) => !open.some((ticket) => getTicketSubject(ticket) === name)))
       removed.snapshots += await removeOldSnapshots(openHomeStore(stateDir), subject, now() - snapshotsMs);
   if (evidenceMs !== undefined)
     removed.evidence = await removeOldEvidence({
       home,
       beforeMs: now() - evidenceMs,
-      kept: await listHashesInUse(tickets),
+      kept: await listHashesInUse(tickets, open),
     });
   return removed;
 }
 
-async function listHashesInUse(tickets: RetentionOptions['tickets']): Promise<ReadonlySet<string>> {
+async function listHashesInUse(
+  tickets: RetentionOptions['tickets'],
+  open: readonly TicketId[],
+): Promise<ReadonlySet<string>> {
   const hashes = new Set<string>();
-  for (const { ticket } of await tickets.listOpen())
+  for (const ticket of open)
     for (const hash of findHashes(JSON.stringify([await tickets.ticket(ticket), await tickets.timeline(ticket)])))
       hashes.add(hash);
   return hashes;

@@ -27,8 +27,8 @@ const removeExpired = (yaml: string, readOpenTicket = async () => ({})) =>
   removeExpiredData({
     home,
     stateDir: home,
-    subjects: ['tikv'],
-    tickets: { listOpen: async () => [{ ticket: 'tikv/1' }], ticket: readOpenTicket, timeline: async () => [] },
+    subjects: ['tikv', 'busy'],
+    tickets: { listOpen: async () => [{ ticket: 'busy/1' }], ticket: readOpenTicket, timeline: async () => [] },
     getRetention: async () => parseRetention(yaml),
     now: Date.now,
   });
@@ -61,8 +61,9 @@ describe('retention', () => {
     expect(await store.has(sha256)).toBe(true);
   });
 
-  it('deletes the snapshots of nodes that have had no new one', async () => {
+  it('deletes the snapshots of nodes that have had no new one, unless their subject has an open ticket', async () => {
     const objects = openHomeStore(home);
+    await objects.write('snapshots/busy/down.json.gz', 'x');
     await objects.write('snapshots/tikv/gone.json.gz', 'x');
     ageAllFiles(8);
     await objects.write('snapshots/tikv/here.json.gz', 'x');
