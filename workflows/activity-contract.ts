@@ -53,11 +53,6 @@ export interface HeartbeatActivities {
   sendHeartbeats(): Promise<void>;
 }
 
-export interface TakeoverActivities {
-  /** Makes Temporal give each monitor that runs on this worker to any available worker. */
-  releaseMonitors(input: { readonly worker: string }): Promise<void>;
-}
-
 /** Short, retried activities for configuration and bookkeeping. */
 export interface BookkeepingActivities {
   admit(input: {

@@ -16,7 +16,6 @@ import type {
   ProbeActivities,
   QueryActivities,
   ReasonerActivities,
-  TakeoverActivities,
   TrialActivities,
   WatchActivities,
 } from './activity-contract.js';
@@ -170,13 +169,6 @@ export const createHeartbeatActivities = (taskQueue: string, timeoutMs: number) 
     heartbeatTimeout: timeoutMs,
     retry: { maximumAttempts: 1 },
   });
-
-/** The takeover of a lost worker's monitors. That worker may receive the task itself, so its loss must be noticed soon. */
-export const takeoverActivities = proxyActivities<TakeoverActivities>({
-  startToCloseTimeout: '5m',
-  heartbeatTimeout: '4s',
-  retry: { initialInterval: '200ms', maximumInterval: '2s' },
-});
 
 /**
  * Activities that run campaign trials. If the process running a trial dies, the trial restarts on a new service. A

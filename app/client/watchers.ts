@@ -48,14 +48,20 @@ export async function releaseMonitors(
       const failure = ApplicationFailure.retryable(`the worker ${worker} is no longer running this monitor`);
       await client.activity.fail({ workflowId: getMonitorId(subject), activityId: watch.activityId ?? '' }, failure);
     } catch (error) {
-      if (!(error instanceof ActivityNotFoundError || error instanceof WorkflowNotFoundError)) throw error;
+      if (!(error instanceof ActivityNotFoundError)) throw error;
     }
   };
   await allSettled(subjects.map((subject) => turns(() => release(subject))));
 }
 
-const findPendingWatch = async (client: Client, subject: string) =>
-  (await client.workflow.getHandle(getMonitorId(subject)).describe()).raw.pendingActivities?.[0];
+async function findPendingWatch(client: Client, subject: string) {
+  try {
+    return (await client.workflow.getHandle(getMonitorId(subject)).describe()).raw.pendingActivities?.[0];
+  } catch (error) {
+    if (error instanceof WorkflowNotFoundError) return undefined;
+    throw error;
+  }
+}
 
 /**
  * Finds the worker that monitors a subject. It is the worker running the `watch` activity, which is the monitor

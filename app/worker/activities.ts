@@ -51,7 +51,6 @@ import type {
   ProbeActivities,
   QueryActivities,
   ReasonerActivities,
-  TakeoverActivities,
   WatchActivities,
 } from '../../workflows/activity-contract.js';
 import type { DispatcherPort } from '../../workflows/contract.js';
@@ -60,7 +59,6 @@ import { hasEnded } from '../client/has-ended.js';
 import { fetchHistoryText } from '../client/history.js';
 import { createNeedsAttributeCheck } from '../client/needs-attribute.js';
 import type { Outbox } from '../client/outbox.js';
-import { releaseMonitors } from '../client/watchers.js';
 import { agentsFolder } from '../config/content.js';
 import { knownNames } from '../config/known-names.js';
 import { loadMedicConfig, type MedicConfig } from '../config/medic.js';
@@ -114,8 +112,7 @@ export type MainActivities = BookkeepingActivities &
   ReasonerActivities &
   PolicyActivities &
   AuthoriseActivities &
-  ActionActivities &
-  TakeoverActivities;
+  ActionActivities;
 
 /** Creates all activities of the main queue, wired to their real dependencies. */
 export function createMainActivities(deps: ActivityDeps): MainActivities {
@@ -211,8 +208,6 @@ export function createMainActivities(deps: ActivityDeps): MainActivities {
         secrets: deps.secrets,
       }),
       ...createTargetsActivities({ subjectContexts }),
-      releaseMonitors: ({ worker }: { readonly worker: string }) =>
-        releaseMonitors(client, { worker, subjects: [...subjectContexts.keys()] }),
       ...createPlaybookActivities({ subjectContexts, policy: policyDeps.policy }),
       ...createExamineActivities({ run: examineInThread, evidence, secrets: deps.secrets, now }),
       ...createMeasureActivities({

@@ -1,34 +1,26 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { ActivityNotFoundError, type Client } from '@temporalio/client';
+import { ActivityNotFoundError } from '@temporalio/client';
 import { getTaskQueues, getWorkerHeartbeatId, WORKFLOWS, type WorkerHeartbeatInput } from '../../workflows/contract.js';
-import { findWatchers, releaseMonitors } from '../client/watchers.js';
+import { releaseMonitors } from '../client/watchers.js';
 import { HEARTBEAT_SHARE } from './slots.js';
+import { type TakeoverOptions, takeOverLostMonitors } from './takeover.js';
 
-export interface WorkerHeartbeatOptions {
-  readonly client: Client;
-  /** The prefix of the instance's task queues. */
-  readonly taskQueue: string;
-  /** The identity under which this worker runs monitors. */
-  readonly worker: string;
+export interface WorkerHeartbeatOptions extends TakeoverOptions {
   /** Time without a heartbeat after which this worker counts as lost. */
   readonly timeoutMs: number;
-  readonly subjects: readonly string[];
-  readonly isWatchedHere: (subject: string) => boolean;
-  readonly warn: (message: string) => void;
 }
 
 /** Tells Temporal that this worker is alive, on behalf of all its monitors. */
 export interface WorkerHeartbeat {
   /** Counts how often this worker was considered lost. Monitors from before the last time now belong to another worker. */
   countLapses(): number;
-  /** Sends heartbeats until the signal is aborted. */
+  /** Sends heartbeats, and takes over the monitors of lost workers, until the signal is aborted. */
   run(signal: AbortSignal): Promise<void>;
 }
 
 const RETRY_MS = 1_000;
 const POLL_TIMEOUT_MS = 20_000;
 const GOODBYE_TIMEOUT_MS = 1_000;
-const ORPHAN_SEARCH_INTERVAL_MS = 10_000;
 
 /** Registers this worker with Temporal. Call this before the worker accepts monitors. */
 export async function registerWorker(options: WorkerHeartbeatOptions): Promise<WorkerHeartbeat> {
@@ -36,6 +28,9 @@ export async function registerWorker(options: WorkerHeartbeatOptions): Promise<W
   let lapses = 0;
   let isRegistered = true;
   let token: Uint8Array | null = null;
+  // In a container, a restarted worker has the same identity as the process whose monitors are still assigned to it.
+  const earlier = client.workflow.getHandle(getWorkerHeartbeatId(options.worker));
+  if (await earlier.describe().catch(() => null)) await releaseMonitors(client, options);
   await startHeartbeatWorkflow(options);
 
   async function sendHeartbeat(signal: AbortSignal): Promise<void> {
@@ -70,11 +65,10 @@ export async function registerWorker(options: WorkerHeartbeatOptions): Promise<W
 
   return {
     countLapses: () => lapses,
-    run: async (signal) => void (await Promise.all([sendHeartbeats(signal), releaseOrphans(options, signal)])),
+    run: async (signal) => void (await Promise.all([sendHeartbeats(signal), takeOverLostMonitors(options, signal)])),
   };
 }
 
-/** Replaces any earlier workflow for this identity, which would otherwise keep taking monitors away from this worker. */
 async function startHeartbeatWorkflow({ client, taskQueue, worker, timeoutMs }: WorkerHeartbeatOptions): Promise<void> {
   const input: WorkerHeartbeatInput = { worker, taskQueue: getHeartbeatQueue(taskQueue, worker), timeoutMs };
   await client.workflow.start(WORKFLOWS.workerHeartbeat, {
@@ -103,28 +97,4 @@ async function takeHeartbeatActivity(
   );
   if (!taskToken?.length) throw new Error('its workflow has not started');
   return taskToken;
-}
-
-/**
- * Releases monitors that Temporal has assigned to this worker but that are not running here. They belonged to an earlier
- * process with the same identity, or their task was lost on the way. A task may also still be on the way, so a monitor
- * must be missing in two searches in a row.
- */
-async function releaseOrphans(options: WorkerHeartbeatOptions, signal: AbortSignal): Promise<void> {
-  const { client, worker, subjects, isWatchedHere, warn } = options;
-  let before = new Set<string>();
-  while (!signal.aborted) {
-    try {
-      const elsewhere = await findWatchers(
-        client,
-        subjects.filter((subject) => !isWatchedHere(subject)),
-      );
-      const missing = elsewhere.flatMap(({ subject, by }) => (by === worker && !isWatchedHere(subject) ? subject : []));
-      await releaseMonitors(client, { worker, subjects: missing.filter((subject) => before.has(subject)) });
-      before = new Set(missing);
-    } catch (error) {
-      if (!signal.aborted) warn(`failed to look for orphaned monitors: ${(error as Error).message}`);
-    }
-    await pause(ORPHAN_SEARCH_INTERVAL_MS, undefined, { signal }).catch(() => {});
-  }
 }

@@ -25,8 +25,8 @@ const MAX_UTILIZATION = 0.7;
 const SPARE_MS = { min: -200, max: 20 };
 /** Work that starts however busy the process is, so that polling never stops and a few subjects never wait. */
 const GUARANTEED = { perSecond: 40, burst: 100 };
-/** While samples are waiting, one turn in this many still goes to a data source. */
-const SOURCE_TURN = 5;
+/** The kind of work that goes first in each of five successive turns, so that no kind is starved. */
+const TURNS: readonly Priority[] = ['confirmation', 'confirmation', 'confirmation', 'sample', 'source'];
 const WAIT_WHEN_BUSY_MS = 10;
 
 interface Waiting {
@@ -58,15 +58,23 @@ export function createPacer(meter: LoadMeter = () => performance.eventLoopUtiliz
     return true;
   }
 
-  /** Starts one piece of work per iteration of the event loop, so that responses are handled in between. */
+  const isEmpty = () => PRIORITIES.every((priority) => queues[priority].length === 0);
+
+  function startOne(): void {
+    const order = [TURNS[turn++ % TURNS.length] ?? 'sample', ...PRIORITIES];
+    order
+      .map((priority) => queues[priority])
+      .find(({ length }) => length > 0)
+      ?.shift()
+      ?.start();
+  }
+
+  /** Beyond the guaranteed work, starts one piece per iteration of the event loop, so that responses are handled in between. */
   function startNext(): void {
     measure();
-    const hasTime = takeGuaranteedTurn() || spareMs > 0;
-    if (hasTime) turn += 1;
-    const first = turn % SOURCE_TURN === 0 && queues.confirmation.length === 0 ? queues.source : [];
-    const queue = [first, ...PRIORITIES.map((priority) => queues[priority])].find(({ length }) => length > 0);
-    timer = queue ? setTimeout(startNext, hasTime ? 0 : WAIT_WHEN_BUSY_MS).unref() : null;
-    if (hasTime) queue?.shift()?.start();
+    while (!isEmpty() && takeGuaranteedTurn()) startOne();
+    if (spareMs > 0) startOne();
+    timer = isEmpty() ? null : setTimeout(startNext, spareMs > 0 ? 0 : WAIT_WHEN_BUSY_MS).unref();
   }
 
   return {

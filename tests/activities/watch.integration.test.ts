@@ -123,6 +123,27 @@ describe('the watch activity', () => {
     );
   });
 
+  it('raises and clears a violation at once in a large fleet, where other changes are reported later', async () => {
+    const lamp: Lamp = { on: false, serial: 's' };
+    const context = createLampContext(lamp, '/nowhere');
+    const subjectContexts = new Map(['lamp', ...Array(999).keys()].map((name) => [String(name), context]));
+    await watching(
+      lamp,
+      async (reports) => {
+        await report(reports, 'the violation', (r) => r.active.length === 1);
+        lamp.on = true;
+        await report(reports, 'the clear', (r) => r.active.length + r.suspect.length === 0 && r.judged.length === 1);
+        expect(reports.map(({ active, suspect }) => `${active.length} ${suspect.length}`)).toEqual([
+          '0 1',
+          '1 0',
+          '0 1',
+          '0 0',
+        ]);
+      },
+      { subjectContexts },
+    );
+  });
+
   it('ends once its worker has been considered lost', async () => {
     let lapses = 0;
     const { watch } = createWatchActivities({

@@ -42,11 +42,6 @@ export interface SamplingOptions {
   readonly graceSamples: number;
   /** Number of consecutive passing samples before a violation is cleared. */
   readonly clearSamples: number;
-  /**
-   * Set for an extra sample that confirms the failures of these health checks. It does not count for any other check,
-   * so their grace periods keep their length.
-   */
-  readonly confirming?: ReadonlySet<string>;
 }
 
 /** The part of a report that is derived from the samples. */
@@ -66,15 +61,10 @@ export function advanceWatchState(
   checks: readonly CheckResult[],
   sampling: SamplingOptions,
 ): { readonly state: WatchState; readonly findings: WatchFindings } {
-  const isIgnored = (invariant: string) => sampling.confirming?.has(invariant) === false;
-  const isRepeated = ({ invariant, asOf }: CheckResult) =>
-    isIgnored(invariant) || (asOf !== undefined && asOf === state.toldAt?.[invariant]);
+  const isRepeated = ({ invariant, asOf }: CheckResult) => asOf !== undefined && asOf === state.toldAt?.[invariant];
   const fresh = checks.filter((check) => !isRepeated(check));
   const repeated = new Set(checks.filter(isRepeated).map(({ invariant }) => invariant));
-  const asOfEntries = checks.flatMap(({ invariant, asOf }) => {
-    const counted = isIgnored(invariant) ? state.toldAt?.[invariant] : asOf;
-    return counted === undefined ? [] : [[invariant, counted] as const];
-  });
+  const asOfEntries = checks.flatMap(({ invariant, asOf }) => (asOf === undefined ? [] : [[invariant, asOf] as const]));
   const next = {
     tracks: nextTracks(state, { checks: fresh, repeated }, sampling),
     knownRuns: nextKnownRuns(state, { checks: fresh, repeated }),
@@ -93,6 +83,25 @@ export const listCurrentViolations = ({ tracks }: WatchState): readonly Violatio
 /** Lists the violations that are failing and are still within their grace period. */
 export const listUnconfirmedViolations = ({ tracks }: WatchState): readonly Violation[] =>
   Object.values(tracks).flatMap(({ bad, filed, violation }) => (bad > 0 && !filed ? [violation] : []));
+
+/**
+ * Updates the monitor's state with an extra sample that confirms the violations with these fingerprints. It does not
+ * count for any other violation, so their grace periods keep their length.
+ */
+export function confirmViolations(
+  state: WatchState,
+  checks: readonly CheckResult[],
+  sampling: SamplingOptions,
+  fingerprints: readonly string[],
+): ReturnType<typeof advanceWatchState> {
+  const advanced = advanceWatchState(state, checks, sampling).state.tracks;
+  const tracks = Object.entries(state.tracks).flatMap(([id, before]) => {
+    const track = fingerprints.includes(id) ? advanced[id] : before;
+    return track ? [[id, track] as const] : [];
+  });
+  const next = { ...state, tracks: Object.fromEntries(tracks) };
+  return { state: next, findings: buildFindings(next, sampling) };
+}
 
 /** The new results in a sample, and the health checks for which it only repeats an earlier result. */
 interface SampleResults {

@@ -103,6 +103,7 @@ export function createTikvObserver(options: TikvObserverOptions): SubjectObserve
   const trackTrends = createTrendWatch(profile.cluster.regionHeartbeatMs, { isOnDemand });
   // A store that has just stopped may be in a planned restart, whose leader eviction is newer than the cached schedulers.
   let hasStoreJustStopped = false;
+  let refusing: ReadonlySet<string> = new Set();
   const observePd = createPdQuery({
     reader,
     isSchedulingOutdated: () => hasStoreJustStopped,
@@ -157,9 +158,9 @@ export function createTikvObserver(options: TikvObserverOptions): SubjectObserve
       scheduling,
     };
     const nodes = [...seen.pd, ...seen.stores];
-    hasStoreJustStopped = seen.stores.some(
-      ({ name, reach }) => answering.has(name) && getValueOrNull(reach)?.kind === 'refused',
-    );
+    const refused = seen.stores.flatMap(({ name, reach }) => (getValueOrNull(reach)?.kind === 'refused' ? name : []));
+    hasStoreJustStopped = refused.some((name) => !refusing.has(name));
+    refusing = new Set(refused);
     answering = new Set(nodes.flatMap(({ name, reach }) => (getValueOrNull(reach)?.kind === 'answers' ? [name] : [])));
     const slower = slowdown.worst();
     const busy = isTooSlowFor(profile.name, slower) ? describeSlowdown(slower) : undefined;

@@ -1,16 +1,20 @@
 import { describe, expect, it } from '@jest/globals';
 import { Context } from '@temporalio/activity';
-import { findWatchers, releaseMonitors } from '../../../app/client/watchers.js';
+import { findWatchers } from '../../../app/client/watchers.js';
 import { registerWorker } from '../../../app/worker/heartbeat.js';
+import { takeOverLostMonitors } from '../../../app/worker/takeover.js';
 import { getMonitorId, getWorkerHeartbeatId } from '../../../workflows/contract.js';
 import { withTemporal } from '../../support/temporal.js';
 import { until } from '../../support/until.js';
 
 const temporal = withTemporal();
 
-/** Runs two monitors that send no heartbeats themselves, and a heartbeat for their worker that the test can interrupt. */
+/**
+ * Runs two monitors that send no heartbeats themselves, a heartbeat for their worker that the test can interrupt,
+ * and a second worker's search for lost monitors.
+ */
 async function withMonitors(
-  { isWatchedHere = true },
+  { isWatchedHere = true, timeoutMs = 600_000 },
   use: (scene: {
     attempts: Map<string, number>;
     network: { isDown: boolean };
@@ -26,7 +30,6 @@ async function withMonitors(
       attempts.set(subject, Context.current().info.attempt);
       return Context.current().cancelled;
     },
-    releaseMonitors: ({ worker }: { worker: string }) => releaseMonitors(client, { worker, subjects }),
   };
   await temporal.withWorker(activities, async (queue) => {
     for (const subject of subjects)
@@ -46,13 +49,16 @@ async function withMonitors(
       client: Object.create(client, { activity: { value: activity } }),
       taskQueue: queue,
       worker,
-      timeoutMs: isWatchedHere ? 5_000 : 60_000,
+      timeoutMs,
       subjects,
       isWatchedHere: () => isWatchedHere,
       warn: () => {},
     });
     const stopped = new AbortController();
     const running = heartbeat.run(stopped.signal);
+    const peerStopped = new AbortController();
+    const peer = { client, taskQueue: queue, worker: 'peer', subjects, isWatchedHere: () => false, warn: () => {} };
+    const peerRunning = takeOverLostMonitors(peer, peerStopped.signal);
     const handle = client.workflow.getHandle(getWorkerHeartbeatId(worker));
     const waitForHeartbeat = () =>
       until(
@@ -69,7 +75,8 @@ async function withMonitors(
       await use({ attempts, network, countLapses: heartbeat.countLapses, shutDown });
     } finally {
       stopped.abort();
-      await running;
+      peerStopped.abort();
+      await Promise.all([running, peerRunning]);
     }
   });
 }
@@ -80,8 +87,8 @@ const waitForRetries = (attempts: Map<string, number>) =>
   });
 
 describe("a worker's heartbeat", () => {
-  it('releases all its monitors when it stops, and registers again when the worker returns', () =>
-    withMonitors({}, async ({ attempts, network, countLapses }) => {
+  it('makes another worker release all its monitors when it stops, and registers again when the worker returns', () =>
+    withMonitors({ timeoutMs: 5_000 }, async ({ attempts, network, countLapses }) => {
       network.isDown = true;
       await waitForRetries(attempts);
       network.isDown = false;
@@ -90,10 +97,11 @@ describe("a worker's heartbeat", () => {
       await until('a second run', async () => (await temporal.client.workflow.count(query)).count > 1 || undefined);
     }));
 
-  it('ends without releasing anything when the worker shuts down', () =>
+  it('ends when the worker shuts down, so that any monitor that it did not return is released', () =>
     withMonitors({}, async ({ attempts, shutDown }) => {
-      await shutDown();
       expect([...attempts.values()]).toEqual([1, 1]);
+      await shutDown();
+      await waitForRetries(attempts);
     }));
 
   it('releases monitors that Temporal has assigned to the worker but that are not running there', () =>

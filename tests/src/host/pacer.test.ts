@@ -28,14 +28,15 @@ describe('the pacer of a fully busy process', () => {
     expect(pacer.getDelayMs('sample')).toBe(0);
   });
 
-  it('confirms suspected failures first, and prefers samples to data sources without starving them', async () => {
+  it('prefers confirmations to samples, and samples to data sources, but starves none of them', async () => {
     const { load, started, schedule, waitForStarts } = createBusyPacer();
     for (const priority of ['source', 'sample', 'confirmation'] as const)
-      for (let count = 0; count < 10; count += 1) schedule(priority);
+      for (let count = 0; count < 12; count += 1) schedule(priority);
     load.idle += 1_000;
-    await waitForStarts(30);
-    expect(started.slice(0, 10)).toEqual(Array(10).fill('confirmation'));
-    expect(started.slice(10, 20).filter((name) => name === 'source')).toHaveLength(2);
+    await waitForStarts(36);
+    const firstTurns = ['confirmation', 'confirmation', 'confirmation', 'sample', 'source'];
+    expect(started.slice(0, 10)).toEqual([...firstTurns, ...firstTurns]);
+    expect(started.slice(20, 25)).toEqual(['sample', 'sample', 'sample', 'sample', 'source']);
   });
 
   it('says how late polling is, unless the delay is normal', () => {

@@ -1,0 +1,83 @@
+import { randomUUID } from 'node:crypto';
+import { Context } from '@temporalio/activity';
+import type { Instant } from '../src/domain/ids.js';
+import type { WatchFindings } from '../src/domain/monitor/watch-state.js';
+import { withPriority } from '../src/reasoner/rules/matching.js';
+import type { DispatcherPort } from '../workflows/contract.js';
+import type { SubjectContext, SubjectContexts } from './subject-context.js';
+
+export interface ReporterDeps {
+  readonly subjectContexts: SubjectContexts;
+  readonly desk: DispatcherPort;
+  readonly now: () => number;
+  readonly warn: (message: string, fields: Record<string, unknown>) => void;
+}
+
+/** What a subject's reporter must remember from one run of the `watch` activity to the next. */
+export interface ReportMemory {
+  /** The violations that were reported and not yet cleared: the name of the health check, by fingerprint. */
+  readonly uncleared: Map<string, string>;
+  /** The last time at which the subject had an active violation. */
+  activeAtMs?: number;
+}
+
+/**
+ * Intervals at which an unchanged report is repeated. Temporal Cloud bills each report, so a subject that has been healthy
+ * for `HEALTHY_AFTER_MS` reports less often.
+ */
+const KEEP_ALIVE_MS = { usual: 60_000, healthy: 300_000 };
+const HEALTHY_AFTER_MS = 10 * 60_000;
+/** Limit on a worker's reports of changes that neither raise nor clear a violation, across all its subjects. */
+const ROUTINE_REPORTS_PER_SECOND = 2;
+
+/**
+ * Creates a function that sends findings to the dispatcher when they change, and periodically as a keep-alive. It returns
+ * whether it sent a report. A failed report is retried with the next sample.
+ */
+export function createReporter(
+  { desk, now, warn, subjectContexts }: ReporterDeps,
+  { name: subject, rules }: SubjectContext['subject'],
+  memory: ReportMemory,
+) {
+  const watch = randomUUID();
+  const givenOutMs = Context.current().info.currentAttemptScheduledTimestampMs;
+  const routineGapMs = (1_000 * (subjectContexts.size - 1)) / ROUTINE_REPORTS_PER_SECOND;
+  let seq = 0;
+  let last = { active: '', progress: '', atMs: Number.NEGATIVE_INFINITY };
+  return async (findings: WatchFindings, at: Instant): Promise<boolean> => {
+    const summary = summariseFindings(findings);
+    const cleared = listCleared(memory, findings);
+    if (findings.active.length > 0) memory.activeAtMs = now();
+    const isHealthy = memory.activeAtMs === undefined || now() - memory.activeAtMs >= HEALTHY_AFTER_MS;
+    const keepAliveMs = isHealthy ? KEEP_ALIVE_MS.healthy : KEEP_ALIVE_MS.usual;
+    const waitMs = summary.progress === last.progress ? keepAliveMs : Math.min(routineGapMs, keepAliveMs);
+    if (summary.active === last.active && cleared.length === 0 && now() - last.atMs < waitMs) return false;
+    seq += 1;
+    try {
+      const active = findings.active.map((violation) => withPriority(rules, violation));
+      await desk.report({ subject, watch, seq, at, givenOutMs, ...findings, active });
+      last = { ...summary, atMs: now() };
+      for (const fingerprint of cleared) memory.uncleared.delete(fingerprint);
+      for (const { fingerprint, invariant } of active) memory.uncleared.set(fingerprint, invariant);
+      return true;
+    } catch (error) {
+      warn('failed to send a report to the dispatcher', { subject, error: String(error) });
+      return false;
+    }
+  };
+}
+
+function listCleared({ uncleared }: ReportMemory, { active, suspect, judged }: WatchFindings): string[] {
+  const current = new Set([...suspect, ...active.map(({ fingerprint }) => fingerprint)]);
+  return [...uncleared].flatMap(([id, check]) => (!current.has(id) && judged.includes(check) ? id : []));
+}
+
+/**
+ * Summarises findings for change detection. `active` covers the violations with their severity and cause. `progress`
+ * covers the suspected and the evaluated checks. Messages are ignored, because they contain elapsed times that change
+ * with every sample.
+ */
+const summariseFindings = ({ active, suspect, judged }: WatchFindings) => ({
+  active: JSON.stringify(active.map((v) => `${v.fingerprint} ${v.severity} ${v.causedBy}`).sort()),
+  progress: JSON.stringify([[...suspect].sort(), [...judged].sort()]),
+});

@@ -1,0 +1,104 @@
+import { setTimeout as pause } from 'node:timers/promises';
+import { type Client, WorkflowNotFoundError } from '@temporalio/client';
+import { getTaskQueues, getWorkerHeartbeatId, WORKFLOWS } from '../../workflows/contract.js';
+import { findWatchers, releaseMonitors } from '../client/watchers.js';
+
+export interface TakeoverOptions {
+  readonly client: Client;
+  /** The prefix of the instance's task queues. */
+  readonly taskQueue: string;
+  /** The identity under which this worker runs monitors. */
+  readonly worker: string;
+  readonly subjects: readonly string[];
+  readonly isWatchedHere: (subject: string) => boolean;
+  readonly warn: (message: string) => void;
+}
+
+const PEER_CHECK_INTERVAL_MS = 3_000;
+/** A search makes one request per subject that is not monitored here, so a large fleet is searched less often. */
+const SEARCH_INTERVAL_MS = { least: 10_000, perSubject: 100 };
+
+/**
+ * Releases monitors that no live worker runs, so that Temporal assigns them again. It searches for them as soon as
+ * another worker is lost, and also periodically, until the signal is aborted.
+ */
+export async function takeOverLostMonitors(options: TakeoverOptions, signal: AbortSignal): Promise<void> {
+  const hasLostPeer = createPeerCheck(options);
+  const search = createSearch(options);
+  let searchAtMs = 0;
+  while (!signal.aborted) {
+    try {
+      if (await hasLostPeer()) searchAtMs = 0;
+      if (performance.now() >= searchAtMs) {
+        const { searched, released } = await search();
+        // A lost worker's last poll can stay open, and may receive one of the monitors that were just released.
+        const waitMs = released > 0 ? 0 : Math.max(SEARCH_INTERVAL_MS.least, searched * SEARCH_INTERVAL_MS.perSubject);
+        searchAtMs = performance.now() + waitMs;
+      }
+    } catch (error) {
+      if (!signal.aborted) options.warn(`failed to look for lost workers: ${(error as Error).message}`);
+    }
+    await pause(PEER_CHECK_INTERVAL_MS, undefined, { signal }).catch(() => {});
+  }
+}
+
+/** Creates a function that checks whether another worker has been lost since the previous call. */
+function createPeerCheck({ client, taskQueue, worker }: TakeoverOptions): () => Promise<boolean> {
+  const { main } = getTaskQueues(taskQueue);
+  const query = `WorkflowType = "${WORKFLOWS.workerHeartbeat}" AND ExecutionStatus = "Running" AND TaskQueue = "${main}"`;
+  const peers = new Set<string>();
+  return async () => {
+    for await (const { workflowId } of client.workflow.list({ query }))
+      peers.add(workflowId.slice(getWorkerHeartbeatId('').length));
+    peers.delete(worker);
+    const lost = await filterLost(client, [...peers]);
+    for (const peer of lost) peers.delete(peer);
+    return lost.length > 0;
+  };
+}
+
+/**
+ * Creates a function that releases the monitors of lost workers. It also releases monitors that Temporal has assigned to
+ * this worker but whose task never arrived. A task may still be on its way, so that takes two searches.
+ */
+function createSearch({ client, worker, subjects, isWatchedHere }: TakeoverOptions) {
+  let missing: readonly string[] = [];
+  return async () => {
+    const elsewhere = subjects.filter((subject) => !isWatchedHere(subject));
+    const watchers = await findWatchers(client, elsewhere);
+    const listOf = (owner: string) =>
+      watchers.flatMap(({ subject, by }) => (by === owner && !isWatchedHere(subject) ? subject : []));
+    const owners = new Set(watchers.flatMap(({ by }) => (by === null || by === worker ? [] : by)));
+    const releases = (await filterLost(client, [...owners])).map((owner) => ({
+      worker: owner,
+      subjects: listOf(owner),
+    }));
+    releases.push({ worker, subjects: listOf(worker).filter((subject) => missing.includes(subject)) });
+    missing = listOf(worker);
+    for (const release of releases) await releaseMonitors(client, release);
+    return { searched: elsewhere.length, released: releases.flatMap((release) => release.subjects).length };
+  };
+}
+
+async function filterLost(client: Client, workers: readonly string[]): Promise<string[]> {
+  const verdicts = await Promise.all(workers.map((worker) => isLost(client, worker)));
+  return workers.filter((_, index) => verdicts[index]);
+}
+
+/** Checks whether a worker's heartbeat activity has ended. A worker of version 0.1 has none, and never counts as lost. */
+async function isLost(client: Client, worker: string): Promise<boolean> {
+  try {
+    const workflowId = getWorkerHeartbeatId(worker);
+    const { status, runId, raw } = await client.workflow.getHandle(workflowId).describe();
+    if (status.name !== 'RUNNING') return true;
+    if (raw.pendingActivities?.length) return false;
+    // The activity has either ended, or has not been scheduled yet.
+    const { events } = await client.workflow.getHandle(workflowId, runId).fetchHistory();
+    return (events ?? []).some(
+      (event) => event.activityTaskTimedOutEventAttributes ?? event.activityTaskCompletedEventAttributes,
+    );
+  } catch (error) {
+    if (error instanceof WorkflowNotFoundError) return false;
+    throw error;
+  }
+}
