@@ -50,7 +50,7 @@ async function testTarget(target: NotifyTarget, app: SlackAppConfig | undefined)
 }
 
 async function postTestMessage(app: SlackAppConfig | undefined, channel: string) {
-  if (!app) throw new Error('a valid medic.yaml with a slack-app target has a slack section');
+  if (!app) throw new Error('internal error: medic.yaml has a `slack-app` target but no `slack` section');
   const { checkChannel } = await import('../slack/check.js');
   return checkChannel({ app, channel, env: process.env, notification: buildTestNotification(Date.now()) });
 }

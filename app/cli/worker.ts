@@ -30,7 +30,9 @@ function assertMultiWorkerSetup(subjects: readonly FleetSubject[]): void {
   if (!readTemporalEndpoint(process.env))
     throw workerSetupError('multiple workers must share one Temporal cluster: set TEMPORAL_ADDRESS');
   if (subjects.length === 0)
-    throw workerSetupError('medic.yaml defines no subjects, and a lab cannot be shared between workers');
+    throw workerSetupError(
+      'medic.yaml defines no subjects, so Medic would monitor a local lab, which workers cannot share',
+    );
   const local = subjects.flatMap(({ name, hosts }) =>
     hosts.filter(({ transport }) => transport === 'local').map((host) => `${host.name} of ${name}`),
   );

@@ -38,7 +38,7 @@ export interface KnownType {
   /** A kind of data source for YAML health checks that is read through this service's own protocol. */
   readonly sourceProtocol?: SourceProtocol;
   /**
-   * Opens a subject from one recorded cluster state, for a what-if run. `state` is the value that the subject's
+   * Creates a subject from one recorded cluster state, for a what-if run. `state` is the value that the subject's
    * observer returned.
    */
   openRecorded(state: unknown): Promise<OpenSubject>;

@@ -99,7 +99,12 @@ const ACTIONS = [
     label: 'What did you change? (optional) Medic discards its evidence and looks again.',
     isOptional: true,
   },
-  { api: 'take', name: 'Take over', field: 'reason', label: 'Reason. Medic only monitors until you send a hint.' },
+  {
+    api: 'take',
+    name: 'Take over',
+    field: 'reason',
+    label: 'Reason. Medic keeps monitoring but takes no action until you send a hint.',
+  },
   { api: 'close', name: 'Close', field: 'reason', label: 'Reason. The ticket ends without a verified repair.' },
 ] as const;
 

@@ -62,7 +62,8 @@ export interface EndMaintenanceRequest extends UserMessage {
 }
 
 /**
- * Returns the identifier that a signed end request is bound to, so that it is valid for no other window on any subject.
+ * Returns the ID that is signed in a request to end a maintenance window. The ID is unique across subjects, so the
+ * signature cannot be reused for another window.
  */
 export const getWindowSigningId = (subject: string, { id, from }: MaintenanceWindow): string =>
   `${subject} ${id} ${from}`;

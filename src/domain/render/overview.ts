@@ -212,10 +212,12 @@ function buildRequest(ticket: Ticket, now?: Instant): readonly Section[] {
 function describeNextAction(ticket: Ticket): string {
   const { id, taken, errand, violations } = ticket;
   if (errand?.unrouted && !taken) return 'Handle this yourself, then close the ticket.';
-  if (errand && taken) return `Medic only monitors until ${taken.by} gives it a hint or closes the ticket.`;
+  if (errand && taken)
+    return `Medic keeps monitoring but takes no action until ${taken.by} gives it a hint or closes the ticket.`;
   if (errand) return 'Fix the problem yourself, or give Medic a hint so that it tries again.';
   const retry = formatRetryPrompt(id);
-  if (taken) return `Medic only monitors until the service recovers or ${taken.by} hands the ticket back. ${retry}`;
+  if (taken)
+    return `Medic keeps monitoring but takes no action until the service recovers or ${taken.by} hands the ticket back. ${retry}`;
   if (violations.length === 0) return `The failing checks have recovered. ${retry}`;
   if (isAboutRisk(violations))
     return `Remove the risk. If it is intended, close the ticket: Medic then opens a new ticket only if the check passes and later fails again. ${retry}`;

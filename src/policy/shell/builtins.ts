@@ -43,8 +43,8 @@ const CHECKS: Readonly<Record<string, (words: readonly Word[]) => Refusal | null
 };
 
 /**
- * Refuses a builtin that could run or redefine a command that the policy has not seen, either always or with these
- * arguments.
+ * Refuses a builtin that could run or redefine a command without the policy checking it. Some builtins are always
+ * refused, and others only with certain arguments.
  */
 export function checkBuiltin(program: string, args: readonly Word[]): Refusal | null {
   const why = Object.hasOwn(FORBIDDEN, program) ? FORBIDDEN[program] : undefined;

@@ -4,7 +4,7 @@ import type { TikvState } from '../state.js';
 import { createFleetTikv } from '../subject.js';
 
 /**
- * Opens a subject from one recorded cluster state. It has no hosts, and only the endpoints that the recording names.
+ * Creates a subject from one recorded cluster state. It has no hosts, and only the endpoints in the recording.
  */
 export function openRecorded(state: TikvState): OpenSubject<TikvState> {
   const { units, vitals } = state;

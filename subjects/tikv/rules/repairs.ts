@@ -54,7 +54,7 @@ export function buildRestoreQuorumRepair(missing: readonly MissingMember[]): Rep
   const names = missing.map(({ member }) => member).join(' and ');
   return {
     title: `restore ${names} to service`,
-    wouldHaveRefuted: `processes of ${names} that are running or were stopped deliberately`,
+    wouldHaveRefuted: `evidence that ${names} are still running or were stopped deliberately`,
     effect: 'the members rejoin the PD group with their existing data, and PD regains its quorum',
     risk: RISK_OF_START,
     steps: missing.map(({ member, isFrozen }) => (isFrozen ? buildResumeStep(member) : buildStartStep(member))),

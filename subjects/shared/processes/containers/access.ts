@@ -5,7 +5,7 @@ import { findLineSuffix, type HostAccess, type HostServices } from '../manager.j
 const getRepairArguments = (services: readonly string[]): readonly string[] =>
   services.flatMap((name) => [`start ${name}`, `unpause ${name}`, buildResumeArguments(name)]);
 
-/** Commands in a container that is a host already run as root. */
+/** If the host is itself a container, its commands already run as root. */
 const usesSudo = ({ sudo, container }: HostServices): boolean => sudo && container === undefined;
 
 export function buildEngineAccessCommand(host: HostServices): string {
