@@ -109,21 +109,30 @@ describe('the interface for operators and scrapers', () => {
       expect(text).toContain(name);
   });
 
-  it('answers read-only commands, and refuses commands that no longer apply', async () => {
+  it('lists and shows closed tickets', async () => {
     const listed = await medic.runCli('tickets', '--all', '--json');
     const rows = (JSON.parse(listed.stdout) as { value: { ticket: string; phase: string }[] }).value;
     expect(rows.map((row) => row.phase).sort()).toEqual(['no-fault', 'resolved', 'resolved']);
     const shown = await medic.runCli('show', '1');
     expect(shown.stdout).toContain('tikv/1  NO-FAULT');
+  }, 60_000);
+
+  it('replays a resolved ticket, and keeps its report', async () => {
     const replayed = await medic.runCli('replay', 'tikv/2');
     expect(replayed).toMatchObject({ exitCode: 0 });
     expect(replayed.stdout).toContain('resolved');
+    expect(readFileSync(join(medic.home, 'tickets', 'tikv-2.md'), 'utf8')).toContain('# tikv/2: resolved');
+  }, 60_000);
+
+  it('refuses commands that no longer apply', async () => {
     const late = await medic.runCli('hint', 'tikv/2', 'too late');
     expect(late).toMatchObject({ exitCode: 1 });
     expect(late.stderr).toContain('MEDIC_TICKET_CLOSED');
     expect(await medic.runCli('approve', 'tikv/2', '--reason', 'x')).toMatchObject({ exitCode: 1 });
+  }, 60_000);
+
+  it('passes doctor', async () => {
     expect((await medic.runCli('doctor')).exitCode).toBe(0);
-    expect(readFileSync(join(medic.home, 'tickets', 'tikv-2.md'), 'utf8')).toContain('# tikv/2: resolved');
   }, 60_000);
 });
 
