@@ -65,8 +65,7 @@ function spawnLabd({ dir, script, args, leash }: DaemonOptions<unknown>): ChildP
     [resolveCompiledScript(script), ...args, ...(leash === 'none' ? ['--detach'] : [])],
     {
       stdio: [leash === 'pipe' ? 'pipe' : 'ignore', 'ignore', stderr],
-      // Start the daemon in its own session. Linux allocates CPU by session, so labs left in the parent's session would
-      // all split one share.
+      // In its own session, the daemon does not receive the terminal's signals and can outlive the command.
       detached: true,
       env: { PATH, HOME, TMPDIR, TZ: 'UTC' },
     },

@@ -63,7 +63,9 @@ export function createLabNode({ plan, command, log, now, saved, onChange, onStar
   const begin = () => {
     mkdirSync(plan.dataDir, { recursive: true });
     const [program = '', ...args] = command();
-    const child = spawn(program, args, { stdio: 'pipe', env: buildNodeEnv() });
+    // Each node gets its own session. A busy Linux machine divides its CPU equally among sessions, so nodes that shared
+    // one would together get no more than one compiler, and would miss their election timers.
+    const child = spawn(program, args, { stdio: 'pipe', env: buildNodeEnv(), detached: true });
     child.stdout.on('data', log.write);
     child.stderr.on('data', log.write);
     // A broken pipe to a node that has exited must not crash labd.

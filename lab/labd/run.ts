@@ -1,5 +1,4 @@
 import { MedicError } from '../../src/domain/errors.js';
-import { raiseCpuShare } from './cpu-share.js';
 import type { Labd } from './labd.js';
 import { waitForShutdownSignal } from './shutdown-signal.js';
 
@@ -13,7 +12,6 @@ export interface LabdRun {
 export async function runLabd(read: () => LabdRun): Promise<never> {
   try {
     const { leash, start } = read();
-    raiseCpuShare();
     const stopRequested = waitForShutdownSignal(leash);
     const labd = await start();
     await stopRequested;

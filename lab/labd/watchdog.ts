@@ -16,7 +16,8 @@ export interface Watchdog {
  * against PID reuse.
  */
 export function startWatchdog(): Watchdog {
-  const shell = spawn('/bin/sh', ['-c', SCRIPT], { stdio: ['pipe', 'ignore', 'ignore'] });
+  // The watchdog leaves labd's process group, so that it survives if the whole group is killed.
+  const shell = spawn('/bin/sh', ['-c', SCRIPT], { stdio: ['pipe', 'ignore', 'ignore'], detached: true });
   shell.stdin.on('error', () => undefined);
   // Ignore a failure to start the shell. The lab still works without the watchdog, but frozen nodes would outlive a
   // killed labd.

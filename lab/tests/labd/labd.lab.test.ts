@@ -82,6 +82,28 @@ describe('labd', () => {
     await waitForAllExited(nodes, 5_000);
   });
 
+  it('leaves no frozen node behind within 5 s of kill -9 of its whole process group', async () => {
+    const { lab, launched } = await labs.up({ dir: labs.createFolder(), ...SMALL });
+    await waitForAllStarted(lab);
+    const nodes = await listProcesses(lab);
+    process.kill(nodes[1].pid, 'SIGSTOP');
+    process.kill(-launched.process.pid, 'SIGKILL');
+    await waitForAllExited(nodes, 5_000);
+  });
+
+  it('runs each node in its own session, so that each gets its own share of a busy CPU', async () => {
+    const { lab } = await labs.up({ dir: labs.createFolder(), ...SMALL });
+    await waitForAllStarted(lab);
+    const pids = (await listProcesses(lab)).map(({ pid }) => pid);
+    const getSession = (pid) =>
+      Number(
+        readFileSync(`/proc/${pid}/stat`, 'utf8')
+          .replace(/^.*\) /s, '')
+          .split(' ')[3],
+      );
+    expect(pids.map(getSession)).toEqual(pids);
+  });
+
   it('keeps running when detached, until the lab in its directory is shut down', async () => {
     const { lab, launched } = await labs.up({ dir: labs.createFolder(), ...SMALL, leash: 'none' });
     expect(launched.process.stdin).toBeNull();
