@@ -184,7 +184,7 @@ async function watchOwnCluster({ run, start, write, cwd }: Session): Promise<voi
 async function practise({ run, start, write }: Session): Promise<void> {
   write(
     'one.yaml',
-    'version: 1\nname: one\nsubject: tikv\nfaults: [node_kill]\narms: [{operator: rules, repeats: 1}]\n',
+    'version: 1\nname: one\nsubject: tikv\nfaults: [node_kill]\nwithoutFault: 0%\narms: [{operator: rules, repeats: 1}]\n',
   );
   await run('demo --home demo');
   // The whole matrix takes minutes, so it is stopped after its first fault.
