@@ -1,0 +1,105 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { availableParallelism, tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { parseArgs } from 'node:util';
+import { waitForHealthyBaseline } from '../app/eval/gates.js';
+import { bringUp } from '../app/instance/bring-up.js';
+import type { ChildEvent } from '../app/instance/process/supervisor.js';
+import { LAB_TYPES } from '../chaos/labs.js';
+import { getMeasuredCommit } from './commit.js';
+import { type Incident, runIncident } from './endurance/incident.js';
+import { readUsage, type Usage } from './endurance/usage.js';
+
+/*
+ * Runs one Medic for hours against the simulated TiKV lab, with real timers, client load and a fault every few minutes.
+ * It records memory, open files, history sizes and disk use before each fault, to show whether they level off.
+ *
+ *     node dist/bench/endurance.js [--minutes 120] [--every-minutes 4] [--out FILE] [--note TEXT]
+ *
+ * The results file is rewritten after each fault. Exits with 1, and keeps Medic's data, if a fault did not get exactly
+ * one resolved ticket or if one of Medic's processes died.
+ */
+
+/** Used in turn. The list is long enough that no repair exceeds the lab policy's limit of two per target and hour. */
+const FAULTS = [
+  'node_kill',
+  'scheduler_paused',
+  'process_pause',
+  'store_limit_strangled',
+  'pd_leader_kill',
+  'leader_concentration_weight',
+  'node_kill',
+  'store_offline_by_mistake',
+];
+const MINUTE_MS = 60_000;
+
+const { values } = parseArgs({
+  options: {
+    minutes: { type: 'string', default: '120' },
+    'every-minutes': { type: 'string', default: '4' },
+    out: { type: 'string', default: 'bench/results/endurance.json' },
+    note: { type: 'string' },
+  },
+});
+const [minutes, everyMinutes] = [Number(values.minutes), Number(values['every-minutes'])];
+if (!(minutes > 0 && everyMinutes > 0)) throw new Error('--minutes and --every-minutes must be positive numbers.');
+
+const [type] = LAB_TYPES;
+const commit = getMeasuredCommit();
+const home = mkdtempSync(join(tmpdir(), 'medic-endurance-'));
+const children: ChildEvent[] = [];
+const incidents: Incident[] = [];
+const usage: ({ readonly minute: number } & Usage)[] = [];
+const hasPassed = () => children.length === 0 && incidents.every(({ ends }) => ends.join() === 'resolved');
+
+function saveResults(): void {
+  const results = {
+    bench: 'endurance',
+    at: new Date().toISOString(),
+    commit,
+    lab: 'simulated, 3 PDs, 4 stores, 24 regions',
+    profile: 'real',
+    reasoner: 'rules',
+    machine: { cores: availableParallelism(), node: process.version, platform: process.platform },
+    note: values.note,
+    passed: hasPassed(),
+    processesThatDied: children.map(({ name }) => name),
+    incidents,
+    usage,
+  };
+  writeFileSync(values.out, `${JSON.stringify(results, undefined, 2)}\n`);
+}
+
+const medic = await bringUp({
+  home,
+  stage: 'demo',
+  profile: 'real',
+  reasoner: { kind: 'rules' },
+  ports: {},
+  report: (event) => children.push(event),
+});
+try {
+  await waitForHealthyBaseline({ client: medic.client, type, withinMs: 5 * MINUTE_MS, everyMs: 2_000 });
+  const clients = await (await type.lab()).startClients(medic.labDir, 'steady');
+  const startMs = performance.now();
+  const getMinute = () => (performance.now() - startMs) / MINUTE_MS;
+  try {
+    for (let number = 0; ; number += 1) {
+      usage.push({ minute: Math.round(getMinute()), ...(await readUsage(medic)) });
+      saveResults();
+      if (getMinute() >= minutes) break;
+      const fault = FAULTS[number % FAULTS.length] ?? '';
+      const slotEnd = sleep(everyMinutes * MINUTE_MS);
+      incidents.push(await runIncident({ medic, subject: type.name, fault, seed: number, slotEnd }));
+      process.stdout.write(`${JSON.stringify(incidents.at(-1))}\n`);
+    }
+  } finally {
+    await clients.stop();
+  }
+} finally {
+  await medic.stop();
+}
+if (hasPassed()) rmSync(home, { recursive: true, force: true });
+else process.stdout.write(`Medic's data is kept in ${home}\n`);
+process.exitCode = hasPassed() ? 0 : 1;
