@@ -23,7 +23,7 @@ export type LoadMeter = () => { readonly active: number; readonly idle: number }
 const MAX_UTILIZATION = 0.7;
 /** Limits on how much idle or busy time from the past still counts. */
 const SPARE_MS = { min: -200, max: 20 };
-/** Work that starts however busy the process is, so that polling never stops and a few subjects never wait. */
+/** Work that starts without waiting for idle time, so that polling never stops and a few subjects never wait. */
 const GUARANTEED = { perSecond: 40, burst: 100 };
 /** The kind of work that goes first in each of five successive turns, so that no kind is starved. */
 const TURNS: readonly Priority[] = ['confirmation', 'confirmation', 'confirmation', 'sample', 'source'];
@@ -69,11 +69,13 @@ export function createPacer(meter: LoadMeter = () => performance.eventLoopUtiliz
       ?.start();
   }
 
-  /** Beyond the guaranteed work, starts one piece per iteration of the event loop, so that responses are handled in between. */
+  /**
+   * Starts at most one piece of work per iteration of the event loop. The Temporal SDK also takes one task per iteration,
+   * so a batch of polls would leave it a few tasks a second, and workflows would time out instead of opening tickets.
+   */
   function startNext(): void {
     measure();
-    while (!isEmpty() && takeGuaranteedTurn()) startOne();
-    if (spareMs > 0) startOne();
+    if (takeGuaranteedTurn() || spareMs > 0) startOne();
     timer = isEmpty() ? null : setTimeout(startNext, spareMs > 0 ? 0 : WAIT_WHEN_BUSY_MS).unref();
   }
 

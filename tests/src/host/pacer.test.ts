@@ -28,6 +28,18 @@ describe('the pacer of a fully busy process', () => {
     expect(pacer.getDelayMs('sample')).toBe(0);
   });
 
+  it('lets other work run between two polls, however many are overdue', async () => {
+    const { load, pacer, started, waitForStarts } = createBusyPacer();
+    for (let count = 0; count < 3; count += 1)
+      pacer.schedule('sample', () => {
+        started.push('poll');
+        setImmediate(() => started.push('other work'));
+      });
+    load.active += 10_000;
+    await waitForStarts(6);
+    expect(started).toEqual(['poll', 'other work', 'poll', 'other work', 'poll', 'other work']);
+  });
+
   it('prefers confirmations to samples, and samples to data sources, but starves none of them', async () => {
     const { load, started, schedule, waitForStarts } = createBusyPacer();
     for (const priority of ['source', 'sample', 'confirmation'] as const)
