@@ -147,6 +147,7 @@ const selfMonitor = createSelfMonitor({
   subjects: subjectContexts.keys(),
   countTaskFailures: () => countFailedWorkflowTasks(metrics.registry),
   findStuckWorkflows: () => findStuckWorkflows({ client, taskQueue: main }),
+  describeDelay: () => describePollingDelay(pacer),
   ...(store && { fleet, store }),
   budget: budget.view,
   outbox,

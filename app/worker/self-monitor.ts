@@ -6,6 +6,7 @@ import {
   buildUnmonitoredProblem,
   detectUnmonitored,
   diffSelfProblems,
+  explainByOverload,
   type SelfProblem,
 } from '../../src/domain/monitor/self-monitor.js';
 import type { Notification } from '../../src/domain/ticket/notification.js';
@@ -18,6 +19,8 @@ export interface SelfMonitorOptions {
   /** Returns the number of workflow tasks that have failed since the worker started. */
   readonly countTaskFailures: () => Promise<number>;
   readonly findStuckWorkflows: () => Promise<SelfProblem | null>;
+  /** Describes how far polling has fallen behind. Returns `null` if it is on time. */
+  readonly describeDelay: () => string | null;
   /** View of all workers' monitoring. Omitted if this is the only worker. */
   readonly fleet?: FleetView;
   /** Reports problems with the shared store. Omitted if the worker does not use one. */
@@ -80,10 +83,10 @@ export function createSelfMonitor(options: SelfMonitorOptions): SelfMonitor {
   let notifiedStoreProblem: SelfProblem | null = null;
 
   const isFleetMonitor = async () => options.fleet?.isFleetMonitor() ?? true;
-  const notSeen = async (): Promise<SelfProblem | null> =>
+  const notSeen = async (before: readonly SelfProblem[]): Promise<SelfProblem | null> =>
     options.fleet
       ? buildUnmonitoredProblem(await options.fleet.listUnwatched(), lastMs.size)
-      : detectUnmonitored(lastMs, now());
+      : explainByOverload(detectUnmonitored(lastMs, now()), options.describeDelay(), before);
   const known = async (): Promise<NotifiedProblems> => {
     notified ??= ((await memory.read()) as NotifiedProblems | null) ?? { troubles: [], budgetMs: null };
     return notified;
@@ -114,7 +117,7 @@ export function createSelfMonitor(options: SelfMonitorOptions): SelfMonitor {
 
   async function checkProblems(): Promise<void> {
     const before = (await known()).troubles;
-    troubles = [await notSeen(), await stuck()].filter((problem) => problem !== null);
+    troubles = [await notSeen(before), await stuck()].filter((problem) => problem !== null);
     const { begun, over } = diffSelfProblems(before, troubles);
     for (const problem of begun) await notifyProblem(problem);
     for (const problem of over) await notifyResolved(problem);

@@ -1,11 +1,11 @@
 /** A problem with Medic itself. */
 export interface SelfProblem {
   /**
-   * The kind of problem. `watch` means that subjects are not being monitored, `workflows` that some workflows are
-   * stuck, and `store` that the workers' shared storage is not writable.
+   * The kind of problem. `watch` means that subjects are monitored late or not at all, `workflows` that some workflows
+   * are stuck, and `store` that the workers' shared storage is not writable.
    */
   readonly about: 'watch' | 'workflows' | 'store';
-  /** Names of the affected subjects, workflows or storage locations. Never empty. */
+  /** Names of the affected subjects, workflows or storage locations, or `*` for all subjects. Never empty. */
   readonly of: readonly string[];
   /** Description of the problem and its impact. The first line is the title. */
   readonly text: string;
@@ -32,6 +32,28 @@ export function buildUnmonitoredProblem(unmonitored: readonly string[], total: n
   const title = `${unmonitored.length} of ${total} subjects are not being monitored: ${formatNames(unmonitored)}`;
   const means = `These subjects have not been polled for ${UNMONITORED_AFTER_MS / 1_000} s, so Medic will not detect their failures.`;
   return { about: 'watch', of: unmonitored, text: `${title}\n\n${means}` };
+}
+
+/** Stands for the subjects of an overloaded worker. It cannot be the name of a subject. */
+const ALL_SUBJECTS = '*';
+
+/**
+ * Replaces a report of unmonitored subjects with one of overload while polling is behind. An overloaded worker samples
+ * its subjects in turn, so the list of overdue subjects always has new names, and each would cause a notification.
+ *
+ * @param behind - How far polling has fallen behind, or `null` if it is on time.
+ * @param known - The problems that were already reported. A reported overload lasts until polling is on time.
+ */
+export function explainByOverload(
+  unmonitored: SelfProblem | null,
+  behind: string | null,
+  known: readonly SelfProblem[],
+): SelfProblem | null {
+  const reported = known.find(({ of }) => of.includes(ALL_SUBJECTS));
+  if (behind === null) return unmonitored;
+  if (!unmonitored) return reported ?? null;
+  const means = `Some subjects have had no sample for ${UNMONITORED_AFTER_MS / 1_000} s, so Medic will detect their failures late. Add a worker, or give this one more CPU.`;
+  return { about: 'watch', of: [ALL_SUBJECTS], text: `${behind}\n\n${means}` };
 }
 
 /** Builds the report for an unwritable shared store. `why` is the error from the last write attempt. */

@@ -27,7 +27,16 @@ async function withSelfMonitor(
 
 async function createMonitorHarness(kept: { value: unknown }) {
   const none = null as SelfProblem | null;
-  const harness = { now: 1_000 * HOUR, failures: 0, stuck: none, store: none, state: 'open', looks: 0, each: () => {} };
+  const harness = {
+    now: 1_000 * HOUR,
+    failures: 0,
+    stuck: none,
+    store: none,
+    state: 'open',
+    behind: null,
+    looks: 0,
+    each: () => {},
+  };
   const notifications: Partial<Notification>[] = [];
   const oversight = createSelfMonitor({
     subjects: ['east', 'west'],
@@ -37,6 +46,7 @@ async function createMonitorHarness(kept: { value: unknown }) {
       return harness.failures;
     },
     findStuckWorkflows: async () => harness.stuck,
+    describeDelay: () => harness.behind,
     store: { getProblem: () => harness.store },
     budget: async () => ({ total: { state: harness.state }, agents: [] }) as unknown as BudgetView,
     outbox: {
@@ -74,6 +84,38 @@ describe('worker self-monitoring', () => {
       ]);
       harness.each = () => harness.oversight.recordSample('east');
       expect(await harness.heard(2)).toMatchObject([{}, { about: 'watch', over: true }]);
+    }));
+
+  it('reports an overload once, although the overdue subjects keep changing, and then its end', () =>
+    withSelfMonitor(async (harness) => {
+      const sampleBoth = () => ['east', 'west'].forEach(harness.oversight.recordSample);
+      const waitForLooks = (count: number) => {
+        const total = harness.looks + count;
+        return until(`${count} more looks`, () => harness.looks >= total || undefined);
+      };
+      harness.behind = 'the worker is overloaded';
+      harness.each = () => {
+        if (harness.looks % 2 === 0) harness.oversight.recordSample(harness.looks % 4 === 0 ? 'east' : 'west');
+        harness.now += 15_000;
+      };
+      await waitForLooks(20);
+      harness.each = sampleBoth;
+      await waitForLooks(5);
+      expect(harness.told).toEqual([{ kind: 'trouble', about: 'watch', text: 'the worker is overloaded' }]);
+      harness.behind = null;
+      expect(await harness.heard(2)).toMatchObject([{}, { about: 'watch', over: true }]);
+    }));
+
+  it('names a subject that is still not sampled when an overload has ended', () =>
+    withSelfMonitor(async (harness) => {
+      harness.behind = 'the worker is overloaded';
+      harness.each = () => {
+        harness.now += 20_000;
+        harness.oversight.recordSample('west');
+      };
+      await harness.heard(1);
+      harness.behind = null;
+      expect((await harness.heard(2))[1].text).toBe('1 of 2 subjects are not being monitored: east');
     }));
 
   it('does not mistake a machine suspend for an unsampled subject', () =>
