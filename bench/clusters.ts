@@ -49,6 +49,7 @@ const WARM_UP_MS = 25_000;
 const FAILURE_PHASE_MS = 75_000;
 /** Extra wait for tickets that missed the deadline, to measure how late they are. */
 const LATE_TICKET_POLLING = { withinMs: 900_000, everyMs: 5_000 };
+const TICKETS_QUERY = 'WorkflowType = "ticket"';
 
 interface FleetSize {
   readonly clusters: number;
@@ -122,11 +123,7 @@ async function measureSize(size: FleetSize, calmMs: number) {
     const lostAt = Date.now();
     for (const cluster of clusters) cluster.killLastStore();
     const storm = await measure({ fleet, clusters, forMs: FAILURE_PHASE_MS });
-    const tickets = await pollUntil(
-      () => measureTickets(fleet, lostAt),
-      ({ filed }) => filed === size.clusters,
-      LATE_TICKET_POLLING,
-    );
+    const tickets = await waitForTickets(fleet, size, lostAt);
     const bounds = getBounds(size);
     const isModest = [baseline, storm].every(
       ({ requestsPerSecond, largestAnswerKb, percentOfOneCore }) =>
@@ -146,6 +143,7 @@ async function measureSize(size: FleetSize, calmMs: number) {
       calm: baseline,
       storm,
       tickets,
+      ownProblems: fleet.listOwnProblems(),
       processesThatDied: children.map(({ name }) => name),
       holds: isRight && isModest && children.length === 0,
     };
@@ -213,7 +211,8 @@ function getPeakTraffic(clusters: readonly SyntheticCluster[], tookMs: number) {
  * workers came up.
  */
 async function waitUntilAllPolled(fleet: WorkerFleet, size: FleetSize) {
-  for (const began = performance.now(); ; await pause(500)) {
+  // The worker's metrics grow with the number of clusters, so reading them often would slow it down.
+  for (const began = performance.now(); ; await pause(Math.max(500, 5 * size.clusters))) {
     const clusters = new Set((await fetchSampleCounts(fleet)).map(({ subject }) => subject)).size;
     const afterMs = Math.round(performance.now() - began);
     if (clusters === size.clusters || afterMs > FIRST_POLL_TIMEOUT_MS) return { clusters, afterMs };
@@ -230,11 +229,26 @@ async function fetchSampleCounts({ metricsUrls }: WorkerFleet) {
   return [...counts].map(([, subject, samples]) => ({ subject, samples: Number(samples) }));
 }
 
+/**
+ * Waits until every cluster has a ticket, or the time is up. Listing the tickets adds to the load on Temporal, so they are
+ * only counted until there are enough. An overloaded server may not answer.
+ */
+async function waitForTickets(fleet: WorkerFleet, { clusters }: FleetSize, lostAt: number) {
+  const measureIfEnough = async () =>
+    (await fleet.client.workflow.count(TICKETS_QUERY)).count < clusters ? null : measureTickets(fleet, lostAt);
+  const tickets = await pollUntil(
+    () => measureIfEnough().catch(() => null),
+    (seen) => seen?.filed === clusters,
+    LATE_TICKET_POLLING,
+  );
+  return tickets ?? measureTickets(fleet, lostAt);
+}
+
 /** Counts and times the opened tickets. Exactly one ticket per cluster is expected. */
 async function measureTickets({ client }: WorkerFleet, lostAt: number) {
   const afterMs: number[] = [];
   const subjects = new Set<string>();
-  for await (const { workflowId, startTime } of client.workflow.list({ query: 'WorkflowType = "ticket"' })) {
+  for await (const { workflowId, startTime } of client.workflow.list({ query: TICKETS_QUERY })) {
     afterMs.push(startTime.getTime() - lostAt);
     subjects.add(workflowId.slice(0, workflowId.lastIndexOf('/')));
   }

@@ -27,6 +27,8 @@ export interface WorkerFleet {
   readonly processes: Readonly<Record<string, number>>;
   /** Returns the server's own count of the operations that Temporal Cloud bills as Actions. */
   countActions(): Promise<number>;
+  /** Returns the start of each problem with Medic itself that a worker has sent a notification about. */
+  listOwnProblems(): readonly string[];
   stop(): Promise<void>;
 }
 
@@ -84,9 +86,15 @@ export async function startWorkerFleet({
     metricsUrls: started.map(({ metricsUrl }) => metricsUrl),
     processes: { ...supervisor.processes(), ...Object.fromEntries(leaders) },
     countActions: () => countActions(join(folder, 'logs', 'temporal.log')),
+    listOwnProblems: () => started.flatMap(({ home }) => listOwnProblems(join(home, 'logs', 'worker.log'))),
     stop,
   };
 }
+
+const listOwnProblems = (logFile: string): string[] =>
+  [...readFileSync(logFile, 'utf8').matchAll(/"level":"error".*"about":"\w+","msg":"([^:"]+)/g)].map(
+    ([, title = '']) => title,
+  );
 
 async function countActions(logFile: string): Promise<number> {
   const [url] = /http:\S+\/metrics/.exec(readFileSync(logFile, 'utf8')) ?? [];

@@ -1,0 +1,74 @@
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { availableParallelism, loadavg } from 'node:os';
+import { resolve } from 'node:path';
+import { parseArgs } from 'node:util';
+import { packageRoot } from '../src/util/package-root.js';
+import { getMeasuredCommit } from './commit.js';
+import { measureProposal, measureWarmStart } from './compare/demo.js';
+import type { Checkouts, Figures } from './compare/figures.js';
+import { measureObserve } from './compare/observe.js';
+
+/*
+ * Compares this checkout with another one in the same run, through their command lines. Run `npm run setup` in both
+ * first. The clusters are simulated.
+ *
+ *     node dist/bench/compare.js --against DIR [--parts start,observe,proposal] [--runs 3] [--out FILE] [--note TEXT]
+ *
+ * The part `proposal` needs root, because it runs lab machines. The results file keeps the parts that are not run.
+ */
+
+const PARTS: Readonly<Record<string, (checkouts: Checkouts) => Promise<Figures>>> = {
+  start: measureWarmStart,
+  observe: measureObserve,
+  proposal: measureProposal,
+};
+
+const { values } = parseArgs({
+  options: {
+    against: { type: 'string' },
+    parts: { type: 'string', default: Object.keys(PARTS).join(',') },
+    runs: { type: 'string', default: '3' },
+    out: { type: 'string', default: 'bench/results/compare.json' },
+    note: { type: 'string' },
+  },
+});
+if (!values.against) throw new Error('--against must name the directory of another checkout.');
+const runCount = Number(values.runs);
+if (!(Number.isInteger(runCount) && runCount > 0)) throw new Error('--runs must be a positive whole number.');
+const checkouts = { current: packageRoot(), baseline: resolve(values.against) };
+const parts = values.parts.split(',').map((name) => {
+  const measure = PARTS[name];
+  if (!measure) throw new Error(`Unknown part "${name}". The parts are ${Object.keys(PARTS).join(', ')}.`);
+  return { name, measure };
+});
+
+/** Lists each figure's values by checkout, with the median of the ratios of the current value to the baseline. */
+function summarise(runs: readonly Figures[]) {
+  return Object.fromEntries(
+    Object.keys(runs[0] ?? {}).map((figure) => {
+      const pairs = runs.flatMap((run) => run[figure] ?? []);
+      const ratios = pairs.map(({ current, baseline }) => current / baseline).sort((a, b) => a - b);
+      const summary = {
+        current: pairs.map(({ current }) => current),
+        baseline: pairs.map(({ baseline }) => baseline),
+        medianRatio: Number(ratios[Math.floor(ratios.length / 2)]?.toFixed(2)),
+      };
+      return [figure, summary];
+    }),
+  );
+}
+
+for (const { name, measure } of parts) {
+  const runs: Figures[] = [];
+  while (runs.length < runCount) runs.push(await measure(checkouts));
+  const part = {
+    at: new Date().toISOString(),
+    commits: { current: getMeasuredCommit(), baseline: getMeasuredCommit(checkouts.baseline) },
+    machine: { cores: availableParallelism(), node: process.version, load1: loadavg()[0] },
+    note: values.note,
+    figures: summarise(runs),
+  };
+  const earlier = existsSync(values.out) ? JSON.parse(readFileSync(values.out, 'utf8')) : { bench: 'compare' };
+  writeFileSync(values.out, `${JSON.stringify({ ...earlier, [name]: part }, undefined, 2)}\n`);
+  process.stdout.write(`${JSON.stringify({ [name]: part.figures })}\n`);
+}

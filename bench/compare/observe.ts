@@ -1,0 +1,96 @@
+import { randomInt } from 'node:crypto';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { execa } from 'execa';
+import { readInstance } from '../../app/instance/process/instance.js';
+import { pollUntil } from '../../chaos/poll-until.js';
+import { launchLab } from '../../lab/labd/launch.js';
+import { listProcessGroupPids, readTotalProcessCost } from '../process-cost.js';
+import { type Checkouts, type Figures, mapPair, roundToTenths } from './figures.js';
+
+const WARM_UP_MS = 60_000;
+const IDLE_MS = 60_000;
+const SAMPLE_MS = 5_000;
+/** The wait before asking for tickets. Asking starts a process, which would delay the detection that is measured. */
+const DETECTION_MS = 16_000;
+
+/**
+ * Lets `medic observe` of both checkouts monitor one simulated cluster with real timers. Measures all their processes
+ * while it is healthy, and then the time from the death of a store to the ticket.
+ */
+export async function measureObserve(checkouts: Checkouts): Promise<Figures> {
+  const folder = mkdtempSync(join(tmpdir(), 'medic-compare-'));
+  const launched = launchLab({ dir: join(folder, 'lab'), profile: 'real' });
+  try {
+    const lab = await launched.ready;
+    await lab.waitHealthy({ deadlineMs: 120_000 });
+    const pd = lab.topology().pd.map(({ clientUrl }) => clientUrl);
+    const observers = mapPair(checkouts, (checkout) => startObserver(checkout, mkdtempSync(join(folder, 'home-')), pd));
+    try {
+      await sleep(WARM_UP_MS);
+      const meters = mapPair(observers, ({ listPids }) => startMeter(listPids()));
+      await sleep(IDLE_MS);
+      const idle = mapPair(meters, (read) => read());
+      const { pid } = await lab.inspect('tikv-1');
+      if (!pid) throw new Error('the store tikv-1 is not running');
+      // A store dies at any point between two samples.
+      await sleep(randomInt(SAMPLE_MS));
+      const killedAtMs = Date.now();
+      process.kill(pid, 'SIGKILL');
+      await sleep(DETECTION_MS);
+      const openedAtMs = {
+        current: await observers.current.waitForTicket(),
+        baseline: await observers.baseline.waitForTicket(),
+      };
+      return {
+        idlePercentOfOneCore: mapPair(idle, ({ percent }) => roundToTenths(percent)),
+        idlePssMb: mapPair(idle, ({ pssMb }) => Math.round(pssMb)),
+        deathToTicketSeconds: mapPair(openedAtMs, (ms) => roundToTenths((ms - killedAtMs) / 1_000)),
+      };
+    } finally {
+      await Promise.all(Object.values(observers).map(({ stop }) => stop()));
+    }
+  } finally {
+    await launched.stop();
+    rmSync(folder, { recursive: true, force: true });
+  }
+}
+
+function startObserver(checkout: string, home: string, pd: readonly (string | undefined)[]) {
+  const medic = join(checkout, 'medic');
+  const observer = execa(medic, ['observe', '--pd', pd.join(','), '--home', home, '--reasoner', 'rules'], {
+    stdio: ['ignore', 'ignore', 'inherit'],
+    reject: false,
+    forceKillAfterDelay: false,
+  });
+  const listTickets = async (): Promise<readonly { readonly openedAt: string }[]> =>
+    JSON.parse((await execa(medic, ['tickets', '--all', '--json', '--home', home], { reject: false })).stdout).value;
+  return {
+    listPids: () => [
+      observer.pid ?? 0,
+      ...Object.values(readInstance({ home }).processes).flatMap(listProcessGroupPids),
+    ],
+    async waitForTicket(): Promise<number> {
+      const tickets = await pollUntil(listTickets, ({ length }) => length > 0, { withinMs: 60_000, everyMs: 3_000 });
+      if (tickets.length !== 1) throw new Error(`${medic} opened ${tickets.length} tickets for one dead store`);
+      return Date.parse(tickets[0]?.openedAt ?? '');
+    },
+    stop: async () => {
+      observer.kill();
+      await observer;
+    },
+  };
+}
+
+/** Returns a function that reads the processes' CPU use since this call, and their proportional set size (PSS). */
+function startMeter(pids: readonly number[]) {
+  const [startMs, { cpuMs }] = [performance.now(), readTotalProcessCost(pids)];
+  const readPssKib = (pid: number) =>
+    Number(/^Pss: +(\d+)/m.exec(readFileSync(`/proc/${pid}/smaps_rollup`, 'utf8'))?.[1]);
+  return () => ({
+    percent: (100 * (readTotalProcessCost(pids).cpuMs - cpuMs)) / (performance.now() - startMs),
+    pssMb: (pids.reduce((sum, pid) => sum + readPssKib(pid), 0) * 1024) / 1e6,
+  });
+}
