@@ -2,10 +2,13 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
+import { pollUntil } from '../../chaos/poll-until.js';
+import { listProcessGroupPids } from '../process-cost.js';
 import { type Checkouts, type Figures, type Pair, roundToTenths } from './figures.js';
 
 const TICKET_LINE = /\bticket +tikv\/1 /;
 const PLAN_LINE = /\bplan #1 /;
+const STOP_POLLING = { withinMs: 120_000, everyMs: 500 };
 
 /** Measures the time from `npm start` to the first ticket, with everything installed and built. */
 export async function measureWarmStart(checkouts: Checkouts): Promise<Figures> {
@@ -56,6 +59,7 @@ async function timeLines(
     all: true,
     reject: false,
     forceKillAfterDelay: false,
+    detached: true,
   });
   const times: number[] = [];
   for await (const line of demo.iterable({ from: 'all' })) {
@@ -64,6 +68,12 @@ async function timeLines(
     if (times.length === patterns.length) demo.kill();
   }
   const { all } = await demo;
+  // npm exits before the demo has stopped its lab.
+  await pollUntil(
+    async () => listProcessGroupPids(demo.pid ?? 0),
+    ({ length }) => length === 0,
+    STOP_POLLING,
+  );
   rmSync(home, { recursive: true, force: true });
   if (times.length < patterns.length) throw new Error(`the demo in ${checkout} ended too early:\n${all}`);
   return times;
