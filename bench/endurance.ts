@@ -30,7 +30,7 @@ const FAULTS = [
   'pd_leader_kill',
   'leader_concentration_weight',
   'node_kill',
-  'store_offline_by_mistake',
+  'leader_concentration_grant',
 ];
 const MINUTE_MS = 60_000;
 

@@ -37,8 +37,12 @@ async function measureInTurn(
   return { baseline, current: roundToTenths(await measure(checkouts.current)) };
 }
 
-/** Returns the time on a demo line, such as `t+2.6`. It comes from the ticket's timeline. */
-const readEventTime = (line: string): number => Number(/ t\+([\d.]+)$/.exec(line)?.[1]);
+/** Returns the timestamp that starts a line of piped output, in seconds. It comes from the ticket's timeline. */
+function readEventTime(line: string): number {
+  const ms = Date.parse(line.split(' ')[0] ?? '');
+  if (Number.isNaN(ms)) throw new Error(`the line does not start with a timestamp: ${line}`);
+  return ms / 1_000;
+}
 
 /**
  * Runs `npm start` until it has printed a line for each pattern in turn, and returns their times in seconds.
