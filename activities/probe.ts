@@ -76,7 +76,7 @@ async function findPeerProbe(
     .sort((a, b) => isNamed(a) - isNamed(b))
     .map((peer) => ({ name: peer.name, probe: swapNode(probe, own, peer) }))
     .find((peer) => serializeCall(peer.probe.call) !== serializeCall(probe.call));
-  return comparable ?? notCompared('the query is the same for every peer');
+  return comparable ?? notCompared('the query is not specific to one node');
 }
 
 function swapNode({ call, faultWhen }: Probe, own: SubjectNode, peer: SubjectNode): Probe {

@@ -66,7 +66,7 @@ export function createSampleActivities({
         causeGone: gone.verdict,
         reason: [
           ...broken.map((v) => v.message),
-          ...unknown.map(({ invariant }) => `the result of the health check ${invariant} is unknown`),
+          ...unknown.map(({ invariant }) => `the result of the health check \`${invariant}\` is unknown`),
           gone.reason,
           ...wanted.map((reason) => `${reason}, which is intentional`),
         ].join('; '),

@@ -117,7 +117,7 @@ async function checkStepEffect(
 function verdictFromExit({ entry, exit }: JournalResult): CheckVerdict {
   if (entry === 'running') return { verdict: 'unknown', reason: "the result depends on the command's exit code" };
   return exit === 0
-    ? { verdict: 'yes', reason: 'this step only had to exit successfully' }
+    ? { verdict: 'yes', reason: 'a successful exit is all that this step requires' }
     : { verdict: 'no', reason: 'so the step did not succeed' };
 }
 

@@ -22,7 +22,7 @@ export function chooseTimingProfile(
   if (profile === 'real')
     return {
       profile,
-      why: `${slowdownText}, too long even for --profile real. The lab may fail to start; stop other work first`,
+      why: `${slowdownText}, which is too slow even for --profile real. The lab may fail to start; stop other work first`,
     };
   if (!isUsualProfile)
     return {

@@ -60,7 +60,7 @@ function buildProjectError(source: string, { matching, all }: Record<'matching' 
       )
     : new MedicError(
         'MEDIC_COMPOSE_UNREADABLE',
-        `Docker has no containers of a Compose file or project \`${source}\` (projects: ${list(all) || 'none'})`,
+        `Docker has no containers for the Compose file or project \`${source}\` (projects: ${list(all) || 'none'})`,
       );
 }
 

@@ -69,7 +69,8 @@ export function printScores(files: CampaignFiles, screen: Screen): void {
     const alone =
       leftAlone.of === 0 ? '' : `; trials without a fault: the service was left alone in ${formatScore(leftAlone)}`;
     screen.out(`${arm}: ${formatScore(wins)} passed${alone}`);
-    if (lift) screen.out(`${arm}: improvement in recovery rate over no operator: ${formatInterval(lift)}`);
+    if (lift)
+      screen.out(`${arm}: improvement in recovery rate compared with having no operator: ${formatInterval(lift)}`);
   }
   if (voids.length > 0)
     screen.out(`${voids.length} trials were invalid and not scored; first reason: ${voids[0]?.why}`);

@@ -56,7 +56,9 @@ export async function labDown({ home, force }: LabDownOptions, screen: Screen): 
   const hasStopped = outcomes.includes('ended');
   if (await areMachinesRunning(home)) {
     screen.out(hasStopped ? 'the local lab is down' : 'no local lab was running');
-    screen.out(`a lab on machines is still running; stop it with: ${formatCliCommand('lab down --machines', home)}`);
+    screen.out(
+      `a lab that was started with --machines is still running; stop it with: ${formatCliCommand('lab down --machines', home)}`,
+    );
   } else screen.out(hasStopped ? 'lab down' : 'no lab was running');
   return EXIT.ok;
 }

@@ -32,7 +32,7 @@ export async function listDrafts(options: DraftOptions, screen: Screen): Promise
   screen.out(
     drafts.length > 0
       ? 'To use a draft, run `medic playbook accept NAME`. To reject it, delete its file.'
-      : 'There are no drafts. Medic writes one when it has verified a repair that has a probe and typed changes.',
+      : 'There are no drafts. Medic drafts a playbook after it verifies a repair that has a probe (a query that detects the fault) and consists of typed changes (see docs/changes.md).',
   );
   return EXIT.ok;
 }
@@ -41,11 +41,16 @@ export async function listDrafts(options: DraftOptions, screen: Screen): Promise
 export async function acceptPlaybook(name: string, options: DraftOptions, screen: Screen): Promise<number> {
   const found = (await readDrafts(options, screen)).filter(({ draft }) => draft.name === name);
   if (found.length === 0)
-    throw new MedicError('MEDIC_USAGE', `there is no valid draft named ${name}. \`medic playbook drafts\` lists them.`);
+    throw new MedicError(
+      'MEDIC_USAGE',
+      `there is no valid draft named ${name}. \`medic playbook drafts\` lists the drafts.`,
+    );
   const files = await Promise.all(found.map(({ folder, draft }) => acceptDraft(folder, draft)));
   if (options.json) printJson(screen, 'playbook-accept', { name, files });
   else
-    screen.out(`Accepted ${files.join(', ')}. Medic uses it from now on, without a restart. Each run needs approval.`);
+    screen.out(
+      `Accepted ${files.join(', ')}. Medic uses the playbook from now on, without a restart. Each run needs approval.`,
+    );
   return EXIT.ok;
 }
 

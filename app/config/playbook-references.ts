@@ -52,6 +52,6 @@ function listProblems(
     .filter((cause) => !causes.includes(cause))
     .map((cause) => {
       const closest = findClosestMatch(cause, causes);
-      return `\`cures\` names \`${cause}\`, which is neither a cause nor a YAML check.${closest ? ` Did you mean \`${closest}\`?` : ''}`;
+      return `\`cures\` lists \`${cause}\`, which is neither a known cause nor the ID of a YAML check.${closest ? ` Did you mean \`${closest}\`?` : ''}`;
     });
 }

@@ -62,7 +62,9 @@ const Host = z
       .string()
       .regex(/^[A-Za-z0-9][A-Za-z0-9_.-]{0,254}$/, { error: 'must be a container name, such as `shop-tikv1-1`' })
       .optional()
-      .describe('The container that is this host. `transport` leads to the machine that runs it.'),
+      .describe(
+        'The name of the container, if this host is a container. `transport` then connects to the machine that runs the container.',
+      ),
   })
   .refine(
     ({ container, systemd, services }) => !container || (!systemd && services.every((name) => name === container)),
@@ -195,7 +197,7 @@ function validateContainerAddresses(subjects: readonly FleetSubject[], context: 
       const owner = owners.get(address.toLowerCase()) ?? container;
       owners.set(address.toLowerCase(), owner);
       if (owner === container) continue;
-      const message = `is already the address of the container ${owner}: use another name, or a second Medic`;
+      const message = `is already the address of the container ${owner}: use a different address, or monitor this container with a separate Medic instance`;
       context.addIssue({ code: 'custom', path: [subjectIndex, 'hosts', index, 'address'], message, input: address });
     }
 }

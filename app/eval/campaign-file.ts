@@ -90,7 +90,7 @@ export function parseCampaign(text: YamlText, known: ReadonlyMap<string, KnownFa
     for (const [at, fault] of faults === 'all' ? [] : faults.entries())
       if (!all.includes(fault)) reportIssue(['faults', at], 'must be a fault name from `medic chaos list`', fault);
   }).refine(({ withoutFault, transients, lookalikes }) => withoutFault + transients + lookalikes <= MAX_CONTROL_SHARE, {
-    error: `leaves too few trials for its faults: \`withoutFault\`, \`transients\` and \`lookalikes\` may total at most ${100 * MAX_CONTROL_SHARE}%`,
+    error: `leaves too few trials for the faults under test: \`withoutFault\`, \`transients\` and \`lookalikes\` may total at most ${100 * MAX_CONTROL_SHARE}%`,
   });
   return parseYaml(
     text,

@@ -13,7 +13,7 @@ export async function readConnectorKey({ identity: path, key }: SlackAppConfig):
   if (identity?.publicKey === key) return identity.key;
   throw new MedicError(
     'MEDIC_IDENTITY_UNREADABLE',
-    `${path}  ${identity ? 'its public key is not `slack.key` in medic.yaml' : 'no such file'}`,
+    `${path}  ${identity ? 'the public key in this file does not match `slack.key` in medic.yaml' : 'no such file'}`,
     "See docs/slack.md for how to create the connector's key.",
   );
 }

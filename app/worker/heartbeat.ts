@@ -44,7 +44,9 @@ export async function registerWorker(options: WorkerHeartbeatOptions): Promise<W
     } catch (error) {
       if (!(error instanceof ActivityNotFoundError)) throw error;
       [token, isRegistered, lapses] = [null, false, lapses + 1];
-      throw new Error('the heartbeat came too late, so this worker gives up its monitors and accepts new ones');
+      throw new Error(
+        'this worker missed its heartbeat deadline, so it stops its current monitors and accepts new ones',
+      );
     }
   }
 

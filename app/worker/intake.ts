@@ -104,7 +104,12 @@ export async function openIntake(options: OpenIntakeOptions): Promise<ListeningS
     Promise.all([...subjects.keys()].map((name) => listTrackedAlerts(name, getStateStore(name))));
   await expiry
     .adopt(async () => (await listTracked()).flat())
-    .catch((error: unknown) => log.warn({ error: String(error) }, 'alerts from before the upgrade will not expire'));
+    .catch((error: unknown) =>
+      log.warn(
+        { error: String(error) },
+        'failed to load the alerts recorded by an older Medic version, so they will not expire',
+      ),
+    );
   const spool = openSpool({ home, known, now, log: receivers.log });
   const server = await startIntake({
     ...intake.listen,
@@ -142,7 +147,7 @@ async function endAlerts(alerts: readonly EndedAlert[], receivers: AlertReceiver
 async function repeat(chore: () => Promise<void>, signal: AbortSignal, log: Logger): Promise<void> {
   while (!signal.aborted) {
     await chore().catch((error: unknown) =>
-      log.warn({ error: String(error) }, 'intake upkeep failed and will be retried'),
+      log.warn({ error: String(error) }, 'a periodic task of the webhook intake failed and will be retried'),
     );
     await pause(UPKEEP_INTERVAL_MS, undefined, { signal }).catch(() => {});
   }

@@ -48,7 +48,9 @@ export async function readSetting(
     return reject(`the current value cannot be read from ${at.target}: ${failure ?? `HTTP ${status}`}`);
   const value = access.parse(body);
   return value === null
-    ? reject(`${at.target} has no setting ${change.name} with a single value: use the full name that the service lists`)
+    ? reject(
+        `${at.target} has no single-valued setting named ${change.name}: use the full name of one setting, as listed by the service`,
+      )
     : { value };
 }
 

@@ -84,7 +84,7 @@ function checkExposure({ enabled, listen, url, auth, oidc }: WebConfig, context:
   const reject = (key: string, input: unknown, message: string) =>
     context.addIssue({ code: 'custom', path: [key], message, input });
   const needsLogin =
-    'needs `web.auth: passkey` or `web.auth: oidc` if other machines can reach it; otherwise it must be local';
+    'is reachable from other machines, so it needs `web.auth: passkey` or `web.auth: oidc`; without a login, use a local address';
   const isListenOpen = listen !== undefined && !LOOPBACK.test(listen.host);
   const isUrlOpen = url !== undefined && URL.canParse(url) && new URL(url).hostname !== 'localhost';
   if (auth === 'none' && isListenOpen) reject('listen', listen.host, needsLogin);
@@ -93,7 +93,7 @@ function checkExposure({ enabled, listen, url, auth, oidc }: WebConfig, context:
     reject(
       'listen',
       listen.host,
-      'needs `web.url`, the address that people open; otherwise it must be a loopback address',
+      'needs `web.url`, the URL that people open in a browser, unless it is a loopback address',
     );
   if (auth === 'oidc' && !oidc) reject('auth', auth, 'must be `none` or `passkey` if there are no `web.oidc` settings');
   if (auth !== 'oidc' && oidc) reject('auth', auth, 'must be `oidc` if there are `web.oidc` settings');

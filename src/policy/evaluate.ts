@@ -264,7 +264,7 @@ function checkStepQuorum(verdict: CommandClass, assumed: Influence, input: StepP
   if (answer.kind === 'broken') return createDecision('forbidden', 'MEDIC_POLICY_QUORUM', answer.reason);
   const wide = declared.takesAway.find((target) => !isTargetWithin(target, input.cause.target, input.quorum));
   if (wide) {
-    const reason = `the step takes ${wide} out of service, which is not part of the diagnosed target, ${input.cause.target}`;
+    const reason = `the step takes ${wide} out of service, but ${wide} is not part of the diagnosed target, ${input.cause.target}`;
     return createDecision('forbidden', 'MEDIC_POLICY_SCOPE', reason);
   }
   const worse = answer.kind === 'holds' ? checkInfluenceQuorum(assumed, input) : answer;

@@ -125,7 +125,7 @@ function buildOldRevisionCandidate({ deployed, change }: DeployContext): Candida
   const good = shortenRevision(change.good.revision);
   return {
     cause: { class: 'other', target: good },
-    claim: `the problem already existed with ${good}`,
+    claim: `the problem already existed in revision ${good}`,
     queries: [],
     assess: ({ stateId }) => {
       const since = getPreDeployFailureTime(change, deployed.provenMs);

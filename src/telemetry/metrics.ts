@@ -161,7 +161,7 @@ export function createMetrics({
   if (getPollingDelayMs)
     new Gauge({
       name: 'medic_polling_delay_seconds',
-      help: 'Time for which the most overdue sample has been waiting because this worker is overloaded.',
+      help: 'How long the most overdue sample has been delayed because this worker is overloaded.',
       registers,
       collect() {
         this.set(getPollingDelayMs() / 1_000);

@@ -78,7 +78,9 @@ export function draftFromCompose(containers: readonly ComposeContainer[], option
 
 function explainSkip({ role, isFinished, hasOwnNetwork }: ComposeNode): string | null {
   if (role === 'other' && isFinished) return 'it is a job that has finished';
-  return hasOwnNetwork ? null : 'it has no network of its own, so list it under `services` of its machine';
+  return hasOwnNetwork
+    ? null
+    : 'it has no network of its own, so list it under `services` in the `hosts` entry of the machine that runs it';
 }
 
 /** Names are cut to a maximum length, which can make two of them equal. */

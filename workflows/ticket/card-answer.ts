@@ -61,7 +61,7 @@ function toDecision({ ticket }: TicketRun, answer: Decision['answer'], data: unk
   if (!pending || phase !== 'awaiting-approval')
     return {
       code: 'MEDIC_DECIDE_NOTHING_PENDING',
-      message: `no plan is waiting for approval, because the ticket is ${phase}; ${WHERE_TO_LOOK}`,
+      message: `no plan is waiting for approval, because the ticket's phase is \`${phase}\`; ${WHERE_TO_LOOK}`,
     };
   if (!isShortText(code) || !isShortText(by) || !isShortText(note))
     return {
@@ -71,7 +71,7 @@ function toDecision({ ticket }: TicketRun, answer: Decision['answer'], data: unk
   if (code.trim() !== getCardCode(pending))
     return {
       code: 'MEDIC_DECIDE_STALE',
-      message: `that is not the code of the current card; reload the User Metadata tab, read the plan and copy the code again`,
+      message: `the code does not match the plan that is waiting for approval; reload the User Metadata tab, read the plan and copy the code again`,
     };
   return { proposal: pending.proposal.id, basisHash: pending.basisHash, answer, by, note };
 }

@@ -23,7 +23,7 @@ export function startRecoveryCheck(run: TicketRun): void {
   const work = getManualWork(run.ticket, run.now());
   run.transition(
     'recoveredWithoutRepair',
-    work ? `the failing checks pass after the work of ${work.by}` : 'the failing checks pass again',
+    work ? `the failing checks pass again after manual work by ${work.by}` : 'the failing checks pass again',
   );
 }
 

@@ -22,7 +22,7 @@ export function addControlCommands(parent: ParentCommand, { screen, done }: Comm
       .description(`${answer === 'approve' ? 'Approve' : 'Deny'} the pending proposal`)
       .option(
         '--reason <text>',
-        'Why you decided; recorded and passed to the reasoner (omit to review the plan interactively)',
+        'Reason for your decision; recorded and passed to the reasoner (omit to review the plan interactively)',
       )
       .addOption(byOption())
       .addOption(identityOption())

@@ -8,7 +8,7 @@ type Reasoner = WorkerSettings['reasoner'];
 export const reasonerOption = () =>
   new Option(
     '--reasoner <name>',
-    'What diagnoses tickets: rules, claude, claude:MODEL, or recorded:TICKET from the archive (default: claude if a platform or ANTHROPIC_API_KEY is set, otherwise rules)',
+    'What diagnoses tickets: rules, claude, claude:MODEL, or recorded:TICKET from the archive (default: claude if a model platform or ANTHROPIC_API_KEY is set, otherwise rules)',
   ).argParser(parseReasoner);
 
 /**

@@ -12,7 +12,7 @@ export function addWebCommands(parent: ParentCommand, { screen, done }: CommandD
     .description('Print a one-time link that creates a passkey, and add the passkey to medic.yaml')
     .argument('<name>', 'A person listed under `people` in medic.yaml')
     .addOption(
-      new Option('--for <duration>', 'Time for which the link works, up to 24h')
+      new Option('--for <duration>', 'How long the link is valid, up to 24h')
         .argParser(parseDurationOption)
         .default(15 * 60_000, '15m'),
     )

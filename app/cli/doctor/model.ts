@@ -47,7 +47,7 @@ export async function modelFinding(
   model: string | null,
 ): Promise<Finding> {
   if (configFile === undefined)
-    return fix(CHECK, 'not tested, because medic.yaml is invalid and may select a platform');
+    return fix(CHECK, 'not tested, because medic.yaml is invalid, so Medic cannot tell which model platform to use');
   try {
     const claude = own ?? (await findClaudeConfig({ home, config: configFile ?? undefined }));
     if (!hasModelAccess(claude, process.env)) return fix(CHECK, NO_KEY);

@@ -62,7 +62,7 @@ function headline({ arm, wins, leftAlone, lift }: ArmScore): Html {
 <p class="big">${formatRate(wins)} ${renderBar({ from: wins.interval.low, to: wins.interval.high })}</p>
 <p><b>${arm}</b>: ${wins.wins} of ${wins.of} fault trials passed (95% confidence interval: ${percent(wins.interval.low)} to ${percent(wins.interval.high)})</p>
 ${leftAlone.of > 0 ? html`<p>The operator left the service alone in ${leftAlone.wins} of ${leftAlone.of} trials without a fault</p>` : null}
-${lift ? html`<p>Improvement in recovery rate over no operator: ${percent(lift.low)} to ${percent(lift.high)}</p>` : null}
+${lift ? html`<p>Improvement in recovery rate compared with having no operator: ${percent(lift.low)} to ${percent(lift.high)}</p>` : null}
 </section>`;
 }
 

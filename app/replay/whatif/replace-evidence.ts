@@ -79,7 +79,7 @@ async function replaceClusterState(
       evidence,
       secrets,
       now: () => askedAt,
-      getRefusalReason: () => 'only the cluster state can be read here',
+      getRefusalReason: () => 'only the cluster state can be read while evidence is being replaced',
       onQuery: () => {},
     });
     return await runInActivityContext(run, () => lookAtPicture({ ticket, id }));

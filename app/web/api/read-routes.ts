@@ -29,7 +29,7 @@ const DateOrTime = z
 const AuditQuery = z.object({
   from: DateOrTime.describe('The start of the period: a UTC date, or a time.'),
   to: DateOrTime.describe(
-    `The last UTC date, or the time before which the period ends. At most ${MAX_AUDIT_DAYS} days.`,
+    `The end of the period: a UTC date (inclusive), or a time (exclusive). The period can be at most ${MAX_AUDIT_DAYS} days long.`,
   ),
   format: z.enum(['json', 'csv']).default('json'),
 });
@@ -37,7 +37,10 @@ const AuditQuery = z.object({
 function toPeriod({ from, to }: z.infer<typeof AuditQuery>) {
   const [start, end] = [Date.parse(from), Date.parse(to) + (to.includes('T') ? 0 : DAY_MS)];
   if (end > start && end - start <= MAX_AUDIT_DAYS * DAY_MS) return { from: instant(start), to: instant(end) };
-  throw new MedicError('MEDIC_WEB_REQUEST', `the period must end after it starts, within ${MAX_AUDIT_DAYS} days`);
+  throw new MedicError(
+    'MEDIC_WEB_REQUEST',
+    `the period must end after it starts and last at most ${MAX_AUDIT_DAYS} days`,
+  );
 }
 
 export const READ_ROUTES: readonly Route[] = [

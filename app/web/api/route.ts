@@ -79,7 +79,7 @@ const MAX_TICKET_ID_LENGTH = 100;
 export function getTicketParam(c: WebContext): TicketId {
   const id = `${c.req.param('subject')}/${c.req.param('number')}`;
   if (id.length <= MAX_TICKET_ID_LENGTH && parseTicketId(id)) return id as TicketId;
-  throw new MedicError('MEDIC_TICKET_UNKNOWN', 'the address does not name a ticket');
+  throw new MedicError('MEDIC_TICKET_UNKNOWN', 'the URL does not contain a valid ticket ID');
 }
 
 /** Returns the subject that the path names. Throws `MEDIC_SUBJECT_UNKNOWN`. */

@@ -29,7 +29,7 @@ const TicketSummary = named(
   z.object({
     ticket: z.string(),
     phase: z.string(),
-    status: z.string().describe('The phase in terms of what it needs from a person, such as `needs approval`.'),
+    status: z.string().describe('What the ticket needs from a person in its current phase, such as `needs approval`.'),
     severity: z.string().nullable(),
     summary: z.string(),
     openedAt: Time,
@@ -108,7 +108,9 @@ export const TicketDetail = named(
   'Ticket',
   TicketSummary.extend({
     isClosed: z.boolean(),
-    isAgentRun: z.boolean().describe('True if an agent examines a file or an event, so that there is no cluster.'),
+    isAgentRun: z
+      .boolean()
+      .describe('True if the ticket is an agent run on a file or an event. Such a ticket has no cluster.'),
     waitsFor: z.string(),
     sections: z.array(Section).describe('Symptom, impact, cause and so on, as in `medic show`.'),
     card: Card.nullable(),

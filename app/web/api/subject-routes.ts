@@ -17,7 +17,7 @@ const WindowId = z
   .string()
   .regex(/^m\d{1,9}$/)
   .describe('The maintenance window, such as `m3`.');
-const FrozenAt = z.string().max(40).describe('The `at` of the freeze that was shown.');
+const FrozenAt = z.string().max(40).describe('The start time (`at`) of the freeze to lift, as returned by the API.');
 
 const getControls = (c: WebContext, deps: WebDeps) => getSubjectControls(deps.client, getSubjectParam(c, deps));
 
@@ -57,7 +57,7 @@ export const SUBJECT_ROUTES: readonly Route[] = [
       ...respond,
       id: 'unfreeze',
       path: `${PATH}/unfreeze`,
-      summary: 'Allow actions again. It must be signed if medic.yaml lists people',
+      summary: 'Allow actions again. The request must be signed if medic.yaml lists people',
       input: z.strictObject(SIGNATURE_FIELDS),
     },
     async ({ c, deps, input, caller }) => {
@@ -111,7 +111,7 @@ export const SUBJECT_ROUTES: readonly Route[] = [
       ...respond,
       id: 'endMaintenance',
       path: `${PATH}/maintenance/end`,
-      summary: 'End a maintenance window. It must be signed if medic.yaml lists people',
+      summary: 'End a maintenance window. The request must be signed if medic.yaml lists people',
       input: z.strictObject({ id: WindowId, ...SIGNATURE_FIELDS }),
     },
     async ({ c, deps, input, caller }) => {

@@ -16,8 +16,8 @@ const respond = { method: 'post', scope: 'respond', output: Reply } as const;
 
 const ANSWER_FIELDS = {
   answer: z.enum(['approve', 'deny']),
-  proposal: z.string().max(100).describe('From the card that was shown.'),
-  basisHash: z.string().max(100).describe('From the card that was shown.'),
+  proposal: z.string().max(100).describe('The `proposal` from the approval card that you are answering.'),
+  basisHash: z.string().max(100).describe('The `basisHash` from the approval card that you are answering.'),
   note: z.string().max(MAX_NOTE_LENGTH).default(''),
 };
 

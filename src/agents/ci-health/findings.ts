@@ -37,7 +37,8 @@ function describeBreakage({ failed, good }: Broken, commits: readonly Commit[]):
   const since = first?.run.commit;
   if (!since) return [runs, ...describeLastPass(good), 'no report identifies the commit'];
   if (good === null) return [runs, `on ${describeCommit(since, first.run.by, commits)}; no earlier run passed`];
-  if (good.run.commit === since) return [runs, `${shortHash(since)} passed earlier, so a code change is not the cause`];
+  if (good.run.commit === since)
+    return [runs, `the same commit, ${shortHash(since)}, passed earlier, so a code change is not the cause`];
   const candidates = good.run.commit ? listCommitsBetween(commits, good.run.commit, since) : null;
   const others = candidates && candidates.length > 1 ? truncateLines(candidates.map(formatCommit), MAX_NAMES) : [];
   return [

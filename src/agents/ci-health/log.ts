@@ -114,9 +114,9 @@ class LogReader {
     const { planned, reported } = this.tap;
     if (!this.hasSummary || this.unfinished.size > 0 || this.hasBrokenEvent)
       return "the log is truncated: it ends before the test runner's summary";
-    if (planned !== reported) return `the log announces ${planned} tests, but reports ${reported}`;
+    if (planned !== reported) return `the log says that ${planned} tests would run, but has results for ${reported}`;
     const missing = Math.max(0, ...this.missing.values());
-    if (missing > 0) return `the summary has no result for ${missing} of the tests that the log announces`;
+    if (missing > 0) return `the summary has no result for ${missing} of the tests that were due to run`;
     return this.passedCount <= 0 && this.results.size === 0 ? 'the log shows no test that ran' : null;
   }
 

@@ -36,7 +36,7 @@ export function findMissingJobs(jobs: readonly Job[]): string[] {
   );
   return numbered.flatMap((one) => {
     const later = successors.get(listBuilds(one).at(-1) ?? '');
-    return later ? `the job ${toOneLine(one.job, 200)} has no report in the build of ${later.name}` : [];
+    return later ? `the job ${toOneLine(one.job, 200)} has no report in the build that produced ${later.name}` : [];
   });
 }
 

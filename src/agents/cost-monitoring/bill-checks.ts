@@ -93,7 +93,9 @@ export function findJoinedDownloads({ rows, times }: DatedRows): string | null {
   if (restarts.length > MAX_JOINED_DOWNLOADS) return null;
   const isRepeat = (at: number) => rows.findIndex((row) => row.every((cell, index) => cell === rows[at]?.[index])) < at;
   const repeated = rows[restarts.find(isRepeat) ?? -1];
-  return repeated ? `the rows repeat from ${quoteRow(repeated)}: pass each download as a file of its own` : null;
+  return repeated
+    ? `rows are duplicated, starting at ${quoteRow(repeated)}: pass each billing export as a separate file`
+    : null;
 }
 
 /** Finds a column that is the sum of the others without being called a total. Constant costs may add up by chance. */

@@ -75,7 +75,7 @@ function describeShortHistory(daily: readonly DailyCosts[], months: readonly num
   if (daily.length === 0)
     return months.length > 1
       ? null
-      : 'the costs of one month give no baseline: export costs by day, or add earlier months';
+      : 'a single monthly total is not enough for a baseline: export costs by day, or add earlier months';
   const longest = max(daily.map(({ days }) => known(days).length));
   return longest > MIN_BASELINE_DAYS
     ? null

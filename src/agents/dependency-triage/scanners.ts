@@ -68,7 +68,9 @@ export function readTrivy(json: unknown): AuditReport | null {
     results.flatMap((result) => Object.keys(result).filter((key) => !TRIVY_DETAIL_KEY.test(key) && result[key])),
   );
   const hasPackages = results.some(({ Class }) => Class === undefined || Class.endsWith('-pkgs'));
-  const gaps = [...unread].map((key) => `it also lists \`${toOneLine(key, 40)}\`, which this agent does not assess`);
+  const gaps = [...unread].map(
+    (key) => `the report also lists \`${toOneLine(key, 40)}\`, which this agent does not assess`,
+  );
   if (EndOfLifeScan.safeParse(json).success)
     gaps.push('the operating system is no longer supported, so its new vulnerabilities are not reported');
   const ecosystems = Object.keys(TRIVY_TYPES).filter((name) =>

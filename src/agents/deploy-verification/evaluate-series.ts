@@ -78,7 +78,10 @@ function judge(comparison: Comparison, objectives: readonly Objective[]): Judgem
     comparison.kind === 'sum' && objectives.some(({ below = Infinity }) => sum(comparison.after) >= below);
   const change = judgement.says === 'well' && isTotalAbove ? judgeChange(comparison) : null;
   return change?.says === 'worse'
-    ? { says: 'unknown', because: `${change.because}; only the increase per step meets the objective` }
+    ? {
+        says: 'unknown',
+        because: `${change.because}; the objective is met per sample interval, but not by the total after the deploy`,
+      }
     : judgement;
 }
 

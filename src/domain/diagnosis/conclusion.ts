@@ -1,7 +1,7 @@
 import { type Instant, parseTicketId, type Target, type TicketId } from '../ids.js';
 import type { Violation } from '../monitor/violation.js';
 import type { Evidence } from './evidence.js';
-import type { Expectation } from './expectation.js';
+import type { Expectation, ExpectationKind } from './expectation.js';
 import type { NextStep } from './next-step.js';
 import type { OtherTicket } from './reasoner-input.js';
 
@@ -81,6 +81,12 @@ function acceptIfHealthy({ broken, unknown }: ConclusionContext, claim: string, 
   return accept('all health checks that can open a ticket pass in the latest cluster state');
 }
 
+const EXPECTATION_NAMES: Readonly<Record<ExpectationKind, string>> = {
+  'planned-stop': 'planned stop',
+  'cold-start': 'cold start',
+  'even-by-score': 'uneven distribution with equal balance scores',
+};
+
 /**
  * Validates an `expected` conclusion. A critical violation is never expected, even if an operator's action caused it.
  */
@@ -99,14 +105,16 @@ function validateExpected(
     ...(own
       ? []
       : [
-          `cannot close as expected behaviour: the cluster state has no ${expectation}${target ? ` of ${target}` : ''}`,
+          `cannot close as expected behaviour: the cluster state shows no ${EXPECTATION_NAMES[expectation]}${target ? ` for ${target}` : ''}`,
         ]),
     ...(critical.length > 0
       ? [`cannot close as expected behaviour, because the violation is critical: ${joinMessages(critical)}`]
       : []),
     // Add an objection that lists the unexplained violations only if the cited condition, such as a planned stop, was
     // really found in the cluster state.
-    ...(own && beyond.length > 0 ? [`${expectation} does not explain: ${joinMessages(beyond)}`] : []),
+    ...(own && beyond.length > 0
+      ? [`the ${EXPECTATION_NAMES[expectation]} does not explain: ${joinMessages(beyond)}`]
+      : []),
   ];
   return own && reasons.length === 0 ? accept(`${expectation}: ${own.reason}`) : refuse(reasons);
 }

@@ -85,7 +85,7 @@ export const TRANSITIONS = {
 export class IllegalMove extends Error {
   override readonly name = 'IllegalMove';
   constructor(phase: Phase, why: Transition) {
-    super(`invalid transition ${why} for a ticket in phase ${phase}`);
+    super(`invalid transition \`${why}\` for a ticket in phase ${phase}`);
   }
 }
 

@@ -94,7 +94,7 @@ const ERROR_CLASSES: readonly ErrorClass[] = [
   },
   { name: 'a forbidden system call', pattern: /\bSIGSYS|\/SYS\b/, kinds: [], settings: /^SystemCall/ },
   {
-    name: 'a failed check before the start',
+    name: 'a failed pre-start check',
     pattern: /control process exited|unmet condition|assertion failed for|dependency failed/i,
     kinds: [],
     settings: /^(Exec(StartPre|StartPost|Condition)|Condition|Assert|Requi|BindsTo)/,

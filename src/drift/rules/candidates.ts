@@ -57,7 +57,7 @@ function buildRepair(suspect: Suspect, node: Target, changes: readonly Change[])
   return {
     title: `revert the change on ${node}: ${describeSuspect(suspect)}`,
     wouldHaveRefuted: `a comparison in which ${difference.name} is as it was when ${node} was healthy`,
-    effect: `${node} matches ${source} in this respect; other differences are left alone`,
+    effect: `this change is reverted, so that ${node} matches ${source}; other differences are left alone`,
     risk: describeRisk(changes),
     probe: {
       call: buildFactCall(node, difference, chooseProbedLine(suspect)),
@@ -69,7 +69,7 @@ function buildRepair(suspect: Suspect, node: Target, changes: readonly Change[])
 
 function describeRisk(changes: readonly Change[]): string {
   if (changes.some((change) => change.kind === 'control-unit' && change.operation === 'stop'))
-    return 'another unit is stopped, so check with its owner first';
+    return 'this plan stops another systemd unit, so check with the owner of that unit first';
   const opensFirewall = changes.some((change) => change.kind === 'network' && change.table.endsWith('tables'));
   const exposure = opensFirewall ? ', and reverting it also lets other blocked traffic through' : '';
   return `the change may have been deliberate${exposure}; every step records the prior state and can be rolled back`;

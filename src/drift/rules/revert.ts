@@ -13,7 +13,7 @@ const MAX_CHANGES = 8;
 
 /** Plans how to revert a suspect, followed by a restart if the node needs one. */
 export function planRevert(suspect: Suspect, comparison: Comparison): Revert {
-  if (suspect.some(isMarkedDeliberate)) return { whyNot: 'its comment says that it is deliberate' };
+  if (suspect.some(isMarkedDeliberate)) return { whyNot: 'a comment marks the change as deliberate' };
   if (suspect.some(concernsEncryption))
     return { whyNot: 'it concerns encryption, and data may already have been written with the new setting' };
   const changes: Change[] = [];
@@ -85,11 +85,14 @@ function revertDifference(ranked: RankedDifference, { dependencies }: Comparison
       const [, unit] = /^unit (\S+)$/.exec(current ?? '') ?? [];
       return unit
         ? one({ kind: 'control-unit', unit, operation: 'stop' })
-        : { whyNot: 'the holder is not a systemd unit, so Medic could not start it again' };
+        : {
+            whyNot:
+              'the process that holds the port or lock is not a systemd unit, so Medic could not restart it after stopping it',
+          };
     }
     case 'job':
       if (healthy !== null || name === '/etc/crontab')
-        return { whyNot: 'it may also do other work that has to continue' };
+        return { whyNot: 'the scheduled job may also do other work that has to continue' };
       return one(
         name.startsWith('/') ? { kind: 'move', path: name } : { kind: 'control-unit', unit: name, operation: 'stop' },
       );
@@ -171,7 +174,7 @@ function restorePath({ kind, name: path, healthy, movedTo, permissions, hunks }:
   const [, to] = /^symlink to (.+)$/s.exec(healthy ?? '') ?? [];
   if (to !== undefined) return { changes: [{ kind: 'set-symlink', path, to }] };
   if (permissions && healthy === 'directory') return { changes: [{ kind: 'create-directory', path, ...permissions }] };
-  if (!permissions || kind !== 'file') return { whyNot: 'Medic keeps no copy of it' };
+  if (!permissions || kind !== 'file') return { whyNot: 'Medic has no saved copy to restore' };
   const content = hunks?.[0]?.revert?.new;
   return content === undefined
     ? REDACTED

@@ -97,7 +97,7 @@ async function runScript(node: NodeDescription, options: CollectOptions, { hosts
   };
   const result = host && (await runAndCollect(host, request, options.signal));
   const records = new Records(result?.output ?? '');
-  const reason = result ? explainMissingExitCode(result.outcome) : 'Medic has no access to it';
+  const reason = result ? explainMissingExitCode(result.outcome) : 'Medic has no access to the host';
   const failure = records.output('end') === undefined ? (reason ?? 'the collector did not finish') : null;
   return { records, failure, clock: parseClock(records, fromMs, now()) };
 }

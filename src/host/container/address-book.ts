@@ -51,7 +51,8 @@ export function createAddressBook({ engine, machine, isAlive, clock }: AddressBo
       // Containers keep running while their engine is down or slow.
       const isKept = found.size === 0 && last?.kind === 'running';
       const address =
-        found.get(name) ?? (isKept ? last : { kind: 'unknown', why: why ?? 'the engine did not list it' });
+        found.get(name) ??
+        (isKept ? last : { kind: 'unknown', why: why ?? 'the container engine did not list the container' });
       addresses.set(name, address);
       if (address.kind === 'running') for (const ip of address.ips) owners.set(ip, name);
     }

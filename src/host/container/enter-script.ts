@@ -77,7 +77,7 @@ list_mounts() {
 }
 build_view() {
   local path at safe=noexec,nosuid,nodev
-  mount -n -t tmpfs -o mode=755 medic "$state/view" && cd "$state/view" || fail 'this needs the right to mount'
+  mount -n -t tmpfs -o mode=755 medic "$state/view" && cd "$state/view" || fail 'Medic needs permission to mount file systems'
   mkdir -p root empty own/{bin,tmp,journal,machine} skeleton{${[...MACHINE_FOLDERS, '/proc', '/sys', '/dev', VIEW.folder].join(',')}}
   for path in ${MASKED_FILES.join(' ')}; do : > skeleton$path; done
   echo 'hosts: files dns' > skeleton/etc/nsswitch.conf
@@ -104,7 +104,7 @@ build_view() {
   mount_all fstab
   # The container's paths are mounted after the root has changed, so that their symbolic links stay in the view.
   export PATH=${VIEW.folder}/bin:/usr/sbin:/usr/bin:/sbin:/bin HOME=${VIEW.folder}/tmp TMPDIR=${VIEW.folder}/tmp
-  cd root && pivot_root . .${VIEW.folder}/machine && cd / || fail 'its root could not be changed'
+  cd root && pivot_root . .${VIEW.folder}/machine && cd / || fail 'pivot_root failed'
   for at in "#{!sources[@]}"; do add_mount "${VIEW.folder}/machine#{sources[at]}" "#{targets[at]}" none bind,$safe; done
   # These interpreters import modules from /etc, /usr/share and /usr/local, which noexec does not prevent.
   for path in {,/usr}/bin/{perl,python3,ruby,node}; do [ ! -e $path ] || add_mount /dev/null $path none bind; done

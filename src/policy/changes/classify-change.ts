@@ -41,7 +41,7 @@ export function classifyChange(
   const { target } = step;
   const harmless: Influence = { touches: [target], takesAway: [] };
   if (!facts?.isDerived) {
-    const reason = 'the command is not the one that Medic derives from the change';
+    const reason = 'the command does not match the one that Medic generates for this change';
     return { refusal: { code: 'MEDIC_POLICY_FORBIDDEN', reason }, influence: harmless };
   }
   if (!site) {

@@ -55,7 +55,7 @@ function decideWithoutCause<P>({ digest, board, target }: Omit<DecisionInput<P>,
   if (graceMs > 0 && hasTurnsToSpare(digest))
     return {
       kind: 'wait',
-      why: `no cause found, but ${target} may still be recovering from the change`,
+      why: `no cause found, but ${target} may still be recovering from the change that an operator reported`,
       forMs: graceMs,
     };
   const undecided = describeUndecidedCauses(board);

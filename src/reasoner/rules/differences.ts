@@ -93,7 +93,11 @@ export function waitForNextExit<P>(
   const isExplained = hypotheses.some(({ suspect }) => suspect.explainsOthers);
   if (step.kind !== 'escalate' || !comparison || isExplained || !mayReadAnotherExit(digest, node)) return null;
   if (listSilentExitSuspects(comparison).length === 0) return null;
-  return { kind: 'wait', why: `${node} exited without a message; its next exit may log one`, forMs: NEXT_EXIT_MS };
+  return {
+    kind: 'wait',
+    why: `${node} exited without logging an error; waiting to see whether its next exit logs one`,
+    forMs: NEXT_EXIT_MS,
+  };
 }
 
 /** Uses a catalogue action that makes the same changes, so that a policy which pre-approves it by name applies. */
@@ -124,7 +128,7 @@ export function withdrawDifferences<P>(
       confidence: 0.1,
       for: [],
       against: [],
-      because: 'the latest comparison does not blame this change',
+      because: 'the latest comparison with the healthy state does not link this change to the failure',
     }));
 }
 
@@ -144,6 +148,6 @@ export function listUnexplained<P>(
   const listed = differences.slice(0, MAX_LISTED).map(getDifferenceKey).join(', ');
   return {
     ...step,
-    why: `${step.why}. Changed but not linked to the failure, see \`medic diff ${node}\`: ${listed}${more}`,
+    why: `${step.why}. Changes that are not linked to the failure (see \`medic diff ${node}\`): ${listed}${more}`,
   };
 }

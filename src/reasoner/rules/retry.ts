@@ -31,7 +31,7 @@ export function discountEarlierCrashes<P>(hypotheses: Hypotheses<P>, input: Reas
     return reassess(one, {
       status: 'open',
       confidence: 0.2,
-      because: `the last crash was before the change, so only another start can show whether ${target} still crashes`,
+      because: `the last crash was before ${retry.by} reported a change, so only another start can show whether ${target} still crashes`,
     });
   });
 }

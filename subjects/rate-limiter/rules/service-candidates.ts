@@ -45,7 +45,7 @@ const limitsChangedCandidate: LimiterCandidate = {
   repair: {
     title: 'restore the deployed limits',
     wouldHaveRefuted: 'limits that match the deployed values',
-    effect: 'every key returns to its agreed and reviewed limit; the nodes apply it immediately',
+    effect: 'every key returns to its deployed limit, which the nodes apply immediately',
     risk: 'if the limit change was intentional, an operator must make the change again and deploy it',
     steps: [{ kind: 'action', action: 'restore-limits', target: CLUSTER_TARGET }],
   },

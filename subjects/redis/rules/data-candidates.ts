@@ -38,7 +38,7 @@ const hasClientBufferProblem = (state: RedisState, name: Target): boolean =>
 function assessMemory(server: Server, state: RedisState): ServerSignal {
   const { usedBytes = 0, maxBytes = 0, policy = 'unknown' } = getLastInfo(server)?.memory ?? {};
   if (hasClientBufferProblem(state, server.name))
-    return { isSo: false, words: 'client buffers are using the memory, rather than the data' };
+    return { isSo: false, words: 'the memory is being used by client buffers, not by data' };
   const { keys = 0, expiring = 0 } = getLastInfo(server) ?? {};
   const evictable = policy.startsWith('volatile')
     ? `, which can evict only the ${expiring} of ${keys} keys with an expiry`

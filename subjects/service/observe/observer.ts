@@ -84,7 +84,7 @@ export function createServiceObserver(layout: ServiceLayout, deps: ServiceObserv
     http: async () => ({
       status: null,
       body: '',
-      failure: 'run `curl` on the host of a node instead',
+      failure: 'HTTP queries are not supported for this service: run `curl` on the host of a node instead',
       sent: false,
       node: null,
     }),

@@ -42,4 +42,6 @@ export const getOrdinal = ({ name }: Pick<Pod, 'name'>): number => Number(name.s
 
 /** Warns that a tool may revert a change to an object. Returns an empty list if no tool manages the object. */
 export const listRevertWarning = (object: string, managedBy: string | undefined): readonly string[] =>
-  managedBy ? [`${managedBy} manages ${object}, so this change may be reverted unless you also make it there`] : [];
+  managedBy
+    ? [`${managedBy} manages ${object}, so this change may be reverted unless you also make it in ${managedBy}`]
+    : [];

@@ -110,7 +110,7 @@ export interface Container {
 export type PodHealth =
   /** `isStable` means that no container has started or restarted recently. */
   | { readonly kind: 'ready'; readonly isStable: boolean; readonly hasJustRestarted: boolean }
-  /** Kubernetes is creating, replacing or restarting the pod, and is not overdue. */
+  /** Kubernetes is creating, replacing or restarting the pod, and the pod has not yet exceeded the time allowed for that. */
   | { readonly kind: 'starting'; readonly message: string }
   | PodProblem;
 

@@ -7,7 +7,7 @@ import type { MajorityLoss, TikvState } from '../state.js';
 const NAME = 'regions-have-majority';
 const MAX_NAMED_STORES = 5;
 
-/** Fails if regions have lost most of their voters, and so can serve neither reads nor writes. */
+/** Fails if regions no longer have a majority of their voters, and so can serve neither reads nor writes. */
 export const regionsHaveMajorityCheck: HealthCheck<TikvState> = {
   name: NAME,
   title: 'every region has a majority of its voters',

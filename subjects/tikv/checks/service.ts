@@ -31,7 +31,7 @@ export const probeLatencyCheck: HealthCheck<TikvState> = {
 /** Checks that each store serves its clients as usual. Applies to clusters with client metrics. */
 export const clientsServedCheck: HealthCheck<TikvState> = {
   name: 'clients-served',
-  title: 'every store serves its clients as usual',
+  title: 'every store serves client requests normally',
   use: 'files',
   optional: true,
   check: (state) => {

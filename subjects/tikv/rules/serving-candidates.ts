@@ -60,7 +60,10 @@ function assessPaused(facts: TikvFacts, store: Target): Assessment {
   const words = `the store's client port was not checked (${endpoint.reason})`;
   if (!getLeaderLoss(facts.state, store)?.known) return open(0.2, `${words}, and the store's leader count is unknown`);
   if (!isDrained(facts.state, store))
-    return refuted(`${words}, and the store has not lost leaders while sending heartbeats to PD`, { against });
+    return refuted(
+      `${words}, and there is no sign that the store lost its leaders while it was still sending heartbeats to PD`,
+      { against },
+    );
   return undecided(
     `${words}, and the store lost its leaders although it is running`,
     `a connection to the client port of ${store}`,

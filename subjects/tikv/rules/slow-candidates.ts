@@ -124,7 +124,8 @@ function assessDisk({ port, slow, store, all }: SlownessFacts): Assessment {
  */
 function assessLinks(slowness: SlownessFacts): Assessment {
   const { facts, slow, network, store, all } = slowness;
-  if (slow) return refuted(`${describeSlowScoreRise(slow)}, which a network problem does not cause`, { against: all });
+  if (slow)
+    return refuted(`${describeSlowScoreRise(slow)}, which a network problem would not explain`, { against: all });
   if (!hasFreshHeartbeat(facts.state, store))
     return refuted(`PD is not receiving heartbeats from ${store}`, { against: [facts.stateId] });
   const loss = getLeaderLoss(facts.state, store);
@@ -133,7 +134,7 @@ function assessLinks(slowness: SlownessFacts): Assessment {
     if (!hasHeartbeatSinceRise(slowness))
       return tooEarly(0.4, `${store} has sent no heartbeat since other stores reported it as slow`);
     if (loss?.known && loss.value.isLoss)
-      return refuted(`${store} lost its leaders, which a slow link does not cause`, { against: all });
+      return refuted(`${store} lost its leaders, which a slow link would not explain`, { against: all });
     if (network.isSlow)
       return supported(
         0.8,

@@ -20,7 +20,7 @@ describe('the timing profile of a new lab', () => {
   });
 
   it('comes with a warning when even the slower one may be too fast', () => {
-    expect(chooseTimingProfile({ profile: 'real' }, 12).why).toContain('too long even for --profile real');
+    expect(chooseTimingProfile({ profile: 'real' }, 12).why).toContain('too slow even for --profile real');
   });
 });
 

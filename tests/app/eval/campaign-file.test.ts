@@ -68,7 +68,7 @@ describe('a campaign', () => {
       'must be a campaign and one of its arms (operator configurations), such as `weekly/claude`',
     ],
     [TEXT.replace('node_kill', 'none'), 'has no faults to test'],
-    [`${TEXT}lookalikes: 80%\n`, 'leaves too few trials for its faults'],
+    [`${TEXT}lookalikes: 80%\n`, 'leaves too few trials for the faults under test'],
   ])('is rejected with an error that identifies the mistake: %#', (text, expectedText) => {
     expect(getParseError(text)).toContain(expectedText);
   });

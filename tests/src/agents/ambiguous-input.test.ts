@@ -55,7 +55,9 @@ describe('results that the latest build lacks', () => {
 
   it('leave a gap if they are those of a shard', () => {
     const earlier = ['1/shard-1.xml', '1/shard-2.xml', '2/shard-1.xml'];
-    expect(examine(...earlier).gaps).toEqual(['the job shard-2 has no report in the build of 2/shard-1.xml']);
+    expect(examine(...earlier).gaps).toEqual([
+      'the job shard-2 has no report in the build that produced 2/shard-1.xml',
+    ]);
     expect(examine(...earlier, '2/shard-2.xml').verdict).toBe('healthy');
     expect(examine(...earlier, '3/shard-1.xml').verdict).toBe('healthy');
   });

@@ -106,7 +106,7 @@ describe('a table of costs', () => {
       'states 200.00, but the costs add up to 80.00',
     ],
     [bill('Date,Service,Cost', (date, day) => [`${date},db,4`, `${date},web,${day === 20 ? '' : 6}`]), 'has no cost'],
-    [`${flat([1, 12])}${flat([5, 20])}`, 'the rows repeat from `2026-11-05, 10`'],
+    [`${flat([1, 12])}${flat([5, 20])}`, 'rows are duplicated, starting at `2026-11-05, 10`'],
     [flat().replace('2026-11-12,10\n', ''), 'no costs for 1 day'],
     [flat().replace('2026-11-20', '2026-11-32'), '2026-11-32'],
     [bill('Date,Cost,Currency', (date, day) => `${date},10,${day > 9 ? 'EUR' : 'USD'}`), 'several currencies'],

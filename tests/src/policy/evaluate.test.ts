@@ -204,7 +204,7 @@ describe('the policy decision on a step', () => {
     expect(getStopDecision('tikv-1', { quorum: cluster(), cause: { class: 'x', target: 'tikv-3' } })).toEqual({
       kind: 'forbidden',
       code: 'MEDIC_POLICY_SCOPE',
-      reason: 'the step takes tikv-1 out of service, which is not part of the diagnosed target, tikv-3',
+      reason: 'the step takes tikv-1 out of service, but tikv-1 is not part of the diagnosed target, tikv-3',
     });
     expect(getDecision({ step: step('labctl start tikv-4', { action: 'start-store', target: 'tikv-4' }) })).toEqual({
       kind: 'needs-approval',

@@ -90,8 +90,8 @@ describe('the conclusion that a violation is expected', () => {
     expect(now.brief).toContain('nothing was accepted');
     expect(refusals).toEqual([
       'an `expected` conclusion must specify an expectation: planned-stop, cold-start or even-by-score',
-      'cannot close as expected behaviour: the cluster state has no planned-stop of tikv-2',
-      'cannot close as expected behaviour: the cluster state has no cold-start of tikv-2',
+      'cannot close as expected behaviour: the cluster state shows no planned stop for tikv-2',
+      'cannot close as expected behaviour: the cluster state shows no cold start for tikv-2',
     ]);
   });
 
@@ -100,7 +100,7 @@ describe('the conclusion that a violation is expected', () => {
     overrideClusterState(activities, { expected: [STOPPED], broken: [violation(), violation('store-up', 'tikv-0')] });
     const { refusals } = scriptConclusions(activities, [claim('expected', { expectation: 'planned-stop' })]);
     await runUntilEscalated(activities);
-    expect(refusals).toEqual(['planned-stop does not explain: tikv-0: store-up']);
+    expect(refusals).toEqual(['the planned stop does not explain: tikv-0: store-up']);
   });
 
   it('closes the ticket without a repair when true, citing the checked condition that the reasoner was shown', async () => {

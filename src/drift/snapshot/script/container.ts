@@ -23,7 +23,7 @@ read_container_host() {
   mapfile -t shown < ${VIEW.shownFile}
   emit out mount "$(printf 'container %s volume rw\n' / "\${shown[@]// /\\040}")"
   stat_format=\${stat_format/'%U:%G'/%u:%g}
-  is_shown /etc || emit skip "the files in the container's image" 'the engine does not expose them'
+  is_shown /etc || emit skip "the files in the container's image" 'the container engine does not expose them'
   [ -e ${VIEW.pidFile} ] || { emit skip network 'the container is not running'; return; }
   [ "$part" = node ] || { read_container_network; read_sysctls; }
   [ "$part" = network ] || read_listeners

@@ -33,7 +33,7 @@ read_file() {
       emit program "$1" "$size bytes, checksum \${text%% *}"
     return
   fi
-  [ $((text_bytes += size)) -le ${MAX_TOTAL_TEXT_BYTES} ] || { emit skip "$1" 'the limit for text was reached'; return; }
+  [ $((text_bytes += size)) -le ${MAX_TOTAL_TEXT_BYTES} ] || { emit skip "$1" 'the snapshot reached its size limit for file contents'; return; }
   text=$(timeout 2 head -c ${MAX_TEXT_BYTES} -- "$1" && echo .) || { emit skip "$1" 'the file could not be read'; return; }
   if [[ $text == *'PRIVATE KEY-----'* ]]; then
     emit secret "$1" ''

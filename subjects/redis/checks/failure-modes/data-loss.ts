@@ -45,7 +45,7 @@ function buildProblem(state: RedisState, server: Server, loss: DataLoss): Proble
 function describePersistence(server: Server): string {
   const descriptions = {
     nothing: ', and has no persistence (save "", appendonly no)',
-    older: ', and recovers only its last snapshot',
+    older: ', and reloads only its last snapshot after a restart',
     all: ', although its AOF is on',
     unknown: '',
   };

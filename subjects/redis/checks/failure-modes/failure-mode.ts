@@ -117,7 +117,7 @@ export function listModeCandidates(
     },
     {
       cause: { class: 'brief-state', target },
-      claim: 'the state was brief and has ended by itself',
+      claim: 'the problem was transient and has resolved itself',
       queries,
       assess: ({ state: seen, stateId }) =>
         findProblem(seen)

@@ -83,7 +83,8 @@ function buildResetRepair(state: RedisState, views: readonly SentinelView[]): Re
   return {
     title: `make the Sentinels of ${first.name} forget their dead peers`,
     wouldHaveRefuted: 'a SENTINEL CKQUORUM reply that counts every listed Sentinel as usable',
-    effect: 'each Sentinel clears its lists and finds the live Sentinels and replicas again within seconds',
+    effect:
+      'each Sentinel forgets the Sentinels and replicas that it knows, and rediscovers the live ones within seconds',
     risk: 'no failover can start for a few seconds; if the missing Sentinels are only cut off, both groups could later fail over on their own',
     steps: stale.map(({ sentinel, name }) => ({
       kind: 'action',

@@ -13,7 +13,7 @@ import { CLUSTER, type FailureMode, formatList, type Problem } from './failure-m
 const SETTLE_SAMPLES = 6;
 
 const ADVICE =
-  'Choose the primary whose data stays, and save the data of the others with BGSAVE, because they lose their own writes. Then run REPLICAOF on the others';
+  'Choose the primary whose data you want to keep. Back up the other primaries with BGSAVE, because their writes will be lost. Then run REPLICAOF on them';
 
 /** Detects several primaries for the same data. Only a person can choose whose writes are kept. */
 export const splitBrain: FailureMode = {

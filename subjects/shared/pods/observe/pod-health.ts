@@ -113,7 +113,7 @@ function explainNotReady(pod: V1Pod, { nowMs, startMs }: PodClock): PodHealth {
   const status = statuses.find((one) => !one.ready);
   if (statuses.length > 0 && !status) {
     const why = shorten(ready?.message ?? `node ${pod.spec?.nodeName} may have stopped reporting`);
-    const message = `is not ready although its containers were: ${why}`;
+    const message = `is not ready, although its containers were last reported as ready: ${why}`;
     return nowMs - unreadySinceMs < startMs ? starting(message) : { kind: 'stuck', message, isStale: true };
   }
   if (!status?.state?.running) {

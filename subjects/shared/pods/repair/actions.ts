@@ -27,18 +27,20 @@ const DEFINITIONS: Readonly<Record<PodActionName, ActionDefinition>> = {
     describe: (target) => `roll back the workload of ${target} to its last good revision`,
     cures: ['bad-rollout'],
     isDone: ({ revision, goodRevision }) => {
-      if (!revision) return unknown('the controller has not seen the latest change');
+      if (!revision) return unknown('the Kubernetes controller has not yet observed the latest change to the workload');
       return (revision === goodRevision ? yes : no)(`the workload is at revision ${revision}`);
     },
   },
   'restore-configmap': {
-    describe: (target) => `restore the ConfigMap of ${target} to the content that last ran well`,
+    describe: (target) => `restore the ConfigMap of ${target} to its last known good version`,
     cures: ['bad-configmap'],
     isDone(workload) {
       const [changed] = listChangedConfigMaps(workload);
-      if (changed) return no(`configmap/${changed.name} differs from the copy that ran well`);
+      if (changed) return no(`configmap/${changed.name} differs from its last known good version`);
       const unread = workload.configMaps.find(({ current, goodHash }) => goodHash && !current);
-      return unread ? unknown(`configmap/${unread.name} could not be read`) : yes('the ConfigMap has its good content');
+      return unread
+        ? unknown(`configmap/${unread.name} could not be read`)
+        : yes('the ConfigMap matches its last known good version');
     },
   },
   'raise-memory-limit': {
@@ -61,7 +63,7 @@ function checkReplaced(_workload: Workload, state: WithPods, target: Target): Ch
 
 function checkLimitRaised({ raisedLimit = '', memoryLimits }: Workload, state: WithPods, target: Target): CheckVerdict {
   const [container = '', limit] = raisedLimit.split('=');
-  if (toBytes(limit) !== toBytes(memoryLimits[container])) return no('the memory limit is not one that Medic set');
+  if (toBytes(limit) !== toBytes(memoryLimits[container])) return no('the current memory limit was not set by Medic');
   const pod = findPod(state, target)?.pod;
   const ownLimit = pod?.containers.find(({ name }) => name === container)?.memoryLimit;
   // Medic may have set this limit in an earlier incident.

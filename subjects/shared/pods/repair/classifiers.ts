@@ -49,13 +49,14 @@ function classifyRepair(call: HttpCall, latest: ReturnType<LatestFacts>): Comman
   // An action that does not apply has an empty body, which changes nothing. Its precondition gives the reason.
   if (call.body === '{}') return mutate([], []);
   const repair = parseRepairCall(call);
-  if (!repair) return forbid(`the body is not valid for ${call.path}; propose the action of that name instead`);
+  if (!repair)
+    return forbid(`the body is not valid for ${call.path}; propose the corresponding built-in action instead`);
   const workload = latest && listWorkloads(latest.state).find((one) => formatWorkload(one) === repair.workload);
   if (!workload) return forbid(`${repair.workload} is not a workload that Medic can read for this subject`);
   const { quorum } = latest;
   const pods = workload.pods.filter(({ name }) => Object.hasOwn(repair.evict, name));
   if (pods.length < Object.keys(repair.evict).length)
-    return forbid(`it evicts a pod that is not in ${repair.workload}`);
+    return forbid(`the request evicts a pod that is not in ${repair.workload}`);
   const running = pods.filter((pod) => !isPodDown(pod, quorum));
   const refusal =
     pods.map((pod) => findUnsafeStart(pod, quorum)).find(Boolean) ??

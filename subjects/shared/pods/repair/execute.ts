@@ -161,7 +161,7 @@ async function waitForController(context: RepairContext): Promise<void> {
     if (status?.observedGeneration === metadata?.generation) return;
     await pause(CONTROLLER_POLL_MS);
   }
-  throw new KubernetesError('the controller has not seen the change', null);
+  throw new KubernetesError('the Kubernetes controller has not yet observed the change to the workload', null);
 }
 
 const getWorkloadPath = ({ namespace, workload }: RepairContext): string =>

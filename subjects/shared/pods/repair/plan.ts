@@ -58,7 +58,7 @@ function planRollback(target: RepairTarget): PlannedRepair {
   const { uid, revision: from, goodRevision: to } = workload;
   const name = formatWorkload(workload);
   if (workload.owner) return refuseOwned(workload);
-  if (!from || !to) return { refusal: `no earlier revision of ${name} is known to have run well` };
+  if (!from || !to) return { refusal: `no earlier revision of ${name} is known to have been healthy` };
   if (from === to) return { refusal: `${name} is already at its last good revision, ${to}` };
   const evict = listLeftBehind(target, to);
   return checkUpdatable(target) ?? { repair: { action: 'roll-back-revision', workload: name, uid, from, to, evict } };
@@ -71,7 +71,7 @@ function planConfigMapRestore(target: RepairTarget): PlannedRepair {
   const workload = formatWorkload(target.workload);
   const [changed, another] = listChangedConfigMaps(target.workload);
   if (!changed?.current || !changed.goodHash)
-    return { refusal: `no ConfigMap of ${workload} is known to differ from a copy that ran well` };
+    return { refusal: `no ConfigMap of ${workload} is known to differ from its last known good version` };
   const { name: configMap, current, goodHash: to } = changed;
   if (another) return { refusal: `both configmap/${configMap} and configmap/${another.name} have changed` };
   if (current.owner)

@@ -10,19 +10,19 @@ export function getAdvice(cause: PodCause, namespace: string, { pod, workload }:
   const describe = kubectl(pod.uid ? `describe pod ${pod.name}` : `describe ${formatWorkload(workload)}`);
   switch (cause) {
     case 'crash-loop-backoff':
-      return `Fix the error in ${kubectl(`logs ${pod.name} -c ${container} --previous`)}. Kubernetes keeps restarting the container, so another restart will not help`;
+      return `Fix the error shown by ${kubectl(`logs ${pod.name} -c ${container} --previous`)}. Kubernetes keeps restarting the container, so another restart will not help`;
     case 'oom-killed':
       return `Raise the memory limit of container ${container} in ${definition}, or make the program use less memory`;
     case 'unschedulable':
-      return `Add or uncordon a node that fits, or change the resource requests, node selector or tolerations in ${definition}`;
+      return `Add or uncordon a node that can run the pod, or change the resource requests, node selector or tolerations in ${definition}`;
     case 'failing-probe':
-      return `Check what the probe tests with ${describe}. If the program is only slow, raise the probe's timeout or threshold in ${definition}`;
+      return `Run ${describe} to see what the probe tests. If the program is only slow, raise the probe's timeout or threshold in ${definition}`;
     case 'missing-image':
       return `Correct the image in ${definition}, or push it. For a private registry, check imagePullSecrets`;
     case 'unbound-volume':
       return `Check the storage class and its provisioner with ${kubectl('describe pvc')}, or create a matching PersistentVolume`;
     case 'full-volume':
-      return `Raise spec.resources.requests.storage with ${kubectl(`edit pvc ${pod.claims[0]?.name ?? 'CLAIM'}`)} if its class allows expansion, or remove files that are not data. Do not delete the claim`;
+      return `Raise spec.resources.requests.storage with ${kubectl(`edit pvc ${pod.claims[0]?.name ?? 'CLAIM'}`)} if the storage class allows expansion, or remove files that are not data. Do not delete the claim`;
     case 'bad-rollout':
       return workload.owner
         ? `Revert the last change to ${definition}`

@@ -26,8 +26,9 @@ export function assessRollout(facts: PodFacts): Assessment {
   const { pod, workload, reportId } = facts;
   const { revision, goodRevision, templateChanges } = workload;
   const [name, cited] = [formatWorkload(workload), { against: [reportId] }];
-  if (!goodRevision || !revision) return open(0.2, `no revision of ${name} is known to have run well`, cited);
-  if (revision === goodRevision) return refuted(`${name} is at revision ${revision}, which has run well`, cited);
+  if (!goodRevision || !revision) return open(0.2, `no revision of ${name} is known to have been healthy`, cited);
+  if (revision === goodRevision)
+    return refuted(`${name} is at revision ${revision}, which is its last known good revision`, cited);
   if (pod.uid && pod.revision !== revision) return refuted(`${pod.name} does not run the new revision`, cited);
   const relevant = RELEVANT_FIELDS[pod.health.kind];
   const changes = templateChanges.filter(({ path }) => relevant?.test(path) ?? !RESTART_STAMP.test(path));
@@ -55,8 +56,8 @@ export function assessConfigMap(facts: PodFacts): Assessment {
   const changed = listChangedConfigMaps(workload);
   if (changed.length === 0) {
     const unknown = workload.configMaps.find(({ current, goodHash }) => !current || !goodHash);
-    if (unknown) return open(0.2, `Medic cannot compare configmap/${unknown.name} with a copy that ran well`);
-    return refuted('no ConfigMap has changed since a pod last started well', { against: [reportId] });
+    if (unknown) return open(0.2, `Medic cannot compare configmap/${unknown.name} with a known good version`);
+    return refuted('no ConfigMap has changed since a pod last started successfully', { against: [reportId] });
   }
   const messages = [
     ...(log?.lines.slice(-LAST_LINES) ?? []),

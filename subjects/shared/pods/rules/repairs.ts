@@ -45,16 +45,16 @@ function describeRepair(repair: Repair, workload: Workload): Omit<RepairPlan, 's
       const changed = workload.configMaps.filter(({ name }) => name === repair.configMap);
       return {
         title: `restore configmap/${repair.configMap}`,
-        wouldHaveRefuted: 'a ConfigMap that has not changed since a pod last started well',
-        effect: `reverts this: ${changed.map(describeConfigChange).join()}`,
-        risk: 'every edit since the copy is reverted, also for other workloads that use the ConfigMap',
+        wouldHaveRefuted: 'a ConfigMap that has not changed since a pod last started successfully',
+        effect: `reverts this change: ${changed.map(describeConfigChange).join()}`,
+        risk: 'all edits made to the ConfigMap since its last known good version are lost, which also affects any other workloads that use it',
       };
     }
     case 'raise-memory-limit':
       return {
         title: `raise the memory limit of ${repair.container} in ${definition} from ${repair.from} to ${repair.to}`,
-        wouldHaveRefuted: 'a last exit with a reason other than OOMKilled',
-        effect: `${workload.owner ? 'TiDB Operator' : 'Kubernetes'} replaces all pods of the workload with the new limit`,
+        wouldHaveRefuted: 'a last termination reason other than OOMKilled',
+        effect: `${workload.owner ? 'TiDB Operator' : 'Kubernetes'} recreates all pods of the workload to apply the new limit`,
         risk: 'a memory leak would reach the new limit too, and the Kubernetes nodes must have the memory to spare',
       };
   }

@@ -20,7 +20,7 @@ export function describeExit({ pod, log }: PodFacts): string {
 export function assessCrashLoop(facts: PodFacts): Assessment {
   const { pod, reportId, log } = facts;
   if (pod.health.kind !== 'crash-loop')
-    return refuted('the container does not exit by itself', { against: [reportId] });
+    return refuted('the container is not crashing on its own', { against: [reportId] });
   return supported(SYMPTOM, describeExit(facts), { for: [reportId, log?.id ?? null] });
 }
 
