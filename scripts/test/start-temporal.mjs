@@ -18,6 +18,8 @@ const DYNAMIC_CONFIG = [
   'matching.numTaskqueueReadPartitions=1',
   'matching.numTaskqueueWritePartitions=1',
 ].flatMap((setting) => ['--dynamic-config-value', setting]);
+/** Lets the server's heap grow further between garbage collections, which trades memory for CPU time. Go's default is 100. */
+const GO_GC_PERCENT = '300';
 
 export default async function startTemporal() {
   const { devServerAddress, devServerChild, devServerReadiness } = await importBuilt('process/dev-server.js');
@@ -31,7 +33,7 @@ export default async function startTemporal() {
   const server = devServerChild({ cli: (await temporalCli()).path, port, logFile: join(folder, 'temporal.log') });
   const supervisor = createSupervisor({ report: () => undefined });
   await supervisor.start(
-    { ...server, args: [...server.args, ...DYNAMIC_CONFIG] },
+    { ...server, args: [...server.args, ...DYNAMIC_CONFIG], env: { ...server.env, GOGC: GO_GC_PERCENT } },
     devServerReadiness({ address, namespace: 'default', withinMs: 120_000 }),
   );
 
