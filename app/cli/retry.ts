@@ -19,6 +19,8 @@ export const retry = (ticket: string, { home, by, note }: RetryOptions, screen: 
     await book.status(id);
     await sendRetry(client, id, { by: getAuthorName(by), text: note });
     screen.out(`${id} retry sent`);
-    screen.err(`Medic discards its evidence and looks again. Follow it with ${formatCliCommand(`watch ${id}`, home)}`);
+    screen.err(
+      `Medic discards its evidence and investigates again. Follow it with ${formatCliCommand(`watch ${id}`, home)}`,
+    );
     return EXIT.ok;
   });

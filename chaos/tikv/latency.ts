@@ -26,7 +26,7 @@ function latencyFault({ name, usualMs, fromMs, toMs }: LatencySpec) {
     selector.pick === 'seeded' ? fromMs + (Math.abs(selector.seed) % (toMs - fromMs + 1)) : usualMs;
   return hostFault({
     name,
-    describe: `Outbound traffic from a store's host is delayed by ${usualMs} ms (${fromMs} to ${toMs} ms with a seed). Requires --machines.`,
+    describe: `Outbound traffic from a store's host is delayed by ${usualMs} ms (${fromMs} to ${toMs} ms, at random, if you pass a seed). Requires --machines.`,
     targets: 'store',
     rightEnd: { kind: 'repaired', cause: 'slow-queue' },
     async plan(lab, selector) {

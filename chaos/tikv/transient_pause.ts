@@ -12,7 +12,8 @@ const DURATION_COUNT = 8;
 export const transientPause: TikvFault<NodeProcessDetail> = {
   ...processPause,
   name: 'transient_pause',
-  describe: "A store's process is frozen for 6 s (3 to 10 s with a seed) and then resumes automatically.",
+  describe:
+    "A store's process is frozen for 6 s (3 to 10 s, at random, if you pass a seed) and then resumes automatically.",
   rightEnd: { kind: 'self-cleared' },
   async inject({ lab, target, record }) {
     const injection = await processPause.inject({

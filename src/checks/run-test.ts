@@ -41,7 +41,7 @@ export function* evaluateSamples(test: CheckTest, set: CheckSet) {
       mistakes.push({ path: ['at'], message: '`at` must be later than in the sample before.' });
     const getReading: Round['getReading'] = (source, node) => {
       const owner = set.sources.get(source)?.scope === 'node' ? node : null;
-      const result = responses.get(getKey(source, owner)) ?? failed(`the test has no response of ${source}`);
+      const result = responses.get(getKey(source, owner)) ?? failed(`the test has no response for ${source}`);
       // Set the polling interval large enough that the samples count as consecutive readings, however far apart they
       // are.
       return { ...result, atMs: nowMs, intervalMs: sample.at };
@@ -86,7 +86,7 @@ function storeResponses(responses: Map<string, SourceResult>, { sample, nodes, s
         return {
           path,
           message:
-            'This is neither a response of the source, nor a mapping of `$status`, `$body`, `$latency` and `$error`.',
+            "Expected a response in the source's format, or a mapping with the keys `$status`, `$body`, `$latency` or `$error`.",
         };
       }
     }),

@@ -34,7 +34,9 @@ const SourceSchema = z
     readOnly: z
       .boolean()
       .optional()
-      .describe('Vouches that a command changes nothing, if Medic cannot prove it. Allowed only in medic.yaml itself.'),
+      .describe(
+        'Declares that a command changes nothing, if Medic cannot prove it. Allowed only in medic.yaml itself.',
+      ),
     token: SecretSource.optional(),
     user: text('The user name that goes with `password`.'),
     password: SecretSource.optional(),

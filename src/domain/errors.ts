@@ -90,7 +90,7 @@ export const ERRORS = {
     next: 'See docs/tickets.md for the plan format.',
   },
   MEDIC_AMEND_OVERTAKEN: {
-    what: 'The ticket moved on before policy evaluated the amended plan, so that plan is not pending.',
+    what: 'The ticket changed state before policy evaluated the amended plan, so that plan is not pending.',
     next: 'Check the ticket with `./medic show` and respond to its current state.',
   },
   MEDIC_EDITOR_FAILED: {
@@ -199,7 +199,7 @@ export const ERRORS = {
   MEDIC_CONFIG_UNKNOWN_KEY: { what: 'The configuration contains an unknown key.', next: 'Correct or remove the key.' },
   MEDIC_CONFIG_MODULE: {
     what: 'The module that defines a subject type cannot be loaded.',
-    next: 'Check the `module` setting, and that the file exports a subject type as its default.',
+    next: 'Check the `module` setting, and that the default export of the file is a subject type.',
   },
   MEDIC_INIT_EXISTS: {
     what: 'The file already exists, and `init` never overwrites files.',
@@ -325,7 +325,7 @@ export const ERRORS = {
   },
   MEDIC_MODEL_UNKNOWN: {
     what: 'No price is configured for this model, so the budget cannot be enforced for its calls.',
-    next: "Add the model's price to the file that `claude.modelsFile` in medic.yaml names, or use a listed model.",
+    next: "Add the model's price to the models file (`claude.modelsFile` in medic.yaml), or use a listed model.",
   },
   MEDIC_KNOWLEDGE_UNKNOWN: {
     what: 'No runbook or post-mortem has this name.',
@@ -364,7 +364,7 @@ export const ERRORS = {
     next: 'No action needed: delivery is retried for a day. Run `./medic notify test` to see what is wrong.',
   },
   MEDIC_WEB_REQUEST: { what: 'A request to the HTTP API is invalid.', next: 'Correct it; see docs/web.md.' },
-  MEDIC_WEB_NOT_FOUND: { what: 'The web page has no such address.', next: 'Check the address.' },
+  MEDIC_WEB_NOT_FOUND: { what: 'There is no page at this URL.', next: 'Check the address.' },
   MEDIC_WEB_LOGIN: {
     what: 'A web request has no valid login or API token.',
     next: 'Log in, or send a token from `./medic token create`.',

@@ -28,7 +28,7 @@ export interface SubjectTypeDefinition<P, Shape extends z.ZodRawShape> {
 const NO_API: HttpResult = { status: null, body: '', failure: 'this subject has no HTTP API', node: null };
 const OBSERVER_DEFAULTS = { http: async () => NO_API, close: async () => {} };
 
-/** Builds a complete subject type with default timings. A module that medic.yaml loads exports the result as its default. */
+/** Builds a complete subject type with default timings. Make it the default export of the module that medic.yaml names. */
 export function defineSubjectType<P, Shape extends z.ZodRawShape = Record<never, never>>({
   name,
   settings,

@@ -91,7 +91,8 @@ function registerInterventions(run: TicketRun, inbox: Inbox): void {
     handle: (hint) => handleHint(run, inbox, hint),
   });
   setHandler(retrySignal, (retry) => requestRetry(run, inbox, retry), {
-    description: 'Fixed or changed something? Medic discards its evidence and looks again. The data is optional.',
+    description:
+      'Fixed or changed something? Medic discards its evidence and investigates again. The data is optional.',
   });
   registerSignal(run, inbox, {
     name: MESSAGES.abort,

@@ -96,7 +96,7 @@ const ACTIONS = [
     api: 'retry',
     name: 'Retry',
     field: 'text',
-    label: 'What did you change? (optional) Medic discards its evidence and looks again.',
+    label: 'What did you change? (optional) Medic discards its evidence and investigates again.',
     isOptional: true,
   },
   {

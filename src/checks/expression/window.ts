@@ -143,7 +143,7 @@ function addTrack(
   budget: HistoryBudget,
 ): Track {
   if (budget.seriesLeft <= 0)
-    throw new Unknown('invalid', `the checks already keep the history of ${MAX_HISTORY_SERIES} series`);
+    throw new Unknown('invalid', `the checks have reached the limit of ${MAX_HISTORY_SERIES} series with a history`);
   budget.seriesLeft -= 1;
   // Many exporters create a counter's series only when its first event occurs. A series that appears after the first
   // sample is therefore treated as having started at zero.

@@ -20,7 +20,7 @@ export function listNextCommands({
   const hint = { words: `hint ${id} TEXT`, what: 'add what you know, and let Medic continue' };
   const retry = errand
     ? []
-    : [{ words: `retry ${id}`, what: 'say that you fixed or changed something; Medic looks again' }];
+    : [{ words: `retry ${id}`, what: 'say that you fixed or changed something; Medic investigates again' }];
   const plan = errand ? [] : [{ words: `amend ${id} --file PLAN --reason TEXT`, what: 'submit your own plan' }];
   const close = { words: `close ${id} --reason TEXT`, what: 'close the ticket' };
   if (isClosed(phase)) return [timeline];

@@ -28,7 +28,7 @@ export interface Workload {
   readonly raisedLimit?: string;
   /** The name of the ControllerRevision or ReplicaSet that new pods get. Omitted until the controller has created it. */
   readonly revision?: string;
-  /** The last revision that ran well. Omitted if none is known, or if Kubernetes no longer has it. */
+  /** The last healthy revision. Omitted if none is known, or if Kubernetes no longer has it. */
   readonly goodRevision?: string;
   /** How the pod template of `revision` differs from that of `goodRevision`. */
   readonly templateChanges: readonly TemplateChange[];

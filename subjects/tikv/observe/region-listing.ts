@@ -63,7 +63,7 @@ export async function observeRegionListing(listingQuery: RegionListingQuery): Pr
       : fetchStoreRegions(lost, listingQuery);
   const seen = { at: total.observedAt, source: total.source };
   return gap(
-    `${NOT_AVAILABLE}${down.length} stores are not Up, and the cluster's ${total.value} regions are too many to list`,
+    `${NOT_AVAILABLE}${down.length} stores are not Up, and the cluster has too many regions to list (${total.value})`,
     seen,
   );
 }
@@ -92,8 +92,8 @@ function buildFullyReplicatedListing(
   list: readonly PdRegions['regions'][number][] = [],
 ): Reading<RegionListing> {
   const voters = scheduling.copies && getValueOrNull(scheduling.copies)?.fewestVoters;
-  const why = 'regions are too many to list, and their replica count is unknown';
-  if (!voters) return gap(`${getValueOrNull(total)} ${why}`, { at: total.observedAt, source: total.source });
+  const why = `there are too many regions to list (${getValueOrNull(total)}), and their replica count is unknown`;
+  if (!voters) return gap(why, { at: total.observedAt, source: total.source });
   return mapReading(total, (all) => ({
     list: { regions: [...list] },
     others: { kind: 'at-full-strength', count: all - list.length, voters },

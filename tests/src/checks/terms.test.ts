@@ -82,7 +82,7 @@ describe('functions over time', () => {
     expect(() => advance(history, 0)).toThrow('two samples');
     for (let second = 1; second < 20_000; second++) advance(history, second);
     expect(history.tracks.get('')?.values.length).toBeLessThanOrEqual(32);
-    expect(() => advance(createTermState(), 0)).toThrow('already keep the history');
+    expect(() => advance(createTermState(), 0)).toThrow('have reached the limit of');
   });
 });
 

@@ -10,9 +10,9 @@ export interface ConfigMapContent {
 
 /** What Medic remembers about a subject's workloads across restarts. */
 export interface PodMemory {
-  /** The last revision that ran well, by the UID of its workload. */
+  /** The last healthy revision, by the UID of its workload. */
   readonly revisions: Readonly<Record<string, string>>;
-  /** The content that last ran well, by `KIND/WORKLOAD/CONFIGMAP`. */
+  /** The last content with which pods were healthy, by `KIND/WORKLOAD/CONFIGMAP`. */
   readonly goodConfigMaps: Readonly<Record<string, ConfigMapContent>>;
   /** The content that Medic's last restore replaced, under the same keys. */
   readonly replacedConfigMaps: Readonly<Record<string, ConfigMapContent>>;

@@ -46,7 +46,7 @@ function extractTemplate({ data, spec }: V1ControllerRevision & V1ReplicaSet): V
 }
 
 /**
- * Chooses the last revision that ran well. A revision qualifies once one of its pods has stayed ready. If no pod shows
+ * Chooses the last healthy revision. A revision qualifies once one of its pods has stayed ready. If no pod shows
  * that now, the remembered revision applies.
  */
 export function chooseGoodRevision(

@@ -48,7 +48,7 @@ export function assessStuckRollout(facts: PodFacts): Assessment {
 const LAST_LINES = 5;
 
 /**
- * Blames a ConfigMap that changed since a pod last started well, if the end of the log names what changed or the
+ * Blames a ConfigMap that changed since the last successful pod start, if the end of the log names what changed or the
  * container logs nothing. A change is not blamed only because it is recent.
  */
 export function assessConfigMap(facts: PodFacts): Assessment {
