@@ -164,7 +164,7 @@ describe('a change to a file', () => {
     const forged = { ...step, call: { ...step.call, command: `rm ${at('conf/db.toml')}` } };
     expect(await runner.act(plan, 0, forged)).toMatchObject({
       outcome: 'refused',
-      reason: expect.stringContaining('derives'),
+      reason: expect.stringContaining('does not match the one that Medic generates for this change'),
     });
     expect((await runner.act(plan, 0, other.proposal.steps[0])).outcome).toBe('refused');
     expect(read('conf/db.toml')).toBe(CONFIG);
