@@ -34,7 +34,9 @@ export async function downloadFromConda(archives: readonly CondaArchive[], folde
   }
 }
 
-/** Downloads and extracts one package. A `.conda` package is a zip file whose `pkg-...` member is a zstd-compressed tar. */
+/**
+ * Downloads and extracts one package. A `.conda` package is a zip file whose `pkg-...` member is a zstd-compressed tar.
+ */
 async function unpack(archive: CondaArchive, work: string): Promise<void> {
   const { name, files } = archive;
   const [conda, parts, out] = [join(work, `${name}.conda`), join(work, name), join(work, 'out')];
@@ -50,7 +52,8 @@ async function unpack(archive: CondaArchive, work: string): Promise<void> {
 async function fetchVerified({ name, format = 'conda', sha256 }: CondaArchive): Promise<Buffer> {
   const url = `${CHANNEL}/${name}.${format}`;
   const { Agent, fetch } = await import('undici');
-  // Trust the same certificate authorities as npm. The test runner passes a proxy's certificate only in that setting.
+  // Trust the same certificate authorities as npm. When tests run behind a proxy, `npm_config_cafile` is the only
+  // setting through which they receive the proxy's certificate.
   const caFile = process.env.npm_config_cafile;
   const dispatcher = new Agent({ connect: caFile ? { ca: await readFile(caFile) } : {} });
   const signal = AbortSignal.timeout(DOWNLOAD_TIMEOUT_MS);

@@ -17,7 +17,9 @@ const REQUEST_TIMEOUT_MS = 2_000;
 const MAX_HOPS = 3;
 /** Number of requests sent in one batch. Waking every store for each request would double the CPU usage. */
 const BATCH_SIZE = 8;
-/** Minimum interval between route refreshes from PD after failures. `IDLE_ROUTE_REFRESH_MS` applies when nothing fails. */
+/**
+ * Minimum interval between route refreshes from PD after failures. `IDLE_ROUTE_REFRESH_MS` applies when nothing fails.
+ */
 const MIN_ROUTE_REFRESH_MS = 500;
 const IDLE_ROUTE_REFRESH_MS = 30_000;
 /** Number of distinct keys per region, so that the data does not grow under sustained load. */
@@ -29,7 +31,7 @@ const VALUE = Buffer.alloc(128, 'x');
 export function startLoad({ client, readRoutes, tally, perSecond }: LoadOptions): () => void {
   const startedAt = performance.now();
   const getDueTime = (number: number) => startedAt + ((number - (number % BATCH_SIZE)) * 1000) / perSecond;
-  // The limit must allow one whole batch, because a batch is sent all at once even at a low request rate.
+  // Allow at least one whole batch in flight, because a batch is sent all at once even at a low request rate.
   const maxInFlight = Math.max(BATCH_SIZE, (perSecond * REQUEST_TIMEOUT_MS) / 1000);
   const lastServedBy = new Map<string, string>();
   let routes: readonly Route[] = [];

@@ -36,8 +36,8 @@ interface StoreConnection {
 }
 
 /**
- * Creates a gRPC client on Node's built-in HTTP/2. The gRPC library uses twice the CPU per request, and this constant
- * load shares a machine with the cluster that it measures.
+ * Creates a gRPC client on Node's built-in HTTP/2 instead of the gRPC library, which uses twice the CPU per request.
+ * CPU usage matters because the load generator runs constantly on the same machine as the cluster.
  */
 export function createRawClient(): RawClient {
   const { RawGet, RawPut } = loadTikvService();

@@ -6,7 +6,8 @@ export interface HealthWaitOptions {
   readonly deadlineMs: number;
   /**
    * Required distribution of region leaders. `spread` requires every store to lead some regions and none to lead half
-   * of them, as in the initial layout. Use `anywhere` after a store was lost, because nothing moves leaders back.
+   * of all regions, as in the initial layout. Use `anywhere` after a store was lost, because the initial layout is not
+   * restored when the store returns.
    *
    * @default 'spread'
    */

@@ -25,7 +25,7 @@ export interface Labd {
 export interface LabdConfig<Shape extends object> {
   readonly dir: string;
   readonly profile: ProfileName;
-  /** Requested sizes. Omitted values come from the existing lab or the defaults. */
+  /** Requested lab size, such as the number of stores. Omitted values come from the existing lab or the defaults. */
   readonly wished: Partial<Shape>;
   /** The lab's first port. If `undefined`, the next free block is used. */
   readonly basePort: number | undefined;

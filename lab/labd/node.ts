@@ -63,8 +63,9 @@ export function createLabNode({ plan, command, log, now, saved, onChange, onStar
   const begin = () => {
     mkdirSync(plan.dataDir, { recursive: true });
     const [program = '', ...args] = command();
-    // Each node gets its own session. A busy Linux machine divides its CPU equally among sessions, so nodes that shared
-    // one would together get no more than one compiler, and would miss their election timers.
+    // Start each node in its own session. Under load, Linux divides CPU time equally among sessions. Nodes in one
+    // session would together get no more CPU than a single unrelated busy process, and would hit their Raft election
+    // timeouts.
     const child = spawn(program, args, { stdio: 'pipe', env: buildNodeEnv(), detached: true });
     child.stdout.on('data', log.write);
     child.stderr.on('data', log.write);

@@ -11,9 +11,9 @@ export interface Watchdog {
 /**
  * Starts the watchdog, a plain shell that uses 1 MB of memory and reads the processes to watch from a pipe.
  *
- * If labd is killed, nodes exit when their stdin pipes close, but a frozen node cannot. When the watchdog's own pipe
- * closes, it waits briefly and kills each watched process that is still running. It compares start times to guard
- * against PID reuse.
+ * If labd is killed, nodes exit when their stdin pipes close, but a frozen node cannot. When the pipe from labd to the
+ * watchdog closes, the watchdog waits briefly and kills each watched process that is still running. It compares start
+ * times to guard against PID reuse.
  */
 export function startWatchdog(): Watchdog {
   // The watchdog leaves labd's process group, so that it survives if the whole group is killed.

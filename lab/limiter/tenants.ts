@@ -18,8 +18,9 @@ const DAY_MS = 86_400_000;
 const buildOrdinaryTenant = (key: string): Tenant => ({ key, limit: 10, windowMs: 1_000, perSecond: 4 });
 
 /**
- * The simulated customers. Six stay within their limits. `scraper` calls at 30 times its limit and is refused from the
- * nodes' caches. `trial` soon uses up its daily quota, so Redis must not lose its count.
+ * The simulated customers. Six stay within their limits. `scraper` calls at 30 times its limit, so the limiter nodes
+ * answer most of its calls with cached refusals. `trial` soon uses up its daily quota, and would wrongly be allowed
+ * more calls if Redis lost its data.
  */
 export const TENANTS: readonly Tenant[] = [
   ...['acme', 'birch', 'cobalt', 'dune', 'ember', 'fjord'].map(buildOrdinaryTenant),

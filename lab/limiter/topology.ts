@@ -3,8 +3,8 @@ import type { NodePlan } from '../labd/topology.js';
 import { LOOPBACK } from '../labd/topology.js';
 
 /**
- * Node roles. `link` is the bandwidth-limited connection between the nodes and Redis. `clients` sends normal or flood
- * traffic to the nodes. `job` is an unrelated report on the same Redis.
+ * Node roles. `link` is the bandwidth-limited proxy between the limiter nodes and Redis. `clients` sends normal or
+ * flood traffic to the limiter nodes. `job` is an unrelated reporting job that uses the same Redis.
  */
 export type LimiterRole = 'redis' | 'sentinel' | 'link' | 'limiter' | 'clients' | 'job';
 
@@ -47,8 +47,8 @@ export function planLimiter({ dir, basePort }: { readonly dir: string; readonly 
 }
 
 /**
- * Returns the port on which the bandwidth-limited proxy forwards to the Redis server with index `redis`. The proxy has
- * one port per server, counting up from its own.
+ * Returns the bandwidth-limited proxy's port for the Redis server with index `redis`. The proxy listens on consecutive
+ * ports, one per server, starting at the `link` node's port.
  */
 export const getLinkPort = (link: LimiterNode, redis: number): number => getNodePort(link) + redis;
 

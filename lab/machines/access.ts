@@ -49,7 +49,8 @@ const renderSshConfig = (folder: string, machines: readonly MachinePlan[]): stri
     '  IdentitiesOnly yes',
     `  UserKnownHostsFile "${join(folder, 'known_hosts')}"`,
     '  StrictHostKeyChecking yes',
-    // The default key exchange takes most of a login's CPU time, and these connections never leave this machine.
+    // Use a cheaper key exchange, because the default one takes most of a login's CPU time. This is safe because the
+    // connections never leave the underlying machine.
     '  KexAlgorithms curve25519-sha256',
     '',
   ].join('\n');

@@ -166,8 +166,8 @@ const listSimulatorMounts = (): NonNullable<MachinePlan['sees']> =>
   }));
 
 /**
- * Returns the simulator's arguments. Node.js is mounted under the server's binary name, so `ps` shows what it would for
- * a real TiKV.
+ * Returns the simulator's arguments. The Node.js binary is mounted under the real server's name, so that `ps` shows the
+ * same process name as on a real TiKV host.
  */
 const buildSimulatorArgs = (
   node: NodePlan,

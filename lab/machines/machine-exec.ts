@@ -32,8 +32,9 @@ function buildEnterCommand(dir: string, name: string): readonly string[] {
 }
 
 /**
- * Runs a command after a delay. The shell waits with its built-in `read`, so it has no child process. The shell has the
- * environment variable that marks the lab's processes, so that lab teardown kills it.
+ * Runs a command after a delay. The shell waits with its built-in `read` instead of `sleep`, so killing the shell
+ * leaves no child process behind. The shell has the environment variable that marks the lab's processes, so that lab
+ * teardown kills it.
  */
 function runLater(dir: string, command: readonly string[], seconds: number): ProcessIdentity {
   const wait = `exec 3<> <(:); read -r -t ${seconds} -u 3; exec "$@"`;

@@ -10,8 +10,8 @@ import { planNetwork } from './network.js';
 import { readMachinesRecord, writeMachinesRecord } from './record.js';
 
 /**
- * Supervises a cluster on machines. It starts them and stops them on request or, without `--detach`, when the pipe to
- * its parent closes. Only `launchMachines` runs it.
+ * Supervises a cluster on lab machines. This process starts the machines, and stops them on request. Without
+ * `--detach`, it also stops them when the pipe to its parent closes. Only `launchMachines` runs this script.
  *
  *     main.js --dir LAB --wish JSON [--detach]
  */

@@ -45,8 +45,8 @@ export function planNetwork(dir: string, wanted?: string): LabNetwork {
 const ROUTE_TABLE_FILE = '/proc/net/route';
 
 /**
- * Returns the route destinations of all interfaces except `bridge`. The routing table is needed because Node's list of
- * interfaces omits a bridge whose machines were killed, although that bridge's route would still capture packets.
+ * Returns the route destinations of all interfaces except `bridge`. Reads the kernel's routing table, because Node.js
+ * does not list the bridge of a lab whose machines were killed, even though packets are still routed to that bridge.
  */
 function listOtherRoutes(bridge: string): readonly string[] {
   const table = existsSync(ROUTE_TABLE_FILE) ? readFileSync(ROUTE_TABLE_FILE, 'utf8') : '';

@@ -10,7 +10,7 @@ export interface MachinesRequest extends Programs {
   readonly stores: number;
   readonly shape?: Readonly<Record<string, number>>;
   readonly profile: ProfileName;
-  /** Acceptable TiUP versions by component. If omitted, the newest is used. */
+  /** Acceptable versions of the PD and TiKV binaries installed by TiUP. If omitted, the newest is used. */
   readonly versions?: Readonly<Record<string, readonly string[]>>;
 }
 
@@ -75,7 +75,7 @@ function isExecutable(file: string): boolean {
   }
 }
 
-/** Returns the current user's TiUP binaries, or none unless both PD and TiKV are installed. */
+/** Returns the PD and TiKV binaries that TiUP installed for this user. Returns neither if one is missing. */
 function findTiupPrograms(versions: MachinesRequest['versions']): Programs {
   const [pdServer, tikvServer] = [findTiupBinary('pd', versions?.pd), findTiupBinary('tikv', versions?.tikv)];
   return pdServer && tikvServer ? { pdServer, tikvServer } : {};

@@ -45,8 +45,8 @@ export const ensureRootFs = (onProgress: (what: string) => void): Promise<string
   provideCached(ROOT_FS_NAME, { create: buildRootFs, onProgress });
 
 /**
- * Returns a cached copy of the shared root file system with more Debian packages installed. Their services are not started during the
- * installation, and are disabled afterwards.
+ * Returns a cached copy of the shared root file system with more Debian packages installed. The packages' services are
+ * not started during the installation, and are disabled afterwards.
  */
 export async function ensureRootFsWith(
   packages: readonly string[],

@@ -3,7 +3,7 @@ import { delimiter, join } from 'node:path';
 import { execa } from 'execa';
 import { MedicError } from '../../src/domain/errors.js';
 
-/** The user's PATH plus the directories of system binaries, which it may lack. */
+/** The user's PATH plus the system binary directories, such as `/usr/sbin`, which the user's PATH may lack. */
 const PATH = [process.env.PATH ?? '', '/usr/local/sbin', '/usr/sbin', '/sbin', '/usr/bin', '/bin'].join(delimiter);
 
 export const SYSTEM_ENV = { PATH, LANG: 'C.UTF-8', HOME: process.env.HOME ?? '/root' } as const;

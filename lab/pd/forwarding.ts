@@ -23,8 +23,8 @@ export type RequestPlan =
   | { readonly kind: 'serve'; readonly found: RouteMatch }
   | { readonly kind: 'forward'; readonly to: Member }
   /**
-   * Serve the request on this member, using the `schedule` and `replication` config sections fetched from the leader,
-   * `from`.
+   * Serve the request on this member, using the `schedule` and `replication` config sections fetched from the leader.
+   * `from` is the leader.
    */
   | { readonly kind: 'ask-config'; readonly from: Member }
   /** Poll until a leader is known. After PD's 3 s timeout, respond with {@link NO_LEADER}. */

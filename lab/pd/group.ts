@@ -108,7 +108,7 @@ export class Group {
 
   /**
    * Removes a member from the Raft group and records the removal in the replicated state, in a single log entry. Takes
-   * a snapshot first, because the Raft core allows membership changes only once its log starts with one.
+   * a snapshot first, because the Raft core allows membership changes only after the log starts with a snapshot.
    *
    * @throws ProposalLostError in the same cases as {@link propose}, while another change is in progress, or if the
    *   remaining live members would not form a majority (etcd: `strict-reconfig-check`).

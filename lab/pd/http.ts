@@ -49,8 +49,9 @@ async function handle(incoming: IncomingMessage, outgoing: ServerResponse, optio
 }
 
 /**
- * Checks whether the client closed the connection behind its request, which takes one more poll of the sockets to see.
- * A member that served such requests would never catch up after a stall, because each timeout adds a new connection.
+ * Checks whether the client closed the connection after sending its request. Waits for the event loop to poll the
+ * sockets again, because the close is not visible until then. Such abandoned requests must be skipped. Otherwise, a
+ * member would never catch up after a stall, because each client that times out retries on a new connection.
  */
 async function hasClientLeft({ socket }: IncomingMessage): Promise<boolean> {
   await nextTurn();

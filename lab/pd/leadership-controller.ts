@@ -36,7 +36,8 @@ export interface LeadershipControllerOptions {
 }
 
 /**
- * Executes the decisions of {@link Leadership}, and owns the {@link LeaderState} while this member serves as the PD leader.
+ * Executes the decisions of {@link Leadership}, and owns the {@link LeaderState} while this member serves as the PD
+ * leader.
  */
 export class LeadershipController {
   readonly #options: LeadershipControllerOptions;

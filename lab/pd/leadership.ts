@@ -13,8 +13,8 @@ export interface LeadershipInput {
 }
 
 /**
- * The leader key change to append to the Raft log, if any. A member that is not the Raft leader sends it to the Raft
- * leader.
+ * The change to the leader key that should be appended to the Raft log, if any. Only the Raft leader can append, so any
+ * other member sends the change to the Raft leader.
  */
 export type LeaderKeyAction =
   | { readonly kind: 'nothing' }

@@ -118,8 +118,8 @@ export class LinearizableReads {
 
   /**
    * Checks whether this member can confirm reads. A leader knows the commit index only after committing an entry in its
-   * own term, which `raft.readIndex()` signals by first returning an index. After that, reads rely on the responses in
-   * each confirmation round, not on the Raft implementation's own lease.
+   * own term. That has happened once `raft.readIndex()` returns an index, so the term is remembered. For the rest of
+   * the term, reads rely on the responses in each confirmation round, not on the Raft core's lease.
    */
   #mayConfirm(): boolean {
     const { raft } = this.#options;

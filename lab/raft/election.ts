@@ -16,10 +16,11 @@ function canCampaign({ isVoter, log }: Core): boolean {
 }
 
 /**
- * Updates the commit index from a vote request or response (raft-rs: `maybe_commit_by_vote`). Without this, the group
- * could deadlock after a member is removed. The only members that know the removal is committed may be ineligible to
- * lead. They may also refuse to vote for the other members, whose logs are shorter. If the update shows a candidate
- * that its configuration is out of date, the candidate abandons its election.
+ * Updates the commit index from a vote request or response (raft-rs: `maybe_commit_by_vote`). If the update shows a
+ * candidate that its configuration is out of date, the candidate abandons its election.
+ *
+ * Without this update, the group could deadlock after a member is removed: the only members that know the removal is
+ * committed might be ineligible to lead, and might also refuse to vote for the others, whose logs are shorter.
  */
 export function maybeCommitByVote(core: Core, committed: CommitPoint): void {
   if (core.role === 'leader') return;
@@ -64,10 +65,11 @@ export function onPreVoteReply(core: Core, { from, term, granted }: PreVoteReply
 }
 
 /**
- * Handles a vote request. A learner also votes, because receiving a request means that the learner has been promoted,
- * even if it does not know that yet. The candidate must not have to wait for it to find out. The caller has already
- * dropped requests from older terms. While a leader's lease may be valid, the caller also drops requests that are not
- * part of a leadership transfer.
+ * Handles a vote request. A learner also votes, because receiving a request means that it has been promoted to voter.
+ * The learner may not have applied the promotion yet, and the election must not wait for that.
+ *
+ * The caller has already dropped requests from older terms. While a leader's lease may be valid, the caller also drops
+ * requests that are not part of a leadership transfer.
  */
 export function onVote(core: Core, message: Vote): void {
   const free = core.vote === message.from || (core.vote === null && core.leader === null);
@@ -87,9 +89,11 @@ export function onVoteReply(core: Core, { from, granted }: VoteReply): void {
 
 /**
  * Starts the election for a leadership transfer, but only if this member's log still ends where the leader's log ended
- * when the request was sent. This guards against a request that arrives after the leader has abandoned the transfer.
- * Such a leader appends a no-op before trusting its lease again. If this member has the no-op, the check here fails. If
- * it does not, the voters reject its log as too short.
+ * when the request was sent.
+ *
+ * This guards against a request that arrives after the leader has abandoned the transfer. Such a leader appends a no-op
+ * before trusting its lease again. If this member has received the no-op, the log check fails and no election starts.
+ * If it has not received the no-op, the voters reject its log as too short.
  */
 export function onTimeoutNow(core: Core, { from, lastIndex }: TimeoutNow): void {
   if (core.role !== 'follower' || core.leader !== from || core.log.lastIndex !== lastIndex) return;

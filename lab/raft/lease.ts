@@ -1,8 +1,8 @@
 import type { Core } from './core.js';
 
 /**
- * Checks whether a majority of voters has responded within `electionTicks`. A joint configuration needs a majority of
- * both the old and the new voters. Without one, the leader steps down.
+ * Checks whether a majority of voters has responded within `electionTicks`. If not, the leader steps down. A joint
+ * configuration needs a majority of both the old and the new voters.
  */
 export function hasActiveQuorum(core: Core): boolean {
   const quorumAckAt = core.electorate.getQuorumValue((id) =>

@@ -78,8 +78,9 @@ export interface Ready {
   changes: IndexedMembership[];
   /**
    * True if the write needs an fsync. False if losing the write in a power failure is harmless, because only the commit
-   * index moved or there is nothing to persist. Committing a membership change always needs an fsync. Otherwise, a
-   * power failure could restore the old configuration, which may need the vote of a member that has been removed.
+   * index moved or there is nothing to persist. Committing a membership change always needs an fsync. Without the
+   * fsync, a power failure could restore the old configuration, in which an election may need the vote of a removed
+   * member.
    */
   mustSync: boolean;
 }

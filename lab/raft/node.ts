@@ -134,8 +134,8 @@ export class RaftNode implements RaftMember {
 
   reportUnreachable(peer: NodeId): void {
     const progress = this.core.peers.get(peer);
-    // Lost probes and snapshots are retried automatically. Resending them on every unreachable report would cause an
-    // endless retry loop.
+    // Act only on a peer to which entries are being streamed. Lost probes and snapshots are retried automatically, and
+    // resending them on every unreachable report would cause an endless retry loop.
     if (progress?.state === 'replicate') progress.becomeProbe(progress.match + 1);
   }
 

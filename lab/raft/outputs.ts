@@ -23,8 +23,8 @@ export function takeReady(core: Core): Ready | null {
 export function finishReady(core: Core): void {
   if (!core.inFlight) throw new Error('advance() without a Ready');
   const { log } = core;
-  // Entries that a leader replaced while the Ready was being processed are not durable, even though the write
-  // succeeded.
+  // A new leader may have overwritten entries while this Ready was being written to disk. The replacement entries have
+  // not been written yet, so do not mark their indexes as durable.
   log.durable = max(log.durable, min(core.inFlight.durable, log.handed));
   const { applied, changes } = core.inFlight;
   log.applied = applied;

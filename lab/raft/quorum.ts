@@ -4,7 +4,7 @@ import type { Membership, NodeId } from './types.js';
 /** Status of an election. `lost` means that the candidate cannot win, even with all the outstanding votes. */
 export type VoteResult = 'won' | 'lost' | 'open';
 
-/** Sentinel for a value that no voter has reached. */
+/** Lower than any real value. Stands for a value that no voter has reached. */
 const NOT_REACHED = Number.NEGATIVE_INFINITY;
 
 /**

@@ -142,8 +142,8 @@ export class RaftStorage {
   private async write(writes: GroupWrite[]): Promise<void> {
     if (!this.file) throw new Error(`${this.path} is closed`);
     const frame = encodeFrame(JSON.stringify(writes.map(toRecord)));
-    // A synchronous append writes only to the page cache, which is cheaper than waking another thread for an
-    // asynchronous one.
+    // Append synchronously. The append only writes to the page cache, so it costs less than waking another thread for
+    // an asynchronous write.
     appendFileSync(this.file.fd, frame);
     if (writes.some(({ ready }) => ready.mustSync)) await this.deps.sync(this.file);
     this.deps.bytes += frame.length;

@@ -65,8 +65,8 @@ function changePeers(region: RegionPeer, { changes }: PdCommandOfKind<'change pe
 
 /**
  * Checks whether a majority of the new configuration already has the entries that were truncated from the leader's log
- * (TiKV compares `maximal_committed_index` with the truncated index). Otherwise, a majority would need peers that lack
- * this data, and nothing could commit until they caught up.
+ * (TiKV compares `maximal_committed_index` with the truncated index). If not, the change is unsafe, because nothing
+ * could commit until the peers that lack those entries caught up.
  */
 function isSafeConfChange({ node, peerId }: RegionPeer, steps: readonly ChangeStep[]): boolean {
   const after = changeMembership(node.membership, steps);

@@ -52,8 +52,8 @@ export const REPLICAS = 3;
 const FIRST_ID = 10;
 
 /**
- * Computes the region placement of a new cluster. The stores take turns at leading a region, and also at having no peer
- * of a region. This balances leaders and peers, and lets a lost store's leaders move to every other store.
+ * Computes the region placement of a new cluster. Leaders are assigned to the stores round-robin, and followers rotate
+ * among the other stores. This balances leaders and peers, and lets a lost store's leaders move to every other store.
  *
  * These regions have a higher version than the bootstrap region (version 1), so that they replace it. PD rejects a
  * region only if it overlaps one with a higher version.

@@ -70,7 +70,8 @@ async function bootstrap(store: StoreMessage, options: JoinOptions): Promise<voi
 
 /**
  * Allocates IDs from PD until they exceed `last`. The lab chooses the IDs of its initial regions and peers itself, and
- * PD must not reuse them for peers that it adds later. All stores share this work.
+ * PD must not reuse them for peers that it adds later. The stores call this concurrently, so each allocates only some
+ * of the IDs.
  */
 export async function allocateIdsPast(options: Pick<JoinOptions, 'link' | 'retryMs'>, last: number): Promise<void> {
   for (let id = 0; id <= last; ) id = Number((await callWithRetry(options, 'AllocID', {})).id);

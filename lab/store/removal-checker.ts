@@ -14,9 +14,10 @@ export interface RemovalCheckerOptions {
 }
 
 /**
- * The protocol by which a peer learns that it was removed from its region. A peer must not destroy itself, because its
- * vote may be needed until every voter has applied the removal. Instead it asks the other peers, and the leader sends
- * it a removal notice once that is safe. A peer that finds no leader asks PD.
+ * The protocol by which a peer learns that it was removed from its region. A peer must not decide on its own to destroy
+ * itself, because its vote may be needed until every voter has applied the removal. Instead it asks the other peers
+ * whether it is still a member, and the leader sends a removal notice once destroying the peer is safe. A peer that
+ * finds no leader asks PD.
  */
 export interface RemovalChecker {
   /**

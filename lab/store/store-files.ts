@@ -2,7 +2,10 @@ import { closeSync, fsyncSync, mkdirSync, openSync, readFileSync, renameSync, wr
 import { dirname, join } from 'node:path';
 import type { RegionMeta } from './layout.js';
 
-/** The identity of a store. It is written once and never changes, because PD permanently binds an address to an ID. */
+/**
+ * The identity of a store. It is written once and never changes, because PD permanently binds a store's address to its
+ * store ID.
+ */
 export interface Identity {
   /** The PD cluster ID, as a string because it exceeds 2^53. */
   readonly clusterId: string;

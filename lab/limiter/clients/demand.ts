@@ -16,8 +16,8 @@ const HOT_PER_SECOND = 8;
 const COLD_PER_SECOND = 3;
 
 /**
- * Returns a tenant's calls per second, `forS` seconds after the pattern began. Tenants that exceed their limit keep
- * their usual rate.
+ * Returns a tenant's calls per second, `forS` seconds after the traffic pattern began. Patterns do not affect tenants
+ * whose usual rate already exceeds their limit.
  */
 export function getCallRate(tenant: Tenant, { is, forS }: { readonly is: Demand; readonly forS: number }): number {
   const { perSecond, key } = tenant;

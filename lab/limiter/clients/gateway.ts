@@ -3,8 +3,8 @@ import { LOOPBACK } from '../../labd/topology.js';
 import type { Call } from './tally.js';
 
 /**
- * Sends calls to the nodes round-robin. An unresponsive node is skipped for a while, and the call is retried on the
- * next node.
+ * Sends calls to the limiter nodes round-robin. An unresponsive node is skipped for a while, and the call is retried on
+ * the next node.
  */
 export interface Gateway {
   request(key: string): Promise<Call['end']>;

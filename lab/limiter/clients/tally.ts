@@ -36,8 +36,8 @@ export function createTenantTally(
   let waiting = 0;
 
   /**
-   * Checks whether `limit + 1` allowed calls were all sent and answered within one window. Redis must then have decided
-   * all of them in that window.
+   * Checks whether the limiter definitely allowed too many calls. That is the case if `limit + 1` allowed calls were
+   * all sent and answered within one window, because Redis must then have decided all of them in that window.
    */
   function isOver(): boolean {
     const last = counted.filter(({ end }) => end === 'allowed').slice(-limit - 1);

@@ -4,8 +4,8 @@ import { LOOPBACK } from '../../labd/topology.js';
 import { exitWithLabd } from '../exit-with-labd.js';
 
 /**
- * Simulates the bandwidth-limited link between the nodes and Redis. Requests queue for a shared number of bytes per
- * second. Responses are not throttled.
+ * Simulates the bandwidth-limited link between the limiter nodes and Redis. Requests on all connections share one limit
+ * in bytes per second, and queue when they exceed it. Responses are not throttled.
  *
  *     main.js --links PORT=PORT,PORT=PORT [--bytes-per-second N]
  *

@@ -32,8 +32,8 @@ export function connectStore({ sentinels, links }: LimitStoreOptions): LimitStor
     name: PRIMARY_NAME,
     RESP: 2,
     sentinelRootNodes: sentinels.map(at),
-    // Route Redis connections through the bandwidth-limited proxy. This function is also called for Sentinels, which
-    // are reached directly.
+    // Route Redis connections through the bandwidth-limited proxy. Sentinel addresses also pass through
+    // `nodeAddressMap`, but they are not in `links`, so Sentinels are reached directly.
     nodeAddressMap: (address) => at(links.get(parsePort(address)) ?? parsePort(address)),
     nodeClientOptions: { disableOfflineQueue: true, socket: { connectTimeout: 1_000 } },
     scanInterval: 1_000,

@@ -72,8 +72,8 @@ function isFullyReplicated({ state }: PdView, { region, downPeers, pendingPeers 
 }
 
 /**
- * Checks whether two regions are adjacent. The last region ends and the first begins with the empty key, but that does
- * not make them adjacent.
+ * Checks whether two regions are adjacent. The first region's start key and the last region's end key are both empty,
+ * but that does not make those two regions adjacent.
  */
 function areAdjacent(reports: readonly RegionReport[]): boolean {
   const [a, b] = reports.map(({ region }) => region);

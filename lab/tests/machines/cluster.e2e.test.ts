@@ -110,7 +110,7 @@ describeMachines('a cluster on machines', () => {
       expect(await (await getInjectedFault(injection)).checkPresence(injection)).toBe('present');
       expect(await healInjection({ injection, journal })).toMatchObject({ outcome: 'healed' });
       const { checkPresence } = await getInjectedFault(injection);
-      // A newly started process takes a moment to respond.
+      // Poll until the fault is gone, because a newly started process takes a moment to respond.
       await until('its end', async () => (await checkPresence(injection)) === 'gone' || undefined, {
         deadlineMs: 30_000,
       });

@@ -15,7 +15,7 @@ import { buildTemporalPlans, isOnPostgres, POSTGRES, TEMPORAL, TEMPORAL_PORT } f
 
 export const WORKERS = ['worker-1', 'worker-2', 'worker-3'] as const;
 export type Worker = (typeof WORKERS)[number];
-/** A machine that runs one service from deploy/. */
+/** A machine that runs one service from deploy/. `store` is the workers' shared object store. */
 export type DeploymentComponent = 'temporal' | 'postgres' | 'store' | Worker;
 
 interface ServiceLocation {
@@ -62,8 +62,8 @@ export interface Deployment {
 }
 
 /**
- * Starts the equivalent of `docker compose up` as systemd units on separate machines. The workers and the store follow
- * deploy/workers/compose.yaml, and Temporal follows `buildTemporalPlans`.
+ * Starts the equivalent of `docker compose up` as systemd units on separate machines. The workers and the object store
+ * are configured as in deploy/workers/compose.yaml. For Temporal, see `buildTemporalPlans`.
  */
 export async function startDeployment({ dir, network, caches }: DeploymentOptions): Promise<Deployment> {
   const names = ['caches', 'temporal', 'store', ...WORKERS, ...(isOnPostgres ? ['postgres'] : [])];

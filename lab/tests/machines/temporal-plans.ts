@@ -19,8 +19,8 @@ if (!server !== !postgres) throw new Error('TEMPORAL_SERVER_DIR and POSTGRES_DIR
 export const isOnPostgres = server !== '';
 
 /**
- * Returns plans by machine name. Follows deploy/temporal if its binaries are provided. Otherwise uses the dev server
- * with an on-disk database.
+ * Returns the plans of Temporal's machines, by machine name. Uses the setup in deploy/temporal if the Temporal server
+ * and PostgreSQL binaries are provided. Otherwise uses the dev server with an on-disk database.
  */
 export async function buildTemporalPlans(address: string): Promise<Readonly<Record<string, ServiceMachinePlan>>> {
   const { sees = [], files } = isOnPostgres ? buildServerPlan(address) : buildDevServerPlan();
@@ -33,7 +33,7 @@ export async function buildTemporalPlans(address: string): Promise<Readonly<Reco
 
 function buildDevServerPlan(): ServiceMachinePlan {
   const options = { port: TEMPORAL_PORT, dbFile: `${TEMPORAL.disk}/temporal.db`, namespace: 'medic' };
-  // When an option is given twice, the last value wins.
+  // Override the default `--ip`. When an option is given twice, the last value wins.
   const serverArgs = [...devServerArguments(options), '--ip', '0.0.0.0'];
   return {
     files: buildUnitFiles(

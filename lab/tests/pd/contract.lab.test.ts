@@ -33,8 +33,8 @@ const ROUTE_MATCH_RULES: readonly { readonly path: RegExp; readonly slack: Match
 ];
 
 /**
- * Matching rules that ignore traffic rates. They apply when the traffic comes from regions that no response in the
- * scenario lists.
+ * Matching rules that ignore traffic rates. They apply when the recorded traffic cannot be replayed, because no
+ * response in the scenario lists the regions that produced it.
  */
 const WITHOUT_FLOWS: MatchRules = {
   'bytes-write-rate': 'keys',
@@ -204,9 +204,9 @@ function buildInitialCluster(scenario: Scenario): RecordedCluster {
 }
 
 /**
- * Checks whether the heartbeats shown in `other` must be applied before `requested` is replayed. Both recordings are
- * from the same moment of a scenario. Region reports apply to every request of that moment. A store's last heartbeat is
- * taken only from the requested response itself.
+ * Checks whether the heartbeats shown in the recording `other` must be applied before `requested` is replayed. Both
+ * recordings are from the same moment of a scenario. Region heartbeats shown by `/regions/check/` apply to every
+ * request of that moment. Store heartbeats are taken only from `requested` itself.
  */
 function isInputFor(requested: Recording, other: Recording): boolean {
   return other === requested || other.request.path.startsWith('/pd/api/v1/regions/check/');

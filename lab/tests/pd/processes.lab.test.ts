@@ -196,7 +196,8 @@ describe('three PD processes', () => {
     const namedMs = performance.now() - killedAt;
     expect([...seen]).toEqual([REDIRECT_FAILED, next]);
     expect(namedMs).toBeGreaterThan(pdLeaseMs + pdElectionMs);
-    // The new leader knows only the persisted heartbeat. While that is recent, the store may still count as Up.
+    // Wait until the store is Disconnected. The new leader knows only the store's last persisted heartbeat, and may
+    // report the store as Up while that heartbeat is recent.
     await waitFor({
       what: 'the store to be Disconnected by its old heartbeat',
       withinMs: WAIT_TIMEOUT_MS,
@@ -284,7 +285,8 @@ describe('three PD processes', () => {
   it('keep the cluster, its stores and its regions when all members restart', async () => {
     const first = await waitForLeader();
     const before = parseExact((await pds.get(first, '/pd/api/v1/members')).body) as { header: { cluster_id: bigint } };
-    // A member that is killed before it persists its regions learns of them only from region leaders' heartbeats.
+    // Wait until every member has saved its regions to disk. A member that is killed before that can learn the regions
+    // only from new region heartbeats.
     const { stream } = openStream(first);
     const heartbeat = await regionHeartbeat(first);
     await waitFor({

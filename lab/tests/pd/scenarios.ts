@@ -6,7 +6,7 @@ export interface ScenarioSetup {
   readonly leader: string;
   /** Name of the `/stores` recording that the scenario starts from, or `null` if there is none. */
   readonly stores: string | null;
-  /** Stores in that response that had already left. */
+  /** IDs of stores that the `stores` recording lists, but that had left the cluster before the scenario began. */
   readonly without?: readonly number[];
 }
 
@@ -81,7 +81,10 @@ function getMembershipDuringKill(exchange: Recording): MembershipSnapshot {
   }
 }
 
-/** Store events that happened before a request and that a later response depends on. */
+/**
+ * Changes on the stores to simulate before replaying a request, keyed by recording name. Later responses depend on
+ * these changes.
+ */
 export const EVENTS: Readonly<Record<string, (cluster: RecordedCluster, asked: Recording) => void>> = {
   'admin/POST_pd.api.v1.admin.unsafe.remove-failed-stores~3': (cluster, exchange) =>
     cluster.recordStoreHeartbeats(exchange),

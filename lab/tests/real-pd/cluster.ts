@@ -46,8 +46,8 @@ export interface Cluster {
 export const REGIONS = 24;
 
 /**
- * A real PD runs at its own pace and closes connections that send a keepalive every 2 s, so its stores use TiKV's
- * timings.
+ * Timing profile of the stores. With a real PD they use `real`, because a real PD cannot be sped up and closes
+ * connections that send a keepalive every 2 s, as the `fast` profile does.
  */
 const PROFILE = PROFILES[PD_KIND === 'real' ? 'real' : 'fast'];
 

@@ -36,8 +36,8 @@ export type KillEvent =
 export type KillTimes = Partial<Record<KillEvent, number>>;
 
 /**
- * Returns the time of each event, which is that of the first row that shows it. For an event that must follow another
- * one, such as the kill or the restart, earlier rows are ignored.
+ * Returns each event's time, taken from the first row that shows the event. For an event that can only happen after the
+ * kill, the restart or another event, rows before that point are ignored.
  */
 export function extractKillTimes(rows: readonly KillRow[], healedAtS: number): KillTimes {
   const dead = rows.filter(({ s }) => s >= 0 && s < healedAtS);

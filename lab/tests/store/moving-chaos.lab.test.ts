@@ -82,7 +82,7 @@ class ChaosRun {
       const value = key.attempted + 1;
       key.attempted = value;
       const command = { key: this.stores.key(regionId, suffix), value: String(value) };
-      // A crashed process never responds.
+      // Give up on the write after a timeout, because a crashed store never responds.
       const result = await Promise.race([this.stores.raft(leader.storeId).write(regionId, command), sleep(400, null)]);
       if (result?.ok) key.acknowledged = value;
     }

@@ -158,7 +158,7 @@ describe('many regions in one store', () => {
     cutOff.add(3);
     const leader = stores.get(1)!;
     for (let i = 0; i < 300; i += 1) await leader.write(first, { key: regionKey(0, `-${i % 10}`), value: String(i) });
-    // The leader keeps its log for the lagging peer. The other follower does not.
+    // The leader keeps its log for the lagging follower. The up-to-date follower truncates its own log.
     expect(leader.region(first)!.node.snapshotIndex).toBe(5);
     await until('the follower truncated', () => stores.get(2)!.region(first)!.node.snapshotIndex > 250 || undefined);
     const { meta } = leader.region(first)!;

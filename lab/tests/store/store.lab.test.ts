@@ -293,7 +293,8 @@ describe('four stores and a PD', () => {
   }, 60_000);
 
   it('exit on SIGTERM once PD has moved their leaders, and immediately when the pipe to the parent closes', async () => {
-    // The mock PD does no balancing, so a recently killed store has no leaders.
+    // Pick the stores that lead the most regions. A recently killed store leads none, because the mock PD does no
+    // balancing.
     const getLedRegions = (node: StoreNode) =>
       seedRegions().filter(({ leaderStore }) => leaderStore === getStoreId(node));
     const byLeaders = () => stores.nodes.toSorted((a, b) => getLedRegions(b).length - getLedRegions(a).length);

@@ -194,8 +194,9 @@ export class StoresInProcess {
   }
 
   /**
-   * Waits until the leader shows exactly these members. Like PD, resends the last step to a new leader, because a pause
-   * of this process triggers an election.
+   * Waits until the leader shows exactly these members. If the leader changes, resends the last membership change to
+   * the new leader, as PD does. The leader can change at any time, because a stall of the test process triggers an
+   * election.
    */
   async waitForMembers(regionId: number, members: readonly string[]): Promise<void> {
     const pollMembers = async () => {
