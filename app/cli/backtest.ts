@@ -90,7 +90,7 @@ interface BacktestTicket extends PastTicket {
   runs(): Promise<KnownRuns>;
 }
 
-/** A past ticket, or in `missing` the reason that it cannot be tested. */
+/** A past ticket. If it cannot be tested, `missing` gives the reason. */
 type TicketOrMissing = BacktestTicket | { readonly name: string; readonly missing: string };
 
 const withTicketName = ({ name }: TicketOrMissing, rows: readonly BacktestRow[]): BacktestRow[] =>

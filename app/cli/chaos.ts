@@ -89,8 +89,9 @@ export async function matrix(
   await kind.downloadPrograms?.(screen.err);
   const launched = machines ? await launchMachines(type, folder, screen) : kind.launch({ dir: join(folder, 'lab') });
   try {
-    // On separate machines, skip the faults that need a lab of a specific size (`wants`). In the shared lab their effect
-    // is brief. A local lab responds quickly enough to show it, but a lab on separate machines does not.
+    // With `--machines`, skip the faults that need a lab of a specific size (`wants`). The matrix uses one lab for all
+    // faults, where these have only a brief effect. A local lab is fast enough to observe it, but separate machines are
+    // not.
     const faults = machines ? kind.faults.filter(({ wants }) => wants === undefined) : kind.faults;
     for (const { name: left } of kind.faults.filter((fault) => !faults.includes(fault)))
       screen.err(`${left}: skipped, because this fault needs a dedicated lab`);

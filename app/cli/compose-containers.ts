@@ -75,7 +75,7 @@ async function runDocker(machine: Host, words: string): Promise<readonly string[
   );
 }
 
-/** Selects fields, because the full output includes the environment, which may contain secrets. */
+/** The container fields to inspect. The full output would include the environment, which may contain secrets. */
 const INSPECT_FORMAT =
   '{"name":{{json .Name}},"labels":{{json .Config.Labels}},"image":{{json .Config.Image}},"path":{{json .Path}},"args":{{json .Args}},"ports":{{json .NetworkSettings.Ports}},"status":{{json .State.Status}},"exitCode":{{json .State.ExitCode}},"restart":{{json .HostConfig.RestartPolicy.Name}},"network":{{json .HostConfig.NetworkMode}}}';
 

@@ -14,7 +14,8 @@ export async function draftComposeSubjects(
   { compose, subject }: { readonly compose: string; readonly subject?: string },
   screen: Screen,
 ): Promise<readonly DraftedSubject[]> {
-  // The worker reaches Docker with the same minimal environment, so both see the same engine.
+  // Run Docker with the same minimal environment as the worker, so that this command and the worker use the same
+  // engine.
   const machine = createLocalHost({ name: 'here', path: process.env.PATH || '/usr/bin:/bin' });
   const containers = await listComposeContainers(compose, machine);
   const name = subject ?? toShortName(containers[0]?.project ?? 'compose', 'c');

@@ -64,8 +64,8 @@ export async function draftFromKubernetes(
 }
 
 /**
- * Chooses the file that kubectl would use, or none inside a pod. The context is always named, so that a later
- * `kubectl config use-context` cannot point Medic at another cluster.
+ * Chooses the kubeconfig file that kubectl would use, or none inside a pod. The result always names a context, so that
+ * a later `kubectl config use-context` cannot point Medic at another cluster.
  */
 async function resolveKubeconfig(options: KubeOptions, env: Env): Promise<Kubeconfig | undefined> {
   const [given, another] = options.kubeconfig
@@ -87,7 +87,7 @@ async function readCurrentContext(file: string): Promise<string> {
     const context: unknown = parse(text, { logLevel: 'error' })?.['current-context'];
     if (typeof context === 'string' && context !== '') return context;
   } catch {
-    // The parser's message quotes the file, which holds credentials.
+    // Leave out the YAML parser's message, because it quotes the kubeconfig, which contains credentials.
     throw new MedicError(
       'MEDIC_USAGE',
       `the kubeconfig ${file} is not valid YAML`,
@@ -103,7 +103,8 @@ async function listWorkloads(namespace: string, kubeconfig: Kubeconfig | undefin
     listObjects<T>(client, `/apis/${api}/namespaces/${namespace}/${resource}`);
   try {
     const statefulSets = await list<V1StatefulSet>('apps/v1', 'statefulsets');
-    // Asking only when the operator owns something needs neither its definitions nor its permissions otherwise.
+    // List TidbCluster resources only if one owns a StatefulSet. Users without TiDB Operator then need neither its CRDs
+    // nor permission to list them.
     const isOperated = statefulSets.some(({ metadata }) =>
       metadata?.ownerReferences?.some(({ kind }) => kind === 'TidbCluster'),
     );

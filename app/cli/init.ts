@@ -76,7 +76,7 @@ async function draftSubjects(
   return [{ name: subject ?? toShortName(sketch.name ?? type, 'c'), type, sketch }];
 }
 
-/** Refuses two options that each say where the service is. */
+/** Throws if more than one option says where the service is, such as `--kube` together with `--compose`. */
 function checkSingleSource(options: InitOptions & DiscoveryCliOptions): void {
   const own = INIT_SOURCES.filter((flag) => options[flag] !== undefined);
   const target = parseDiscoveryTarget('init', options);

@@ -14,7 +14,7 @@ import { getBudgetFile } from '../config/claude.js';
 import { readInstance } from '../instance/process/instance.js';
 import type { Session } from './session.js';
 
-/** The home directory that records the spending, and the settings that name the ceilings. */
+/** The home directory that records the spending, and the Claude settings that set the spending limits. */
 export interface BudgetOwner {
   readonly home: string;
   readonly claude: ClaudeConfig | undefined;

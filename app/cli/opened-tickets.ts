@@ -16,7 +16,8 @@ const MAX_SYMPTOM_CHARACTERS = 200;
 export function printOpenedTickets(home: string, screen: Screen): () => void {
   const printed = new Set<string>();
   function print({ at, ticket, symptom, severity }: OpenedTicket): void {
-    // Temporal may run a workflow task twice, which repeats its events.
+    // Skip tickets that were opened before this process started. Also skip duplicates, which occur when Temporal runs a
+    // workflow task twice.
     if (Date.parse(at) < performance.timeOrigin || printed.has(ticket)) return;
     printed.add(ticket);
     const what = symptom ? ` (${severity}): ${toOneLine(symptom, MAX_SYMPTOM_CHARACTERS)}` : '';
@@ -34,7 +35,9 @@ export function printOpenedTickets(home: string, screen: Screen): () => void {
   }
 }
 
-/** Passes on each complete line of a file, now and as it is appended. Creates the file if it is missing. */
+/**
+ * Calls `onLine` for each complete line of a file, including lines appended later. Creates the file if it is missing.
+ */
 function followLines(path: string, onLine: (line: string) => void): () => void {
   const file = openSync(path, 'a+', 0o600);
   let offset = 0;

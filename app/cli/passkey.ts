@@ -33,7 +33,7 @@ export async function enrolPasskey(name: string, options: EnrolOptions, screen: 
   const objects = openHomeStore(options.home);
   const expiresAt = Date.now() + options.for;
   const code = await createInvitation(objects, { name, expiresAt });
-  // The code is in the fragment, which browsers do not send, so it stays out of proxy logs.
+  // Put the secret code in the URL fragment, which browsers do not send, so that it stays out of proxy logs.
   screen.out(`${origin}/enrol#${code}`);
   screen.err(
     `Send this link only to ${name}. It works once, for ${formatAge(options.for)}. Waiting for it to be used.`,
@@ -74,7 +74,10 @@ async function waitForPasskey(objects: ObjectStore, link: EnrolmentLink, expires
   }
 }
 
-/** Finds the person again, because the file may have changed during the wait. */
+/**
+ * Returns the YAML path of a person's `passkeys` list. It looks the person up again, because medic.yaml may have
+ * changed while the command waited for the link to be used.
+ */
 function locatePasskeys(document: Document, name: string): readonly (string | number)[] {
   const { people = [] } = document.toJS() as { people?: readonly { name?: string }[] };
   const index = people.findIndex((person) => person.name === name);

@@ -124,8 +124,8 @@ export const getCommandPath = (command: Command): string =>
   command.parent ? `${getCommandPath(command.parent as unknown as Command)} ${command.name()}` : MEDIC;
 
 /**
- * Sorts the program's commands into the sections of `--help`, and names the subcommands in each description. A command that is not
- * listed comes last.
+ * Sorts the program's commands into the sections of `--help`, and appends each command's subcommands to its
+ * description. A command that is not in `GROUPS` comes last.
  */
 function groupCommands(program: Command): void {
   const rank = (name: string) => (ORDER.includes(name) ? ORDER.indexOf(name) : ORDER.length);

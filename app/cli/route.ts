@@ -29,7 +29,8 @@ export async function explainRoute(
 ): Promise<number> {
   const [agents, medic] = await Promise.all([loadAgents(), loadMedicConfig(resolveConfigFile(config))]);
   const deploys = listMeasurableDeploys(medic);
-  // Each file is routed on its own, so its name must not depend on the other arguments.
+  // Read the files separately, because each is routed on its own. Files that are read together are named relative to
+  // their common folder, so a file's name would depend on the other arguments.
   const inputFiles = (await Promise.all(files.map((file) => readInputFiles([file])))).flat();
   for (const { name, unread } of inputFiles) if (unread) screen.err(`could not read: ${name}: ${unread}`);
   const material = inputFiles.filter(({ unread }) => !unread);

@@ -94,7 +94,8 @@ async function withLiveQueries<T>(
       const subject = resolveSubject(inquiry, { subject: recording.input.filing.subject, text: '' });
       const { observer } = getSubjectContext(inquiry.subjectContexts, subject);
       const { signal } = new AbortController();
-      // One observation attaches about a dozen requests to its signal, which Node would report as a leak.
+      // Lift the listener limit. Reading the cluster state adds about a dozen listeners to the abort signal, which Node
+      // would report as a leak.
       setMaxListeners(0, signal);
       const discover = once(() => observer.observe('placement', signal));
       return use(async (call) => {

@@ -34,7 +34,9 @@ const readMetadata = ({ metadata }: Payload, name: string): string =>
 
 const isEncrypted = (payload: Payload): boolean => readMetadata(payload, 'encoding') === ENCODING;
 
-/** The data is the nonce, the whole original payload in encrypted form, and the authentication tag. */
+/**
+ * Encrypts a whole payload. The result's `data` is the nonce, the ciphertext and the authentication tag, in that order.
+ */
 function encrypt(payload: Payload, { id, secret }: PayloadKey): Payload {
   const nonce = randomBytes(NONCE_BYTES);
   const cipher = createCipheriv(CIPHER, secret, nonce);

@@ -7,8 +7,8 @@ interface Namespace {
 }
 
 /**
- * Checks whether tickets may set the optional search attribute. A workflow that sets an unknown attribute hangs, so any
- * error from the server counts as no. The query is one that any login may run.
+ * Checks whether the optional `MedicNeeds` search attribute exists, with a query that needs no admin permission.
+ * Returns `false` on any server error, because a workflow that sets an unknown attribute hangs.
  */
 export async function hasNeedsAttribute({ connection, namespace }: Namespace): Promise<boolean> {
   try {
@@ -22,7 +22,7 @@ export async function hasNeedsAttribute({ connection, namespace }: Namespace): P
 
 const RECHECK_MS = 60_000;
 
-/** Creates a cached `hasNeedsAttribute`, because hundreds of tickets may open at once and servers limit such queries. */
+/** Caches `hasNeedsAttribute`, because hundreds of tickets may open at once and Temporal rate-limits the query. */
 export function createNeedsAttributeCheck(target: Namespace, now: () => number): () => Promise<boolean> {
   let known: { readonly atMs: number; readonly answer: Promise<boolean> } | null = null;
   return () => {

@@ -23,8 +23,8 @@ const MAX_FILE_BYTES = 64 * 1024;
 const BASE64_KEY = /^[A-Za-z0-9+/]{43}=$/;
 
 /**
- * Follows the file that MEDIC_PAYLOAD_KEYS_FILE names, so that keys can be rotated without a restart. While the file is
- * unreadable or invalid, as during an edit, the last valid keys stay in use.
+ * Creates a keyring that reloads the file named by MEDIC_PAYLOAD_KEYS_FILE, so that keys can be rotated without a
+ * restart. While the file is unreadable or invalid, as during an edit, the last valid keys stay in use.
  */
 export function openKeyring({ MEDIC_PAYLOAD_KEYS_FILE: file }: Env): Keyring {
   if (!file) return () => ({ active: null, all: [] });
@@ -43,7 +43,10 @@ export function openKeyring({ MEDIC_PAYLOAD_KEYS_FILE: file }: Env): Keyring {
   };
 }
 
-/** Parses one key per line. The first line encrypts, unless it is `none`. Errors never quote a line. */
+/**
+ * Parses one key per line. The first key encrypts new payloads, and `none` in its place turns encryption off. Errors
+ * never quote a line, because it may contain a key.
+ */
 function parseKeys(text: string, file: string): PayloadKeys {
   const entries = text.split('\n').flatMap((line, index) => {
     const value = line.replace(/#.*/, '').trim();

@@ -28,7 +28,10 @@ export interface ResetRequest {
   /** The turn to redo, starting from its observation of the cluster state. */
   readonly turn: number;
   readonly hint: Hint;
-  /** Receives the run that the reset ends, so that its answers and commands stay in the audit export. */
+  /**
+   * Stores the workflow run that the reset replaces, so that its approvals, denials and commands stay in the audit
+   * export.
+   */
   readonly archive?: Pick<Archive, 'saveEarlierRun'>;
 }
 

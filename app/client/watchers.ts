@@ -35,7 +35,7 @@ export function findWatchers(client: Client, subjects: readonly string[]): Promi
   return allSettled(subjects.map((subject) => turns(() => findWatcher(client, subject))));
 }
 
-/** Fails the `watch` activities that a worker has for these subjects, so that Temporal retries them on any worker. */
+/** Marks a worker's `watch` activities for these subjects as failed, so that Temporal retries them on any worker. */
 export async function releaseMonitors(
   client: Client,
   { worker, subjects }: { readonly worker: string; readonly subjects: readonly string[] },

@@ -22,13 +22,16 @@ export const getBudgetFile = (claude: ClaudeConfig | undefined): string =>
 export const hasModelAccess = (claude: ClaudeConfig | undefined, env: Env): boolean =>
   Boolean(claude?.platform || env.ANTHROPIC_API_KEY || env.ANTHROPIC_AUTH_TOKEN);
 
-/** Lists the files that the section refers to. No command may touch them. */
+/** Lists the files that the `claude` section refers to. The policy forbids commands that touch them. */
 export const listClaudeFiles = ({ platform, modelsFile, budgetFile, promptFile }: ClaudeConfig = {}): string[] =>
   [modelsFile, budgetFile, promptFile, ...listSecretSources(platform).map(({ file }) => file)].filter(
     (path) => path !== undefined,
   );
 
-/** Lists the secrets in the environment and those of the model's platform, for redaction. A missing one is reported when it is needed. */
+/**
+ * Lists the secrets to redact: those in the environment and the model platform's credentials. An unreadable secret is
+ * skipped here, and reported by the code that needs it.
+ */
 export async function listOwnSecrets(claude: ClaudeConfig | undefined, env: Env): Promise<string[]> {
   const read = await Promise.allSettled(listSecretSources(claude?.platform).map((source) => readSecret(source, env)));
   return [...listEnvSecrets(env), ...read.flatMap((result) => (result.status === 'fulfilled' ? [result.value] : []))];

@@ -41,8 +41,8 @@ const superviseLocalHost = (from: LocalHost, shell: HostShell): Host =>
     : from;
 
 /**
- * Returns the hosts that have a transport, by name, with the machines of those that are containers.
- * From then on, this process resolves the addresses of containers.
+ * Returns the hosts that have a transport, keyed by name. For a host that is a container, the machine that runs it is
+ * included too. As a side effect, DNS lookups in this process start to resolve the host names of local containers.
  */
 export function openHosts(hosts: readonly HostSettings[], env: TransportDeps['env']): ReadonlyMap<string, Host> {
   const path = env.PATH || '/usr/bin:/bin';

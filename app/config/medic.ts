@@ -72,7 +72,7 @@ export const buildMedicConfigSchema = () =>
 
 export interface MedicConfig {
   readonly notify: readonly NotifyTarget[];
-  /** The Slack app. If omitted, no answer from Slack counts. */
+  /** The Slack app. If omitted, approvals and denials from Slack are not accepted. */
   readonly slack?: SlackAppConfig;
   /** The approvers, and the autonomy level that determines what runs without approval. */
   readonly authority: Authority;

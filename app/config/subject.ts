@@ -188,7 +188,10 @@ function validateDeployHost({ source, hosts }: Pick<FleetSubject, 'source' | 'ho
   context.addIssue({ code: 'custom', path: ['source', 'on'], message, input: source.on });
 }
 
-/** Refuses one address for two containers, because a process resolves a name in the same way for all subjects. */
+/**
+ * Rejects two containers with the same address, even in different subjects, because all subjects share one DNS
+ * resolver.
+ */
 function validateContainerAddresses(subjects: readonly FleetSubject[], context: z.RefinementCtx): void {
   const owners = new Map<string, string>();
   for (const [subjectIndex, { hosts }] of subjects.entries())

@@ -49,9 +49,8 @@ export async function waitForHealthyBaseline(watched: GateOptions): Promise<{ ju
 const SNAPSHOT_POLL_OPTIONS = { withinMs: 60_000, everyMs: POLL_MS } as const;
 
 /**
- * Waits until the demo instance in `home` has a healthy snapshot of every node of its lab. Medic normally has these
- * snapshots after running for a minute. After a minute this function returns without an error, because Medic can
- * compare a node with its peers even if it has no snapshot.
+ * Waits until the demo instance in `home` has a healthy snapshot of every node of its lab, which normally takes under a
+ * minute. Gives up after a minute without an error, because Medic can still compare a node with its peers.
  */
 export async function waitForSnapshots(
   type: LabSubjectType,

@@ -161,8 +161,8 @@ async function listProblems(
 ): Promise<readonly string[]> {
   const lost = await clients.stop();
   const health = await lab.waitHealthy({ deadlineMs: HEALTH_TIMEOUT_MS, leaders: 'anywhere' });
-  // If no request succeeded before the fault, the clients are incompatible with this type of store and their results
-  // mean nothing.
+  // If no request succeeded before the fault, the test clients are incompatible with this service, so ignore their
+  // failures.
   const hasBaseline = before.failed < before.asked;
   const failed = hasBaseline ? (100 * after.failed) / Math.max(1, after.asked) : 0;
   return [

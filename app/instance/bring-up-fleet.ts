@@ -105,7 +105,9 @@ interface TemporalConnection {
   readonly temporal: TemporalEndpoint;
   /** Address of the Temporal UI, or `null` for an external cluster. */
   readonly uiUrl: string | null;
-  /** Medic's web page and the Temporal UI need each other's address. */
+  /**
+   * Web page settings. They are chosen with Temporal's, because the page and the Temporal UI need each other's address.
+   */
   readonly web: WebSettings | undefined;
   readonly connected: ConnectedClient;
 }

@@ -22,7 +22,7 @@ import { claimWebSettings } from './web-settings.js';
 
 export interface BringUpOptions extends InstanceOptions {
   readonly stage: Stage;
-  /** Type of lab to create. Defaults to the first lab type, which is used for practice. */
+  /** Type of lab to create. Defaults to the first entry in `LAB_TYPES`. */
   readonly type?: LabSubjectType;
   /** Directory of a running lab, which keeps running after this Medic stops. If omitted, a lab is created. */
   readonly labDir?: string;

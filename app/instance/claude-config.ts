@@ -6,8 +6,8 @@ import { DEFAULT_CONFIG_FILE } from '../config/medic.js';
 import { readRunningSettings } from './running-settings.js';
 
 /**
- * Returns the Claude settings for a command. Those of the Medic running in the home directory come first, so that a
- * command that is run from another folder uses the same platform and ceilings. Throws `MEDIC_CONFIG_*`.
+ * Returns the Claude settings for a command. The settings of the Medic running in the home directory take precedence,
+ * so that a command run from another folder uses the same platform and spending limits. Throws `MEDIC_CONFIG_*`.
  */
 export async function findClaudeConfig({
   home,
@@ -21,7 +21,8 @@ export async function findClaudeConfig({
   const named = config || process.env.MEDIC_CONFIG;
   const own =
     named || existsSync(DEFAULT_CONFIG_FILE) ? await loadClaudeConfig(resolve(named || DEFAULT_CONFIG_FILE)) : {};
-  // A running Medic without a `claude` section has the default ceilings, and a command spends from its budget.
+  // Ignore the local `budgetFile` if Medic is running. The command spends from that instance's budget, which has the
+  // default limits because the instance has no `claude` section.
   const { budgetFile: _, ...withDefaultCeilings } = own;
   return running ? withDefaultCeilings : own;
 }

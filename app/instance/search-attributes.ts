@@ -31,7 +31,10 @@ export async function ensureSearchAttributes(target: AttributeTarget): Promise<v
   await tryAddNeedsAttribute(target);
 }
 
-/** Tickets work without this attribute, so it is no error if the login may not add it or the namespace has no room. */
+/**
+ * Tries to register the optional `MedicNeeds` attribute. Tickets work without it, so server errors are ignored, such as
+ * a missing permission or a namespace that has reached its attribute limit.
+ */
 async function tryAddNeedsAttribute({ connection, namespace }: AttributeTarget): Promise<void> {
   if (await hasNeedsAttribute({ connection, namespace })) return;
   await connection.operatorService

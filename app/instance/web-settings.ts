@@ -31,13 +31,16 @@ export async function claimWebSettings(
   };
 }
 
-/** Prefers the port that this home directory had first, because links in notifications and passkeys depend on it. */
+/**
+ * Claims a port for the web page, preferring the port that this home directory first used. A different port would break
+ * passkeys and the links in earlier notifications.
+ */
 async function claimUsualPort(claim: InstanceHandle['port'], home: string): Promise<number> {
   const file = join(home, 'web-port');
   const usual = Number(await readFile(file, 'utf8').catch(() => ''));
   const isKnown = Number.isInteger(usual) && usual > 0 && usual < 65_000;
   const port = await claim('the web page', isKnown ? usual : DEFAULT_WEB_PORT);
-  // Medic must also start on a full disk.
+  // Ignore a failed write, so that Medic can start even if the disk is full.
   if (!isKnown) await writeAtomically(file, `${port}\n`).catch(() => undefined);
   return port;
 }

@@ -16,7 +16,7 @@ import type { Env } from '../../src/util/env.js';
 
 export interface AlertExpiryOptions {
   readonly store: SubjectStateStore;
-  /** Time after which an alert ends if it is neither repeated nor listed. */
+  /** Time after which an alert expires if its sender does not repeat it and no Alertmanager lists it. */
   readonly expireAfterMs: number;
   readonly list: () => Promise<AlertListing>;
   readonly now: () => number;
@@ -27,17 +27,22 @@ export type EndedAlert = Alert & Pick<FiringAlert, 'tracked'>;
 
 /** Ends the alerts whose resolution the sender never reports. */
 export interface AlertExpiry {
-  /** Records the alerts that were firing before Medic recorded any. Does nothing after the first time. */
+  /**
+   * Imports the firing alerts from a Medic version that kept no expiry records. Does nothing once such records exist.
+   */
   adopt(listTracked: () => Promise<readonly (TrackedAlert & Pick<Alert, 'key' | 'since'>)[]>): Promise<void>;
-  /** Records the alerts of a webhook. Calls that arrive during a write share the next write. */
+  /** Records the alerts of a webhook. Calls that arrive during a write are batched into the next write. */
   record(alerts: readonly Alert[]): Promise<void>;
-  /** Passes the alerts that have ended to `resolve`, as the sender would. If that rejects, the next sweep retries. */
+  /** Finds the alerts that have ended and passes them to `resolve`. If `resolve` rejects, the next sweep retries. */
   sweep(resolve: (alerts: readonly EndedAlert[]) => Promise<unknown>): Promise<void>;
 }
 
 /** Maximum number of recorded alerts. A further alert is recorded when its sender repeats it and there is room. */
 const MAX_RECORDED = 50_000;
-/** Senders could not repeat their alerts while Medic was down. They retry a failed notification within minutes. */
+/**
+ * Time after start-up in which alerts do not expire by age. Senders could not repeat their alerts while Medic was down,
+ * and they take some minutes to retry.
+ */
 const STARTUP_GRACE_MS = 15 * 60_000;
 
 export function createAlertExpiry({ store, expireAfterMs, list, now, log }: AlertExpiryOptions): AlertExpiry {
@@ -79,7 +84,7 @@ export function createAlertExpiry({ store, expireAfterMs, list, now, log }: Aler
       if ((await read()).size === 0) return;
       const listing = await list();
       if (listing.state === 'failed') log('no alert can expire, because an Alertmanager is not responding', {});
-      // Webhooks wait meanwhile, so that an alert that fires again is not cleared after it has been reported.
+      // Block incoming webhooks during this step. Otherwise an alert could fire again and then be wrongly cleared here.
       await oneByOne(async () => {
         const before = await read();
         const firing = new Map([...before].map(([key, one]) => [key, applyListing(key, one, listing, now())]));
@@ -90,7 +95,7 @@ export function createAlertExpiry({ store, expireAfterMs, list, now, log }: Aler
           log('cleared alerts that their sender no longer reports', { count: ended.length, first: ended[0]?.text });
         }
         for (const { key } of ended) firing.delete(key);
-        // A needless write could undo what another worker has just recorded.
+        // Write only if something changed, because a write can overwrite what another worker has just recorded.
         if ([...before].some(([key, one]) => !isSameState(one, firing.get(key)))) await store.write([...firing]);
       });
     },

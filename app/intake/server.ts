@@ -31,7 +31,7 @@ export interface IntakeOptions extends AlertReceivers {
 
 const MIB = 1024 ** 2;
 const REQUEST_TIMEOUT_MS = 10_000;
-/** GitHub waits 10 s for a response. */
+/** Default for `spoolAfterMs`. It must be below the 10 s that GitHub waits for a response. */
 const SPOOL_AFTER_MS = 7_000;
 
 /** An intake endpoint: its size limit, authentication and handler. */
@@ -49,7 +49,8 @@ interface IntakeRequest {
 }
 
 const ENDPOINTS: Readonly<Record<string, IntakeEndpoint>> = {
-  // Alertmanager sends a whole group in one request, and does not retry after 413. The token is checked first.
+  // The size limit is high, because Alertmanager sends a whole alert group in one request and does not retry after a
+  // 413. The body is read only after the token has been checked.
   '/intake/alertmanager': { mostBytes: 32 * MIB, handle: handleAlerts },
   '/intake/github': { mostBytes: MIB, signer: 'github', handle: handleGithub },
   '/intake/pagerduty': { mostBytes: MIB, signer: 'pagerduty', handle: handlePagerduty },
@@ -101,13 +102,14 @@ async function handleAlerts({ body }: IntakeRequest, options: IntakeOptions): Pr
   if (!read.ok) return errorReply(400, read.why);
   const { alerts, truncated } = read;
   if (truncated > 0) options.log('the sender left alerts out of a webhook because of its `max_alerts`', { truncated });
-  // An alert must open its ticket even if the disk is full.
+  // Only log a failure to record the alerts, so that they still open tickets when the disk is full.
   const record = (wanted: Alert['status']) =>
     options
       .recordAlerts?.(alerts.filter(({ status }) => status === wanted))
       .catch((error: unknown) => options.log('failed to record alerts for expiry', { error: String(error) }));
   try {
-    // An alert is recorded for as long as a ticket may have it, so that it can expire even if this request fails.
+    // Record firing alerts before delivery, and remove resolved ones only after it. Every alert in a ticket then has a
+    // record and can expire, even if this request fails partway.
     await record('firing');
     const summary = await deliverAlerts(alerts, options);
     await record('resolved');
@@ -126,13 +128,14 @@ async function handleGithub({ headers, body }: IntakeRequest, options: IntakeOpt
   const message = { from: 'github', name: `${headers['x-github-event'] ?? 'unknown'}`, text: json } as const;
   const delivery = deliver(message, options);
   if (!options.spool) return delivery;
-  // If a slow delivery succeeds after all, the stored copy is a duplicate.
+  // Stop waiting before GitHub times out. The delivery continues, and if it succeeds, the copy that is stored below is
+  // a harmless duplicate.
   const reply = await pTimeout(delivery, {
     milliseconds: options.spoolAfterMs ?? SPOOL_AFTER_MS,
     fallback: () => UNAVAILABLE,
   });
   if (reply.status === 200) return reply;
-  // GitHub never repeats a failed delivery.
+  // Store the webhook to retry it later, because GitHub never retries a failed delivery.
   try {
     await options.spool(message);
     return {

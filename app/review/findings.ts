@@ -26,7 +26,7 @@ export interface UncheckedItem {
 }
 
 export interface CheckReview {
-  /** The most severe first. */
+  /** The failing checks, most severe first. */
   readonly findings: readonly ReviewFinding[];
   readonly notChecked: readonly UncheckedItem[];
   /** Number of checks that pass on all their targets. */

@@ -24,9 +24,9 @@ export interface AnswerDeps {
 }
 
 /**
- * Passes a click or a reply to its ticket.
+ * Passes a button click or a thread reply to its ticket.
  *
- * @returns What to tell the member, or `null` for a reply to a closed ticket, which people are free to discuss.
+ * @returns The response for the Slack user, or `null` for a reply to a closed ticket, which Medic ignores.
  * @throws MedicError with the reason for a refusal.
  */
 export async function answerTicket(incoming: Incoming, ticket: Ticket, deps: AnswerDeps): Promise<string | null> {
@@ -73,7 +73,8 @@ async function sendClick({ kind, card, member }: Click, context: AnswerContext):
 }
 
 async function sendHint({ text }: Reply, { ticket, by, client, tickets }: AnswerContext): Promise<string> {
-  // The owner's hint would hand the ticket back, and a reply such as "still working on it" does not mean that.
+  // Refuse replies while a person has taken over the ticket. A hint from that person would hand the ticket back to
+  // Medic, which a reply such as "still working on it" is not meant to do.
   if (ticket.taken)
     throw new MedicError(
       'MEDIC_DECIDE_NOT_ALLOWED',
@@ -86,7 +87,8 @@ async function sendHint({ text }: Reply, { ticket, by, client, tickets }: Answer
     );
   const getLastHintTime = ({ hints }: Ticket) => hints.findLast((hint) => hint.by === by)?.at;
   await client.workflow.getHandle(ticketWorkflowId(ticket.id)).signal<[Hint]>(MESSAGES.hint, { by, text });
-  // A signal has no reply, and the ticket drops hints from a sender who exceeds its rate limit.
+  // Read the ticket again to confirm that the hint was recorded. A Temporal signal returns no result, and the ticket
+  // silently drops hints from a sender who exceeds the rate limit.
   if (getLastHintTime(await tickets.ticket(ticket.id)) === getLastHintTime(ticket))
     throw new MedicError('MEDIC_USAGE', 'you have sent too many hints in the last minute. Wait, then reply again');
   return `${ticket.id} received your reply as a hint.`;

@@ -45,7 +45,7 @@ export const openWebClient = async (
 ): Promise<WebClient> =>
   new WebClient(await readSecret(app[token], env), { ...buildClientOptions(app), logger: SILENT_LOGGER });
 
-/** Means that another attempt to post the same message may still be running. */
+/** Thrown when another attempt to post the same message may still be running. */
 export class PostInProgress extends Error {}
 
 /** Why a call failed, in words that contain no token and no response body. */
@@ -61,7 +61,7 @@ export interface SlackFailure {
   readonly afterMs: number | null;
 }
 
-/** Slack documents that part of the operation may have succeeded before it returns one of these. */
+/** Error codes after which, according to Slack's documentation, the call may have partly succeeded. */
 const UNCERTAIN_CODES = ['internal_error', 'fatal_error', 'request_timeout', 'service_unavailable'];
 const RATE_LIMIT_CODES = ['ratelimited', 'rate_limited', 'message_limit_exceeded'];
 
@@ -84,7 +84,7 @@ export function describeFailure(error: unknown): SlackFailure {
   if (error instanceof MedicError) return { ...uncertain, why: `${error.code} ${error.message}` };
   if (!(error instanceof WebAPIPlatformError))
     return { ...uncertain, why: `the request failed (${describeCause(error)})` };
-  // The SDK puts the whole body here if the response is not JSON.
+  // Check that this looks like an error code. If the response is not JSON, the SDK puts the whole body in this field.
   const code = error.data.error;
   if (!/^\w{1,60}$/.test(code)) return { ...uncertain, why: 'the response did not come from the Slack API' };
   const isRejected = !UNCERTAIN_CODES.includes(code);

@@ -27,7 +27,8 @@ export async function checkChannel({ app, channel, env, notification }: ChannelC
   try {
     await readSecret(app.botToken, env);
     await readConnectorKey(app);
-    // This only returns an address. Connecting to it would take events away from the running workers.
+    // Test the app token by requesting a Socket Mode URL. Do not connect to the URL, because that would take events
+    // away from the running workers.
     await (await openWebClient(app, env, 'appToken')).apps.connections.open();
     part = `botToken in ${channel}`;
     const web = await openWebClient(app, env);

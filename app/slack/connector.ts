@@ -71,7 +71,7 @@ export function startSlackConnector(options: ConnectorOptions): SlackConnector {
       .ticket(ticket)
       .then((state) => answerTicket(incoming, state, context))
       .catch((error: unknown) => {
-        // The member may have clicked on a message that is out of date.
+        // Refresh the message after a failed click, because the message may be out of date.
         if (incoming.kind !== 'reply') updates.schedule(ticket, true);
         return describeRefusal(error, ticket);
       });
@@ -96,7 +96,9 @@ export function startSlackConnector(options: ConnectorOptions): SlackConnector {
     }
   }
 
-  /** Updates the messages of tickets that moved just before a worker stopped. */
+  /**
+   * Updates the messages that show an outdated phase, as happens if a worker stops just after a ticket changes phase.
+   */
   async function catchUp(): Promise<void> {
     for (const { ticket, phase } of await tickets.listRunning())
       if ((await records.listThreads(ticket)).some(({ shown }) => shown?.phase !== phase)) updates.schedule(ticket);

@@ -4,9 +4,9 @@ import type { SlackAppConfig } from '../../src/config/slack.js';
 import { MedicError } from '../../src/domain/errors.js';
 
 /**
- * Reads the private key with which the connector attests answers.
+ * Reads the private key that the connector uses to sign approvals and denials from Slack.
  *
- * @throws MedicError `MEDIC_IDENTITY_UNREADABLE`, also if the key is not the one that medic.yaml names.
+ * @throws MedicError `MEDIC_IDENTITY_UNREADABLE` if the key is unreadable or does not match `slack.key` in medic.yaml.
  */
 export async function readConnectorKey({ identity: path, key }: SlackAppConfig): Promise<KeyObject> {
   const identity = await readIdentity(path);

@@ -45,7 +45,9 @@ export function getOpenProposal({ phase, pending }: Ticket): OpenProposal | null
 export const getCardId = ({ run, proposal, basisHash }: OpenProposal): string => `${run} ${proposal.id} ${basisHash}`;
 
 const MAX_SHORT_SECTIONS = 4;
-/** A character takes at most 3 bytes, so the short version of a message always fits. */
+/**
+ * Section length limit in the short version of a message. Even at 3 bytes per character, that version fits in Slack.
+ */
 const MAX_SHORT_SECTION_CHARACTERS = 600;
 const MAX_NOTIFICATION_CHARACTERS = 2_500;
 

@@ -57,11 +57,11 @@ async function runConnection({ getApp, env, onPayload, signal }: SocketOptions):
     autoReconnectEnabled: false,
     logger: SILENT_LOGGER,
     clientOptions: buildClientOptions(app),
-    // Without a proxy, the SDK's own dispatcher is better, because it can also destroy a socket that hangs.
+    // Replace the SDK's HTTP dispatcher only if a proxy is set, because the SDK's own can destroy a socket that hangs.
     ...(PROXY_VARIABLES.some((name) => env[name]) && { dispatcher: await getProxyAgent() }),
   });
   socket.on('slack_event', (envelope: Envelope) => {
-    // Slack waits only 3 seconds. If the acknowledgement is lost, it delivers the payload again.
+    // Acknowledge at once, because Slack waits only 3 seconds. If this fails, Slack delivers the payload again.
     envelope.ack().catch(() => undefined);
     onPayload(envelope.body);
   });

@@ -84,8 +84,8 @@ async function postToThread(
 }
 
 /**
- * Shows the ticket's current state. The ticket is read again after each update, so if a slow update overwrites a newer
- * one from another worker, it is corrected.
+ * Updates a thread's first message to show the ticket's current state. Repeats until the ticket stops changing, because
+ * a slow update may have overwritten a newer one from another worker.
  */
 async function updateFirstMessage(thread: Thread, { web, tickets, objects }: Session): Promise<void> {
   const { channel, ts, url } = thread;

@@ -47,7 +47,7 @@ function forbidCaching(c: WebContext, next: () => Promise<void>): Promise<void> 
 async function respondWithError(c: WebContext, deps: WebDeps, thrown: Error): Promise<Response> {
   const failure = await toPublicError(thrown, deps.warn);
   const status = getHttpStatus(failure);
-  // A failure of Medic's own may quote its files, which strangers must not see.
+  // Hide server errors from unauthenticated clients, because the message may quote Medic's files.
   const isHidden = status >= 500 && !c.get('caller');
   if (isHidden) deps.warn(`a web request failed: ${failure.code} ${failure.message}`);
   const message = isHidden ? "the request failed; see the worker's log" : failure.message;

@@ -22,7 +22,7 @@ export async function exportAudit(
   { book, archive }: Pick<WebDeps, 'book' | 'archive'>,
   { from, to }: Period,
 ): Promise<AuditEntry[]> {
-  // The runs of one ticket share the events from before a reset.
+  // Deduplicate the entries, because events from before a reset appear in more than one of the ticket's workflow runs.
   const entries = new Map<string, AuditEntry>();
   function collect(ticket: string, events: readonly TimelineEvent[]): void {
     for (const event of events) {
@@ -32,7 +32,7 @@ export async function exportAudit(
     if (entries.size > MAX_AUDIT_ENTRIES)
       throw new MedicError('MEDIC_WEB_REQUEST', `the period has over ${MAX_AUDIT_ENTRIES} entries`, 'Shorten it.');
   }
-  // Open tickets are read first, so that one that closes meanwhile is found in the archive.
+  // Read the open tickets before the archive, so that a ticket that closes during the export is not missed.
   const running = (await book.listRunning()).filter(({ openedAt }) => openedAt < to);
   await pLimit(MAX_CONCURRENT_QUERIES).map(running, async ({ ticket }) => collect(ticket, await book.timeline(ticket)));
   for await (const { ticket, trail } of archive.readAllRuns()) collect(ticket.id, trail);
@@ -92,7 +92,7 @@ function describeEvent(event: TimelineEvent): Details | null {
   }
 }
 
-/** Before the kind of signature was recorded, only key files could sign. */
+/** Returns how a decision was signed. Older events lack `signedWith`, and could only be signed with a key file. */
 const describeSignature = ({ signed, signedWith }: Extract<TimelineEvent, { type: 'decided' }>): string =>
   signedWith ?? (signed ? 'key' : 'none');
 

@@ -1,7 +1,10 @@
 import type { CheckResult } from '../../src/domain/monitor/violation.js';
 import type { ObjectStore } from '../../src/evidence/object-store.js';
 
-/** Consecutive samples in which a check had the same result. Times are in epoch ms. A time in no span is unknown. */
+/**
+ * Consecutive samples in which a check had the same result. Times are in epoch ms. Between spans, the result is
+ * unknown.
+ */
 export interface CheckSpan {
   readonly from: number;
   readonly to: number;
@@ -23,9 +26,9 @@ export interface CheckHistory {
 }
 
 export const MAX_SPANS_PER_CHECK = 200;
-/** A result that names more targets is recorded as unknown. */
+/** Maximum number of failing or unknown targets in a check result. A result with more is recorded as unknown. */
 const MAX_TARGETS = 50;
-/** A longer pause between samples, counted in sample intervals, is a gap in the record. */
+/** Maximum time between two samples, in sample intervals. A longer pause leaves a gap in the history. */
 const MAX_PAUSE_SAMPLES = 3;
 /** Time after a failure for which a subject's history is still saved, so that it includes the recovery. */
 const SAVE_AFTER_FAILURE_MS = 5 * 60_000;
@@ -109,7 +112,9 @@ const toSpan = (result: CheckResult, at: number): CheckSpan => ({
   unknown: listUnknownTargets(result),
 });
 
-/** Extends the last span up to a sample that follows it directly, and starts a new span if the result differs. */
+/**
+ * Adds a sample. Extends the last span unless there was a gap, and starts a new span after a gap or a changed result.
+ */
 function appendSpan(spans: CheckSpan[], next: CheckSpan, isContinuous: boolean): void {
   const last = spans.at(-1);
   const describe = ({ failing, unknown }: CheckSpan) => JSON.stringify([failing, unknown]);

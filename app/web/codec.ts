@@ -47,7 +47,7 @@ export function createCodecRoutes(codec: PayloadCodec, settings: WebSettings, gu
     .post('/encode', convert('respond', 'encode'));
 }
 
-/** A UI on this machine can be opened under either of two names. */
+/** Lists the allowed origins of the Temporal UI. A local UI can be opened as either `localhost` or `127.0.0.1`. */
 function listUiOrigins({ temporalUi }: WebSettings): string[] {
   if (temporalUi === undefined) return [];
   const { origin, protocol, hostname, port } = new URL(temporalUi);
@@ -57,7 +57,10 @@ function listUiOrigins({ temporalUi }: WebSettings): string[] {
     : [origin];
 }
 
-/** Browsers name the origin of each POST. A request without one comes from a program such as the Temporal CLI. */
+/**
+ * Rejects requests from other origins. A request without an `Origin` header is allowed, because browsers send the
+ * header with every POST, so it must come from a program such as the Temporal CLI.
+ */
 const refuseOtherSites =
   (origins: readonly string[]): Guard =>
   async (c, next) => {

@@ -39,7 +39,7 @@ export interface WebDeps {
   readonly now: () => number;
 }
 
-/** The sender of a request. A `local` caller reached a loopback page that has no login. */
+/** The sender of a request. `local` means that the page is served on loopback and requires no login. */
 export interface Caller {
   readonly kind: 'local' | 'passkey' | 'oidc' | 'token';
   /** The name that is recorded on the caller's unsigned messages. */

@@ -9,7 +9,7 @@ import type { Guard, WebContext } from './deps.js';
 
 export const MAX_BODY_BYTES = 32 * 1024;
 
-/** Requests per minute. `public` applies to each address that has not logged in, and the others to each caller. */
+/** Requests per minute. `public` applies per IP address to unauthenticated requests. The others apply per caller. */
 export const RATE_LIMITS = { read: 600, write: 60, audit: 20, public: 60, codec: 6_000 } as const;
 
 const isRead = (c: WebContext): boolean => c.req.method === 'GET' || c.req.method === 'HEAD';
@@ -30,7 +30,7 @@ export const addSecurityHeaders = (): Guard =>
     },
     xFrameOptions: 'DENY',
     referrerPolicy: 'same-origin',
-    // The proxy that terminates TLS decides this for its domain.
+    // Leave HSTS to the proxy that terminates TLS.
     strictTransportSecurity: false,
   });
 
@@ -51,8 +51,8 @@ export function checkHost({ url, listen }: WebSettings): Guard {
 }
 
 /**
- * Refuses requests from other sites (CSRF), except for following a link. Browsers name the origin of each write, and cannot send JSON to another
- * origin without a CORS permission, which only the codec endpoint gives.
+ * Rejects requests from other sites (CSRF), except when a user follows a link. Browsers send an `Origin` header with
+ * every write. They also cannot send JSON to another origin unless CORS allows it, which only the codec endpoint does.
  */
 export const checkOrigin =
   ({ url }: WebSettings): Guard =>
@@ -74,7 +74,9 @@ export const limitBody = (maxSize = MAX_BODY_BYTES): Guard =>
     },
   });
 
-/** Limits requests. Callers are counted separately from strangers, so that a flood of logins cannot lock them out. */
+/**
+ * Rate-limits requests. Authenticated callers have their own limits, so a flood of login attempts cannot lock them out.
+ */
 export function limitRate({ proxies }: WebSettings): Guard {
   const createLimiter = (points: number) => new RateLimiterMemory({ points, duration: 60 });
   const limiters = {

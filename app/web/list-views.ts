@@ -26,7 +26,7 @@ export const toTicketSummary = (row: SummarySource): TicketSummary => ({
   openedAt: row.openedAt,
 });
 
-/** Summarises a row for a list. Only the summary can contain text from outside. */
+/** Converts a ticket row to a list entry. Only `summary` is sanitised, because no other field has untrusted text. */
 function toListedTicket(row: SummarySource, { secrets }: WebDeps): TicketSummary {
   const listed = toTicketSummary(row);
   return { ...listed, summary: sanitizeForDisplay(listed.summary, { known: secrets }) };

@@ -21,10 +21,12 @@ export interface OverviewCache {
   refresh(): Promise<OverviewSnapshot>;
 }
 
-/** Lists that took no longer than this to fetch are fetched again for each request. */
+/** If the last fetch took no longer than this, the cache is bypassed and each request fetches the lists again. */
 const QUICK_MS = 50;
 const MIN_REFRESH_INTERVAL_MS = 2_000;
-/** Older lists are never shown. The request then waits for new ones, and fails if Temporal is not responding. */
+/**
+ * Maximum age of the cached lists. After that, a request waits for new lists, and fails if Temporal is not responding.
+ */
 export const MAX_OVERVIEW_AGE_MS = 60_000;
 
 export function createOverviewCache(fetchLists: () => Promise<OverviewLists>, now: () => number): OverviewCache {

@@ -62,7 +62,7 @@ export async function startWeb({ home, configFile, subjectContexts, ...given }: 
   const saveHistory = () => deps.history.save().catch((error) => warn(`the check history was not saved: ${error}`));
   const upkeep = setInterval(() => {
     void saveHistory();
-    // A request that needs the lists reports the failure.
+    // Ignore a failed background refresh. The error is reported when a request needs the overview.
     deps.overview.refresh().catch(() => undefined);
   }, MAX_OVERVIEW_AGE_MS / 2);
   return {

@@ -17,7 +17,7 @@ export interface SubjectStates {
   describe(subject: string, now: number): SubjectHealth;
 }
 
-/** A sample that is older than this many sample intervals says nothing about the present. */
+/** Maximum age of a sample, in sample intervals. If the latest sample is older, the subject's state is unknown. */
 const MAX_AGE_SAMPLES = 12;
 const MAX_LISTED_FAILURES = 20;
 

@@ -24,7 +24,7 @@ import { buildPlot } from './plot.js';
 
 /* One ticket, as both the API and the pages show it. */
 
-/** Reads a ticket. Everything comes from one snapshot of it, so the card is the one that its `basisHash` identifies. */
+/** Reads a ticket. All fields come from one snapshot, so the decision card always matches its `basisHash`. */
 export async function readTicket(deps: WebDeps, id: TicketId): Promise<TicketDetail> {
   const ticket = await deps.book.ticket(id);
   const now = deps.now();
@@ -33,7 +33,7 @@ export async function readTicket(deps: WebDeps, id: TicketId): Promise<TicketDet
     ticket,
     response.filter(([name]) => name === '  Verify'),
   );
-  // The card has the whole plan, and `cost` has the usage, so those sections of the overview would only repeat them.
+  // Drop the overview sections that would repeat the plan on the decision card or the usage in `cost`.
   const isRepeated = ([name]: RenderedSection) => name === 'Used' || (card !== null && /^(Plan #| )/.test(name));
   const { usd, tokens, turns, looks, acts } = ticket.spent;
   const detail = {
@@ -59,8 +59,8 @@ export async function readTicket(deps: WebDeps, id: TicketId): Promise<TicketDet
 }
 
 /**
- * Builds the decision card from the same sections that the terminal prints and that the approval's hash covers, followed
- * by how the repair will be verified.
+ * Builds the decision card from the sections that the terminal prints, which the approval's hash covers. Adds a section
+ * on how the repair will be verified.
  */
 function buildCard(ticket: Ticket, verification: readonly RenderedSection[]): Card | null {
   const { pending, phase } = ticket;

@@ -12,7 +12,10 @@ export interface WorkerHeartbeatOptions extends TakeoverOptions {
 
 /** Tells Temporal that this worker is alive, on behalf of all its monitors. */
 export interface WorkerHeartbeat {
-  /** Counts how often this worker was considered lost. Monitors from before the last time now belong to another worker. */
+  /**
+   * Returns how many times this worker has missed its heartbeat deadline. Monitors that started before the latest miss
+   * now belong to another worker.
+   */
   countLapses(): number;
   /** Sends heartbeats, and takes over the monitors of lost workers, until the signal is aborted. */
   run(signal: AbortSignal): Promise<void>;
@@ -28,7 +31,8 @@ export async function registerWorker(options: WorkerHeartbeatOptions): Promise<W
   let lapses = 0;
   let isRegistered = true;
   let token: Uint8Array | null = null;
-  // In a container, a restarted worker has the same identity as the process whose monitors are still assigned to it.
+  // Release the monitors of an earlier process with the same identity. In a container, a restarted worker keeps its
+  // identity, so Temporal would treat those monitors as still running here.
   const earlier = client.workflow.getHandle(getWorkerHeartbeatId(options.worker));
   if (await earlier.describe().catch(() => null)) await releaseMonitors(client, options);
   await startHeartbeatWorkflow(options);
@@ -84,7 +88,10 @@ async function startHeartbeatWorkflow({ client, taskQueue, worker, timeoutMs }: 
 
 const getHeartbeatQueue = (prefix: string, worker: string): string => `${prefix}-heartbeat-${worker}`;
 
-/** Starts the workflow's activity and returns its task token. One task does not justify a Temporal SDK worker. */
+/**
+ * Polls for the heartbeat workflow's activity and returns its task token. It polls Temporal directly, because a single
+ * task does not justify running an SDK worker.
+ */
 async function takeHeartbeatActivity(
   { client, taskQueue, worker }: WorkerHeartbeatOptions,
   signal: AbortSignal,

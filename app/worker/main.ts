@@ -255,7 +255,7 @@ const web =
     })
     .catch(failStartup));
 const timeoutMs = getHeartbeatTimeoutMs(subjectContexts.size, (await getConfig()).heartbeatIntervalMs);
-// With a single subject, the heartbeat of its monitor already is one heartbeat per worker.
+// Send one heartbeat for all of this worker's monitors. With a single subject, that monitor's own heartbeat is enough.
 const heartbeat =
   subjectContexts.size > 1
     ? await registerWorker({
@@ -313,7 +313,8 @@ const server = await startTelemetryServer({
 }).catch(failStartup);
 const stopped = new AbortController();
 const running = Promise.all([mainWorker.run(), watchWorker.run()]);
-// Start at once, because starting hundreds of monitors takes longer than the heartbeat timeout.
+// Start the heartbeats before the monitors, because starting hundreds of monitors takes longer than the heartbeat
+// timeout.
 const heartbeats = heartbeat?.run(stopped.signal);
 const limitMonitorStarts = pLimit(MAX_CONCURRENT_MONITOR_STARTS);
 const startMonitor = (subject: string) =>

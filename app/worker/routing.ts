@@ -73,7 +73,8 @@ export function createRouting(deps: RoutingDeps): Routing {
     deliver: (message) => oneByOne(() => deliver(limited, message)),
     async deliverUnmatched(alerts) {
       if (alerts.length === 0) return [];
-      // Thousands of alerts can resolve at once, and few of them have a ticket of their own.
+      // Skip resolved alerts that have no ticket of their own. Thousands can resolve at once, so read the ticket map
+      // only once.
       const tickets = await oneByOne(() => readTickets(limited));
       const topics = groupAlertsByTopic(alerts).filter(({ isResolved, about }) => !isResolved || about in tickets);
       const results = topics.map(async (topic) => ({

@@ -35,8 +35,8 @@ export function getHeartbeatTimeoutMs(subjects: number, intervalMs?: number): nu
 export const HEARTBEAT_SHARE = 0.6;
 
 /**
- * The heartbeat timeout of monitors whose worker sends one heartbeat for all of them. Their own heartbeats then only let
- * them learn that they were cancelled.
+ * Heartbeat timeout of each monitor when the worker sends one heartbeat for all of them. It is long, because a monitor
+ * then sends its own heartbeats only to find out whether it was cancelled.
  */
 export const BACKSTOP_HEARTBEAT_TIMEOUT_MS = 500_000;
 

@@ -31,7 +31,8 @@ export async function takeOverLostMonitors(options: TakeoverOptions, signal: Abo
       if (await hasLostPeer()) searchAtMs = 0;
       if (performance.now() >= searchAtMs) {
         const { searched, released } = await search();
-        // A lost worker's last poll can stay open, and may receive one of the monitors that were just released.
+        // Search again at once if any monitors were released. A lost worker's last poll can stay open, so Temporal may
+        // assign one of them back to that worker.
         const waitMs = released > 0 ? 0 : Math.max(SEARCH_INTERVAL_MS.least, searched * SEARCH_INTERVAL_MS.perSubject);
         searchAtMs = performance.now() + waitMs;
       }
@@ -58,8 +59,9 @@ function createPeerCheck({ client, taskQueue, worker }: TakeoverOptions): () => 
 }
 
 /**
- * Creates a function that releases the monitors of lost workers. It also releases monitors that Temporal has assigned to
- * this worker but whose task never arrived. A task may still be on its way, so that takes two searches.
+ * Creates a function that releases the monitors of lost workers. It also releases monitors that Temporal has assigned
+ * to this worker but whose task never arrived. A task may just be delayed, so it must be missing in two consecutive
+ * searches.
  */
 function createSearch({ client, worker, subjects, isWatchedHere }: TakeoverOptions) {
   let missing: readonly string[] = [];

@@ -60,7 +60,7 @@ export function createTicketTracer({ exporter, findFirstRunId, secrets, warn }: 
     },
     spanProcessors: [new BatchSpanProcessor(reportFailures(exporter, warn))],
   });
-  // Without a propagator, trace IDs are not sent to model providers.
+  // Disable context propagation, so that trace IDs are not sent to model providers.
   provider.register({ propagator: null });
   const tracer = provider.getTracer('medic');
   const getFirstRunId = cacheFirstRunIds(findFirstRunId);
@@ -110,13 +110,16 @@ export function createTicketTracer({ exporter, findFirstRunId, secrets, warn }: 
   };
 }
 
-/** A run ID is a UUID, which has the size of a trace ID. */
+/**
+ * Derives the trace ID and the ticket's span ID from a run ID. A run ID is a UUID, which is the same size as a trace
+ * ID.
+ */
 function getTicketIds(firstRunId: string) {
   const traceId = firstRunId.replaceAll('-', '');
   return { traceId, spanId: traceId.slice(-16) };
 }
 
-/** Looks each run up once. If a lookup fails, the run is taken to be the first, as it is for most tickets. */
+/** Caches each workflow run's first run ID. If a lookup fails, assumes that the run is the first, as most are. */
 function cacheFirstRunIds(find: TicketTracerOptions['findFirstRunId']): TicketTracerOptions['findFirstRunId'] {
   const known = new Map<string, Promise<string>>();
   return (run) => {

@@ -19,7 +19,7 @@ export async function startTracing({ env, client, secrets, log }: TracingOptions
   const endpoint = env.OTEL_EXPORTER_OTLP_TRACES_ENDPOINT || env.OTEL_EXPORTER_OTLP_ENDPOINT;
   if (!endpoint || parseBoolean(env.OTEL_SDK_DISABLED ?? '') || env.OTEL_TRACES_EXPORTER === 'none') return undefined;
   const protocol = env.OTEL_EXPORTER_OTLP_TRACES_PROTOCOL || env.OTEL_EXPORTER_OTLP_PROTOCOL || 'http/protobuf';
-  // The exporter would replace an invalid address with its default.
+  // Validate the endpoint here, because the exporter would fall back to its default address if this one is invalid.
   if (!protocol.startsWith('http/') || !/^https?:\/\//i.test(endpoint) || !URL.canParse(endpoint)) {
     log.warn('traces are not exported: Medic needs an http:// or https:// OTLP endpoint, and does not support gRPC');
     return undefined;

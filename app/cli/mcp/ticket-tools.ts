@@ -111,7 +111,7 @@ const submitSignedDecision = (
     return EXIT.ok;
   });
 
-/** Parses a signed decision. The signature covers every field, so none is dropped. */
+/** Parses a signed decision. Keeps fields that the schema does not list, because the signature covers every field. */
 function parseSignedDecision(text: string): Decision {
   try {
     const parsed: unknown = JSON.parse(text);

@@ -107,7 +107,7 @@ function classifyProposalOutcome(
   );
   if (ran < 0) return 'open';
   const verification = timeline.slice(ran).find(({ type }) => type === 'proof' || type === 'retry');
-  // A recovery after a person's change says nothing about the action.
+  // Do not count the outcome if a person intervened, because a recovery may then be due to their change.
   if (verification?.type !== 'proof' || verification.withoutRepair || verification.result === 'unknown') return 'open';
   return verification.result === 'healthy' ? 'right' : 'wrong';
 }

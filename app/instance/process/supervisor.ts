@@ -37,7 +37,10 @@ export interface Readiness {
    */
   readonly isUp: () => Promise<boolean>;
   readonly withinMs: number;
-  /** The loopback port that `isUp` queries. An answer does not count while another program listens on it. */
+  /**
+   * The loopback port that `isUp` queries. The child is not considered ready while another program listens on this
+   * port.
+   */
   readonly port?: number;
 }
 

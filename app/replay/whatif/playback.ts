@@ -220,7 +220,8 @@ class Playback {
     if (text === undefined || this.isHintSent || !this.isLive()) return [];
     this.isHintSent = true;
     return [
-      // Without this patch, which older recordings lack, the hint would also withdraw the proposal that it leads to.
+      // Enable this Temporal versioning patch, which older recordings lack. Without it, the hint would withdraw the
+      // proposal that the reasoner makes in response to the hint.
       { notifyHasPatch: { patchId: 'hint-read-by-the-turn' } },
       signalJob(MESSAGES.hint, [encodePayload({ by: WHAT_IF_AUTHOR, text } satisfies Hint)]),
     ];

@@ -107,7 +107,8 @@ async function runPolicyActivity(
   context: SubjectContext,
 ) {
   const picture = await context.observer.observe('placement');
-  // The turn's state substitutes for the fresh one that policy reads for itself, so a slow read must not make it stale.
+  // The policy check normally reads live cluster state, but here it gets the recorded state. Freeze the clock so that
+  // the state is not rejected as stale.
   const { observedAt } = context.subject.quorum(picture);
   const now = () => Date.parse(observedAt);
   const { judge } = createPolicyActivities({

@@ -33,8 +33,8 @@ export interface ActivationResult {
 }
 
 /**
- * Runs the worker's workflow code in the worker's sandbox, without a worker or a server. The caller sends the workflow
- * its events, receives its commands and controls its clock.
+ * Runs workflow code in the same sandbox that a Temporal worker uses, but without a worker or a server. The caller
+ * sends the workflow its events, receives its commands and controls its clock.
  */
 export interface Sandbox {
   activate(jobs: readonly Job[], moment: ActivationInfo): Promise<ActivationResult>;

@@ -12,7 +12,10 @@ const KEY_OBJECT = 'web/session-key';
 
 /** Passkey login. A session is a signed cookie, so it is valid on every worker and across restarts. */
 export interface Sessions {
-  /** Returns a login challenge. It carries its own expiry time and signature, so that nothing is stored for strangers. */
+  /**
+   * Returns a login challenge. It contains its own expiry time and signature, so the server stores nothing for
+   * unauthenticated clients.
+   */
   createChallenge(): Promise<string>;
   /** Sets the session cookie and returns the person's name. Throws `MEDIC_WEB_LOGIN`. */
   logIn(c: WebContext, login: { readonly challenge: string; readonly assertion: PasskeyAssertion }): Promise<string>;
@@ -24,7 +27,7 @@ export interface Sessions {
 export function createSessions(deps: Pick<WebDeps, 'settings' | 'objects' | 'readAccess' | 'now'>): Sessions {
   const { settings, objects, now } = deps;
   const { protocol, port } = new URL(settings.url);
-  // Cookies are shared by all ports of a host, and several Medics may run on one.
+  // Put the port in the cookie's name, because browsers share cookies across ports and a host may run several Medics.
   const cookie = protocol === 'https:' ? `__Host-medic${port}` : `medic${port}`;
   // `Lax` sends the cookie when a link in a notification is followed.
   const attributes = { path: '/', httpOnly: true, sameSite: 'Lax', secure: protocol === 'https:' } as const;

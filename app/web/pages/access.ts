@@ -2,7 +2,10 @@ import { html } from 'hono/html';
 import { MEDIC } from '../../../src/util/command-name.js';
 import { type Html, renderPage } from './layout.js';
 
-/** Renders the login. In place of another page, it asks for the passkey at once, and then loads that page. */
+/**
+ * Renders the login page. `isAutomatic` is set when it is shown in place of a page that requires a login. It then
+ * prompts for the passkey immediately, and loads the requested page afterwards.
+ */
 export const renderLoginPage = ({ isAutomatic }: { readonly isAutomatic: boolean }): Html =>
   renderPage(
     { title: 'Log in' },

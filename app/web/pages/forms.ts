@@ -12,7 +12,7 @@ interface TextAction {
   readonly isOptional?: true;
 }
 
-/** Renders an action that opens to show one text field. */
+/** Renders an action as a collapsible form with one text field. */
 export const renderTextAction = ({ api, name, label, field, isOptional }: TextAction): Html => html`
 <details class="action"><summary>${name}</summary>
 <form data-api="${api}">
@@ -21,7 +21,9 @@ export const renderTextAction = ({ api, name, label, field, isOptional }: TextAc
 </form>
 </details>`;
 
-/** Renders the field that names the signer. Without a login, the person chooses their name, which the browser remembers. */
+/**
+ * Renders the field that names the signer. If several are possible, the user picks one and the browser remembers it.
+ */
 export function renderSignerField({ signers }: Viewer): Html {
   if (signers.length <= 1) return html`<input type="hidden" name="by" value="${signers[0]}">`;
   return html`<label>Sign as<select name="by">${signers.map((name) => html`<option>${name}</option>`)}</select></label>`;

@@ -8,7 +8,7 @@ export type Html = ReturnType<typeof html>;
 /** The person who views a page, and the time at which it is rendered. */
 export interface Viewer {
   readonly caller: Caller;
-  /** The people as whom the viewer may try to sign: those with a passkey for this page. */
+  /** Names that the viewer can choose from when signing. Each of these people has a passkey for this page. */
   readonly signers: readonly string[];
   /** True if medic.yaml lists people, so that lifting a freeze or ending maintenance needs a signature. */
   readonly hasPeople: boolean;

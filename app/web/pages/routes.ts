@@ -48,7 +48,7 @@ export function addPages(app: Hono<WebEnv>, deps: WebDeps): void {
 
 async function getViewer(c: WebContext, deps: WebDeps): Promise<Viewer> {
   const caller = requireScope(c, 'read');
-  // Tickets stay readable while medic.yaml is invalid. No answer counts until it is fixed.
+  // Ignore an invalid medic.yaml here, so that tickets stay readable. Approvals and denials fail until it is fixed.
   const access = await deps.readAccess().catch(() => ({ people: [], tokens: [] }));
   const holders = listPasskeyHolders(access, deps.settings).map(({ name }) => name);
   const isHolder = caller.kind !== 'local' && holders.includes(caller.name);
