@@ -50,7 +50,10 @@ export async function withConfirmation(
   return { outcome: verdict === 'yes' ? 'ok' : 'failed', exit: outcome?.exit ?? null, journal, reason, tail: '' };
 }
 
-/** Checks whether a typed change, or its rollback, took effect. Returns `null` if only the call's response can show that. */
+/**
+ * Checks whether a typed change, or its rollback, took effect. Returns `null` if the effect cannot be read back, so
+ * that the response to the step's own call is the only evidence.
+ */
 export async function checkChangeEffect(
   context: SubjectContext,
   step: Step,

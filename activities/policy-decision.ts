@@ -94,7 +94,7 @@ export async function buildPolicyInput(
     readonly agent: string;
     readonly facts: ObservedState;
     readonly key?: string;
-    /** Reason why this step needs approval even if it is pre-approved. Used if the action itself gives no reason. */
+    /** Reason why this step needs approval even if it is pre-approved. A reason from the action takes precedence. */
     readonly askFirst?: string;
   },
 ): Promise<StepPolicyInput> {

@@ -54,7 +54,7 @@ const notCompared = (why: string, run?: ProbeRun): PeerCheck => ({ kind: 'not-co
 const compare = (name: string, run: ProbeRun): PeerCheck =>
   run.showsFault === 'unknown' ? notCompared(`${name} gave no usable result`, run) : { kind: 'compared', name, run };
 
-/** Derives the same probe for a node that has the target's role and no violation. */
+/** Finds a healthy peer with the same role as the target, and rewrites the probe to run on that peer. */
 async function findPeerProbe(
   { subjectContexts, now }: QueryDeps,
   { ticket, probe, target }: { readonly ticket: TicketId; readonly probe: Probe; readonly target: Target },

@@ -75,7 +75,10 @@ export function createSampleActivities({
   };
 }
 
-/** Narrows violations to those of the repaired node, if it has any. A cluster can recover by working around the node. */
+/**
+ * Returns only the repaired node's violations, or all violations if that node has none. Violations elsewhere can clear
+ * because the cluster works around the node, which does not show that the repair helped.
+ */
 function preferOwn(fingerprints: readonly string[], node: string): readonly string[] {
   const own = fingerprints.filter((one) => one.endsWith(`:${node}`));
   return own.length > 0 ? own : fingerprints;

@@ -22,17 +22,17 @@ export interface ReportMemory {
 }
 
 /**
- * Intervals at which an unchanged report is repeated. Temporal Cloud bills each report, so a subject that has been healthy
- * for `HEALTHY_AFTER_MS` reports less often.
+ * Intervals at which an unchanged report is repeated. Temporal Cloud bills each report, so a subject that has been
+ * healthy for `HEALTHY_AFTER_MS` reports less often.
  */
 const KEEP_ALIVE_MS = { usual: 60_000, healthy: 300_000 };
 const HEALTHY_AFTER_MS = 10 * 60_000;
-/** Limit on a worker's reports of changes that neither raise nor clear a violation, across all its subjects. */
+/** Rate limit for routine reports, which neither raise nor clear a violation. All of a worker's subjects share it. */
 const ROUTINE_REPORTS_PER_SECOND = 2;
 
 /**
- * Creates a function that sends findings to the dispatcher when they change, and periodically as a keep-alive. It returns
- * whether it sent a report. A failed report is retried with the next sample.
+ * Creates a function that sends findings to the dispatcher when they change, and periodically as a keep-alive. The
+ * function returns whether it sent a report. A failed report is retried with the next sample.
  */
 export function createReporter(
   { desk, now, warn, subjectContexts }: ReporterDeps,

@@ -30,7 +30,10 @@ export interface WatchDeps extends ReporterDeps {
   readonly heartbeatMs?: number;
   /** Delays samples while the worker is overloaded. If omitted, each sample starts when it is due. */
   readonly pacer?: Pacer;
-  /** Counts how often this worker was considered lost. A monitor ends when the count changes. */
+  /**
+   * Returns the number of times that this worker has been presumed dead. When the number changes, running `watch`
+   * activities stop, because another worker may have taken over their subjects.
+   */
   readonly countLapses?: () => number;
   /** Called after each sample to update metrics and `medic status`. */
   readonly onSample: (subject: string, at: Instant, reported: boolean, gaps: SampleGaps) => void;
@@ -56,7 +59,9 @@ export interface WatchShare {
  * current code.
  */
 const SAMPLES_PER_WATCH = 600;
-/** Delayed samples must not take the activity beyond its timeout of an hour. */
+/**
+ * Maximum duration of one `watch` activity, so that it ends before its one-hour timeout even if samples are delayed.
+ */
 const MAX_WATCH_MS = 50 * 60_000;
 const HEARTBEATS_PER_TIMEOUT = 5;
 
@@ -71,11 +76,13 @@ export function createWatchActivities(deps: WatchDeps): WatchActivities {
   return {
     async watch({ subject }) {
       const context = getSubjectContext(deps.subjectContexts, subject);
-      // A monitor outlives the worker that started it, so it has to be told when the setting has changed.
+      // If this worker has a different heartbeat timeout, return it so that the monitor workflow uses it from now on.
+      // The workflow may have been started by an earlier worker with another setting.
       const { heartbeatMs } = deps;
       if (heartbeatMs !== undefined && heartbeatMs !== Context.current().info.heartbeatTimeoutMs)
         return { heartbeatMs };
-      // Temporal tells an attempt that it was replaced only at its next heartbeat, which can be minutes away.
+      // Detect locally whether a newer attempt has replaced this one. Temporal reports that only in the response to the
+      // next heartbeat, which can be minutes away.
       const [attemptMs, lapses] = [Context.current().info.currentAttemptScheduledTimestampMs, deps.countLapses?.()];
       newestAttemptMs.set(subject, Math.max(attemptMs, newestAttemptMs.get(subject) ?? 0));
       const isReplaced = () => newestAttemptMs.get(subject) !== attemptMs || deps.countLapses?.() !== lapses;
@@ -96,7 +103,7 @@ export function createWatchActivities(deps: WatchDeps): WatchActivities {
 
 /** What a worker remembers about a subject from one run of the activity to the next. */
 interface SubjectMemory extends ReportMemory {
-  /** Lets the next run know that a data source worked before it failed. */
+  /** The history of each health check, so that the next run knows whether a failing data source has ever worked. */
   histories: CheckHistories;
 }
 
@@ -150,8 +157,8 @@ interface Sample {
 }
 
 /**
- * Creates a function that observes the subject once, evaluates its health checks and reports the findings. Its argument
- * is set for an extra sample, and has the fingerprints that the sample confirms.
+ * Creates a function that observes the subject once, evaluates its health checks and reports the findings. To take an
+ * extra sample that only confirms suspected failures, pass their fingerprints to that function.
  */
 function createSampler(deps: WatchDeps, subjectContext: SubjectContext, memory: SubjectMemory) {
   const subject = subjectContext.subject.name;

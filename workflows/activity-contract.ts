@@ -43,7 +43,8 @@ export interface WatchActivities {
    * Samples the subject until the activity is cancelled or has taken its configured number of samples. Reports to the
    * dispatcher when the findings change, and periodically.
    *
-   * @returns The heartbeat timeout for the following runs, if the worker's setting differs from this run's.
+   * @returns The worker's configured heartbeat timeout if it differs from this activity's. The monitor workflow then
+   *   uses it for later `watch` activities.
    */
   watch(input: { readonly subject: string }): Promise<{ readonly heartbeatMs: number } | undefined>;
 }

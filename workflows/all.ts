@@ -1,4 +1,4 @@
-/** The workflows of the bundle. */
+/** All the workflows in the bundle that a Temporal worker loads. */
 export { budget } from './budget.js';
 export { campaign } from './campaign.js';
 export { desk } from './dispatcher.js';

@@ -308,7 +308,10 @@ export interface TicketStatus {
    * operator.
    */
   readonly ahead?: readonly ScheduledWaitEvent[];
-  /** Set while the ticket is escalated and accepts a person's own plan. An `amend` update must name these values. */
+  /**
+   * Set while the ticket is escalated and accepts a plan written by a person. The `amend` update that submits the plan
+   * must include these values.
+   */
   readonly ownPlan?: { readonly proposal: ProposalId; readonly basisHash: string; readonly run: string };
   /** Number of retries so far. Omitted if there were none. */
   readonly retries?: number;

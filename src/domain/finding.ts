@@ -15,7 +15,7 @@ export const ok = (check: string, seen: string): Finding => ({ check, state: 'ok
 export const fix = (check: string, seen: string): Finding => ({ check, state: 'fix', seen });
 export const unreachable = (check: string, seen: string): Finding => ({ check, state: 'unreachable', seen });
 
-/** Runs `runCheck` and reports its result as `ok`. If it throws, reports the error with the state `bad`. */
+/** Runs `runCheck` and reports its result as `ok`. If it throws, reports the error with the state passed in `bad`. */
 export async function runDoctorCheck(
   name: string,
   runCheck: () => string | Promise<string>,

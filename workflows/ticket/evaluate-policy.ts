@@ -96,8 +96,8 @@ const getProposalForRun = (pending: PendingProposal, { proposal, run }: PolicyEv
   pending.run === undefined || pending.run === run ? proposal : { ...proposal, id: proposalId(uuid4()) };
 
 /**
- * Number of retries when policy cannot yet prove that a plan is safe (`unproven`). The retries outlast a leader
- * election or one missed response.
+ * Number of retries when policy cannot yet prove that a plan is safe (`unproven`). Together they take long enough to
+ * wait out a leader election or one missed response.
  */
 const MAX_RETRIES = 3;
 

@@ -2,7 +2,7 @@ import type { TicketId } from '../../src/domain/ids.js';
 import type { Ticket } from '../../src/domain/ticket/ticket.js';
 import type { StopRequest, TicketRun } from './run.js';
 
-/** Checks that the ticket has no repair under way and no owner, so that closing it loses nobody's work. */
+/** Checks that no repair has begun and no person has taken over the ticket, so that merging it loses no work. */
 const canMerge = ({ phase, firstActAt, taken }: Ticket): boolean =>
   firstActAt === null && !taken && (phase === 'filed' || phase === 'investigating' || phase === 'escalated');
 

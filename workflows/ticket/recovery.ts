@@ -34,8 +34,8 @@ export function getRecoveryCheckOrigin({ ticket }: TicketRun): string | null {
 }
 
 /**
- * Verifies a recovery from repeated samples, and closes the ticket without crediting a repair by Medic. Nothing is
- * rolled back if it fails: the ticket goes back to what it was doing.
+ * Verifies a recovery from repeated samples, and closes the ticket without crediting a repair by Medic. If the
+ * verification fails, nothing is rolled back, and the ticket goes back to what it was doing.
  */
 export async function verifyRecovery(run: TicketRun): Promise<void> {
   const started = run.now();
@@ -56,7 +56,8 @@ export async function verifyRecovery(run: TicketRun): Promise<void> {
         { ticket, cause, since: started, concern, withoutRepair: true },
       ]),
   }).catch((error: unknown) => {
-    // The failure escalates the ticket, which must not start the same verification again.
+    // This error will escalate the ticket. Mark the recovery as failed, so that the escalated ticket does not start the
+    // same verification again.
     run.updateState({ failedRecovery: recoveredAt });
     throw error;
   });

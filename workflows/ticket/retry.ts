@@ -25,7 +25,8 @@ export function requestRetry(run: TicketRun, answers: DecisionState, data: unkno
   if (refusal) return reject(refusal.message);
   const { retryRequest, phase } = run.ticket;
   const note = text || (retryRequest?.note ?? '');
-  // Without a note, nobody claims a fix, so a repair whose samples are passing keeps its chance and its credit.
+  // A retry without a note does not claim a manual fix. If the samples of Medic's repair are passing, such a retry
+  // waits for the verification to finish, so that the repair can still resolve the ticket.
   const awaitsVerification =
     retryRequest?.awaitsVerification === true || phase === 'remediating' || (note === '' && isPassing(run));
   run.updateState({ retryRequest: { by, note, awaitsVerification } });
@@ -52,7 +53,7 @@ export function applyRetry(run: TicketRun, allowance: Limits): void {
   const work = { by, note, at: run.now() };
   const withdrawal = { end: 'expired', note: `the proposal was withdrawn because of a retry by ${by}` } as const;
   if (pending) dropProposal(run, withdrawal);
-  // An amendment that policy has not accepted yet still holds the plan that it was to replace.
+  // If the proposal is an amendment that policy has not accepted yet, also withdraw the original plan.
   if (pending?.amends) {
     run.updateState({ pending: pending.amends });
     dropProposal(run, withdrawal);

@@ -71,7 +71,7 @@ export class TicketRun {
     return actsOn ? { ...this.given, proof: actsOn.proof } : this.given;
   }
 
-  /** The subject that an agent acts on. Empty for other tickets, whose activities use the ticket's own subject. */
+  /** The subject that an agent acts on. Empty unless this is an agent run, so activities use the ticket's subject. */
   get place(): Pick<StepRef, 'subject'> {
     const { actsOn } = this.state.errand ?? {};
     return actsOn ? { subject: actsOn.subject } : {};

@@ -58,7 +58,8 @@ export async function monitorWhileTaken(run: TicketRun, inbox: Inbox, { by }: Ta
     return looksFixedByHand(run) ? checkLastingRecovery(run, inbox, () => looksFixedByHand(run)) : undefined;
   inbox.hinted = false;
   const note = run.ticket.hints.at(-1)?.text ?? '';
-  // Handing back a ticket that still fails reports no fix. A retry does.
+  // If the service is still failing, a hint that hands the ticket back does not count as a manual fix. To report a fix,
+  // the owner sends a retry.
   if (!isHealthy()) run.updateState({ manualWork: undefined });
   else if (run.ticket.manualWork) run.updateState(recordManualWork(run.ticket, { by, note, at: run.now() }));
   run.updateState({ taken: undefined, brief: null });

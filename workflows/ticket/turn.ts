@@ -61,7 +61,7 @@ export async function runTurn(run: TicketRun, inbox: Inbox): Promise<void> {
   const reasonerResult = await callReasoner(run, number, seen);
   if (typeof reasonerResult === 'string') return escalate(run, `the reasoner failed: ${reasonerResult}`);
   applyReasonerResult(run, reasonerResult);
-  // The step rests on evidence that the retry is about to discard.
+  // If a retry has arrived, skip the reasoner's step, because it is based on evidence that the retry will discard.
   if (run.ticket.retryRequest) return;
   await runNextStep(run, inbox, { step: reasonerResult.nextStep, seen });
 }
@@ -71,7 +71,10 @@ export async function runTurn(run: TicketRun, inbox: Inbox): Promise<void> {
  */
 const NO_OTHER_TICKETS: readonly OtherTicket[] = [];
 
-/** Checks a fresh cluster state, which shows a recovery sooner than the monitor does, but cannot show an alert's end. */
+/**
+ * Checks whether the fresh cluster state is healthy. That state shows a recovery sooner than the monitor does, but says
+ * nothing about external alerts, so a ticket with an active alert never counts as healthy.
+ */
 const isHealthy = ({ ticket }: TicketRun, { broken, unknown }: StateObservation): boolean =>
   broken.length + unknown.length === 0 && !ticket.violations.some(isAlert);
 

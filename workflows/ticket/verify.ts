@@ -21,7 +21,7 @@ export async function verify(run: TicketRun): Promise<void> {
   const probe = getProbeBeingVerified(run);
   let lastProbed: Evidence | undefined;
   const verification = await collectSamples(run, {
-    // A person's plan need not address a cause for which Medic has a check.
+    // Do not require a check of the cause for a plan that a person wrote, because Medic may have no check for it.
     isCauseOptional: getLastRepair(run)?.isOwnPlan,
     async takeSample(number) {
       const { probed, ...sample } = await takeSample(run, number, probe);

@@ -12,7 +12,7 @@ export interface Objective {
 
 /** A deploy's objectives and measurement window. */
 export interface DeployCriteria {
-  /** Start of the window, which is as long before the deploy as `until` is after it. */
+  /** Start of the measurement window. The deploy is halfway between `from` and `until`. */
   readonly from: Instant;
   readonly until: Instant;
   readonly objectives: readonly Objective[];

@@ -28,8 +28,9 @@ export function getSignatureKind(signature: string): SignatureKind {
 }
 
 /**
- * Identifies a signed answer, so that it counts only once. Anyone can turn a passkey's ECDSA signature into a second
- * valid one, so such an answer is identified by its content.
+ * Returns an ID for a signed answer, so that the answer counts only once. The ID is normally the signature. An answer
+ * signed with a passkey is identified by its content instead, because anyone can derive a second valid ECDSA signature
+ * from the first.
  */
 export const getSignedAnswerId = ({ signature, by, answer, expiresAt }: ProposalResponse): string | undefined =>
   signature !== undefined && getSignatureKind(signature) === 'passkey' ? `${by} ${answer} ${expiresAt}` : signature;
@@ -71,8 +72,8 @@ export function describeRequiredApprovers({ people, unsigned, who }: ApprovalReq
 }
 
 /**
- * The kind of signed message: a decision, or another request that permits more than policy alone does. The purpose is
- * signed too, so one kind cannot be passed off as another.
+ * The kind of signed message: a decision on a proposal, or another request that needs authorisation. The signature
+ * covers the purpose, so one kind of message cannot be passed off as another.
  */
 export type SignaturePurpose = 'decision' | 'amendment' | 'unfreeze' | 'end of maintenance';
 

@@ -117,8 +117,8 @@ function checkAlternative(draft: ProposalDraft, hypotheses: readonly Hypothesis[
 
 export interface UpstreamCheckInput extends Omit<ProposalEvidence, 'causes'> {
   /**
-   * Cause classes that must be ruled out first, because they can make healthy nodes look overloaded or too few. Empty
-   * if the proposal neither adds nor moves nodes or load.
+   * Cause classes that must be ruled out first, because they can make healthy nodes look overloaded or make the cluster
+   * look too small. Empty if the proposal neither adds nor moves nodes or load.
    */
   readonly upstream: readonly string[];
   readonly cause: ProposalDraft['cause'];

@@ -43,8 +43,8 @@ function addAccountWarning(noticeResult: NoticeResult, scope: AccountScope, ceil
 }
 
 /**
- * Records that this account's ceiling refused a call, and notifies once, as with warnings. There is no notice for an
- * agent without an account, because its tickets show the refusal.
+ * Records that a call was refused because of this account's ceiling. A notice is sent once, and again only if the
+ * ceiling is raised. There is no notice for an agent without an account, because its tickets show the refusal.
  */
 export function recordCeilingReached(
   totals: LedgerTotals,

@@ -7,7 +7,10 @@ export type Change =
   | { readonly kind: 'edit-file'; readonly path: string; readonly edits: readonly TextEdit[] }
   | ({ readonly kind: 'create-file'; readonly path: string; readonly content: string } & Permissions)
   | ({ readonly kind: 'create-directory'; readonly path: string } & Permissions)
-  /** Renames a file or directory, and never replaces one. If `to` is omitted, Medic sets it aside and keeps it. */
+  /**
+   * Renames a file or directory, and never overwrites the destination. If `to` is omitted, the path is moved into
+   * Medic's own folder on the host and kept there.
+   */
   | { readonly kind: 'move'; readonly path: string; readonly to?: string }
   /** Creates a symbolic link, or changes where one points. */
   | { readonly kind: 'set-symlink'; readonly path: string; readonly to: string }

@@ -1,7 +1,10 @@
 import type { Target } from '../ids.js';
 import type { Change } from './change.js';
 
-/** A change together with what Medic read before it asked for approval. The step's command is derived from this alone. */
+/**
+ * A change, plus the prior state that Medic read before it asked for approval. The step's command is built only from
+ * these fields.
+ */
 export interface PreparedChange {
   readonly change: Change;
   /**

@@ -15,7 +15,7 @@ export type ExpectationKind = 'planned-stop' | 'cold-start' | 'even-by-score';
  */
 export interface Expectation {
   readonly kind: ExpectationKind;
-  /** The affected member. If `null`, the condition concerns no member and explains no targeted violation. */
+  /** The affected member. If `null`, the condition can explain only violations that have no target. */
   readonly target: Target | null;
   /** The supporting facts from the cluster state, in one line. */
   readonly reason: string;

@@ -126,8 +126,8 @@ export function confirmCause(
 export const getConfidence = (hypothesis: Hypothesis): number => hypothesis.confidence.at(-1)?.value ?? 0;
 
 /**
- * Checks whether an intermittent cause has not been refuted. If so, having no violations now does not mean that the
- * problem is over.
+ * Checks whether any hypothesis that has not been refuted has an intermittent cause. If so, having no violations now
+ * does not mean that the problem is over.
  */
 export const hasIntermittentCause = (hypotheses: readonly Hypothesis[]): boolean =>
   hypotheses.some(({ status, returnsWithinMs }) => status !== 'refuted' && returnsWithinMs !== undefined);

@@ -54,8 +54,8 @@ export interface ClusterProblems {
 }
 
 /**
- * Records at the start of a turn whether the cluster state has changed. A ticket with no violations may keep waiting
- * until it reaches its limits.
+ * Records at the start of a turn whether the cluster state has changed. Turns with no violations never count as turns
+ * without progress, so such a ticket may keep waiting until it reaches its limits.
  */
 export function trackClusterState(progress: Progress, { broken, unknown }: ClusterProblems): Progress {
   const world = shortHash([...broken, ...unknown].sort().join(' '));

@@ -7,11 +7,11 @@ import type { Alert } from './alert.js';
 export interface FiringAlert extends Pick<Alert, 'labels' | 'since'> {
   /** When the sender last repeated the alert. */
   readonly seenAtMs: number;
-  /** True once an Alertmanager has listed the alert. Other alerts may come from a sender that Medic cannot query. */
+  /** True once an Alertmanager has listed the alert. Until then, its sender may be one that Medic cannot query. */
   readonly wasListed?: boolean;
-  /** Since when every check has found the alert missing from Alertmanager. */
+  /** Time since which the alert has been continuously missing from Alertmanager's list. */
   readonly missingSinceMs?: number;
-  /** Where the alert is active, if it arrived before version 0.2, which stored no labels. */
+  /** The alert's subject and fingerprint. Set for alerts received before version 0.2, whose labels were not stored. */
   readonly tracked?: TrackedAlert;
 }
 
@@ -23,11 +23,17 @@ export interface TrackedAlert {
 /** The alerts that the configured Alertmanagers have now, including silenced and inhibited ones. */
 export interface AlertListing {
   readonly keys: ReadonlySet<string>;
-  /** `none` if no Alertmanager is configured. `failed` if one did not respond, so that nothing follows from an absence. */
+  /**
+   * `none` if no Alertmanager is configured. `failed` if an Alertmanager did not respond, in which case an alert that
+   * is missing from `keys` may still be firing.
+   */
   readonly state: 'complete' | 'failed' | 'none';
 }
 
-/** A restarted Alertmanager has no alerts until Prometheus sends them again, which it does about once a minute. */
+/**
+ * Time for which an alert must be missing from Alertmanager before it counts as resolved. A restarted Alertmanager has
+ * no alerts until Prometheus resends them, which happens about once a minute.
+ */
 const MISSING_GRACE_MS = 5 * 60_000;
 
 /** Updates an alert with what the Alertmanagers list now. */
@@ -37,7 +43,7 @@ export function applyListing(key: string, alert: FiringAlert, listing: AlertList
   return listing.state === 'complete' && alert.wasListed ? { ...rest, missingSinceMs } : rest;
 }
 
-/** Checks whether only its age can tell that an alert has ended, because no Alertmanager can be asked about it. */
+/** Checks whether an alert must be expired by age, because there is no Alertmanager that Medic can ask about it. */
 export const endsByAge = ({ wasListed }: FiringAlert, { state }: AlertListing): boolean =>
   state === 'none' || (state === 'complete' && !wasListed);
 

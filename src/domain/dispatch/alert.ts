@@ -22,7 +22,10 @@ export interface AlertReport {
 
 export interface GroupedAlerts {
   readonly reports: readonly AlertReport[];
-  /** Firing alerts that belong to no subject, which get their own tickets, and resolved alerts, which may close such tickets. */
+  /**
+   * Firing alerts that match no subject and so get their own tickets, plus resolved alerts, which may close those
+   * tickets.
+   */
   readonly unmatched: readonly Alert[];
   /** Alerts that open no ticket, with the reasons. */
   readonly ignored: readonly { readonly alert: string; readonly why: string }[];
@@ -70,7 +73,8 @@ export function groupAlertsBySubject(alerts: readonly Alert[], subjects: AlertMa
       continue;
     }
     const matched = findSubject(alert, subjects);
-    // A resolved alert may have opened its own ticket before its subject was added.
+    // List a resolved alert as unmatched even if it has a subject. The alert may have opened a ticket of its own before
+    // that subject was configured.
     if (matched === null || alert.status === 'resolved') unmatched.push(alert);
     // Version 0.1 assigned every alert to the subject if there was only one. An unmatched alert may still be active on
     // that subject after an upgrade, so its resolution is sent there too.
@@ -109,7 +113,10 @@ function findSubject(alert: Alert, subjects: AlertMatchers): string | null {
   return getOnly(byName.filter((name) => byNode.includes(name))) ?? getOnly(byName.length > 0 ? byName : byNode);
 }
 
-/** Checks whether an alert's name begins with a subject's name as whole words, as `PostgreSQLDown` does with `postgresql`. */
+/**
+ * Checks whether the first words of an alert's name are a subject's name. For example, `PostgreSQLDown` matches
+ * `postgresql`.
+ */
 function startsWithName(alertName: string, subject: string): boolean {
   const [prefix] = new RegExp(`^${subject.split(/[\W_]+/).join('[-_]?')}`, 'i').exec(alertName) ?? [];
   return prefix !== undefined && !/[a-z]/.test(alertName.charAt(prefix.length));
@@ -131,7 +138,10 @@ const findNode = (alert: Alert, { findNodeAt }: AlertMatcher): Target | null =>
 export const getAlertSeverity = ({ labels: { severity, level } }: Alert): Severity =>
   SEVERITIES[(severity ?? level ?? '').toLowerCase()] ?? 'medium';
 
-/** Returns why a firing alert opens no ticket, or `null`. A resolved alert is always passed on, so that it can clear an earlier one. */
+/**
+ * Returns the reason why a firing alert opens no ticket, or `null`. A resolved alert is never ignored, because it may
+ * have to clear a violation.
+ */
 function getReasonToIgnore(alert: Alert): string | null {
   if (alert.status === 'resolved') return null;
   if (isOwnAlert(alert.text)) return OWN_ALERT_REASON;

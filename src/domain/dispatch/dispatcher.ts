@@ -208,8 +208,8 @@ export interface TicketReopening {
 }
 
 /**
- * Restores a closed ticket to the dispatcher, with the violations that it was suppressing. Any other violations belong
- * to other tickets by then.
+ * Records a closed ticket as open again. The ticket keeps the violations that it was suppressing while closed
+ * (`quiet`). Any other active violations already belong to other tickets.
  */
 export function reopenTicket(dispatcher: DispatcherState, { ticket, openedAt }: TicketReopening): DispatcherState {
   const quiet = dispatcher.tickets.find((open) => open.id === ticket);

@@ -1,4 +1,6 @@
-/** The marker that starts the summary of every PagerDuty page. PagerDuty returns the summary as the title of the incident. */
+/**
+ * The marker that starts the summary of every PagerDuty page. PagerDuty returns the summary as the incident's title.
+ */
 export const PAGE_MARKER = '[Medic]';
 
 /**

@@ -3,7 +3,7 @@ import type { Call, HttpCall } from '../diagnosis/query.js';
 import type { Instant, Target } from '../ids.js';
 
 /**
- * A kind of fact in a node's snapshot. Each line gives the fact's name, then its value:
+ * A kind of fact in a node's snapshot. Each item below has the form "`kind`: the fact's name; its value".
  * - `file`: path; redacted text of a configuration file, unit file, drop-in, script or name resolution file.
  * - `program`: path; size and checksum of an executable or other binary file that the node needs.
  * - `entry`: path; `file`, `directory` or `symlink to TARGET`.
@@ -11,7 +11,8 @@ import type { Instant, Target } from '../ids.js';
  * - `mount`: mount point; `SOURCE TYPE OPTIONS`. `space`: mount point; `ok`, `full` or `no free inodes`.
  * - `unit`: systemd or container property, such as `MemoryMax`; its value.
  * - `limit`: `prlimit` resource name, such as `nofile`; `SOFT:HARD` of the running process.
- * - `listener`: such as `tcp/443`, and `lock`: path; the holder, as `unit NAME` or `program NAME`, or `unknown`.
+ * - `listener`: port, such as `tcp/443`; its holder, as `unit NAME`, `program NAME` or `unknown`.
+ * - `lock`: path; its holder, as for `listener`.
  * - a network table: the entry, in the format of {@link NetworkTable}; `present`.
  * - `interface`: `DEVICE mtu` or `DEVICE state`; its value. `sysctl`: name; value.
  * - `job`: an active unit, or the path of a cron file, that names the node and can stop a process; a checksum.
@@ -133,7 +134,7 @@ export interface Comparison {
   readonly notChecked: readonly { readonly what: string; readonly why: string }[];
 }
 
-/** The API under which a comparison is queried, so that it is recorded and replayed like any other evidence. */
+/** The API name in queries for a comparison. Making it a query lets it be recorded and replayed like other evidence. */
 export const DIFF_API = 'diff';
 
 /**

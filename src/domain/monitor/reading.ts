@@ -53,7 +53,8 @@ export const gap = (reason: string, { at, source }: ReadingOrigin): Gap => ({
 });
 
 /**
- * Returns a reading's value, or `null` if it is unknown. Use it only where unknown and false lead to the same message.
+ * Returns a reading's value, or `null` if it is unknown. Use it only where the message is the same for an unknown
+ * reading as for a false one.
  */
 export const getValueOrNull = <T>(reading: Reading<T>): T | null => (reading.known ? reading.value : null);
 

@@ -34,12 +34,13 @@ export function buildUnmonitoredProblem(unmonitored: readonly string[], total: n
   return { about: 'watch', of: unmonitored, text: `${title}\n\n${means}` };
 }
 
-/** Stands for the subjects of an overloaded worker. It cannot be the name of a subject. */
+/** Placeholder for all the subjects of an overloaded worker. `*` is not a valid subject name. */
 const ALL_SUBJECTS = '*';
 
 /**
- * Replaces a report of unmonitored subjects with one of overload while polling is behind. An overloaded worker samples
- * its subjects in turn, so the list of overdue subjects always has new names, and each would cause a notification.
+ * While polling is behind, reports that the worker is overloaded instead of listing the unmonitored subjects. An
+ * overloaded worker samples its subjects in turn, so that list would keep changing, and each new name would cause a
+ * notification.
  *
  * @param behind - How far polling has fallen behind, or `null` if it is on time.
  * @param known - The problems that were already reported. A reported overload lasts until polling is on time.

@@ -11,7 +11,10 @@ export interface CheckDefinition {
 
 /** The checks and sources that had no data in a subject's last sample. */
 export interface Coverage {
-  /** Checks that found no violation but lacked a result for at least one target, although Medic has access to their source. */
+  /**
+   * Health checks that found no violation but had no result for at least one target, although Medic has access to their
+   * data source.
+   */
   readonly unknownChecks: readonly string[];
   /** Names of the sources that gave no data. */
   readonly missingSources: readonly string[];
@@ -59,8 +62,8 @@ const NO_HISTORY: CheckHistory = { everKnown: false, everComplete: false, outage
 /**
  * Records one sample, and returns a violation for each check that has been unknown for too long.
  *
- * The violations have no target, so the dispatcher gathers them in one ticket. Each carries the name of its check, so it clears only
- * when that check has results again.
+ * The violations have no target, so the dispatcher gathers them in one ticket. Each carries the name of its check, so
+ * it clears only when that check has results again.
  */
 export function trackUnknownChecks(
   before: CheckHistories,

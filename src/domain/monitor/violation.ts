@@ -65,7 +65,7 @@ export interface CheckResult {
   readonly unavailable?: true;
   /** Set if the check is unknown only for reasons that another violation explains, or because it needs more samples. */
   readonly explained?: true;
-  /** Set if the check has never had a result, so it cannot be the reason for any ticket. */
+  /** Set if the check has never had a result. Such a check opened no ticket, so it does not block a recovery. */
   readonly neverKnown?: true;
   /**
    * Time at which the underlying facts were reported. A repeated timestamp means a cached response, which is not a new

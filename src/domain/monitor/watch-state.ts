@@ -85,8 +85,8 @@ export const listUnconfirmedViolations = ({ tracks }: WatchState): readonly Viol
   Object.values(tracks).flatMap(({ bad, filed, violation }) => (bad > 0 && !filed ? [violation] : []));
 
 /**
- * Updates the monitor's state with an extra sample that confirms the violations with these fingerprints. It does not
- * count for any other violation, so their grace periods keep their length.
+ * Applies an extra sample, taken to confirm the violations with these fingerprints. The sample is ignored for all other
+ * violations, so that it does not shorten their grace periods.
  */
 export function confirmViolations(
   state: WatchState,

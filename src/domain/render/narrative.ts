@@ -257,7 +257,8 @@ function describeUndo({
 }
 
 /**
- * Formats a verification result. For a healthy one, the reason is enough: `6 of 6 samples healthy; cause is gone (after 11.4 s)`.
+ * Formats a verification result. A healthy result shows only the reason and the duration, such as `6 of 6 samples
+ * healthy; cause is gone (after 11.4 s)`.
  */
 function describeVerification({ result, reason, overMs }: Extract<TimelineEventData, { type: 'proof' }>): string {
   return result === 'healthy'

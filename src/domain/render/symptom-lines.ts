@@ -46,7 +46,10 @@ export function listSymptoms(ticket: Ticket, now?: Instant): readonly string[] {
   return lines.length > 0 ? lines : [`${ticket.symptom} (${since})`];
 }
 
-/** Describes an open ticket's current symptoms in one line. Returns `undefined` if its `symptom` is still active. */
+/**
+ * Describes an open ticket's current symptoms in one line. Returns `undefined` if the symptom in the ticket's title
+ * (`symptom`) is still active.
+ */
 export function describeCurrentSymptom(ticket: Pick<Ticket, 'phase' | 'symptom' | 'violations' | 'cleared'>) {
   const { phase, symptom, violations, cleared } = ticket;
   if (isClosed(phase) || cleared.length === 0 || violations.some(({ message }) => message === symptom)) return;

@@ -12,8 +12,8 @@ import { listNextCommands } from './next-commands.js';
 import { buildOverview } from './overview.js';
 
 /*
- * Renders a ticket for the Temporal UI. Outside code, the UI's Markdown renderer turns `--` into a dash and straight
- * quotes into curly ones, and it shows a nested list on one line.
+ * Renders a ticket for the Temporal UI. Except in code spans and blocks, the UI's Markdown renderer turns `--` into a
+ * dash and straight quotes into curly ones. It also shows a nested list on one line.
  */
 
 /** The name recorded for a message that does not say who sent it. */

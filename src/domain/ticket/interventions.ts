@@ -12,7 +12,7 @@ export interface RetryRequest {
   readonly awaitsVerification: boolean;
 }
 
-/** The latest retry. It divides the ticket's record into what was discarded and what is current. */
+/** The latest `medic retry`. The turns, evidence and proposals from before it are no longer used. */
 export interface AppliedRetry {
   readonly by: string;
   readonly note: string;

@@ -6,10 +6,13 @@ import type { Ticket } from './ticket.js';
 import type { TimelineEvent } from './timeline.js';
 import { formatManualRollback } from './undo.js';
 
-/** A recovery that comes later than this after a repair or a reported change is not attributed to it. */
+/** Maximum time after a repair or a reported change within which a recovery is attributed to that work. */
 export const MAX_RECOVERY_DELAY_MS = 3_600_000;
 
-/** Returns the work to which a recovery would be attributed now, or `null` if there is none or Medic acted after it. */
+/**
+ * Returns the manual work that would be credited if the service recovered now. Returns `null` if there is none, if it
+ * is too old, or if Medic has acted since.
+ */
 export function getManualWork({ manualWork, lastActAt, taken }: Ticket, now: Instant): ManualWork | null {
   if (!manualWork || (lastActAt !== null && lastActAt > manualWork.at)) return null;
   return taken || msBetween(manualWork.at, now) <= MAX_RECOVERY_DELAY_MS ? manualWork : null;
@@ -28,8 +31,8 @@ export const recordManualWork = (ticket: Ticket, work: ManualWork): Partial<Tick
 export const getLastRecovery = ({ cleared }: Ticket): Instant => cleared.at(-1)?.at ?? '';
 
 /**
- * Checks whether a person's work may have fixed the service. After a failed verification, it takes another report from
- * a person or another recovered check.
+ * Checks whether a person's work may have fixed the service. After a failed verification, returns false until a person
+ * reports more work or another health check recovers.
  */
 export const mayBeFixedByHand = (ticket: Ticket, now: Instant): boolean =>
   getManualWork(ticket, now) !== null && getLastRecovery(ticket) !== ticket.failedRecovery;
@@ -46,7 +49,7 @@ export function hasRecoveredUnattended(ticket: Ticket): boolean {
   return recoveredAt > escalatedAt && recoveredAt !== failedRecovery && formatManualRollback(applied) === '';
 }
 
-/** Returns the transition that last gave the ticket to a person. */
+/** Returns the ticket's latest transition to the `escalated` phase. */
 export const findLastHandover = ({ trail }: Ticket) =>
   trail.events.findLast(
     (event): event is TimelineEvent & { type: 'moved' } => event.type === 'moved' && event.to === 'escalated',

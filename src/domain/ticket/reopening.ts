@@ -52,8 +52,8 @@ export function triageSymptoms(
 }
 
 /**
- * Lists the severe symptoms that remain on other nodes when the node that the ticket diagnosed has recovered. The
- * diagnosis says nothing about those nodes.
+ * When the diagnosed node has recovered, lists the severe symptoms that remain on other nodes. These need a new
+ * investigation, because the diagnosis does not cover those nodes.
  */
 function listUndiagnosed(
   { board, violations, firstActAt }: Ticket,
@@ -68,7 +68,7 @@ function listUndiagnosed(
   );
 }
 
-/** Updates the values in a ticket's symptoms, and in its title. */
+/** Updates the measured values in a ticket's symptoms and title. */
 export function refreshSymptoms(
   { violations, symptom }: Ticket,
   refreshed: readonly Violation[],
@@ -81,8 +81,8 @@ export function refreshSymptoms(
 /**
  * Checks whether a symptom needs a new investigation. One fault usually breaks several checks within seconds. A symptom
  * that is no worse than the known ones therefore counts as a separate fault only if it started later and a different
- * diagnosis rule covers it. The cause of a known symptom always needs an investigation. A consequence needs one only
- * if it is severe and reaches another node later.
+ * diagnosis rule covers it. A symptom that is the cause of a known one always needs an investigation. A consequence of
+ * a known symptom needs one only if it is severe and appears later on another node.
  */
 function needsInvestigation(ticket: Ticket, symptom: Violation, at: Instant): boolean {
   if (isMoreSevere(symptom.severity, ticket.severity)) return true;

@@ -87,7 +87,8 @@ export function startOver(
     refusals: [],
     objections: [],
     progress: INITIAL_PROGRESS,
-    // What the person's change broke must not be blamed on the next repair.
+    // Count the current violations as pre-existing, so that the next repair is not blamed for anything that the
+    // person's change broke.
     brokenBefore: [...new Set([...brokenBefore, ...violations.map(({ fingerprint }) => fingerprint)])],
     limits: renewLimits(ticket, at, allowance),
   };

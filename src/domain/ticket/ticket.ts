@@ -101,7 +101,7 @@ export interface Ticket {
   readonly retry?: AppliedRetry;
   /** The latest sign that a person is working on the fault. */
   readonly manualWork?: ManualWork;
-  /** Identifies, by its time, the last recovery that had no repair by Medic and failed its verification. */
+  /** Time of the last recovery without a repair by Medic that failed verification. It is not verified again. */
   readonly failedRecovery?: Instant;
   /** Set if the ticket was resolved by a person's work and not by Medic's repair. */
   readonly fixedBy?: ManualWork;
@@ -231,7 +231,7 @@ export interface TicketSettings {
   readonly causes: readonly string[];
   /** The deployment-specific parts of the model's prompt. Missing in tickets from older versions. */
   readonly promptInputs?: PromptInputs;
-  /** What the Temporal UI can be told. Missing in tickets from older versions. */
+  /** Settings for displaying the ticket in the Temporal UI. Missing in tickets from older versions. */
   readonly temporalUi?: {
     /** The command that runs Medic, such as `medic`. */
     readonly command: string;

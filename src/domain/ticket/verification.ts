@@ -42,7 +42,7 @@ export interface VerificationRule {
    * Lets a healthy streak that is in progress at the deadline run until it succeeds or fails. Missing in older tickets.
    */
   readonly letsRowEnd?: boolean;
-  /** Accepts healthy samples in which the cause cannot be checked. A cause that is still present always counts. */
+  /** Accepts healthy samples in which the cause cannot be checked. A sample that shows the cause still fails. */
   readonly isCauseOptional?: boolean;
   /** Ends at the first failing health check, instead of waiting until the deadline for the service to recover. */
   readonly endsAtFirstFailure?: boolean;
