@@ -7,7 +7,9 @@ import { dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { bundleWorkflowCode, DefaultLogger } from '@temporalio/worker';
 
-/** Stack traces and the SDK's own error handling use the names of functions and classes. */
+/**
+ * Keep function and class names when minifying, because stack traces and the Temporal SDK's error handling use them.
+ */
 const KEEP_NAMES = { keepFnNames: true, keepClassNames: true };
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '..');

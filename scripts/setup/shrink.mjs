@@ -4,12 +4,12 @@ import ts from 'typescript';
 import { listFilesRecursively } from './stamp.mjs';
 
 const INDENT = /^[ \t]+/gm;
-/** In JavaScript, a space next to one of these characters never separates two tokens that could merge. */
+/** Matches indentation, and spaces next to punctuation. Removing these cannot merge two JavaScript tokens. */
 const INDENT_AND_PADDING = /^[ \t]+|(?<=[{}()[\],;:=?&|]) | (?=[{}()[\],;:=?&|])/gm;
-/** The package has no source map files. */
+/** Matches `sourceMappingURL` comments, which are removed because the package has no source map files. */
 const MAP_REFERENCE = /^\/\/# sourceMappingURL=[\w.-]+\.map$/m;
 
-/** Stack traces need the names of functions and classes. */
+/** Shorten only local variable names. Function and class names are kept for stack traces. */
 const MANGLE = { toplevel: false, keepFnNames: true, keepClassNames: true };
 
 /**
@@ -19,7 +19,7 @@ const MANGLE = { toplevel: false, keepFnNames: true, keepClassNames: true };
 export function shrinkBuild(dist) {
   for (const file of listFilesRecursively(dist, (name) => /\.(js|d\.ts)$/.test(name))) {
     const code = readFileSync(file, 'utf8');
-    // The workflow bundle contains its source map, so none of its lines may move.
+    // Do not rename variables in the workflow bundle. That would move lines and invalidate its inline source map.
     const canRename = file.endsWith('.js') && !file.endsWith('workflow-bundle.js');
     const compact = removeSpaces(file, canRename ? renameLocals(code) : code);
     if (compact === code) continue;

@@ -13,8 +13,8 @@ import { countTests, formatCounts, isGreen, listFailures } from './counts.mjs';
 import { formatLeftOut, planRun } from './lanes.mjs';
 
 /**
- * Test code seldom runs long enough to repay inlining, and all cores are busy, so parallel garbage collection only adds
- * work. Together, these flags save about 9% of the unit tests' CPU time.
+ * Tunes V8 for tests, which saves about 9% of the unit tests' CPU time. Inlining is off because test code seldom runs
+ * long enough to benefit. Parallel garbage collection is off because all cores are already busy.
  */
 const V8_FLAGS = [
   '--no-turbo-inlining',
@@ -68,9 +68,9 @@ function runJest(args) {
 }
 
 /**
- * Node parses NODE_EXTRA_CA_CERTS at every start, which can triple its start-up time, and tests start Node thousands of
- * times. Only package downloads connect to another machine, so the certificates go into npm's setting, which the
- * downloads from conda-forge also read.
+ * Moves the certificates in NODE_EXTRA_CA_CERTS to npm's `cafile` setting. Node parses that variable at every start,
+ * which can triple its start-up time, and tests start Node thousands of times. Only downloads from npm and conda-forge
+ * need the certificates, and both read npm's setting.
  */
 function moveCertificatesToNpm({ NODE_EXTRA_CA_CERTS: extra, ...env }) {
   if (!extra || !existsSync(extra)) return env;

@@ -12,9 +12,9 @@ const importBuilt = (path) => import(new URL(`../../dist/app/instance/${path}`, 
 export const NAMESPACE_REFRESH_MS = 250;
 const DYNAMIC_CONFIG = [
   `system.namespaceCacheRefreshInterval="${NAMESPACE_REFRESH_MS}ms"`,
-  // No test uses schedules or batch operations, for which the server would run a worker in every namespace.
+  // Turn off the server's per-namespace workers. They run schedules and batch operations, which no test uses.
   'worker.perNamespaceWorkerCount=0',
-  // By default each task queue has four partitions, which forward tasks and polls to each other.
+  // Use one partition per task queue. The default is four, which forward tasks and polls to each other.
   'matching.numTaskqueueReadPartitions=1',
   'matching.numTaskqueueWritePartitions=1',
 ].flatMap((setting) => ['--dynamic-config-value', setting]);

@@ -35,15 +35,16 @@ export async function listDocumentFiles(folder: string, below = '', depth = 0): 
 }
 
 /**
- * Returns a hash that changes when a document is added, removed, edited or forgotten. It blocks, which is several times
- * faster for thousands of files, so only commands may call it.
+ * Returns a hash that changes when a document is added, removed, edited or listed in `forgotten.yaml`. It uses
+ * synchronous I/O, which is several times faster for thousands of files but blocks the event loop. Call it only from
+ * CLI commands, never from a worker.
  */
 export async function fingerprintFolder(folder: string): Promise<string> {
   const files = [getForgottenFile(folder), ...(await listDocumentFiles(folder)).map((path) => `${folder}/${path}`)];
   return createHash('sha256').update(files.map(describeFileVersion).join('\0')).digest('hex');
 }
 
-/** Returns a text that changes when the file does. */
+/** Returns a version string for a file, built from its path, timestamps and size. */
 export function describeFileVersion(path: string): string {
   const stats = statSync(path, { throwIfNoEntry: false });
   return `${path} ${stats?.ctimeMs} ${stats?.mtimeMs} ${stats?.size}`;

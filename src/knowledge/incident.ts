@@ -10,9 +10,9 @@ export interface KnownCause extends Cause {
 }
 
 /**
- * Returns the cause that a document names, if the subject knows its class or Medic itself recorded it. The cause is written as
- * `process-dead/tikv-2`, or as `process-dead` with a separate node field. A cause that a person wrote over Medic's
- * draft counts as confirmed.
+ * Returns the cause that a document names, provided that its class is in `classes` or that Medic drafted it. The cause
+ * is written as `process-dead/tikv-2`, or as `process-dead` with a separate node field. If a person replaced the cause
+ * in Medic's draft, the new cause counts as confirmed.
  *
  * @param classes - The subject's cause classes.
  */

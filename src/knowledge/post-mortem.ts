@@ -106,7 +106,10 @@ function buildFrontMatter(
   };
 }
 
-/** Lists what fixed the service. Steps that Medic ran before a manual fix or an unexplained recovery did not. */
+/**
+ * Lists the repairs that fixed the service. Medic's own steps are left out if a person fixed the service or if it
+ * recovered by itself.
+ */
 function listCures({ fixedBy, phase, applied }: Ticket): string[] | null {
   if (fixedBy) return [describeManualFix(fixedBy)];
   const repairs = new Set(
@@ -183,7 +186,10 @@ function listActions({ trail }: Ticket): string[] {
   });
 }
 
-/** Quotes what people said they changed. Their notes cite no evidence, so they need a section that is exempt from that. */
+/**
+ * Quotes people's notes on what they changed. The notes cite no evidence, so they go in a section that is exempt from
+ * the check for unsupported claims.
+ */
 function formatNotes({ trail, fixedBy }: Ticket): string[] {
   const notes = [...trail.events.filter((event) => event.type === 'retry'), ...(fixedBy ? [fixedBy] : [])]
     .filter(({ note }) => note !== '')

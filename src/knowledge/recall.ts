@@ -61,7 +61,7 @@ export function recallKnowledge(
   const against = ({ document }: Match) =>
     getMetadataText(document, 'contradicted') || contradictions.get(document.name);
   const commonest = findLikelyCause(similarDocuments.filter((match) => !against(match)));
-  // Ignore a cause that the subject does not define, because the subject has no queries to run first for it.
+  // Ignore a cause that the subject does not define, because there are no queries to prioritize for it.
   const likely = question.causes.some((cause) => cause.class === commonest) ? commonest : null;
   const matches = [
     ...similarDocuments,

@@ -7,9 +7,9 @@ import { createTermFilter, SEARCH_OPTIONS } from './search-terms.js';
 import { writeUserFile } from './write-user-file.js';
 
 /*
- * A command runs in a new process, so it keeps the search index in a file. The file has one JSON value per line: the
- * `Source`, the `Header`, a summary of each document, and the postings of each term. A search parses only the terms
- * that it could match and the documents that it shows.
+ * Each CLI command runs in a new process, so the search index is cached in a file. The file has one JSON value per
+ * line: the `Source`, the `Header`, a summary of each document, and the postings of each term. A search parses only the
+ * terms that it could match and the documents that it shows.
  */
 
 /** What a list of search results shows about a document. */
@@ -28,7 +28,7 @@ export interface SearchAnswer {
 
 export interface SavedIndexOptions {
   readonly indexFile: string;
-  /** A text that changes whenever `open` could return another folder. */
+  /** A cache key that must change whenever `open` could return a different folder. */
   readonly settings: string;
   /** Opens the knowledge base. It is called only if the index must be rebuilt. */
   readonly open: () => Promise<{ readonly folder: string; readonly knowledge: Pick<KnowledgeBase, 'read'> }>;
@@ -51,14 +51,14 @@ interface Header {
 
 /** Increase this when the file's layout, or the way in which documents are parsed or indexed, changes. */
 const INDEX_VERSION = 1;
-/** A smaller folder is indexed quickly enough on every search. */
+/** The index is not saved for a folder with fewer documents, because rebuilding it on every search is fast enough. */
 const MIN_DOCUMENTS_TO_SAVE = 100;
 const MAX_RESULTS = 20;
 const FIRST_DOCUMENT_LINE = 2;
 
 /** Searches the knowledge base through a saved index, which is rebuilt if any document has changed. */
 export async function searchWithSavedIndex(searchText: string, options: SavedIndexOptions): Promise<SearchAnswer> {
-  // The file is only a cache, so it is rebuilt whatever is wrong with it.
+  // Ignore any error in the saved index. It is only a cache, and is rebuilt below.
   const saved = await searchSaved(searchText, options).catch(() => null);
   return saved ?? searchAndSave(searchText, options);
 }

@@ -53,8 +53,8 @@ function tokenize(text: string): string[] {
 }
 
 /**
- * Starts the term for a name with several parts. A search for `node` then finds `node-17` by its first part, and need
- * not visit thousands of such names as words that begin with `node`.
+ * Prefix of the indexed term for a compound name such as `node-17`. It keeps a prefix search for `node` from scanning
+ * thousands of such names. The search still finds them, because each part of a name is also indexed separately.
  */
 const COMPOUND_MARK = '#';
 

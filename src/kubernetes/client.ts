@@ -88,7 +88,7 @@ const untilAborted = <T>(promise: Promise<T>, signal: AbortSignal): Promise<T> =
   });
 
 function describeError(error: unknown): string {
-  // The JSON parser quotes its input, which may be a token.
+  // Do not pass on the JSON parser's message, because it quotes the plugin's output, which may contain a token.
   if (error instanceof SyntaxError) return 'the exec plugin did not print an ExecCredential in JSON';
   const { message, code } = error as NodeJS.ErrnoException;
   return toOneLine(message || code || 'the exec plugin failed without a message', 300);

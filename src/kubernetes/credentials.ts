@@ -24,7 +24,7 @@ export interface CredentialSource {
 
 const SERVICE_ACCOUNT_DIR = '/var/run/secrets/kubernetes.io/serviceaccount';
 
-/** Fills in the address and the service account that every pod gets, unless the settings name another way in. */
+/** Uses the in-cluster API address and the pod's service account, unless the settings give a kubeconfig or a URL. */
 export function withInClusterDefaults(access: KubernetesAccess, env: Env): KubernetesAccess {
   if (access.kubeconfig || access.url) return access;
   const { KUBERNETES_SERVICE_HOST: host = 'kubernetes.default.svc', KUBERNETES_SERVICE_PORT: port = '443' } = env;
@@ -63,7 +63,7 @@ export function createCredentialSource(access: KubernetesAccess, env: Env): Cred
     const config = await getConfig();
     const options: RequestOptions = {};
     await config.applyToHTTPSOptions(options);
-    // The library creates an agent for each request. Keeping one lets TLS resume its session, which saves CPU.
+    // Reuse one HTTPS agent, so that TLS sessions can resume, which saves CPU. The library creates one per request.
     const cluster = config.getCurrentCluster();
     const id = [JSON.stringify(cluster), options.ca, options.cert, options.key].join();
     if (shared?.id !== id) shared = { id, agent: options.agent };
@@ -92,7 +92,7 @@ async function parseKubeconfig(
   try {
     config.loadFromString(text);
   } catch {
-    // The parser's message quotes the file, which contains credentials.
+    // Do not pass on the parser's message, because it quotes the file, which contains credentials.
     throw new Error(`${file} is not a valid kubeconfig`);
   }
   config.makePathsAbsolute(dirname(file));

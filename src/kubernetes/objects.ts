@@ -15,7 +15,7 @@ export class KubernetesError extends Error {
 
 const PAGE_SIZE = 250;
 const MAX_PAGES = 40;
-/** One object can have 1.5 MiB, and a page of 250 large pods has several MiB. */
+/** Maximum response size. A single object can be 1.5 MiB, and a page of 250 large pods is several MiB. */
 const MAX_BYTES = 16 * 1024 ** 2;
 
 /**

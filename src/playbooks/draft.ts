@@ -66,7 +66,7 @@ export async function draftPlaybook(ticket: Ticket, deps: DraftDeps): Promise<Pl
 
 const unsuitable = (why: string): PlaybookDraft => ({ kind: 'unsuitable', why });
 
-/** Finds the difference that the probe tests for, in the newest `diff` query result for the node that contains it. */
+/** Searches the node's `diff` query results, newest first, for the difference that the probe tests for. */
 async function findDifference(
   { evidence }: Ticket,
   { probe, node }: { readonly probe: Probe; readonly node: string },

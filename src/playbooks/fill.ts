@@ -4,8 +4,8 @@ import type { PlaybookParameter } from '../config/playbook.js';
 export type ResolvedParameters = { readonly values: Readonly<Record<string, string>> } | { readonly missing: string };
 
 /**
- * Allowed formats by parameter type. None can end a shell word, so values can be inserted into a command without
- * quoting.
+ * Allowed formats by parameter type. No format allows whitespace or shell metacharacters, so values can be inserted
+ * into a command without quoting.
  */
 const PARAMETER_PATTERNS: Readonly<Record<Exclude<PlaybookParameter['type'], 'text'>, RegExp>> = {
   name: /^[A-Za-z0-9][A-Za-z0-9._:@-]{0,252}$/,

@@ -50,9 +50,9 @@ export interface FilledPlaybook {
 
 /** Fills in a playbook for a node. Returns `null` if it is for another role, or if a value is unknown or not valid. */
 export function fillPlaybook(playbook: ProbedPlaybook, node: SubjectNode): FilledPlaybook | null {
-  // The role of a node that is down may be unknown.
+  // Accept an unknown role, because the role of a node that is down may not be available.
   if (playbook.roles && node.role !== 'unknown' && !playbook.roles.includes(node.role)) return null;
-  // A node's name and address come from the service, and must not be able to end a shell word.
+  // Drop values that are not plain names. They come from the service, and could otherwise inject shell syntax.
   const facts = Object.entries({ ...node.parameters, target: node.name }).filter(([, value]) => isName(value));
   const resolved = resolveParameters(playbook.parameters, Object.fromEntries(facts));
   if ('missing' in resolved) return null;

@@ -17,7 +17,7 @@ export interface Grant {
   /** Subject names, or `all` for every subject. */
   readonly subjects: readonly string[];
   /**
-   * Which of the steps in `approve` may also be approved from Slack, in the same terms.
+   * The subset of `approve` that may also be approved from Slack. It takes the same values as `approve`.
    *
    * @default ['reversible']
    */
@@ -77,7 +77,8 @@ export function canApproveFromSlack(authority: Authority, name: string, matter: 
   const grants = authority.people
     .flatMap((person) => (person.name === name ? listGrants(authority, person) : []))
     .filter((grant) => isGrantForSubject(grant, matter.subject));
-  // One role must allow both, so that one role's `slack` list does not widen what another role approves.
+  // A single role must cover the step in both `approve` and `slack`. Otherwise one role's `slack` list would apply to
+  // another role's approvals.
   const isAllowed = (covers: (names: readonly string[]) => boolean) =>
     grants.some(({ approve, slack = ['reversible'] }) => covers(approve) && covers(slack));
   return (

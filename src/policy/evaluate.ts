@@ -225,8 +225,8 @@ const checkRestrictedQuery = (verdict: CommandClass): PolicyDecision | null =>
     : null;
 
 /**
- * Checks the action's precondition. Without one, a step that restores a process is safe only if the host reports that
- * the process is dead or frozen.
+ * Checks the action's precondition. If there is no precondition, a step that starts or resumes a process is safe only
+ * if the host reports that the process is dead or frozen.
  */
 function checkPrecondition(
   verdict: CommandClass,

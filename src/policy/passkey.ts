@@ -20,7 +20,10 @@ export interface PasskeyAssertion {
   readonly signature: string;
 }
 
-/** Returns the WebAuthn challenge for a message. It is a hash of the message, so an assertion approves nothing else. */
+/**
+ * Returns the WebAuthn challenge for a message. The challenge is the message's hash, so an assertion is valid only for
+ * that message.
+ */
 export const getPasskeyChallenge = ({ purpose = 'decision', run, answer }: SigningInput): string =>
   createHash('sha256')
     .update(buildTextToSign(purpose, run, answer))
@@ -33,10 +36,10 @@ export const formatPasskeySignature = ({
   clientDataJSON,
   signature,
 }: PasskeyAssertion): string =>
-  // Hexadecimal, because the redaction of Temporal payloads could mistake base64 for a secret.
+  // Encode as hexadecimal, because the redaction of Temporal payloads could mistake base64 for a secret.
   `${PASSKEY_SIGNATURE_PREFIX}${[id, authenticatorData, clientDataJSON, signature].map(toHex).join('/')}`;
 
-/** Checks whether one of the passkeys signed this exact message, after verifying its user. Never rejects. */
+/** Checks whether one of the passkeys signed this exact message with WebAuthn user verification. Never throws. */
 export async function isSignedByPasskey(signing: SigningInput, passkeys: readonly Passkey[]): Promise<boolean> {
   const parts = (signing.answer.signature ?? '').slice(PASSKEY_SIGNATURE_PREFIX.length).split('/');
   const [id, authenticatorData = '', clientDataJSON = '', signature = ''] = parts.map(fromHex);
@@ -46,7 +49,7 @@ export async function isSignedByPasskey(signing: SigningInput, passkeys: readonl
   return isValidAssertion(response, { passkey, challenge: getPasskeyChallenge(signing) });
 }
 
-/** Checks whether a passkey signed a challenge on its own origin, after verifying its user. Never rejects. */
+/** Checks whether a passkey signed a challenge on its enrolled origin, with user verification. Never throws. */
 export async function isValidAssertion(
   response: Omit<PasskeyAssertion, 'id'>,
   { passkey, challenge }: { readonly passkey: Passkey; readonly challenge: string },

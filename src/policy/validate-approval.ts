@@ -57,7 +57,7 @@ export async function validateApproval(
   );
 }
 
-/** The context for validating a user request, other than an approval, that allows Medic to do more. */
+/** The context for validating a request to amend a plan, lift a freeze or end maintenance. */
 export interface SignedRequestContext extends Pick<ApprovalContext, 'authority' | 'run' | 'now'> {
   readonly purpose: Exclude<SignaturePurpose, 'decision'>;
   readonly subject: string;

@@ -86,7 +86,7 @@ async function tryModel(deps: ChainDeps, model: Reasoner, { digest, tools }: Rea
     if (error instanceof BudgetRefusal) return { kind: 'unpaid', why: error.message };
     if (!(error instanceof ModelFailure)) throw error;
     attempt.failures.push({ model: model.name, kind: error.kind, words: error.message });
-    // Temporal does not retry the last attempt, so the next model or the rules must take over in it.
+    // On Temporal's last attempt there is no further retry, so fall back to the next model or the rules immediately.
     const triesEach = attempt.number >= MAX_REASONER_ATTEMPTS ? 1 : deps.triesEach;
     const why = getSkipReason({ ...deps, triesEach }, model, attempt);
     if (!why) throw error;

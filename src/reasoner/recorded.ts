@@ -20,7 +20,7 @@ export function createRecordedReasoner(archive: readonly RecordedThought[]): Rea
     name: 'recorded',
     async reason({ ticket, turn }) {
       const recordedResult = byTurn.get(turn);
-      // The original call was already paid for.
+      // Report no cost, because the original call was already paid for.
       if (recordedResult)
         return { ...recordedResult, reasoner: 'recorded', usage: { ...recordedResult.usage, usd: 0 } };
       const held = [...byTurn.keys()].sort((a, b) => a - b).join(', ') || 'none';

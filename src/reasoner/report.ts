@@ -3,8 +3,8 @@ import type { Reasoner } from './reasoner.js';
 import { hashRulesVersion } from './rules.js';
 
 /**
- * Creates the fallback reasoner for agent runs without a model. It only reports the findings of the agent's tools,
- * which are the last evidence item.
+ * Creates the fallback reasoner for an agent that has no model. It only reports the findings of the agent's tools,
+ * which are in the last evidence item.
  */
 export function createReportReasoner(): Reasoner {
   return {

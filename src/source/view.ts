@@ -26,7 +26,7 @@ export async function openRepositoryView(repository: string, dir: string): Promi
   await writeFile(join(dir, 'objects/info/alternates'), `${join(shared, 'objects')}\n`);
   await writeFile(join(dir, 'info/attributes'), SECRET_FILE_PATTERNS.map((name) => `${name} -diff\n`).join(''));
   await writeFile(join(dir, 'config'), buildViewConfig(await readFile(join(shared, 'config'), 'utf8').catch(() => '')));
-  // Not every repository has all of these, and some are created later.
+  // Create every link even if its target is missing, because git may create the target later.
   for (const name of ['refs', 'packed-refs', 'reftable', 'shallow']) await symlink(join(shared, name), join(dir, name));
   let head = '';
   const refresh = async () => {

@@ -79,8 +79,8 @@ export interface RepairPlan {
 
 export interface Assessment {
   /**
-   * For a supported crash loop, the time of the last crash if nothing is going to start the process again. After a
-   * later retry, the rules propose one more start.
+   * For a supported crash loop, the time of the last crash. Set only if nothing will restart the process. If a person
+   * reports a change after this time, the rules propose one more start.
    */
   readonly downSince?: Instant;
   readonly status: HypothesisStatus;

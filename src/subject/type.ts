@@ -30,7 +30,7 @@ export interface KnownType {
    */
   describe(): Promise<Subject<unknown>>;
   /**
-   * Returns what the type offers to checks that are defined in YAML.
+   * Returns the node roles, placeholders and data sources that YAML health checks can use with this type.
    *
    * @param settings - The subject's entry in medic.yaml. It is omitted for a lab.
    */

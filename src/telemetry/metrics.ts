@@ -48,7 +48,10 @@ export interface Metrics {
    * grows even if it is never sampled.
    */
   registerSubjects(subjects: Iterable<string>): void;
-  /** A ticket that a person fixed counts as `fixed-by-hand`, so that `resolved` counts only Medic's repairs. */
+  /**
+   * Records a ticket's phase change. A manual fix counts as `fixed-by-hand`, so that `resolved` counts only Medic's
+   * repairs.
+   */
   recordTransition(move: { readonly subject: string; readonly to: Phase | 'fixed-by-hand' }): void;
   recordPolicyDecision(kind: PolicyDecisionKind): void;
   recordQuery(): void;

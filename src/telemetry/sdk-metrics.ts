@@ -83,7 +83,10 @@ function getLabels(attributes: BufferedMetricUpdate['attributes']): Partial<Reco
   return Object.fromEntries(given.map((label) => [label, String(attributes[label])]));
 }
 
-/** Prometheus requires a counter's name to end in `_total`, so the series under the SDK's own name has no type. */
+/**
+ * Creates a counter whose name ends in `_total`, as Prometheus requires. If the SDK's name lacks that suffix, also
+ * creates an untyped copy under the SDK's name.
+ */
 function createCounters(options: CounterConfiguration<Label>): Counter<Label>[] {
   if (options.name.endsWith('_total')) return [new Counter(options)];
   const name = `${options.name}_total`;

@@ -10,10 +10,7 @@ export type Health = HealthyWorker | { readonly status: 'failing'; readonly reas
 
 export interface HealthyWorker {
   readonly status: 'ok';
-  /**
-   * The reason that health checks that could fail merely because this machine is slow are being skipped. Omitted if all
-   * checks are evaluated.
-   */
+  /** Describes this machine's slowdown while timing-sensitive health checks are paused. Omitted if all checks run. */
   readonly busy?: string;
   /** Says how late polling is. Set only while the worker has more to poll than it can handle. */
   readonly behind?: string;

@@ -6,7 +6,7 @@ import { REQUEST_TIMEOUT_MS, type WebRequest } from './web.js';
 const TABLE_ACCEPT_HEADER = 'application/json;as=Table;v=v1;g=meta.k8s.io';
 const PAGE_SIZE = 500;
 const MAX_PAGES = 20;
-/** The message of an event can be several KiB long. */
+/** Maximum size of one page. It is large because each event's message can be several KiB long. */
 const MAX_PAGE_BYTES = 4 * 1024 ** 2;
 
 /**

@@ -33,7 +33,7 @@ export function parseKubernetesTable(body: string): Table | null {
 const formatCell = (cell: unknown): string =>
   cell === null || cell === undefined || cell === '' ? '-' : String(cell).replaceAll(/\s+/g, ' ');
 
-/** Starts the last line of a table from which rows were left out. No resource's name or age can start with it. */
+/** Prefix of the note that ends a table when rows were left out. No resource's name or age can start with it. */
 const NOTE_START = '(';
 
 /** Formats the `limit` most relevant rows in columns. A last line says what was left out, if anything. */

@@ -15,7 +15,7 @@ export const KUBERNETES = 'kubernetes';
 const CORE_RESOURCES = 'pods|events|services|endpoints|nodes|persistentvolumes|persistentvolumeclaims';
 const API_GROUPS =
   'apps|batch|policy|storage\\.k8s\\.io|metrics\\.k8s\\.io|discovery\\.k8s\\.io|pingcap\\.com|core\\.pingcap\\.com';
-// The API server decodes `%2F`, so a name with an escape could reach a subresource such as `exec`.
+// Names may not contain `%`. The API server decodes `%2F`, so such a name could reach a subresource such as `exec`.
 const OBJECT_NAME_PATTERN = '(/[^/%]+)?$';
 const LOG_PATH = /^\/api\/v1\/namespaces\/[^/%]+\/pods\/[^/%]+\/log$/;
 const READ_ONLY_PATHS = [
@@ -47,7 +47,7 @@ export function createKubernetes(settings: KubernetesConfig, env: Env): Tool {
       ...operator.map((resource) => `/apis/${getApiGroup(resource)}/v1alpha1/namespaces/${namespace}/${resource}`),
     ],
     async request({ path }, signal) {
-      // Only logs are requested without the table format. Any other object would come with its environment variables.
+      // Request everything except logs as a table, because full objects would include environment variables.
       if (isLog(path)) return client.request({ path, signal, headers: { accept: '*/*' } });
       const { answer, table } = await list(path, signal);
       return table ? { ...answer, body: formatKubernetesTable(table, getRowLimit(path)) } : answer;

@@ -14,8 +14,9 @@ export function buildToolArguments(parameters: URLSearchParams, schema: InputSch
 }
 
 /**
- * Parses a value as JSON, falling back to text. If the tool accepts a string, only a list or an object that it also
- * accepts is parsed, so that a revision such as `1234567` stays text. The server reports any other mismatch.
+ * Parses a value as JSON, falling back to text. If the argument may be a string, the value stays text unless it is an
+ * array or object that the argument also accepts. A revision such as `1234567` is therefore not sent as a number. Other
+ * type mismatches are left for the server to report.
  */
 function parseArgument(text: string, types: readonly string[]): unknown {
   const value = parseJsonOrUndefined(text);

@@ -89,7 +89,7 @@ function createSharedConnection(settings: McpServerConfig, env: Env): SharedConn
   let coming: Promise<McpConnection> | null = null;
   const connect = async () => {
     let isForgotten = false;
-    // A connection can report its end several times, even after its successor has started.
+    // Clear the shared connection only once. This connection may report closing again after a new one has replaced it.
     const forget = () => {
       if (!isForgotten) [known, coming] = [null, null];
       isForgotten = true;

@@ -3,7 +3,10 @@ import { parseJsonOrUndefined } from '../domain/text/json.js';
 import { formatSeriesName } from '../domain/text/series-name.js';
 
 const Sample = z.tuple([z.number(), z.string()]);
-/** A sample of a native histogram. Its buckets are too long to show, and `histogram_quantile` reads them better. */
+/**
+ * A native histogram sample, reduced to its count and sum. The buckets are too long to show, and are better queried
+ * with `histogram_quantile`.
+ */
 const HistogramSample = z
   .tuple([z.number(), z.object({ count: z.string(), sum: z.string() })])
   .transform(([at, { count, sum }]): Sample => [at, `histogram(count=${count},sum=${sum})`]);

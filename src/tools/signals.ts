@@ -70,7 +70,7 @@ function buildSignalQueries(
       if (values === null) return null;
       const worst = Math.max(...values);
       const isThere = worst > (above ?? 0);
-      // The series that shows the fault may be one that is missing from a partial result.
+      // A partial result cannot refute the cause, because the series that shows the fault may be missing from it.
       const canRefute = refutes && findPartialWarning(parseJsonOrUndefined(body)) === undefined;
       return isThere || canRefute ? { isThere, words: `${label} ${Number(worst.toPrecision(3))}` } : null;
     },

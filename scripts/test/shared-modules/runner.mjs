@@ -19,7 +19,7 @@ let filesRun = 0;
 
 export default function runTestFile(...args) {
   const [globalConfig, config, , , testPath] = args;
-  // Only the sandbox measures coverage, and only the sandbox sees a source file change in watch mode.
+  // Use Jest's sandbox for coverage and watch mode. This runner cannot measure coverage or reload changed files.
   const { collectCoverage, watch, watchAll } = globalConfig;
   if (collectCoverage || watch || watchAll || NEEDS_SANDBOX.test(readFileSync(testPath, 'utf8')))
     return sandbox.default(...args);
@@ -28,7 +28,7 @@ export default function runTestFile(...args) {
 
 async function runWithSharedModules(globalConfig, config, testPath) {
   if (filesRun === 0) register('./loader.mjs', import.meta.url);
-  // Jest's stack trace formatter has source maps only for the files in its sandbox.
+  // Use Node's stack trace formatter, because Jest's has source maps only for the files in its sandbox.
   Error.prepareStackTrace = undefined;
   process.setSourceMapsEnabled(true);
   filesRun += 1;

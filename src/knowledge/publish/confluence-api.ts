@@ -124,7 +124,10 @@ function createCloudApi(deps: ConfluenceAccess): Api {
   };
 }
 
-/** Creates or updates the mark. Like a page, a property has a version number of its own that each update must raise. */
+/**
+ * Creates or updates the content property that records the last page version that Medic wrote. The property has its own
+ * version number, which each update must increase.
+ */
 function writeMark(
   deps: ConfluenceAccess,
   { collection, name }: { readonly collection: string; readonly name: string | undefined },
@@ -138,8 +141,8 @@ function writeMark(
 }
 
 /**
- * Sends a request. If `answer` accepts `null`, that is the result for HTTP 404. Redirects are not followed, because they
- * could leak the token.
+ * Sends a request and validates the response against the `answer` schema. HTTP 404 returns `null` if the schema allows
+ * `null`. Redirects are not followed, because they could leak the token.
  */
 async function sendRequest<S extends z.ZodType>(
   { place, token }: ConfluenceAccess,

@@ -18,7 +18,10 @@ export interface ConfluenceDeps extends ConfluenceAccess {
   readonly whenEdited: 'refuse' | 'replace';
 }
 
-/** Starts the message of each version that Medic writes. It is the only mark on pages from earlier releases. */
+/**
+ * Prefix of the version message on each page version that Medic writes. Pages that older Medic releases published have
+ * no content property, so only this prefix identifies them.
+ */
 const MEDIC_VERSION_PREFIX = 'Medic:';
 
 /**

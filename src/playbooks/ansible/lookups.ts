@@ -93,7 +93,7 @@ function getYamlStrings(text: string): readonly YamlString[] | null {
         if (typeof value !== 'string') return;
         const key = ancestors.findLast(isPair)?.key;
         const isExpression = isScalar(key) && EXPRESSION_KEYS.includes(String(key.value));
-        // Modules also take their arguments in one string: `debug: var=...`.
+        // Also treat inline module arguments, such as `debug: var=...`, as expressions.
         strings.push({ value, isExpression: isExpression || /(^|\s)(var|that)=/.test(value) });
       },
     });

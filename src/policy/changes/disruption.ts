@@ -39,7 +39,7 @@ export function listDisruptedMembers(
   }
   if (!blocksTraffic(change, isRollback === true))
     return !isRollback && !site?.restoresHealthy && mayDisturbTraffic(change, before) ? unimpaired : [];
-  // A rollback returns to the state in which the ticket found the host, where only the target was affected.
+  // A rollback disrupts only the target, because it restores the earlier state in which only the target was affected.
   return isRollback ? neighbours.filter((member) => member === target) : neighbours;
 }
 

@@ -26,7 +26,10 @@ const EXECUTABLE = 0o111;
  */
 export type ProgramKind = 'script' | 'executable';
 
-/** Lists the lines that a change adds to a file, without blank ones. A line that only loses its carriage return is not new. */
+/**
+ * Lists the non-blank lines that a change adds to a file. Converting a line from CRLF to LF does not count as adding
+ * it.
+ */
 export function listAddedLines(change: Change): readonly string[] {
   const split = (text: string) => text.split('\n').filter((line) => line.trim() !== '');
   if (change.kind === 'create-file') return split(change.content);

@@ -32,7 +32,10 @@ const distinct = (...paths: readonly (string | undefined)[]): readonly string[] 
 /** Kinds of change that affect everything under their path. */
 const REPLACING_KINDS: readonly PathChange['kind'][] = ['move', 'set-symlink', 'mount'];
 
-/** Kernel interfaces and the files that decide who may log in, in addition to the paths that no query may read. */
+/**
+ * Paths that may never be changed, such as kernel interfaces and the files that control logins. The paths that queries
+ * may not read cannot be changed either.
+ */
 const SYSTEM_PATHS = [
   ...['/proc', '/sys', '/dev', '/boot', '/etc/passwd', '/etc/group', '/etc/pam.d', '/etc/sudo.conf', '/etc/polkit-1'],
   ...[

@@ -82,7 +82,7 @@ function hasRedirect(code: string): boolean {
  * input line.
  */
 function isBounded(code: string): boolean {
-  // Very wide columns, or a string that grows in a loop, can exhaust memory.
+  // Reject `while` and `do` loops, which may never end, and strings that double in size, which can exhaust memory.
   if (/\b(while|do)\b/.test(code) || code.split(/[;{}\n]/).some(isStringDoubling)) return false;
   const counted = [...code.matchAll(COUNTING_LOOP)];
   const rounds = counted.reduce((product, [, , bound]) => product * (Number(bound) || 1), 1);

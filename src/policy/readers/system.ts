@@ -76,7 +76,7 @@ export const SYSTEM_READERS: Readonly<Record<string, ReadOnlySpec>> = {
   },
   pgrep: { flags: 'aflnovxcw', values: { 'P u U d g s t': 'text' }, operands: ['text'] },
   pidof: { flags: 'sx', operands: ['text'] },
-  // With other options, `fuser` kills the processes that it finds.
+  // Allow only the options that list processes. Others, such as `-k`, make `fuser` kill them.
   fuser: { flags: 'amuv46', values: { n: /^(file|tcp|udp)$/ }, operands: ['place'] },
   pstree: { flags: 'aclnpusTt', operands: ['text'] },
   pmap: { flags: 'xXdq', operands: [/^\d+$/] },

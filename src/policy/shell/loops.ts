@@ -15,7 +15,7 @@ export function listLoopIterations(
   known: KnownVariables,
 ): readonly KnownVariables[] | null {
   const name = loop.name.value;
-  // Upper-case names may be special shell variables, such as RANDOM.
+  // Accept only lower-case variable names, because upper-case ones may be special shell variables, such as RANDOM.
   if (!loop.wordlist?.length || !/^[a-z][a-z0-9_]*$/.test(name)) return null;
   const values = loop.wordlist.map((word) => expandWord(word, known));
   if (!values.every((texts) => texts !== null) || values.flat().length > MAX_EXPANSIONS) return null;

@@ -64,7 +64,10 @@ export function classifyCallFailure(error: unknown, context: FailureContext): Ca
   );
 }
 
-/** Describes a failure to obtain credentials. A missing secret is final, but a cloud's lookup may succeed next time. */
+/**
+ * Converts a credentials error into a `ModelFailure`. A missing secret is not retried, but a failed lookup of cloud
+ * credentials is.
+ */
 export function toCredentialsFailure(error: unknown, model: string): ModelFailure {
   if (error instanceof MedicError) return new ModelFailure('final', `${model}: a secret is missing: ${error.message}`);
   return new ModelFailure('retry', `${model}: no credentials were obtained: ${cleanReason(getMessage(error), [])}`);

@@ -181,8 +181,8 @@ function formatExcerpts(evidence: readonly Evidence[]): string {
 
 function formatExcerpt({ id, head, tail, bytes }: Evidence): string {
   const shown = tail === '' ? head.trimEnd() : `${head.trimEnd()}\n[...]\n${tail.trimEnd()}`;
-  // `head` contains the whole response if it is at least as long as the original. Escaping control characters can only
-  // make it longer, and only trailing newlines are removed.
+  // If `head` is at least as long as the original response, nothing was cut off. Escaping control characters can only
+  // lengthen `head`, and only trailing newlines are removed from it.
   const isWhole = tail === '' && Buffer.byteLength(head) >= bytes;
   return `${markUntrusted(shown, id)}${isWhole ? '' : `\n(truncated; read_evidence has all ${bytes} bytes of ${id})`}`;
 }

@@ -1,4 +1,4 @@
-/** The request features that Medic can do without, each with the words by which an error message names it. */
+/** The optional request features, each with a pattern that recognizes it in an error message. */
 const ERROR_PATTERNS = {
   'strict tools': /\bstrict\b|grammar|structured.outputs?|schemas? (is|contains) too|too many optional parameters/i,
   'prompt caching': /cache_control|prompt caching/i,

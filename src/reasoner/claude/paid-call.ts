@@ -31,7 +31,7 @@ export interface PaidCallDeps {
 }
 
 export interface PaidCall {
-  /** The request, which names the model as the models file does. */
+  /** The request. Its `model` is the name in the models file, not the platform's model ID. */
   readonly request: MessageCreateParamsNonStreaming;
   /**
    * Identifies the call, and the ticket and agent that it is charged to. These are the budget reservation's fields,
@@ -99,7 +99,7 @@ export async function makePaidCall(deps: PaidCallDeps, call: PaidCall): Promise<
   return result;
 }
 
-/** A cloud's credential lookup can hang, for example on a metadata address that drops packets. */
+/** Timeout for looking up cloud credentials. The lookup can hang, for example if a metadata address drops packets. */
 const CREDENTIALS_TIMEOUT_MS = 30_000;
 
 /** Obtains credentials before anything is reserved, so that a failed lookup costs nothing. */

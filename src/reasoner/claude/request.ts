@@ -37,7 +37,7 @@ export function buildModelRequest(
   return toWellFormed({
     model,
     max_tokens: Math.min(maxTokens * room, form.maxOutput),
-    // A platform without strict tools rejects the field even if it is false.
+    // Remove the `strict` field, because a platform without strict tools rejects it even if it is false.
     tools: without.includes('strict tools') ? prompt.tools.map(({ strict: _, ...tool }) => tool) : [...prompt.tools],
     tool_choice: { type: form.toolChoice },
     ...(hasEffort ? { output_config: { effort } } : {}),

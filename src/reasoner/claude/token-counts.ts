@@ -4,8 +4,8 @@ import type { TokenCounts } from '../../domain/diagnosis/next-step.js';
 export const NO_TOKENS: TokenCounts = { input: 0, output: 0, cacheRead: 0, cacheWrite: 0 };
 
 /**
- * English and JSON average three to four bytes per token. This estimate is used only for token limits. Costs use the
- * reported counts or a true upper bound.
+ * Estimated bytes per token. English and JSON average three to four. The estimate is used only for token limits. Costs
+ * use the reported counts or a true upper bound.
  */
 export const BYTES_PER_TOKEN = 3;
 
@@ -24,9 +24,9 @@ export const estimateTokens = (requestBytes: number, { content }: Message): Toke
 });
 
 /**
- * Returns the most that a stream can have used before the server ended it with an error, or `null` if that is unknown.
- * The output count comes only at the end of a stream, so each byte received counts as a token. Thinking is billed but
- * not streamed in full, so only `maxTokens` bounds it.
+ * Returns an upper bound on the tokens used by a stream that ended in a server error, or `null` if the input count is
+ * unknown. The output count arrives only at the end of a stream, so each byte received counts as one token. If the
+ * response includes thinking, which is billed but not streamed in full, the output is assumed to be `maxTokens`.
  */
 export function boundStreamTokens(events: readonly RawMessageStreamEvent[], maxTokens: number): TokenCounts | null {
   const tokens = getInputTokens(events.find((event) => event.type === 'message_start')?.message?.usage);
@@ -45,7 +45,7 @@ function getInputTokens(usage: Usage | undefined): TokenCounts | null {
   return input + cacheRead + cacheWrite > 0 ? { input, output: 0, cacheRead, cacheWrite } : null;
 }
 
-/** No model has a context of a billion tokens. */
+/** Largest plausible token count. No model has a context of a billion tokens. */
 const MAX_COUNT = 1e9;
 
 const isCount = (value: unknown): value is number =>

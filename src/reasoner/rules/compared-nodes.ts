@@ -38,8 +38,8 @@ export const listComparisons = ({ evidence, reopenedAt = '' }: ReasonerInput, no
   );
 
 /**
- * Compares the node if there is no comparison yet. Before an escalation it also replaces one from an earlier turn,
- * because the process may have reported its error since.
+ * Plans a comparison of the node with its healthy state, if there is no recent one. Before an escalation, a comparison
+ * from an earlier turn is also repeated, because the process may have logged its error since then.
  */
 export function planComparison(digest: ReasonerInput, node: Target, step: NextStep): NextStep | null {
   const call = buildDiffCall(node);
@@ -58,7 +58,7 @@ interface SearchInput<P> {
   readonly hypotheses: Hypotheses<P>;
 }
 
-/** Comparisons go out of date, so a ticket that lasts may need to repeat them. */
+/** Maximum number of times that each of the other nodes is compared. A long-running ticket may need a fresh result. */
 const MAX_SEARCHES = 2;
 
 /**
@@ -80,7 +80,7 @@ export function planWiderSearch<P>(
     (node) => !getLatestEvidence(digest, buildDiffCall(node)) && listComparisons(digest, node).length < MAX_SEARCHES,
   );
   if (step.kind !== 'escalate' || !mayBeElsewhere || left.length === 0 || !hasTurnsToSpare(digest)) return null;
-  // The affected node's comparison would otherwise be out of date in the next turn.
+  // Compare the affected node again too, so that its result is still fresh in the next turn.
   const calls = [...(affected === null ? [] : [affected]), ...left].map(buildDiffCall);
   return { kind: 'look', why: 'checking the other nodes for changes that block traffic', calls };
 }

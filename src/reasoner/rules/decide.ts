@@ -61,7 +61,8 @@ function decideWithoutCause<P>({ digest, board, target }: Omit<DecisionInput<P>,
   const undecided = describeUndecidedCauses(board);
   if (undecided) return escalate(undecided);
   const why = `no cause found for the problem with ${target}`;
-  // A violation in a fresh cluster state has the time of that state, so the ticket's first evidence may be older.
+  // Estimate when the problem started. A violation from a fresh cluster state carries that state's timestamp, so also
+  // consider the ticket's first evidence, which may be older.
   const starts = [...digest.violations.map(({ since }) => since), ...digest.evidence.slice(0, 1).map(({ at }) => at)];
   const forMs = METRIC_LAG_MS - Math.max(0, ...starts.map((start) => msBetween(start, digest.at)));
   const isEarly = digest.violations.length > 0 && forMs > 0 && hasTurnsToSpare(digest);

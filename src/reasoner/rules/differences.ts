@@ -22,12 +22,14 @@ export interface DifferenceInput<P> extends ComparedNodes {
   readonly actions: readonly Action<P>[];
 }
 
-/** Causes that only say that a process ended. Starting it again does not help if a change made it end. */
+/**
+ * Causes that say only that a process exited, not why. A restart does not help if a change to the node caused the exit.
+ */
 const PROCESS_EXITS: readonly string[] = ['process-dead', 'crash-loop'];
 
 /**
- * Adds the change that explains the failure, if there is one. A supported cause that the subject itself can repair or
- * expects takes precedence, until its repair has been tried.
+ * Adds a hypothesis for the change on a node that explains the failure, if there is one. Nothing is added while a
+ * supported cause is an expected condition, or has a repair that has not been tried yet.
  */
 export function addDifference<P>(
   known: Hypotheses<P>,
@@ -61,15 +63,18 @@ export function addDifference<P>(
 
 const MAX_EXPLAINED_CONFIDENCE = 0.95;
 
-/** Only the leading hypothesis can be repaired, so a cause that the change explains must not outrank it. */
+/** Caps the confidence in another cause so that the change ranks first. Only the leading hypothesis can be repaired. */
 const rankBelowDifference = <P>({ suspect, assessment }: ScoredCause<P>): ScoredCause<P> => ({
   suspect,
   assessment: { ...assessment, confidence: Math.min(assessment.confidence, MAX_EXPLAINED_CONFIDENCE) },
 });
 
-/** A process that exits can lose its last log line. Medic reads the logs of this many exits before it does without. */
+/**
+ * Number of comparisons in which Medic looks for a logged error before it blames a change without one. A process can
+ * lose its last log line when it exits, so a later exit may still show the error.
+ */
 const SILENT_EXIT_COMPARISONS = 3;
-/** Longer than the restart delay of most units. */
+/** Time to wait for the process to restart and exit again. It is longer than the restart delay of most units. */
 const NEXT_EXIT_MS = 16_000;
 
 const mayReadAnotherExit = (digest: ReasonerInput, node: Target): boolean =>
@@ -82,7 +87,7 @@ function chooseSuspects(comparison: Comparison, digest: ReasonerInput): readonly
   return linked.length > 0 || reads < SILENT_EXIT_COMPARISONS ? linked : listSilentExitSuspects(comparison);
 }
 
-/** Replaces an escalation with a wait if the next exit may log which of the node's changes is to blame. */
+/** Waits instead of escalating if the process's next exit may log an error that identifies the faulty change. */
 export function waitForNextExit<P>(
   step: NextStep,
   hypotheses: Hypotheses<P>,
@@ -100,7 +105,9 @@ export function waitForNextExit<P>(
   };
 }
 
-/** Uses a catalogue action that makes the same changes, so that a policy which pre-approves it by name applies. */
+/**
+ * Replaces the repair's steps with an equivalent catalogue action, if one exists, so that policy can pre-approve it.
+ */
 function preferAction<P>(candidate: CandidateCause<P>, actions: readonly Action<P>[], state: P): CandidateCause<P> {
   const { repair, cause } = candidate;
   const changes = repair?.steps.flatMap((step) => (step.kind === 'change' ? [step.change] : [])) ?? [];
@@ -112,7 +119,10 @@ function preferAction<P>(candidate: CandidateCause<P>, actions: readonly Action<
   return candidate;
 }
 
-/** Reopens a change that an earlier comparison blamed and this one does not, so that it no longer leads. */
+/**
+ * Resets a hypothesis to `open`, with low confidence, if the latest comparison no longer links its change to the
+ * failure.
+ */
 export function withdrawDifferences<P>(
   hypotheses: Hypotheses<P>,
   { board }: ReasonerInput,

@@ -15,9 +15,9 @@ export type RepairCatalogue = Partial<Pick<Subject<never>, 'upstream'>> & {
 };
 
 /**
- * Returns the candidate causes to query first when past incidents suggest a cause class. These are the candidates of
- * that class, whose own queries can refute them, plus any that must be refuted before their repair may run. Returns
- * `null` if no candidate has that class.
+ * Returns the candidate causes to query first when past incidents suggest the cause class `expects`. These are the
+ * candidates of that class, plus any causes that must be ruled out before that class may be repaired. Returns `null` if
+ * no candidate has that class.
  */
 export function prioritizeExpectedCause<P>(
   candidates: readonly CandidateCause<P>[],

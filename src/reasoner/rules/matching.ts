@@ -18,7 +18,10 @@ export function withPriority<P>(rules: readonly DiagnosisRule<P>[], violation: V
   return priority < 0 ? violation : { ...violation, priority };
 }
 
-/** Returns the first rule that matches these violations. Violations that another one explains are considered last. */
+/**
+ * Returns the first rule that matches the violations. Violations that are side effects of others are considered only if
+ * no rule matches without them.
+ */
 export function findMatchingRule<P>(
   rules: readonly DiagnosisRule<P>[],
   violations: readonly Violation[],

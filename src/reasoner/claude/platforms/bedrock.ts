@@ -45,7 +45,8 @@ export function createBedrockPlatform(
         secretAccessKey: await readSecret(secretAccessKey, env),
         sessionToken: sessionToken && (await readSecret(sessionToken, env)),
       };
-    // Credentials without an expiry come from a variable or a file, which is cheap to read again.
+    // Reload credentials that expire soon or have no expiry. The latter come from a variable or a file, so reloading
+    // them is cheap.
     if (!found?.expiration || found.expiration.getTime() - Date.now() < RENEWAL_MARGIN_MS)
       found = await findCredentials(config);
     return found;

@@ -43,7 +43,7 @@ export function createGatewayPlatform(config: PlatformConfigOf<'gateway'>, env: 
       const { messages } = new Anthropic({
         ...buildClientOptions(timeoutMs),
         baseURL: config.url,
-        // Without a key the SDK would look for Anthropic credentials and send them. The headers below replace this one.
+        // A dummy key stops the SDK from finding Anthropic credentials and sending them. The headers below override it.
         apiKey: 'unused',
         defaultHeaders: {
           ...cancelCustomHeaders(),

@@ -1,11 +1,11 @@
 import type { ClientOptions } from '@anthropic-ai/sdk';
 import type { Messages } from '@anthropic-ai/sdk/resources/messages';
-// `fetchExternal` imports this lazily, which would count against the timeout of the first call.
+// Load undici now. Otherwise `fetchExternal` would load it during the first call, using up part of that call's timeout.
 import 'undici';
 import { fetchExternal } from '../../../host/proxy-fetch.js';
 import type { OptionalFeature } from '../optional-features.js';
 
-/** A service that runs models, with everything in which it differs from the others. */
+/** A service that runs models, such as Anthropic's API, Bedrock or Vertex AI. It hides the differences between them. */
 export interface ModelPlatform {
   /** Returns the platform's ID for a model that is named as in the models file. */
   getModelId(model: string): string;
@@ -35,17 +35,20 @@ export const buildClientOptions = (timeoutMs: number) =>
     timeout: timeoutMs,
     streamIdleTimeout: null,
     fetch: fetchExternal,
-    // A redirect would take the credentials and the prompt to another host.
+    // Do not follow redirects, which would send the credentials and the prompt to another host.
     fetchOptions: { redirect: 'manual' },
   }) satisfies ClientOptions;
 
-/** Cancels ANTHROPIC_CUSTOM_HEADERS, which every client would send, although it may hold a secret for Anthropic's API. */
+/**
+ * Returns overrides that unset the headers in ANTHROPIC_CUSTOM_HEADERS. The SDK would otherwise send them to every
+ * platform, and they may contain a secret that is meant only for Anthropic's API.
+ */
 export function cancelCustomHeaders(): Record<string, undefined> {
   const lines = (process.env.ANTHROPIC_CUSTOM_HEADERS ?? '').split('\n').filter((line) => line.includes(':'));
   return Object.fromEntries(lines.map((line) => [line.slice(0, line.indexOf(':')).trim(), undefined]));
 }
 
-/** Both clouds charge 10% more for a call that must stay in one region or geography. */
+/** Bedrock and Vertex AI charge 10% more for a call that must stay in one region or geography. */
 export const REGIONAL_PRICE_FACTOR = 1.1;
 
 /** Release dates of the models whose cloud IDs contain one. Later models have no date in their ID. */

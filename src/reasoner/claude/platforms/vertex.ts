@@ -32,7 +32,8 @@ export function createVertexPlatform(
   return {
     getModelId: (model) => (RELEASE_DATES.has(model) ? `${model}@${RELEASE_DATES.get(model)}` : model),
     getPriceFactor: () => (region === 'global' ? 1 : REGIONAL_PRICE_FACTOR),
-    // An organization policy forbids strict tools unless an administrator has allowed them.
+    // Strict tools are off, because Google Cloud's organization policy forbids them unless an administrator allows
+    // them.
     disabledFeatures: ['strict tools'],
     credentialsAdvice: 'Check the Google credentials, their Vertex AI User role, and that the model is enabled.',
     async connect(timeoutMs) {
