@@ -64,8 +64,8 @@ const clientSymptomsRule: Rule = {
     const silent = state.redis.servers.find(isUnresponsive);
     if (silent) return listRedisCandidates('node-silent', silent.name, state);
     const [primary] = listReplicaSets(state.redis).flatMap((set) => listPrimaries(state.redis, set));
-    // If a cache is full, do not suspect slow Redis commands. The slow log covers the last few minutes, so its entries
-    // may not explain the current slowness.
+    // A full cache already explains the slowness, so skip the candidates for slow Redis commands. The slow log covers
+    // the last few minutes, so its entries may be unrelated to the current problem.
     const isExplained = listRespondingNodes(state).some(({ said }) => isCacheFull(said));
     const slow = primary && !isExplained ? listRedisCandidates('slow', primary.name, state) : [];
     return [...listServiceCandidates(state), ...slow];

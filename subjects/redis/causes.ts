@@ -44,8 +44,8 @@ function evaluateCheck(state: RedisState, target: Target, healthCheck: HealthChe
 }
 
 /**
- * Checks whether a setting was restored. The last known settings are kept while a server is down, so they count only
- * while it responds.
+ * Checks whether a setting was restored. The result is unknown while the server is not responding, because the cluster
+ * state then has only its last known settings.
  */
 function checkSettingRestored(state: RedisState, target: Target): CheckVerdict {
   const info = findServer(state, getTargetServer(target))?.info;

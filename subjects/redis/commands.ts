@@ -94,8 +94,8 @@ const buildDefaultMutation = (node: Target | null): Mutation => ({
 const REVERSIBLE = { reversible: true } as const;
 
 /**
- * Classification of a failover. It counts as restoring service, which is true only when no server accepts writes. The
- * action's precondition checks that.
+ * Classification of a failover. It is marked `restorative`, which is accurate only if no server accepts writes. The
+ * precondition of the failover action ensures that.
  */
 const FAILOVER_MUTATION: Partial<Mutation> = {
   reversible: true,

@@ -21,8 +21,8 @@ export const ACTIONS: readonly Action<ServiceState>[] = [
 ];
 
 /**
- * Returns a reason to require approval if a node's data directory is missing, empty or unreadable, and otherwise `null`. A node
- * that starts without its data may initialise an empty store, and then serve or replicate it.
+ * Returns a reason to require approval if a node's data directory is missing, empty or unreadable, and otherwise
+ * `null`. A node that starts without its data may create an empty database, and then serve or replicate it.
  */
 function explainMissingData(state: ServiceState, target: Target): string | null {
   const { emptyDataDirs: [empty] = [], unlistedDataDirs: [unlisted] = [] } = findNode(state, target) ?? {};

@@ -19,7 +19,7 @@ export interface ComposeContainer {
 }
 
 export interface ComposeDraftOptions {
-  /** The name of the first subject, and the start of the others' names. */
+  /** The name of the first subject. It is also the prefix of the other subjects' names. */
   readonly name: string;
   /** Whether Medic needs `sudo` to enter a container. */
   readonly sudo: boolean;
@@ -33,7 +33,10 @@ export interface ComposeDraft {
 
 type Role = 'pd' | 'store' | 'sentinel' | 'redis' | 'other';
 
-/** A role is recognised by the program on the command line, or by the image if an entry point script hides that. */
+/**
+ * Patterns that identify a container's role. The program on the command line is tried first. The image name is the
+ * fallback, because an entry point script can hide the program.
+ */
 const ROLES: readonly { readonly role: Role; readonly program: RegExp; readonly image: RegExp }[] = [
   { role: 'pd', program: /\bpd-server(\s|$)/, image: /^pd$/ },
   { role: 'store', program: /\b(tikv-server|tiflash)(\s|$)/, image: /^(tikv|tiflash)$/ },
@@ -83,7 +86,7 @@ function explainSkip({ role, isFinished, hasOwnNetwork }: ComposeNode): string |
     : 'it has no network of its own, so list it under `services` in the `hosts` entry of the machine that runs it';
 }
 
-/** Names are cut to a maximum length, which can make two of them equal. */
+/** Adds a numeric suffix to a name that duplicates an earlier one, which can happen after names are truncated. */
 function makeUnique(names: readonly string[], index: number): string {
   const name = names[index] ?? '';
   return names.indexOf(name) === index ? name : `${name.slice(0, -4)}-${index + 1}`;
@@ -103,7 +106,8 @@ function describeNode(
   const role = findRole(container);
   const isScaled = all.some((other) => other !== container && other.service === service);
   const advertised = role === 'other' ? undefined : findAdvertised(command)?.host;
-  // Only cluster members need their service's name. A container's name cannot clash with that of another project.
+  // Without an advertised address, use the Compose service name for a TiKV or Redis node that is its service's only
+  // container. Otherwise use the container name, which cannot clash with a name in another Compose project.
   const address = advertised ?? (isScaled || role === 'other' ? name : service);
   const shortName = isScaled && name.startsWith(project) ? name.slice(project.length) : service;
   const host = { name: toShortName(shortName, 'c'), address, transport: 'local', container: name } as const;
@@ -114,7 +118,8 @@ function findRole({ command, image }: ComposeContainer): Role {
   const imageName = image.replace(/@.*/, '').replace(/^.*\//, '').replace(/:.*/, '');
   const found = ROLES.find(({ program }) => program.test(command)) ?? ROLES.find((one) => one.image.test(imageName));
   if (found) return found.role;
-  // Redis's image also runs clients, and passes options and configuration files on to the server.
+  // Treat a container of the Redis image as a server unless it runs a client tool. Its command may be only options or a
+  // configuration file, which the image passes to the server.
   return /^(redis|valkey)$/.test(imageName) && !/-(cli|benchmark)\b/.test(command) ? 'redis' : 'other';
 }
 
@@ -176,7 +181,8 @@ const draftRedis = (members: readonly ComposeNode[]): Draft => ({
 
 function draftService(members: readonly ComposeNode[]): Draft {
   const [port, ...others] = members[0]?.ports ?? [];
-  // An image may expose ports that this deployment does not use, and a closed port would open a ticket.
+  // If there are several ports, comment the line out so that the user chooses one. An image may expose ports that this
+  // deployment does not use, and monitoring a closed port would open a ticket.
   const portLine = others.length === 0 ? `port: ${port}` : `# port: ${port}   # or ${others.slice(0, 8).join(', ')}`;
   return {
     type: 'service',

@@ -18,7 +18,10 @@ export interface KubernetesDraft {
   readonly summary: string;
 }
 
-/** The programs that Medic knows. A container is the first one that its command, or else its port or image, matches. */
+/**
+ * The programs that Medic recognises. A container is matched by its command, then by its ports, then by its image. The
+ * first matching entry wins.
+ */
 const PROGRAMS = [
   {
     role: 'sentinel',
@@ -65,7 +68,7 @@ export function draftKubernetesSubjects(
   const members = sets.flatMap(listMembers);
   const getGroup = ({ type, set }: Member) => `${type}/${set.metadata?.labels?.['app.kubernetes.io/instance'] ?? ''}`;
   const groups = [...new Set(members.map(getGroup))].map((group) => members.filter((one) => getGroup(one) === group));
-  // Stores cannot be monitored as TiKV without a PD to ask.
+  // Leave out groups that have only TiKV stores, because Medic needs a PD to monitor them as a TiKV cluster.
   const known = groups.filter((group) => group.some(({ role }) => role !== 'store'));
   const others = sets.filter((set) => !known.flat().some((member) => member.set === set));
   return [

@@ -86,8 +86,8 @@ const slowStoreRule: Rule = {
 };
 
 /**
- * Returns the store whose clients are failing, unless its disk is full. PD drains a full store and its clients fail
- * while the regions move, which the full-disk rule handles.
+ * Returns the store on which client requests are failing, unless its disk is full. The full-disk rule handles that
+ * case, in which requests fail while PD moves regions off the store.
  */
 function findFailingStoreWithSpace(violations: readonly Violation[]): Target | null {
   const failing = findViolationTarget(violations, 'clients-served');

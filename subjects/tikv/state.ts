@@ -79,7 +79,9 @@ export interface Scheduling {
 
 /** The requirements of the placement rules, or of `max-replicas` if there are no rules. */
 export interface ReplicaRules {
-  /** Voter counts of the key ranges with the fewest and the most voters. With 1, losing a store loses its data. */
+  /**
+   * The lowest and highest voter counts of any key range. A range with one voter loses its data if that store is lost.
+   */
   readonly fewestVoters: number;
   readonly mostVoters: number;
   /** The distinct sets of label constraints that allow a store to be a leader. An empty set allows every store. */

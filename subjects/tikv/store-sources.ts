@@ -45,7 +45,9 @@ export const getStoreSources = (settings: TikvSettings | undefined): NonNullable
   machine: [{ kind: 'state', read: readMachine }],
 });
 
-/** Returns `true` if no store is down, slow or just started. Otherwise the reading is unknown, and names the store. */
+/**
+ * Returns `true` if no store is down, slow or just started. Otherwise returns an unknown reading that names the store.
+ */
 function checkStoresStable(state: TikvState): Reading<true> {
   for (const store of state.vitals.stores) {
     const trouble = describeTrouble(state, store);

@@ -20,8 +20,8 @@ export const acceptsWritesCheck: RedisHealthCheck = {
       if (!server.info.known) return unknownWithout(server.info);
       const refusal = getWriteRefusal(server);
       if (refusal) return broken('critical', `${server.name} is rejecting writes: ${refusal.words}`);
-      // Some write rejections can be detected only from the settings, so the result is unknown without them. Managed
-      // services never allow `CONFIG GET`, so their error counters decide instead.
+      // Some write rejections can be detected only from the settings, so the result is unknown if reading them failed.
+      // Managed services never allow `CONFIG GET`, so they pass as long as their error counters show no rejections.
       return server.settings.known || isUnavailable(server.settings) ? PASSED : UNKNOWN;
     });
     const failures = result.broken.map((one) => ({

@@ -17,8 +17,8 @@ import type { RedisState, Server } from '../state.js';
 type RedisHealthCheck = HealthCheck<RedisState>;
 
 /**
- * Checks that each replica is following its primary. If there is no primary, that is reported as the problem instead of
- * the broken link.
+ * Checks that each replica is following its primary. If the replica set has no primary, a broken link counts as
+ * unknown, because `hasPrimaryCheck` reports that problem.
  */
 export const replicationCheck: RedisHealthCheck = {
   name: 'replicates',
@@ -33,9 +33,9 @@ export const replicationCheck: RedisHealthCheck = {
 };
 
 /**
- * Returns the server to use as the target for a broken replication link. That is the upstream server if it is down, or
- * if it has several replicas and all their links are down. Otherwise it is the replica. In a loop of full
- * resynchronisations, it is the server that the check of that loop blames.
+ * Returns the violation target for a broken replication link. The target is the upstream server if it is down, or if it
+ * has several replicas and all their links are down. Otherwise the target is the replica. During a resync loop, the
+ * target is the same as that of `fullSyncLoopCheck`.
  */
 function findBlamedServer(state: RedisState, name: Target | null): Target | null {
   const replica = state.servers.find((server) => server.name === name);

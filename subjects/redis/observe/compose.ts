@@ -73,7 +73,8 @@ export function mergeNodeObservations(
   // treat the node as a member. The `sentinel-quorum` check still counts a dead Sentinel when it computes the majority.
   const isLeftover = (one: NodeObservation) =>
     isHearsay(one) && one.reach.kind === 'silent' && down.has(one.address) && stale.has(one.address);
-  // A pod's DNS name and its IP address give the same node name, even if their run IDs are from different starts.
+  // Also deduplicate by name. A pod can be observed at both its DNS name and its IP address, and the two observations
+  // have different run IDs if the server restarted between them.
   const byName = new Map([...first.values()].reverse().map((one) => [getNodeName(one.address), one]));
   const nodes = [...byName.values()]
     .filter((observation) => !isLeftover(observation))

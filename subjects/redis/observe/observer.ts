@@ -106,8 +106,8 @@ export function createRedisObserver(options: RedisObserverOptions): SubjectObser
 }
 
 /**
- * Remembers which of the known addresses other nodes have reported, so that a server with two addresses keeps its name
- * when the node that reported it dies.
+ * Updates `named`, the set of known addresses that other nodes have reported. A server with two addresses is named
+ * after the reported one, so remembering it keeps the name stable if the reporting node dies.
  */
 function updateNamedAddresses(named: Set<string>, observations: readonly NodeObservation[]): void {
   const known = new Set(observations.map(({ address }) => address));

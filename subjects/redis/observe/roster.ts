@@ -40,7 +40,10 @@ export function createRoster(options: RosterOptions): Roster {
 
   const findRemoved = createRemovalTracker({ given, clock });
 
-  /** Stops polling the addresses that nodes have left, because another program may get them. */
+  /**
+   * Switches polling to the new address of each node that has moved. Its old address may be reassigned to another
+   * program.
+   */
   function followMovedNodes(): void {
     const moved = [...nodes].filter(([address]) => relocate(address) !== address);
     for (const [address, { connection }] of moved) {

@@ -20,8 +20,8 @@ type RedisCandidate = CandidateCause<RedisState>;
 
 /**
  * Lists the candidate causes for a replica that is not replicating or keeps repeating full syncs. The sync counts and
- * the relevant settings come from the server that it follows. The target is that server if all its replicas are
- * affected.
+ * the relevant settings are read from its upstream server. `target` is the replica, or the upstream server if all of
+ * that server's replicas are affected.
  */
 export function listReplicationCandidates(target: Target, state: RedisState): readonly RedisCandidate[] {
   const { replica, source } = findLinkEnds(target, state);

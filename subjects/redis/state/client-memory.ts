@@ -33,6 +33,6 @@ const MAX_CLIENTS_LISTED_ROUTINELY = 1_000;
 export const hasDominantClient = ({ details }: ServerInfo): boolean =>
   details !== undefined && details.largestBufferBytes >= MIN_CLIENT_SHARE * details.clientBytes;
 
-/** Checks whether listing the clients could name a culprit, and is worth its cost. */
+/** Checks whether to run `CLIENT LIST`, which is expensive, to find the clients that are using up the memory. */
 export const shouldListClients = (info: ServerInfo): boolean =>
   hasLargeClientBuffers(info) && (info.clients.connected <= MAX_CLIENTS_LISTED_ROUTINELY || hasDominantClient(info));

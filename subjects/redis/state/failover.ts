@@ -61,7 +61,7 @@ export function getFailoverStatus(state: RedisState, set: Target): FailoverStatu
  */
 function getOutageMs(state: RedisState, servers: readonly Server[]): number {
   const silent = servers.filter(isUnresponsive);
-  // A server that rejects Medic's commands may be a working primary.
+  // Report no outage if a server rejects Medic's commands, because that server may be a working primary.
   if (silent.length === 0 && servers.some(({ info }) => !info.known)) return 0;
   if (silent.length === 0) return Math.max(0, ...servers.map((server) => getLinkDownMs(state, server)));
   const primaries = silent.filter((server) => getLastInfo(server)?.role !== 'replica' && server.upstream === undefined);

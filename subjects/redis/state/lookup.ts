@@ -49,8 +49,8 @@ export const listSentinelViews = ({ sentinels }: RedisState, set: Target): reado
   sentinels.flatMap(({ watched }) => (watched.known ? watched.value.filter((one) => one.set === set) : []));
 
 /**
- * Returns the named nodes whose hosts Medic cannot access. Medic cannot restart these nodes, so they can share a
- * ticket. Every other node needs its own ticket, so that its repair does not wait for another node's.
+ * Returns the nodes in `names` whose hosts Medic cannot access. Medic cannot restart these nodes, so they can share a
+ * ticket. A node that Medic can restart needs its own ticket, so that its repair does not wait for another node's.
  */
 export const listWithoutHostAccess = ({ units }: RedisState, names: readonly Target[]): readonly Target[] =>
   units ? names.filter((name) => !units.some(({ node }) => node === name)) : [];

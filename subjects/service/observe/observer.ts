@@ -19,8 +19,8 @@ export type ServiceObserverDeps = Pick<OpenDeps, 'hosts' | 'profile' | 'now'>;
 export const HOST_QUERY_TIMEOUT_MS = 8_000;
 
 /**
- * Creates the observer of a service. Ports are probed in every sample. Hosts are polled too, because the port of a frozen process stays
- * open, but less often while their nodes look healthy.
+ * Creates the observer of a service. Ports are probed in every sample. Hosts are also polled for process status,
+ * because a frozen process keeps its port open. A host whose nodes look healthy is polled less often.
  */
 export function createServiceObserver(layout: ServiceLayout, deps: ServiceObserverDeps): SubjectObserver<ServiceState> {
   const { hosts, now, profile } = deps;

@@ -7,7 +7,7 @@ import type { ServiceSettings } from '../settings.js';
 import type { NodeLayout, ServiceState } from '../state.js';
 import { probeNode, type ServiceObserverDeps } from './observer.js';
 
-/** Observes a service whose nodes are the pods of its workloads. The role of a node is `node`. */
+/** Observes a service that runs in Kubernetes. Each pod of its workloads is one service node, with the role `node`. */
 export const observePods =
   (
     settings: ServiceSettings,

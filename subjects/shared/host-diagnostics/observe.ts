@@ -105,8 +105,9 @@ async function readCounters(hostQuery: HostStateQuery, service: Service): Promis
 }
 
 /**
- * Runs a command that lists the iptables rules, and also reads the queues and the nftables rules. A container needs no
- * `sudo` and has few rules, so it is entered only once.
+ * Runs `command`, which lists the iptables rules, and also reads the `tc` queues and the nftables rules. The nftables
+ * rules normally take a second command. If the host is a container, one command reads everything, because a container
+ * needs no `sudo` and has few rules.
  */
 async function readNetwork(hostQuery: HostStateQuery, service: Service, command: string) {
   const end = `echo ${END_OF_READING}`;

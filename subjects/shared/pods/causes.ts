@@ -22,7 +22,10 @@ const TITLES = {
 
 export type PodCause = keyof typeof TITLES;
 
-/** Checks that the target's pod is ready. A Deployment replaces a pod under another name, so all of its pods must be. */
+/**
+ * Checks that the target's pod is ready. If a Deployment has replaced the pod, the replacement has a different name, so
+ * all of the Deployment's pods must be ready.
+ */
 function checkReady(state: WithPods, target: Target): CheckVerdict {
   const { workloads } = state.kubernetes;
   if (!workloads.known) return unknown(`Kubernetes cannot be read: ${workloads.reason}`);

@@ -28,8 +28,8 @@ function listFailures({ pods }: Workload): readonly CheckFailure[] {
 }
 
 /**
- * Holds back a check's failures on nodes whose pods Kubernetes is replacing or restarting, so that a rollout opens no
- * ticket. Critical failures are never held back.
+ * Suppresses a check's failures for service nodes whose pods Kubernetes is replacing or restarting, so that a rollout
+ * opens no ticket. Critical failures are never suppressed.
  */
 export const waitForStartingPods = (healthCheck: HealthCheck<WithPods>): HealthCheck<WithPods> => ({
   ...healthCheck,

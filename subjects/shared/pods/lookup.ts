@@ -12,7 +12,7 @@ export const listWorkloads = ({ kubernetes: { workloads } }: WithPods): readonly
 export const listPods = (state: WithPods): readonly PodInWorkload[] =>
   listWorkloads(state).flatMap((workload) => workload.pods.map((pod) => ({ pod, workload })));
 
-/** Finds a pod by its own name or by that of a node in it. */
+/** Finds a pod by its name, or by the name of a service node that runs in it. */
 export const findPod = (state: WithPods, target: Target): PodInWorkload | undefined =>
   listPods(state).find(({ pod }) => pod.name === target || pod.nodes.includes(target));
 

@@ -3,8 +3,8 @@ import { describePod, isProblem, listPods, type PodInWorkload } from './lookup.j
 import type { WithPods } from './state.js';
 
 /**
- * Adds what Kubernetes knows to a subject's quorum facts. A node in a pod that is not ready does not count as live. A
- * pod in which the subject has found no node is a member without a vote.
+ * Adds pod health to a subject's quorum facts. A service node whose pod is not ready does not count as live. A pod with
+ * no known service node is added as a non-voting member.
  */
 export function addPodsToQuorum(quorum: QuorumState, state: WithPods): QuorumState {
   const pods = listPods(state);

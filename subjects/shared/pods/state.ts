@@ -20,7 +20,7 @@ export interface Workload {
   readonly strategy: UpdateStrategy;
   /** The tool that applied the object and may revert a change to it, such as `Helm release web`. */
   readonly managedBy?: string;
-  /** The operator's resource that controls the workload. */
+  /** The custom resource through which a Kubernetes operator controls the workload. */
   readonly owner?: Owner;
   /** The memory limit that new pods get, by container. Under TiDB Operator, it comes from the custom resource. */
   readonly memoryLimits: Readonly<Record<string, string>>;

@@ -90,8 +90,9 @@ const refuseHostCommands = (action: Action<WithPods>): Action<WithPods> => ({
 });
 
 /**
- * Identifies a node by its pod. The process of a broken pod changes with each crash, so it is left out. The facts are on
- * the decision card, whoever wrote the plan, so they include the warnings about tools that may revert a change.
+ * Returns the approval facts for a service node, which is identified by its pod. Process facts are left out unless the
+ * pod is ready, because they change with each crash. Warnings about tools that may revert a change are included,
+ * because the decision card shows these facts for every plan.
  */
 function getIdentityFacts(own: readonly ApprovalFact[], state: WithPods, target: Target): readonly ApprovalFact[] {
   const found = findPod(state, target);

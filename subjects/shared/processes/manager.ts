@@ -65,7 +65,10 @@ export interface Service {
   readonly systemd?: 'user';
   /** The engine that runs the container. If omitted, the service is a systemd unit. */
   readonly engine?: 'docker' | 'podman';
-  /** Set if the container is the host, so that the host's commands run inside it. The engine's commands run here. */
+  /**
+   * Set if Medic treats the container itself as the host and runs host commands inside it. `docker` and `podman`
+   * commands then run on `machine.host`.
+   */
   readonly machine?: { readonly host: string; readonly sudo: boolean };
   /** Path of the process's own log file. Omitted if none is known. */
   readonly logFile?: string;

@@ -44,7 +44,8 @@ function checkLeaderSpread(state: TikvState): Finding {
   const stores = state.vitals.stores.filter((store) => !isTiFlashStore(store));
   const opinions = stores.map((store) => ({ name: store.name, opinion: getPdStoreView(state, store) }));
   const listed = opinions.flatMap(({ name, opinion }) => (opinion.kind === 'listed' ? [{ name, opinion }] : []));
-  // A newly elected PD leader starts its leader counts at zero.
+  // The result is unknown just after a PD leader change, because the new PD leader's region leader counts start at
+  // zero.
   if (
     opinions.some(({ opinion }) => opinion.kind === 'unknown') ||
     explainNewPdLeader(state, getTimings(state).regionHeartbeatMs) !== null

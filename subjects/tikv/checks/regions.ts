@@ -17,9 +17,9 @@ import { hasManyPendingPeers } from '../state/pending-peers.js';
 import type { TikvState } from '../state.js';
 
 /*
- * Region symptoms are consequences of store problems. Symptoms of a lost store target that store, so they join its
- * ticket however late they appear (a peer is reported down only after minutes). Other symptoms have no target, and the
- * dispatcher attaches them to the ticket from the same minute.
+ * Region symptoms are consequences of store problems. A symptom that a lost store causes has that store as its target,
+ * so it joins the store's ticket however late it appears (a peer is reported down only after minutes). Other symptoms
+ * have no target, and the dispatcher attaches them to the ticket from the same minute.
  *
  * PD learns a region's peers from the region leader's last heartbeat, so a newly elected PD leader knows none of them.
  * A count of zero affected regions is then treated as unknown, but a nonzero count is reliable.

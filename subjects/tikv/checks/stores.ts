@@ -93,7 +93,7 @@ function checkReachable(state: TikvState, store: Store): Finding {
   const { name, reach } = store;
   if (!reach.known) return gapToFinding(reach, state);
   if (isResponding(reach.value)) return PASSED;
-  // The store is being restarted on purpose. If it does not come back, PD stops reporting it as Up.
+  // Pass during a planned restart. If the store does not come back, its heartbeats go missing and the check fails.
   if (findStoreBeingRestarted(state) === name && !isMissingHeartbeats(state, store)) return PASSED;
   return buildStoreLossFinding(
     store,

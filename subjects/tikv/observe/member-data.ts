@@ -53,7 +53,8 @@ async function hasRaftLog(
     const { outcome, output } = await run(`LC_ALL=C ${asWhom}ls -R ${folder}`);
     if (/^\S+\.wal$/m.test(output)) return true;
     if (output.includes(`'${folder}': No such file`)) return false;
-    // `ls` does not follow symlinks, and the write-ahead log may be behind one.
+    // If `member` or `wal` exists but no write-ahead log directory was listed, the result is unknown, because it may be
+    // a symlink, which `ls` does not follow.
     if (outcome.exitCode === 0) return /^(member|wal)$/m.test(output) && !output.includes('/wal:') ? undefined : false;
   }
   return undefined;
@@ -64,7 +65,10 @@ const buildStartOptionsCommand = ({ engine, systemd, name }: Service): string =>
     ? `${engine} inspect --type container --format '{{.Path}}{{range .Args}} {{.}}{{end}}' ${name}`
     : `systemctl ${systemd ? '--user ' : ''}show ${name} -p ExecStart`;
 
-/** Checks whether Medic sees a container's folder. It may see only the volumes of a stopped container. */
+/**
+ * Checks whether a directory in a container is visible to Medic. `shown` lists the visible paths, one per line. In a
+ * stopped container, only the volumes may be visible.
+ */
 const isShown = (folder: string, shown: string): boolean =>
   shown.split('\n').some((path) => path.startsWith('/') && isWithin(folder, path));
 

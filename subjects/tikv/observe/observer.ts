@@ -101,7 +101,8 @@ export function createTikvObserver(options: TikvObserverOptions): SubjectObserve
   const reader: PdReader = { pd, clock };
   const trackLeadership = createLeaderWatch();
   const trackTrends = createTrendWatch(profile.cluster.regionHeartbeatMs, { isOnDemand });
-  // A store that has just stopped may be in a planned restart, whose leader eviction is newer than the cached schedulers.
+  // Forces the cached scheduler list to be read again. A store that has just stopped may be in a planned restart, and
+  // the cached list may not include its evict-leader scheduler yet.
   let hasStoreJustStopped = false;
   let refusing: ReadonlySet<string> = new Set();
   const observePd = createPdQuery({
@@ -185,7 +186,7 @@ export function createTikvObserver(options: TikvObserverOptions): SubjectObserve
 
 function compareClusterId(expected: string | undefined, members: Reading<PdMembers>): Pick<Vitals, 'clusterIdChange'> {
   const found = getValueOrNull(members)?.header?.cluster_id;
-  // A member that is still starting reports 0.
+  // Ignore a cluster ID of 0, which a PD member reports while it is still starting.
   if (expected === undefined || found === undefined || found === '0' || found === expected) return {};
   return { clusterIdChange: { expected, found } };
 }

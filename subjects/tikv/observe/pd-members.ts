@@ -81,7 +81,7 @@ export function createMemberQuery(
       const { outcome, seen } = await queryMemberDirectly(reader, { name, path: HEALTH_PATH, signal });
       const quorum = parseEtcdHealth(outcome, seen);
       const reach = toReachability(outcome);
-      // A 503 with etcd's own body comes from a running process that sees no quorum.
+      // A 503 with an etcd health body means that the process is running but has no quorum, so count it as reachable.
       const isItself = quorum.known && reach.kind === 'answers';
       return known({ reach: isItself ? { ...reach, status: 200 } : reach, quorum }, seen);
     };

@@ -115,7 +115,8 @@ async function fetchUnhealthyRegions(
     const found = regions[kind];
     if (!found.known) return found;
     if (found.value === 0) continue;
-    // PD's pending-peer list also includes replicas that are being moved.
+    // Estimate the length of PD's list. The pending-peer list can be longer than the count in `found`, because it also
+    // includes replicas that are being moved.
     const pending = stores.reduce((sum, { status }) => sum + status.pending_peer_count, 0);
     const length = Math.max(found.value, kind === 'pendingPeer' ? pending : 0);
     if (length > MAX_REGIONS_PER_RESPONSE)

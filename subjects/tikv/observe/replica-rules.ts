@@ -26,7 +26,7 @@ async function observeReplicaRules(reader: PdReader, signal?: AbortSignal): Prom
   ]);
   const all = getValueOrNull(rules) ?? [];
   const voting = all.filter(({ role }) => role !== 'learner');
-  // PD rejects the rules request while placement rules are disabled.
+  // Without voter rules, use the replication settings. PD rejects the rules request while placement rules are disabled.
   if (voting.length === 0) return mapReading(replication, toReplicaRules);
   return mapReading(rules, () => ({
     ...getVoterRange(voting),

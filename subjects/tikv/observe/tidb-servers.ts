@@ -19,7 +19,7 @@ const REDISCOVERY_INTERVAL_MS = 45_000;
 const MAX_SERVERS = 500;
 const CONCURRENT_PROBES = 32;
 const TOPOLOGY_PREFIX = '/topology/tidb/';
-/** The first key after all keys that have the prefix. */
+/** The exclusive end of the etcd key range that covers `TOPOLOGY_PREFIX`. */
 const TOPOLOGY_END = '/topology/tidb0';
 
 const ConfigSchema = z.object({ 'enable-grpc-gateway': z.boolean().optional() });

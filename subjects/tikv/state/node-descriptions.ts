@@ -37,7 +37,7 @@ function describeStore(store: Store): ClusterNode {
   return {
     name,
     role: isTiFlashStore(store) ? 'tiflash' : 'store',
-    // In a large cluster, a sample does not contact every store.
+    // Rely on PD alone if the store was not contacted. In a large cluster, a sample does not contact every store.
     isUp: record?.state === 'Up' && (!reach.known || isResponding(reach)),
     runId: record?.startedAt ?? undefined,
     addresses: record?.address ? [record.address] : [],

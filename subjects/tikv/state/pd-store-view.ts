@@ -39,7 +39,7 @@ export function isStoreLost(state: TikvState, store: Store): boolean {
   if (store.reach.known && !isResponding(store.reach.value)) return true;
   const pdView = getPdStoreView(state, store);
   if (pdView.kind !== 'listed') return false;
-  // A store that dies while it is being removed stays Offline.
+  // PD keeps a store Offline even if it dies during its removal, so check the heartbeat age of an Offline store.
   const isOverdue = pdView.silentMs === null || pdView.silentMs > getTimings(state).disconnectedMs;
   return isDisconnectedOrDown(pdView.store) || (pdView.store.state === 'Offline' && isOverdue);
 }

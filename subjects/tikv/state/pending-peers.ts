@@ -2,8 +2,8 @@ import { getValueOrNull } from '../../../src/domain/monitor/reading.js';
 import type { Regions } from '../state.js';
 
 /**
- * More regions with a pending peer than this always count as many. It is the threshold of PingCAP's alert
- * `PD_pending_peer_region_count`.
+ * Number of regions with a pending peer above which the count is abnormal in a cluster of any size. It is the threshold
+ * of PingCAP's alert `PD_pending_peer_region_count`.
  */
 const MANY_REGIONS = 100;
 /** In a cluster with fewer than 10,000 regions, the threshold is this fraction of all regions instead. */

@@ -49,7 +49,8 @@ function describeStoreCounts(state: TikvState): string {
   const unknown = stores.filter((store) => getStoreState(state, store) === 'unknown').length;
   if (unknown > 0 && unknown === stores.length) return `state of ${unknown} stores unknown`;
   const up = stores.filter((store) => getStoreState(state, store) === 'Up');
-  // PD reports a dead store as Up until its heartbeat is overdue.
+  // Point out stores that are Up in PD but unhealthy, because PD reports a dead store as Up until its heartbeat is
+  // overdue.
   const doubted = up.filter((store) => !isStoreHealthy(state, store)).map(({ name }) => name);
   const doubt = doubted.length > 0 ? ` (${doubted.join(', ')} Up only according to PD)` : '';
   return `${up.length} of ${stores.length} stores Up${doubt}${unknown > 0 ? `, ${unknown} unknown` : ''}`;

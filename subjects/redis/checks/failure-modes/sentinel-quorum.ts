@@ -67,8 +67,8 @@ function findProblem(state: RedisState, views: readonly SentinelView[]): readonl
 }
 
 /**
- * Lists the named Sentinels that do not respond to Medic either. The `answers` health check already reports them, so
- * the quorum violation joins the ticket of the first one.
+ * Returns the Sentinels in `names` that Medic cannot reach. The `answers` health check already reports them, so the
+ * quorum violation joins the first such Sentinel's ticket.
  */
 const listDeadSentinels = (state: RedisState, names: readonly Target[]): readonly Target[] =>
   [...names].sort().filter((name) => {

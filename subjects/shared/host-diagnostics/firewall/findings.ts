@@ -64,8 +64,9 @@ function evaluateTrial(trial: Trial, { growth }: FindingsInput): readonly Evalua
 }
 
 /**
- * Checks whether a rule may still affect a connection whose handshake succeeded. A rule that certainly matches does.
- * Any other is ruled out if its counter did not grow, or if it has no counter and applies only to the handshake.
+ * Checks whether a rule may still affect a connection whose handshake succeeded. This is true for a rule that certainly
+ * matches. A rule that only possibly matches is ruled out if its packet counter did not grow, or if it has no counter
+ * and applies only to the handshake.
  */
 function mayOutlastHandshake({ rule, packet, isCertain }: ConnectionHit, growth: number | null): boolean {
   if (rule.verdict.kind === 'queue') return false;

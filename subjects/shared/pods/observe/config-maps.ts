@@ -41,7 +41,8 @@ export function getContent({ data = {}, binaryData = {} }: V1ConfigMap): ConfigM
 
 /**
  * Checks whether a ConfigMap's content is known to work. A bad edit does no harm until the next start, so a pod must
- * have started after the edit and stayed ready. The first content that Medic sees needs only a healthy workload.
+ * have started after the edit and stayed ready. If Medic has no earlier copy (`isFirst`), it is enough that all pods
+ * are ready.
  */
 export function hasRunWell({ metadata }: V1ConfigMap, pods: readonly Pod[], isFirst: boolean): boolean {
   if (isFirst && pods.length > 0 && pods.every(({ health }) => health.kind === 'ready')) return true;
@@ -98,7 +99,7 @@ const SECRET_DIRECTIVE = /^([ \t]*[\w.-]{0,60}(?:password|passwd|secret|token))[
 
 function toRedactedLines(key: string, value: string | undefined): readonly string[] {
   if (value === undefined) return [];
-  // A key such as `DB_PASSWORD` is the only sign that its value is a secret.
+  // Test the key and the value together, because a key such as `DB_PASSWORD` may be the only sign of a secret.
   const isSecret = redact(`${key}=${value.split('\n', 1)[0]}`, { known: [] }).text.startsWith(`${key}=${MASK}`);
   return isSecret ? [MASK] : redact(value, { known: [] }).text.replace(SECRET_DIRECTIVE, `$1 ${MASK}`).split('\n');
 }

@@ -10,7 +10,7 @@ import type { Pod, Workload } from '../state.js';
 import type { WorkloadRef } from './objects.js';
 import { createWorkloadReader, type WorkloadDeps } from './workload.js';
 
-/** What a subject type needs to know about the pods of its nodes. It reflects the latest reading. */
+/** Looks up the pods that run a subject's nodes, using the latest reading from Kubernetes. */
 export interface PodDirectory {
   /** Returns the workloads as they were last read successfully. */
   listWorkloads(): readonly Workload[];
@@ -19,8 +19,8 @@ export interface PodDirectory {
   /** Returns the address at which a node listens now. It differs only if the node's pod has a new IP address. */
   relocate(address: string): string;
   /**
-   * Returns the status of the container that has a node's port, or else that of the pod's main container. The pod is
-   * found by the node's address, or else by its name.
+   * Returns the status of the container that exposes a service node's port, or else of the pod's main container. The
+   * pod is found by `address`, or else by the name in `node`.
    */
   getProcessStatus(node: Target, address?: string): Reading<ProcessStatus>;
 }
@@ -43,7 +43,8 @@ export function createPodWatcher(refs: readonly WorkloadRef[], deps: WorkloadDep
   function findPodName(host: string): string | undefined {
     if (isIP(host)) return memory.current().addresses[host];
     const [label = ''] = host.split('.');
-    // A StatefulSet's pods are known by name alone, so a node keeps its name while Kubernetes cannot be read.
+    // Recognise a StatefulSet's pods by their name pattern, so that service nodes keep their names even while
+    // Kubernetes cannot be read.
     const isInSet = refs.some(({ kind, name }) => kind === 'statefulset' && new RegExp(`^${name}-\\d+$`).test(label));
     return isInSet || pods.has(label) ? label : undefined;
   }
@@ -84,7 +85,7 @@ export function createPodWatcher(refs: readonly WorkloadRef[], deps: WorkloadDep
         latest = known(found, getOrigin());
       } catch (error) {
         if (!(error instanceof KubernetesError)) throw error;
-        // A canceled caller says nothing about Kubernetes, so the other callers keep the last reading.
+        // A canceled request is not a Kubernetes failure, so leave `latest` unchanged for the other callers.
         if (signal?.aborted) return gap(error.message, getOrigin());
         latest = gap(error.message, getOrigin());
       }

@@ -31,7 +31,7 @@ export interface PodMemoryStore {
 
 const EMPTY: PodMemory = { revisions: {}, goodConfigMaps: {}, replacedConfigMaps: {}, addresses: {} };
 
-/** Opens the memory. Without a store, it lasts only as long as the process. */
+/** Opens a subject's `PodMemory`. If `store` is undefined, nothing is saved, and the data is lost when Medic exits. */
 export function openPodMemory(store: SubjectStateStore | undefined): PodMemoryStore {
   const inOrder = pLimit(1);
   let memory = EMPTY;

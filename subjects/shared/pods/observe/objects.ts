@@ -29,7 +29,7 @@ const API_ROOTS = {
   tidbclusters: '/apis/pingcap.com/v1alpha1',
 } as const;
 
-/** Builds the path of a list, or of one object. Secrets are not among the resources. */
+/** Builds the API path of a resource list, or of one object. `API_ROOTS` does not include Secrets. */
 export const buildPath = (namespace: string, resource: keyof typeof API_ROOTS, name?: string): string =>
   `${API_ROOTS[resource]}/namespaces/${namespace}/${resource}${name === undefined ? '' : `/${encodeURIComponent(name)}`}`;
 
@@ -65,7 +65,7 @@ export function findManagingTool({ labels = {}, annotations = {}, managedFields 
   return labels['app.kubernetes.io/managed-by'] === 'Helm' ? 'Helm' : undefined;
 }
 
-/** Returns the resource that controls an object, such as that of an operator. */
+/** Returns the resource that controls an object, such as a Kubernetes operator's custom resource. */
 export function findOwner({ name: own, ownerReferences = [] }: V1ObjectMeta = {}): Owner | undefined {
   const reference = ownerReferences.find(({ controller }) => controller);
   if (!reference) return undefined;

@@ -6,7 +6,10 @@ import type { PodHealth, PodProblem } from '../state.js';
 export interface PodTimings {
   /** Time that Kubernetes gets to start or remove a pod, in addition to the delays that the pod's probes declare. */
   readonly startMs: number;
-  /** Time after which a running container counts as stable, and a failure to schedule or pull counts as lasting. */
+  /**
+   * Time after which a running container counts as stable, and a failure to schedule a pod or pull an image counts as
+   * persistent.
+   */
   readonly stableMs: number;
 }
 
@@ -20,7 +23,10 @@ export type PodClock = PodTimings & { readonly nowMs: number };
 /** Converts a time from the API server, which the library's types declare as a `Date`. A missing time gives 0. */
 export const toMs = (time: Date | string | undefined): number => (time ? new Date(time).getTime() : 0);
 
-/** The kubelet waits at least 10 s before it restarts a container that keeps exiting. Times are rounded to seconds. */
+/**
+ * Minimum delay between an exit and the next start that indicates a crash loop. The kubelet's back-off is at least 10
+ * s, but can appear shorter because timestamps are rounded to seconds.
+ */
 const MIN_BACK_OFF_MS = 8_000;
 /** The kubelet forgets earlier exits once a container has run for this long. */
 const BACK_OFF_RESET_MS = 600_000;
@@ -60,8 +66,8 @@ export function getPodHealth(pod: V1Pod, clock: PodClock): PodHealth {
 }
 
 /**
- * Recognises a container that keeps exiting. Its status alternates between waiting, running and terminated, and the
- * result is the same in all three, so that an approval does not lapse with each restart.
+ * Detects a container that keeps exiting. Its status cycles through waiting, running and terminated. This function
+ * reports the same problem in all three states, so that a restart does not invalidate an approval.
  */
 function findCrashLoop(pod: V1Pod, status: V1ContainerStatus, { nowMs, stableMs }: PodClock): PodProblem | null {
   const { name, state = {}, lastState, restartCount } = status;
@@ -70,7 +76,8 @@ function findCrashLoop(pod: V1Pod, status: V1ContainerStatus, { nowMs, stableMs 
   if (!exit || restartCount < 2 || (isInit && state.terminated?.exitCode === 0)) return null;
   const runMs = toMs(exit.finishedAt) - toMs(exit.startedAt);
   const startedMs = toMs(state.running?.startedAt);
-  // A container waits without a reason between its creation and its start, and with RunContainerError if that fails.
+  // Between creation and start, a container is waiting with no `reason`. If the start fails, the `reason` is
+  // RunContainerError.
   const isBetweenRuns = !state.waiting?.reason || state.waiting.reason === 'RunContainerError';
   const isLooping = state.running
     ? nowMs - startedMs < stableMs && startedMs - toMs(exit.finishedAt) >= MIN_BACK_OFF_MS

@@ -46,8 +46,8 @@ function extractTemplate({ data, spec }: V1ControllerRevision & V1ReplicaSet): V
 }
 
 /**
- * Chooses the last healthy revision. A revision qualifies once one of its pods has stayed ready. If no pod shows
- * that now, the remembered revision applies.
+ * Chooses the last healthy revision, which is the newest one with a pod that has stayed ready. If there is no such pod,
+ * falls back to `remembered`, and then to the newest earlier revision with a ready pod.
  */
 export function chooseGoodRevision(
   { all, current }: RevisionHistory,

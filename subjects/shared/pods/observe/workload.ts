@@ -86,7 +86,10 @@ export function createWorkloadReader(ref: WorkloadRef, deps: WorkloadDeps): Work
   };
 }
 
-/** Checks whether a pod counts as one of the workload's. A Deployment has already replaced a pod that is ending. */
+/**
+ * Checks whether a pod belongs to the workload. A Deployment's terminating or finished pods are excluded, because the
+ * Deployment has already replaced them.
+ */
 function isMember({ kind, name }: WorkloadRef, { metadata = {}, status }: V1Pod): boolean {
   const owner = findOwner(metadata);
   if (kind === 'statefulset') return owner?.kind === 'StatefulSet' && owner.name === name;

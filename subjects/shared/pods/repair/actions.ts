@@ -50,7 +50,7 @@ const DEFINITIONS: Readonly<Record<PodActionName, ActionDefinition>> = {
   },
 };
 
-/** A pod that was created this recently is taken to be the replacement. */
+/** A pod younger than this is assumed to be the replacement for the evicted pod. */
 const REPLACEMENT_AGE_MS = 60_000;
 
 function checkReplaced(_workload: Workload, state: WithPods, target: Target): CheckVerdict {
@@ -66,7 +66,8 @@ function checkLimitRaised({ raisedLimit = '', memoryLimits }: Workload, state: W
   if (toBytes(limit) !== toBytes(memoryLimits[container])) return no('the current memory limit was not set by Medic');
   const pod = findPod(state, target)?.pod;
   const ownLimit = pod?.containers.find(({ name }) => name === container)?.memoryLimit;
-  // Medic may have set this limit in an earlier incident.
+  // If the pod still runs out of memory at this limit, the result is unknown, because Medic may have set the limit in
+  // an earlier incident.
   return pod?.health.kind === 'out-of-memory' && toBytes(ownLimit) === toBytes(limit)
     ? unknown(describePod(pod))
     : yes(`the memory limit of container ${container} is ${limit}`);
@@ -117,7 +118,8 @@ export const buildPodActions = (getQuorum: (state: WithPods) => QuorumState): re
       inverse: (state, target) => getInverse(plan(state, target).repair),
       isDone(state, target) {
         const [found, workload] = [findPod(state, target), findWorkload(state, target)];
-        // A worker that dies between a change and its eviction leaves this state, which the rules then repair.
+        // This happens if a worker dies after changing the workload but before evicting the pod. The diagnosis rules
+        // then repair it as `stuck-rollout`.
         if (found && isRolloutStuck(found))
           return no(`${formatWorkload(found.workload)} has changed, but has not replaced pod ${found.pod.name}`);
         return workload ? isDone(workload, state, target) : unknown(`the workload of ${target} is not known`);

@@ -13,14 +13,19 @@ import type { Pod, WithPods, Workload } from '../state.js';
 import { parseRepairCall, type Repair } from './requests.js';
 import { explainQuorumLoss, explainUnsafeRollout, findUnsafeStart, isPodDown } from './rollout-safety.js';
 
-/** Returns the latest cluster state that was read for a ticket with its quorum facts, or `null` if there is none. */
+/**
+ * Returns the latest cluster state read for a ticket, along with that state's quorum facts, or `null` if there is none.
+ */
 export type LatestFacts = () => { readonly state: WithPods; readonly quorum: QuorumState } | null;
 
 const forbid = (reason: string): CommandClass => ({ kind: 'forbidden', reason });
 
 const USAGE = `the ${WORKLOADS_API} API only has GET /pods/NAME and the actions ${POD_ACTIONS.join(', ')}`;
 
-/** Builds the classifiers of the `workloads` API. A free-form call gets the same checks as the action that it imitates. */
+/**
+ * Builds the classifiers of the `workloads` API. A free-form call gets the same checks as the equivalent built-in
+ * action.
+ */
 export const buildWorkloadClassifiers = (getLatest: LatestFacts): readonly HttpClassifier[] => [
   { api: WORKLOADS_API, method: 'GET', path: /^\/pods\/[^/]+$/, classify: () => READ },
   {
@@ -69,7 +74,11 @@ function classifyRepair(call: HttpCall, latest: ReturnType<LatestFacts>): Comman
   );
 }
 
-/** Policy takes one member out of service at a time, so a pod with several nodes, such as a Sentinel, is checked here. */
+/**
+ * Explains why evicting a pod that runs several service nodes, such as a Redis server and a Sentinel, would break a
+ * quorum, or returns `null`. Policy allows only one member to be taken out of service at a time, so it is told only
+ * about the pod's first node, and the effect of losing all of them is checked here.
+ */
 function explainSharedPod(pod: Pod, quorum: QuorumState): string | null {
   const why = pod.nodes.length > 1 ? explainQuorumLoss(quorum, pod.nodes) : null;
   return why && `pod ${pod.name} runs ${pod.nodes.join(' and ')}: ${why}`;

@@ -131,8 +131,9 @@ const CONTROLLER_POLLS = 40;
 const CONTROLLER_POLL_MS = 250;
 
 /**
- * Evicts the broken pods once the controller has seen the change, so that their replacements get it. A refused eviction
- * does not fail the repair, because the change is in effect. Verification then shows whether it was enough.
+ * Evicts the broken pods once the controller has seen the change, so that their replacements include the change. A
+ * refused eviction does not fail the repair, because the change has been applied. Verification then shows whether the
+ * change alone was enough.
  */
 async function evictAfterChange({ evict }: Repair, context: RepairContext): Promise<readonly string[]> {
   const lines: string[] = [];

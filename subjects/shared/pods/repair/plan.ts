@@ -44,7 +44,8 @@ export function isRolloutStuck({ pod, workload }: Pick<PodReport, 'pod' | 'workl
 
 function planRestart({ pod, workload, quorum }: RepairTarget): PlannedRepair {
   if (!pod.uid) return { refusal: describePod(pod) };
-  // The operator waits until the store reports that it has no leaders, which a store that hangs never does.
+  // Restart through TiDB Operator only if the TiKV store is alive. TiDB Operator waits for the store to report that it
+  // has no leaders, and a hung store never reports that.
   const isServing = quorum.members.some(({ id, alive }) => listTargets(pod).includes(id) && alive === 'yes');
   const viaOperator = workload.owner?.component === 'tikv' && isServing;
   const evict = { [pod.name]: pod.uid };
@@ -102,7 +103,10 @@ const refuseOwned = (workload: Workload): Refused => ({
   refusal: `${workload.owner?.kind} ${workload.owner?.name} controls ${formatWorkload(workload)}: change that resource instead`,
 });
 
-/** Refuses a change to the pod template that would not reach the pod. An operator manages the partition itself. */
+/**
+ * Refuses a change to the pod template that would not reach the pod, because the rollout is paused or its `partition`
+ * excludes the pod. The partition is ignored if a Kubernetes operator manages the workload.
+ */
 function checkUpdatable({ pod, workload }: RepairTarget): Refused | null {
   const { strategy, owner } = workload;
   if (strategy.kind === 'paused') return { refusal: `the rollout of ${formatWorkload(workload)} is paused` };
@@ -113,8 +117,9 @@ function checkUpdatable({ pod, workload }: RepairTarget): Refused | null {
 }
 
 /**
- * Lists the pods that need an eviction after a change to the template. A Deployment replaces broken pods itself, and an
- * operator decides for its own. A StatefulSet can wait forever for a broken pod to become ready first.
+ * Lists the pods to evict after a change to the pod template. Only a plain StatefulSet needs evictions, because it can
+ * wait forever for a broken pod to become ready. A Deployment replaces broken pods itself, and pods that a Kubernetes
+ * operator manages are left to that operator.
  */
 function listLeftBehind(target: RepairTarget, revision?: string): Repair['evict'] {
   const { kind, owner } = target.workload;

@@ -4,8 +4,9 @@ import { parseJsonOrUndefined } from '../../../../src/domain/text/json.js';
 import { WORKLOADS_API } from '../names.js';
 
 /*
- * A repair names the state that the approver saw and the state to produce. It changes nothing in any other state, so it
- * takes effect at most once. Pod templates and ConfigMaps may contain secrets, so they are named but never included.
+ * A repair request specifies both the state that the approver saw and the desired state. If the current state is not
+ * the one that the approver saw, nothing is changed, so a repair takes effect at most once. Pod templates and
+ * ConfigMaps may contain secrets, so a request refers to them but never includes their content.
  */
 
 const Name = z.string().regex(/^[a-z0-9][a-z0-9.-]{0,252}$/);

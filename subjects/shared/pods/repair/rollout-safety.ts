@@ -7,7 +7,7 @@ import type { Pod, Workload } from '../state.js';
 export const isPodDown = (pod: Pod, { members }: QuorumState): boolean =>
   listTargets(pod).every((target) => members.some(({ id, isDown }) => id === target && isDown));
 
-/** Returns the reason why starting a pod's nodes again could lose data, or `undefined` if none is known. */
+/** Returns why restarting the service nodes in a pod could lose data, or `undefined` if no risk is known. */
 export const findUnsafeStart = (pod: Pod, { members }: QuorumState): string | undefined =>
   members.find(({ id, unsafeStart }) => unsafeStart && listTargets(pod).includes(id))?.unsafeStart;
 
@@ -36,7 +36,8 @@ export function explainUnsafeRollout(workload: Workload, quorum: QuorumState, re
   const together = strategy.kind === 'rolling' ? strategy.maxUnavailable : 1;
   for (const [at, pod] of working.entries()) {
     const victims = working.slice(at, at + together).flatMap(listTargets);
-    // TiDB Operator releases pods to the controller one at a time, and only while the others are healthy.
+    // A Parallel StatefulSet may restart this pod before a broken pod with a lower ordinal is repaired. This does not
+    // apply under TiDB Operator, which updates one pod at a time, and only while the others are healthy.
     const isEarly = strategy.kind === 'parallel' && !owner && broken.some((one) => getOrdinal(one) < getOrdinal(pod));
     const why =
       findUnsafeStart(pod, quorum) ??

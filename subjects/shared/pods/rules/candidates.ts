@@ -56,7 +56,10 @@ const CAUSES: Readonly<Record<PodProblem['kind'], readonly PodCause[]>> = {
   stuck: ['bad-configmap', 'bad-rollout', 'unbound-volume', 'pod-stuck'],
 };
 
-/** Lists the causes that Kubernetes can show for a target. The list is empty if its pod and its node are both fine. */
+/**
+ * Lists the candidate causes that Kubernetes data can reveal for a target. The list is empty if the target's pod is
+ * ready and the service in that pod is responding.
+ */
 export function listPodCandidates(
   target: Target,
   state: WithPods,
@@ -70,7 +73,7 @@ export function listPodCandidates(
   const queries = [buildReportQuery(pod), ...listLogQueries(namespace, pod)];
   return listCauses({ ...found, quorum }, nodeProblem !== null).map((cause) => {
     const { claim, assess, action } = DEFINITIONS[cause];
-    // The kubelet already restarts a container that fails its liveness probe.
+    // Do not propose a restart for a failing liveness probe, because the kubelet already restarts the container.
     const isPointless = cause === 'failing-probe' && pod.health.kind !== 'not-ready';
     const { repair, refusal } = action && !isPointless ? planRepair(action, { ...found, quorum }) : NO_REPAIR;
     return {
@@ -79,7 +82,8 @@ export function listPodCandidates(
       queries,
       advice: getAdvice(cause, namespace, found),
       ...(repair && { repair: buildRepairPlan(repair, workload, target) }),
-      // Several causes can be true together, such as a bad rollout and its missing image. The likelier one is deeper.
+      // Several causes can be true at once, such as a bad rollout and the missing image that it introduced. Treat the
+      // most likely one as the root cause, rather than as competing with the others.
       ...(isProblem(pod.health) && { explainsOthers: true }),
       assess(facts) {
         const podFacts = getPodFacts(facts, pod);
@@ -104,8 +108,8 @@ function listCauses(target: RepairTarget, isUnresponsive: boolean): readonly Pod
 }
 
 /**
- * Describes a node that the subject cannot confirm to be alive. Returns `null` if that is so for all of several nodes,
- * because Medic then probably has no route to the pods.
+ * Describes the target's problem if it is a service node that is not confirmed to be alive. Returns `null` if there are
+ * several voting members and none is confirmed alive, because Medic then probably cannot reach the pod network.
  */
 function findUnresponsiveNode(target: Target, { members }: QuorumState): string | null {
   const voters = members.filter(({ votes }) => votes !== false);

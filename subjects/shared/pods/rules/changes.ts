@@ -7,7 +7,10 @@ import type { ConfigChange, ConfigMapUse, PodHealth, TemplateChange } from '../s
 import type { PodFacts } from './queries.js';
 import { describeExit } from './symptoms.js';
 
-/** The fields of a pod template that can cause a kind of problem. For other kinds, any field but a restart stamp can. */
+/**
+ * The pod template fields that can cause each kind of problem. For a kind that is not listed, any field except the
+ * `restartedAt` annotation can be the cause.
+ */
 const RELEVANT_FIELDS: Partial<Record<PodHealth['kind'], RegExp>> = {
   image: /\.image$|\.imagePull/,
   unschedulable:
@@ -44,7 +47,9 @@ export function assessStuckRollout(facts: PodFacts): Assessment {
   return supported(0.95, because, { for: [reportId] });
 }
 
-/** A program that rejects its configuration says so just before it exits. */
+/**
+ * Number of final log lines to search. A program that rejects its configuration logs the error just before it exits.
+ */
 const LAST_LINES = 5;
 
 /**

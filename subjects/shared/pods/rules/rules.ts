@@ -33,8 +33,8 @@ export function withPodRules(own: readonly Rule[], getQuorum: (state: WithPods) 
 }
 
 /**
- * Lists the subject's own repairs for an outage that a broken pod has caused, such as a failover. They need no host,
- * and they come before the repair of the pod.
+ * Lists the subject's own candidate causes for a critical outage that a broken pod has caused. Only those with a
+ * repair, such as a failover, and no host queries are included. They take priority over repairing the pod.
  */
 function listUrgentCandidates(
   own: readonly Rule[],

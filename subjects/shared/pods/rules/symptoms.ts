@@ -38,7 +38,7 @@ export function assessStatus({ pod, events, reportId }: PodFacts): Assessment {
   return supported(SYMPTOM, `${describePod(pod)}${detail}`, { for: [reportId] });
 }
 
-/** An autoscaler usually adds a node within this time. */
+/** An autoscaler usually adds a Kubernetes node within this time. */
 const SCALE_UP_MS = 600_000;
 
 export function assessUnschedulable(facts: PodFacts): Assessment {
@@ -48,7 +48,10 @@ export function assessUnschedulable(facts: PodFacts): Assessment {
   return remedy ? waitFor(`an autoscaler is adding a node: ${remedy.message}`, facts) : assessStatus(facts);
 }
 
-/** The kubelet's longest back-off is 5 minutes, so a probe that causes a crash loop fails at least this often. */
+/**
+ * Maximum age of a relevant probe event. The kubelet's longest back-off is 5 minutes, so a probe that causes a crash
+ * loop fails at least once within this time.
+ */
 const PROBE_EVENT_MS = 600_000;
 
 export function assessProbe(facts: PodFacts): Assessment {
@@ -71,7 +74,8 @@ export function assessProbe(facts: PodFacts): Assessment {
 export function assessUnboundVolume(facts: PodFacts): Assessment {
   const { claims, pod, reportId } = facts;
   if (claims.length < pod.claims.length) return open(0.3, facts.unreadable.join('; '));
-  // A claim that waits for its first consumer is pending whenever its pod is, whatever keeps the pod from a node.
+  // A WaitForFirstConsumer claim stays Pending while its pod is unscheduled, for whatever reason. For an unschedulable
+  // pod, blame a Pending claim only if the scheduler's message mentions volumes.
   const isAboutVolumes = pod.health.kind !== 'unschedulable' || /volume/i.test(pod.health.message);
   const claim = claims.find(({ phase }) => phase !== 'Bound' && (phase !== 'Pending' || isAboutVolumes));
   if (!claim) return refuted('the pod is not waiting for a volume claim', { against: [reportId] });
@@ -81,7 +85,10 @@ export function assessUnboundVolume(facts: PodFacts): Assessment {
 
 const NO_SPACE = /no space left on device|\bENOSPC\b|disk (is )?full|disk quota exceeded/i;
 
-/** Relies on the log, because the kubelet's volume statistics need a permission that also allows `exec` in any pod. */
+/**
+ * Detects a full volume from the container's log. The kubelet's volume statistics are not used, because reading them
+ * needs a permission that also allows `exec` in any pod.
+ */
 export function assessFullVolume({ claims, pod, log, reportId }: PodFacts): Assessment {
   const line = log?.lines.findLast((text) => NO_SPACE.test(text));
   if (!log || !line) return open(0.1, 'no log line reports a full volume; Medic does not measure free space in pods');
@@ -99,7 +106,10 @@ function describeClaim({ name, size, storageClass, mountPath }: Claim): string {
 /** A liveness probe that failed this recently is still counting towards a restart. */
 const LIVENESS_EVENT_MS = 60_000;
 
-/** Assesses a pod that Kubernetes considers healthy, although `problem` describes its node as not responding. */
+/**
+ * Assesses a pod that Kubernetes considers healthy, although the service in it is not responding. `problem` describes
+ * that symptom.
+ */
 export function assessUnresponsive(facts: PodFacts, problem: string): Assessment {
   const { pod, reportId } = facts;
   const failure = findRecentEvent(facts, LIVENESS_EVENT_MS, ({ message }) => message.startsWith('Liveness probe'));

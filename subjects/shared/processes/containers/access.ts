@@ -5,7 +5,7 @@ import { findLineSuffix, type HostAccess, type HostServices } from '../manager.j
 const getRepairArguments = (services: readonly string[]): readonly string[] =>
   services.flatMap((name) => [`start ${name}`, `unpause ${name}`, buildResumeArguments(name)]);
 
-/** If the host is itself a container, its commands already run as root. */
+/** Checks whether commands need `sudo`. They never do if the host is a container, where they already run as root. */
 const usesSudo = ({ sudo, container }: HostServices): boolean => sudo && container === undefined;
 
 export function buildEngineAccessCommand(host: HostServices): string {

@@ -15,7 +15,8 @@ import type { Service } from '../manager.js';
 export const buildContainerClassifiers = (services: () => readonly Service[]): readonly CommandClassifier[] => {
   const on = (host: string | null) =>
     services().filter((service) => host === null || getEngineHost(service) === findEngineHost(host));
-  // The engine's client works in any container of a machine, and can name each of them.
+  // If a host is a container, resolve it to the machine that runs it. A `docker` or `podman` command in one container
+  // can act on any container on that machine.
   const findEngineHost = (host: string) => services().find((one) => one.host === host)?.machine?.host ?? host;
   return [
     ...ENGINES.map(
