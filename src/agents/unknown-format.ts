@@ -1,8 +1,8 @@
 import { toOneLine } from '../domain/text/plain-text.js';
 
 /**
- * Explains why no reader accepted a file: either its JSON is invalid, or it is in none of the `expected` formats. The
- * message quotes the start of a table's data, which shows a notation that is not known.
+ * Explains why no reader accepted a file: either its JSON is invalid, or it is in none of the `expected` formats. If
+ * the file looks like a table, the message quotes its first data row, so that the user sees the unrecognised dates.
  */
 export function describeUnknownFormat(text: string, expected: string): string {
   if (!/^\s*[{[]/.test(text)) {

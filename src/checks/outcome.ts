@@ -90,7 +90,7 @@ export interface RecordedUnknown {
   /**
    * The reason that the verdict is unknown:
    * - `waiting`: a read is in progress, or a time window has too few samples.
-   * - `explained`: a built-in check already fails on the node that the data comes from.
+   * - `explained`: one of the subject's checks in code (not YAML) already fails on the node that the data comes from.
    * - `missing`: any other reason.
    */
   readonly kind: 'waiting' | 'explained' | 'missing';

@@ -20,7 +20,7 @@ export interface RecordContext {
   readonly repairable: ReadonlySet<string>;
   wasEverKnown(check: Check, evaluation: Evaluation): boolean;
   hasPassed(check: Check, evaluation: Evaluation): boolean;
-  /** Returns the targets on which one of the subject's built-in checks fails. */
+  /** Returns the targets on which one of the subject's checks in code (not YAML) fails. */
   getFailingTargets(): ReadonlySet<Target | null>;
 }
 

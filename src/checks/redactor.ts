@@ -48,7 +48,7 @@ export function createRedactor(sources: Iterable<Source>, env: Env, now: () => n
   };
   return {
     redact: redactText,
-    // Only the start of a long value is ever shown.
+    // Truncate before redacting, because only the start of a long value is ever shown.
     redactField: (name, value) =>
       value.startsWith('"') && isSecretField(name) ? MASK : redactText(value.slice(0, 4_000)),
     refresh: secrets.refresh,

@@ -7,7 +7,7 @@ const Region = z.string().regex(/^[a-z][a-z0-9-]{1,40}$/, { error: 'must be the 
 const HeaderName = z.string().regex(/^[\w-]+$/, { error: 'must be the name of an HTTP header' });
 
 const COMMON_FIELDS = {
-  /** The platform's ID for a model, by the model's name in the models file. */
+  /** Maps each model name in the models file to the platform's ID for that model. */
   modelIds: z.record(z.string(), z.string().min(1).max(2_048)).optional(),
   /** Multiplier for every price in the models file. */
   priceFactor: z.number().positive().max(100).optional(),

@@ -94,7 +94,8 @@ async function readPrivateFile(path: string): Promise<string | null> {
   try {
     const { mode: fullMode, uid } = await stat(path);
     const mode = fullMode & 0o777;
-    // Kubernetes gives a Secret's file to a non-root process this way: root owns it, and the pod's group may read it.
+    // Allow group read access if root owns the file, because Kubernetes mounts a Secret that way for a non-root
+    // process.
     const isGrantedByRoot = uid === 0 && process.getuid?.() !== 0;
     if (mode & (isGrantedByRoot ? 0o037 : 0o077))
       return throwUnreadable(

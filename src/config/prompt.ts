@@ -19,7 +19,7 @@ export async function loadPrompt(path: string): Promise<PromptFile> {
   return { ...parseYaml({ path, text: head, firstLine: 2 }, named), text: body.trim() };
 }
 
-/** The additions are sent with every call, so they must leave most of the context for the ticket. */
+/** Size limit for the user's additions to the system prompt, which use up context in every model call. */
 const MAX_ADDITIONS_BYTES = 32 * 1024;
 
 /** Loads the text that the user appends to the system prompt. Throws `MEDIC_CONFIG_UNREADABLE`. */

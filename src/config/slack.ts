@@ -9,7 +9,7 @@ export const SlackApp = z
   .strictObject({
     botToken: SecretSource,
     appToken: SecretSource,
-    /** Path of the key file with which the connector attests answers. */
+    /** Path of the key file with which Medic's Slack connector signs the answers that people give in Slack. */
     identity: z.string().min(1),
     /** The public key of `identity`. */
     key: z.string().regex(PUBLIC_KEY, { error: 'must be a public key as printed by `./medic identity show`' }),

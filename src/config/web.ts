@@ -37,7 +37,7 @@ const Token = z
   })
   .describe('an API token');
 
-/** Passkeys need a host name, and a secure context. */
+/** Checks for a URL on which passkeys work: a host name rather than an IP address, and HTTPS unless it is localhost. */
 function isPublicUrl(text: string): boolean {
   if (!isBaseUrl(text)) return false;
   const { protocol, hostname, pathname } = new URL(text);

@@ -45,7 +45,10 @@ export function parseDiffPath(path: string): ({ readonly node: Target } & Partia
 
 export const isDiffCall = (call: Call): boolean => call.kind === 'http' && call.api === DIFF_API;
 
-/** Extends a subject with the pure parts of the `diff` API: its policy, its first query and its rendering. */
+/**
+ * Adds the parts of the `diff` API that need no I/O to a subject: the policy classifiers, a ticket's initial query and
+ * the rendering of responses.
+ */
 export function withDiffApi(subject: Subject<unknown>): Subject<unknown> {
   const render = (body: string, format: (comparison: Comparison) => string) => {
     const comparison = parseComparisonBody(body);

@@ -23,14 +23,14 @@ export interface DriftDeps extends Pick<KeeperDeps, 'limit' | 'now' | 'warn'> {
 }
 
 const DEFAULT_INTERVAL_MS = 5 * 60_000;
-/** By default, a large subject takes no more than one routine snapshot in this time. */
+/** Minimum average time between a subject's routine snapshots. It lengthens the default interval in a large cluster. */
 const MIN_SPACING_MS = 6_000;
 /** The number of samples in which a fault is expected to fail a check. That is two minutes at the usual rate. */
 const SETTLE_SAMPLES = 24;
 /** A cluster state that is older than this many samples is read again. */
 const MAX_STATE_AGE_SAMPLES = 3;
 
-/** Snapshots that were stored before they were turned off would grow ever more out of date. */
+/** An empty baseline store, used when snapshots are turned off. Any that were stored earlier would be out of date. */
 const NO_BASELINES: BaselineStore = { read: async () => null, write: async () => {} };
 
 /** Adds the `diff` API to a subject with host access, and keeps snapshots while the monitor samples the subject. */

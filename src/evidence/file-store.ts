@@ -14,7 +14,7 @@ export function createFileStore({ home }: { readonly home: string }): EvidenceSt
       const name = getObjectName(sha256);
       // Compare contents, so that storing a body again repairs a corrupted copy.
       if (!(await objects.read(name))?.equals(content)) await objects.write(name, content);
-      // Retention counts from the last time that a body was stored. The body is safe even if its time cannot be set.
+      // Restart the body's retention period. Errors are ignored, because the body itself is already stored.
       else await objects.touch(name).catch(() => {});
       return { sha256, bytes: content.length };
     },

@@ -28,7 +28,7 @@ export interface CredentialCache {
 const RENEW_BEFORE_MS = 5 * 60_000;
 /** Credentials without an expiry time, such as those in a file, are read again after this time. */
 const REREAD_MS = 60_000;
-/** The SDK waits only 1 s by default, which a busy machine can exceed. */
+/** Timeout for container and instance credentials. The SDK's default of 1 s is too short on a busy machine. */
 const SOURCE_TIMEOUT_MS = 5_000;
 /** Calls to STS have no timeout of their own. */
 const LOOKUP_TIMEOUT_MS = 30_000;

@@ -81,7 +81,7 @@ export function openBucket({ bucket, prefix, endpoint, region, pageSize, ...rest
     const signer = new AwsClient({ accessKeyId, secretAccessKey, sessionToken, service: 's3', region });
     const signed = await signer.sign(url, { method, ...(headers && { headers }), ...(body !== undefined && { body }) });
     const signal = AbortSignal.timeout(REQUEST_TIMEOUT_MS);
-    // A redirect would take the session token to another host.
+    // Do not follow redirects, which would send the session token to another host.
     const request = {
       method,
       headers: [...signed.headers],
@@ -121,7 +121,7 @@ export function openBucket({ bucket, prefix, endpoint, region, pageSize, ...rest
       return status === 200 ? body : null;
     },
     async has(name) {
-      // The response to HEAD has no body, so only GET shows whether the object, the bucket or a valid token is missing.
+      // If HEAD fails, try GET. Only its error body distinguishes a missing object from a missing bucket or bad token.
       const { status } = await sendRequest(name, { method: 'HEAD', answers: [200, 400, 403, 404] });
       return status === 200 || (await objects.read(name)) !== null;
     },

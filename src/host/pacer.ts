@@ -21,9 +21,11 @@ export type LoadMeter = () => { readonly active: number; readonly idle: number }
 
 /** The share of the event loop's time above which routine polling waits. */
 const MAX_UTILIZATION = 0.7;
-/** Limits on how much idle or busy time from the past still counts. */
+/** Bounds on the balance of spare event-loop time, which idle time adds to and busy time subtracts from. */
 const SPARE_MS = { min: -200, max: 20 };
-/** Work that starts without waiting for idle time, so that polling never stops and a few subjects never wait. */
+/**
+ * Rate at which polls start regardless of load, so that polling never stops and small deployments are never delayed.
+ */
 const GUARANTEED = { perSecond: 40, burst: 100 };
 /** The kind of work that goes first in each of five successive turns, so that no kind is starved. */
 const TURNS: readonly Priority[] = ['confirmation', 'confirmation', 'confirmation', 'sample', 'source'];
@@ -70,8 +72,9 @@ export function createPacer(meter: LoadMeter = () => performance.eventLoopUtiliz
   }
 
   /**
-   * Starts at most one piece of work per iteration of the event loop. The Temporal SDK also takes one task per iteration,
-   * so a batch of polls would leave it a few tasks a second, and workflows would time out instead of opening tickets.
+   * Starts at most one poll per iteration of the event loop. The Temporal SDK handles only one task per iteration, so
+   * starting polls in batches would slow it to a few tasks a second. Workflows would then time out before they could
+   * open tickets.
    */
   function startNext(): void {
     measure();

@@ -40,7 +40,9 @@ export function buildTestHistories(runs: readonly TestRun[], commits: readonly C
 }
 
 const SHORT_HASH_CHARS = 7;
-/** Each log adds a result for every test that failed in any log of its job. */
+/**
+ * Limits how many runs are compared, because each log adds a result for every test that failed in any log of its job.
+ */
 const MAX_IMPLICIT_RESULTS = 1_000_000;
 
 function followJob(unsorted: readonly TestRun[], commitOrder: ReadonlyMap<string, number>) {
@@ -72,11 +74,17 @@ function followJob(unsorted: readonly TestRun[], commitOrder: ReadonlyMap<string
   return { runs, histories, gaps, notes };
 }
 
-/** A log that does not name a failed test cannot clear it after running only a small part of the tests that ran with it. */
+/**
+ * Checks whether a log passed less than half as many tests as the log in which a test last failed. The test may not
+ * have run at all, so its absence from this log does not count as a pass.
+ */
 const ranFarFewerTests = ({ passedInSummary = 0 }: TestRun, previous: ResultWithRun | undefined): boolean =>
   previous?.outcome === 'failed' && passedInSummary < (previous.run.passedInSummary ?? 0) / 2;
 
-/** Most logs list only failures. If a log is complete, a test that failed in another log counts as passed in it. */
+/**
+ * Infers passes, because most logs list only failures. A test that failed in another log counts as passed in this log
+ * if this log is complete and does not mention it.
+ */
 function listImplicitPasses(run: TestRun, failedInLogs: ReadonlySet<string>): (readonly [string, TestResult])[] {
   if (run.source !== 'log') return [];
   const gotToTests = run.results.size > 0 ? [BUILD_TEST_NAME] : [];
@@ -86,9 +94,9 @@ function listImplicitPasses(run: TestRun, failedInLogs: ReadonlySet<string>): (r
 }
 
 /**
- * Removes failing tests that the latest run no longer has, and returns a note for each. Absence alone proves nothing,
- * because two reports may cover different tests. The latest run must have the tests of the class that failed to load,
- * or most of the tests that ran with the failed one.
+ * Drops failing tests that were since removed or renamed, and returns a note for each. Absence from the latest run is
+ * not enough, because two reports may cover different tests. The latest run must also include either tests from the
+ * class that failed to load, or most of the tests that ran alongside the failed test.
  */
 function dropReplacedFailures(histories: Map<string, readonly ResultWithRun[]>, last: TestRun): string[] {
   if (last.source !== 'junit' || last.gaps.length > 0) return [];

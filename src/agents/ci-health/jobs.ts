@@ -31,7 +31,7 @@ interface ParsedPath {
 export function groupRunsByJob(runs: readonly TestRun[]): ReadonlyMap<string, readonly TestRun[]> {
   const paths = runs.filter(({ source }) => source !== 'workflow').map(parsePath);
   const jobs = new Map([...groupBy(paths, ({ template }) => template).values()].flatMap(nameJobs));
-  // Builds may also have free-form names, as in `monday/junit.xml` or `monday.xml`.
+  // Merge jobs that are really separate builds with free-form names, as in `monday/junit.xml` or `monday.xml`.
   const byFileName = groupBy(jobs.keys(), (run) => posix.basename(jobs.get(run) ?? ''));
   for (const [job, group] of [...byFileName, ['', [...jobs.keys()]] as const]) {
     const haveOwnNames = new Set(group.map((run) => jobs.get(run))).size === group.length;
@@ -52,7 +52,10 @@ function parsePath(run: TestRun): ParsedPath {
   return { run, template, buildId, numbers };
 }
 
-/** Names the jobs of paths that differ only in numbers. A position belongs to the job if builds share a number there. */
+/**
+ * Derives job names from paths that differ only in their numbers. A number is part of the job name if the same value
+ * appears at that position in several builds, or if it looks like a version in a build matrix.
+ */
 function nameJobs(paths: readonly ParsedPath[]): (readonly [TestRun, string])[] {
   const getBuild = chooseBuildKey(paths);
   const isJobNumber = (paths[0]?.numbers ?? []).map((_, at) => {
@@ -68,12 +71,13 @@ function nameJobs(paths: readonly ParsedPath[]): (readonly [TestRun, string])[] 
 
 /** The jobs of one build start within this time of each other. */
 const MAX_JOB_DISTANCE_MS = 60_000;
-/** Consecutive numbers below this are builds or attempts, however close together they started. */
+/** The lowest plausible runtime version. Consecutive numbers that start below it are read as builds or attempts. */
 const MIN_VERSION = 8;
 
 /**
- * Recognises the jobs of a single build, as in `junit-18.xml` and `junit-20.xml`. Builds are numbered without holes, and do not start together.
- * Reports without times or commits may be either, and count as jobs so that one cannot clear another's failure.
+ * Checks whether the numbers at position `at` are versions in one build's matrix, as in `junit-18.xml` and
+ * `junit-20.xml`. Unlike versions, build numbers are consecutive, and builds do not start at the same time. Reports
+ * without times or commits are treated as separate jobs, so that a pass in one cannot hide a failure in another.
  */
 function areConcurrentVersions(paths: readonly ParsedPath[], at: number): boolean {
   const versions = paths.map(({ numbers }) => Number(numbers[at])).sort((a, b) => a - b);
@@ -89,8 +93,8 @@ function areConcurrentVersions(paths: readonly ParsedPath[], at: number): boolea
 const trimPunctuation = (text: string): string => text.replace(/^[-_. ]+|[-_. ]+$/g, '');
 
 /**
- * Chooses the part of the paths that identifies the build. Among the numbers that vary, this is the one whose reports
- * are closest together in time, or else the first.
+ * Chooses the part of the paths that identifies the build. Without an explicit build ID, it groups the reports by each
+ * number that varies, and picks the number whose groups span the least time. The first number wins a tie.
  */
 function chooseBuildKey(paths: readonly ParsedPath[]): (path: ParsedPath) => string {
   const varies = (getKey: (path: ParsedPath) => string) => new Set(paths.map(getKey)).size > 1;
@@ -110,8 +114,8 @@ function chooseBuildKey(paths: readonly ParsedPath[]): (path: ParsedPath) => str
 const sortTimes = (runs: readonly TestRun[]): number[] => runs.flatMap(({ at }) => at ?? []).sort((a, b) => a - b);
 
 /**
- * Checks that no name is that of another platform or shard. Logs list no passing tests, so two with different file
- * names, such as `unit.log` and `e2e.log`, may cover different tests unless they name their commits.
+ * Checks whether the runs could belong to one job, which requires that their paths name the same platform and shard.
+ * Logs without a commit must also share a file name, because `unit.log` and `e2e.log` may cover different tests.
  */
 function mayBeOneJob(runs: readonly TestRun[]): boolean {
   const listJobIds = ({ name }: TestRun) =>

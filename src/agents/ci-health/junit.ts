@@ -121,7 +121,10 @@ class ReportBuilder {
     else if (outcome !== 'skipped') recordTestResult(this.results, this.qualify(test), { outcome, says, scope });
   }
 
-  /** A merged report has the same test in one suite for each job. Later ones are told apart by the suite's name. */
+  /**
+   * Appends the suite's name to a test that already appeared in another suite. A report that merges several jobs lists
+   * the same test once for each job.
+   */
   private qualify(test: string): string {
     const suite = this.suites.at(-1) ?? '';
     const first = this.firstSuites.get(test) ?? suite;
@@ -148,7 +151,8 @@ class ReportBuilder {
     const [stated, listed] = [count('failures') + count('errors'), this.failures - failures];
     if (stated > listed)
       this.problems.add(`its totals count ${formatCountWithNoun(stated, 'failure')}, but it lists ${listed}`);
-    // pytest counts subtests without listing those that pass. Only its own report has this root and these attributes.
+    // pytest's totals include passing subtests that it does not list. Its reports are recognised by the root element's
+    // name and these attributes.
     const mayHaveSubtests =
       this.elements.at(-1)?.given.name === 'pytest tests' &&
       ['hostname', 'failures', 'errors'].every((attribute) => attribute in given) &&

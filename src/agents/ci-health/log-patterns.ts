@@ -81,7 +81,7 @@ export const RUNNERS: Readonly<Record<string, RunnerPatterns>> = {
     summary: /^\[INFO\] BUILD (?:SUCCESS|FAILURE)/,
   },
   gradle: { failed: [/^(?<test>\S.* > .+) FAILED$/], summary: /^\d+ tests? completed, / },
-  // Gradle does not count the tests that pass, so each test task stands for its tests.
+  // Gradle does not report passing tests, so each successful test task is recorded as one passed test.
   gradleBuild: {
     passed: [
       /^> Task (?<test>\S*:(?:test|test\w*UnitTest|(?:integration|functional|unit|jvm)Test))(?: UP-TO-DATE| FROM-CACHE)?$/,

@@ -5,8 +5,8 @@ import { listFailedTests, type TestRun } from './run.js';
 /* Results that the latest build lacks leave no trace in its own reports, so they are found by comparing builds. */
 
 /**
- * Finds a log that may have been cut between two packages, which leaves a valid log. It is compared with the log before
- * it, and with every log that has a failure, which it would otherwise clear.
+ * Detects a log that may have been truncated between two packages, and so still looks complete. Its packages are
+ * compared with those of the previous log and of every earlier log with a failure, which would otherwise look fixed.
  */
 export function findMissingParts({ name, parts = [] }: TestRun, earlier: readonly TestRun[]): string[] {
   const compared = earlier.filter((run) => run === earlier.at(-1) || listFailedTests(run).length > 0);
@@ -49,7 +49,7 @@ function listBuilds({ job, runs }: Job): string[] {
   });
 }
 
-/** Below this many tests, a report that halves is not remarkable. */
+/** A drop in the number of tests is reported only if the previous report had at least this many. */
 const MIN_COMPARED_TESTS = 10;
 
 /** Notes a JUnit report with less than half the tests of the one before it. A build may run only the affected tests. */

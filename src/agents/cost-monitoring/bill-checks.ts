@@ -24,8 +24,8 @@ export const checkBill = (
 ];
 
 /**
- * Finds a table that may have been cut between two rows. Its rows come in blocks, one for each day or service, and the
- * last block lacks the end of the two before it.
+ * Detects a table that may have been truncated between two rows. Rows come in blocks, one for each day or service. The
+ * table is suspect if its last block lacks the final rows that both preceding blocks have.
  */
 function findMissingEnd({ date, service }: BillColumns, { rows, times }: DatedRows): string[] {
   const isOldestFirst = (times[0]?.local ?? 0) < (times.at(-1)?.local ?? 0);
@@ -43,7 +43,7 @@ function findMissingEnd({ date, service }: BillColumns, { rows, times }: DatedRo
   });
 }
 
-/** Returns the last runs of rows that have the same value in a column, the final run first. */
+/** Returns the last `count` blocks of consecutive rows that share a value in `column`, last block first. */
 function listLastBlocks(rows: readonly Row[], column: Column, count: number): (readonly Row[])[] {
   const blocks: (readonly Row[])[] = [];
   for (let end = rows.length; end > 0 && blocks.length < count; ) {
@@ -57,12 +57,15 @@ function listLastBlocks(rows: readonly Row[], column: Column, count: number): (r
 
 const WITH_CENTS = /\d[.,]\d\d(?!\d)/;
 const WHOLE_NUMBER = /^\d*$/;
-/** Whole numbers that add up to this many times all the amounts with cents may be a quantity. */
+/**
+ * A column of whole numbers may be a quantity, not a cost, if its total exceeds this multiple of the total of the
+ * columns that have cents.
+ */
 const COUNT_RATIO = 10;
 
 /**
- * In a table with a column for each service, a header alone does not show whether a column is a cost. Finds the columns
- * whose values contradict what was assumed: large whole numbers that were counted, or amounts with cents that were not.
+ * Finds columns that their headers may have misclassified, in a table with a column for each service. These are cost
+ * columns that contain only large whole numbers, and ignored columns that contain amounts with cents.
  */
 function findDoubtfulColumns(
   { guessed }: BillColumns,
@@ -84,10 +87,10 @@ function findDoubtfulColumns(
   );
 }
 
-/** A table whose dates start again more often than this is sorted by something else. */
+/** If the dates jump backwards more often than this, the table is not sorted by date and is not checked for overlap. */
 const MAX_JOINED_DOWNLOADS = 5;
 
-/** Finds overlapping downloads in one file, where the dates go back to a row that the file already has. */
+/** Detects overlapping exports that were concatenated: the dates jump backwards, and an earlier row is repeated. */
 export function findJoinedDownloads({ rows, times }: DatedRows): string | null {
   const restarts = [...times.keys()].filter((at) => (times[at]?.local ?? 0) < (times[at - 1]?.local ?? 0));
   if (restarts.length > MAX_JOINED_DOWNLOADS) return null;
@@ -98,7 +101,10 @@ export function findJoinedDownloads({ rows, times }: DatedRows): string | null {
     : null;
 }
 
-/** Finds a column that is the sum of the others without being called a total. Constant costs may add up by chance. */
+/**
+ * Finds a column that is the sum of the others but is not labelled as a total. Tables whose costs are all constant are
+ * skipped, because those may add up by chance.
+ */
 export function findUnnamedTotal(costs: readonly NumberColumn[]): string | null {
   const varies = ({ values }: NumberColumn) => new Set(values.filter(Number.isFinite)).size > 1;
   if (costs.length < 3 || !costs.some(varies)) return null;
@@ -135,13 +141,16 @@ function checkTotals(
   ].slice(0, 1);
 }
 
-/** An empty cell is no charge in a table with a column for each service, but a row for one service must have a cost. */
+/** Reports an empty cost in a table with a row for each service. With a column for each service, empty means zero. */
 function findEmptyCost({ service, costs: [cost] }: BillColumns, rows: readonly Row[]): string[] {
   const row = service && cost && rows.find((one) => getCell(one, cost) === '');
   return row ? [`the row ${quoteRow(row)} has no cost`] : [];
 }
 
-/** In a table with a column for each service, a column of text with digits may be a service in an unknown notation. */
+/**
+ * Reports text columns that contain digits, in a table with a column for each service. They may be costs in an
+ * unrecognised number format.
+ */
 const listUnreadColumns = ({ columns, rows }: Table, { format, service, account }: BillColumns): string[] =>
   (format || service ? [] : columns).flatMap((column) => {
     const cells = column.type === 'text' && column !== account ? rows.map((row) => getCell(row, column)) : [];

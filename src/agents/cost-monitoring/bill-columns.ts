@@ -16,7 +16,7 @@ export interface BillColumns {
   readonly currency?: Column;
   /** A column that states the sum of `costs`. */
   readonly total?: Column;
-  /** In a table with a column for each service, the columns whose headers only suggest that they are costs, or not. */
+  /** In a table with a column for each service, the columns that were guessed to be costs or not from their headers. */
   readonly guessed?: Readonly<Record<'costs' | 'others', readonly Column[]>>;
 }
 
@@ -112,7 +112,10 @@ export function chooseBillColumns(table: Table, chosen: CostSettings['columns'] 
   return 'refusal' in costs ? costs : { ...common, ...costs, date: dates[0], service: label };
 }
 
-/** Azure's translated headers end with the English name in parentheses, and Google's with the currency. */
+/**
+ * Returns a header's normalised name, and the word in its trailing parentheses. That word is the English name in
+ * Azure's translated headers, and the currency in Google's.
+ */
 const listSpellings = (head: string): readonly string[] =>
   [head.replace(/\(.*\)/, ''), /\((\w+)\)$/.exec(head)?.[1] ?? ''].map((name) =>
     name.toLowerCase().replaceAll(/[^a-z]/g, ''),
@@ -154,7 +157,7 @@ function chooseCostColumns(
   const hasRowNumbers = table.columns[0]?.head === 'column 1' && table.columns[1]?.head !== 'column 2';
   const numbers = table.columns.slice(hasRowNumbers ? 1 : 0).filter(({ type }) => type === 'number');
   const hasQuantity = numbers.some(({ head }) => /quantity|qty|menge|usage|hours|units/i.test(head));
-  // Cost Explorer ends each header with the currency, and service names may contain any word.
+  // A Cost Explorer header (ending in a currency) or a product name is always a cost, whatever words it contains.
   const isCertain = ({ head }: Column) => /\(\p{Sc}\)$/u.test(head) || PRODUCT_NAME.test(head);
   const amounts = numbers.filter(
     (column) =>

@@ -83,7 +83,10 @@ export function readBill(table: Table, settings: CostSettings): Bill {
   };
 }
 
-/** Azure writes the month first, but a spreadsheet may have swapped it. Days then look like months with one row each. */
+/**
+ * Assumes month-first dates for Azure exports. Makes no assumption if the first number varies more than the second,
+ * because a spreadsheet may have swapped day and month.
+ */
 function getDefaultDayOrder({ rows }: Table, { format, date }: BillColumns): DayOrder | undefined {
   if (format !== 'Azure') return undefined;
   const dates = [...new Set(rows.map((row) => getCell(row, date)))].map((cell) => cell.split(/\D/));
@@ -107,7 +110,7 @@ function collectItems(
   dated: DatedRows,
   costs: readonly NumberColumn[],
 ): CostItem[] {
-  // A bill's days are those of its own time zone, unless its rows are UTC days that were converted to another zone.
+  // Group rows by the bill's own time zone. If every row starts at midnight UTC, group them by UTC day instead.
   const inUtc = dated.times.map(({ local, offsetMs }) => (local - (offsetMs ?? 0)) / DAY_MS);
   const days = inUtc.every(Number.isInteger) ? inUtc : dated.times.map(({ local }) => Math.floor(local / DAY_MS));
   const isMonthly = findMonthlyRows(dated, days, end);

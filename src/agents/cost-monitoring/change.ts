@@ -23,7 +23,7 @@ export const MIN_BASELINE_DAYS = 7;
  */
 const SPREAD_THRESHOLD = 5;
 const MIN_RELATIVE_RISE = 0.3;
-/** A day that costs this many times as much as the first day of an increase begins another one. */
+/** A day that costs more than this multiple of an increase's first day starts a separate increase. */
 const JUMP_FACTOR = 3;
 /** Factor that converts a median absolute deviation to a standard deviation. */
 const MAD_TO_SIGMA = 1.4826;
@@ -69,7 +69,10 @@ function isAboveBaseline(value: number, compared: readonly number[]): boolean {
   return value - usual > Math.max(SPREAD_THRESHOLD * spread, MIN_RELATIVE_RISE * Math.abs(usual));
 }
 
-/** Finds steady growth, which the baseline follows, by comparing the last week with one up to four weeks earlier. */
+/**
+ * Finds steady growth by comparing the last week with a week up to four weeks earlier. The daily comparison misses such
+ * growth, because the baseline rises with it.
+ */
 export function findGradualIncrease({ name, from, days }: DailyCosts): CostIncrease | null {
   const start = days.length - 7;
   const earlierStart = start - Math.min(BASELINE_DAYS, start - (start % 7));
@@ -80,7 +83,7 @@ export function findGradualIncrease({ name, from, days }: DailyCosts): CostIncre
   return { name, per: 'day', ...period, usual: median(earlier), now: median(latest) };
 }
 
-/** Two cheap days may be a weekend. */
+/** Minimum number of days before an early rise. With only two, a cheap weekend could be mistaken for the baseline. */
 const MIN_EARLY_DAYS = 3;
 
 /** Finds a lasting rise within the first week of a recent bill, which would otherwise become the baseline. */

@@ -90,7 +90,10 @@ const findShortBills = (daily: readonly DailyCosts[]): string[] =>
 /** Share of the usual cost below which the last month of a monthly report is taken to be incomplete. */
 const MIN_COMPLETE_MONTH_SHARE = 0.85;
 
-/** A monthly report does not say how much of its last month has passed, and a partial month could hide a rise. */
+/**
+ * Reports a last month that costs much less than usual. A monthly report does not say whether that month is complete,
+ * and a partial month could hide a rise.
+ */
 function findPartialMonth({ daily, monthly }: MergedCosts, months: readonly number[]): string[] {
   const last = months.at(-1) ?? 0;
   const usual = sum(monthly.map(({ costs }) => getUsualMonthlyCost(costs, months)));

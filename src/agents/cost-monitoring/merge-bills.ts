@@ -36,7 +36,7 @@ export function mergeBills(bills: readonly NamedBill[], overlap: CostSettings['o
       last: max(listDays(bill.items)),
       total: sum(bill.items.map(({ costs }) => sum([...costs.values()]))),
     }))
-    // Of two downloads that end on the same day, the later one has more of that day's costs.
+    // If two downloads end on the same day, treat the higher total as newer, because it has more of that day's costs.
     .sort((a, b) => a.last - b.last || a.total - b.total);
   for (const { file, items } of oldestFirst) {
     const { days, isSameBill } = findOverlap(items, merged);
@@ -63,7 +63,10 @@ export function mergeBills(bills: readonly NamedBill[], overlap: CostSettings['o
   };
 }
 
-/** Two files are downloads of one bill if most of the costs that both have are equal. Recent days may be revised. */
+/**
+ * Finds the days that a file shares with the files merged so far. They are downloads of the same bill if most shared
+ * costs are equal. Not all need to be, because providers revise recent days.
+ */
 function findOverlap(items: readonly CostItem[], merged: ReadonlyMap<string, CostItem>) {
   const shared = items.flatMap((item) => {
     const earlier = merged.get(getKey(item))?.costs;

@@ -60,7 +60,7 @@ export function readCosts(inputFiles: readonly InputFile[]): MergedCosts & { rea
 /** Length of the start of a file that contains its header. */
 const HEADER_CHARS = 65_536;
 
-/** A column setting need not fit every file, but one that fits none is a mistake. */
+/** Reports the columns named in the settings that no file has. A column may be missing from some of the files. */
 function listMissingColumns({ columns = {} }: CostSettings, bills: readonly InputFile[]): string[] {
   return Object.entries(columns)
     .flatMap(([role, names]) => [names].flat().map((name) => [role, name] as const))

@@ -82,7 +82,7 @@ function parseV2Packages(packages: z.infer<typeof LockfileV2Schema>['packages'])
             name: one.name ?? getPackageName(path),
             version: one.version ?? '',
             path,
-            // A `devOptional` package is also an optional dependency in production.
+            // Ignore `devOptional`, because such a package is also an optional dependency in production.
             isDev: one.dev,
             needs: { ...one.peerDependencies, ...one.optionalDependencies, ...one.dependencies },
           },

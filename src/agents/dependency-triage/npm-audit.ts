@@ -186,7 +186,7 @@ function parseV1Report({ actions, advisories }: AuditReportV1, json: unknown): A
   });
   // pnpm starts each path with the project itself, and does not use npm's lock file.
   const isPnpm = entries.some(({ findings }) => findings.some(({ paths }) => /^\. ?>/.test(paths[0] ?? '')));
-  // These totals count dependency paths, so they only show whether there is any vulnerability.
+  // This format's totals count dependency paths, not advisories, so check them only if no advisory was read.
   return {
     kind: isPnpm ? 'scan' : 'audit',
     advisories: parsed,
@@ -194,7 +194,7 @@ function parseV1Report({ actions, advisories }: AuditReportV1, json: unknown): A
   };
 }
 
-/** The action `review` says only that the tool cannot apply a fix by itself. */
+/** Converts an action to a suggested fix. Returns `null` for `review`, which means that there is no automatic fix. */
 function parseV1Fix({ action, module, target, isMajor }: AuditReportV1['actions'][number]): SuggestedFix | null {
   if (action === 'install' && target) return { kind: 'install', what: `${module}@${target}`, isBreaking: isMajor };
   return action === 'update' ? { kind: 'update' } : null;

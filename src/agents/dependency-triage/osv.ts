@@ -80,7 +80,7 @@ export function readOsv(json: unknown): AuditReport | null {
   };
 }
 
-/** Other tools also write an empty `results` list, but with other keys beside it. */
+/** Matches osv-scanner's top-level keys, which distinguish its empty `results` list from that of another tool. */
 const SCAN_KEY = /^(?:results|experimental_\w+|image_metadata|license_summary)$/;
 
 type ScannedPackage = NonNullable<z.infer<typeof Scan>['results']>[number]['packages'][number];

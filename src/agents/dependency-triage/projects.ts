@@ -81,7 +81,10 @@ export function readProjects(inputFiles: readonly InputFile[]) {
 
 const covers = (report: AuditReport, ecosystem: string): boolean => report.ecosystems?.includes(ecosystem) ?? true;
 
-/** Several audits beside one lock file may come from several projects, so the lock file cannot rule anything out. */
+/**
+ * Treats audits as scans if several share one lock file. They may come from different projects, so the lock file must
+ * not be used to dismiss their findings.
+ */
 const distrustSharedLock = (reports: readonly NamedReport[]): readonly NamedReport[] =>
   reports.filter(({ kind }) => kind === 'audit').length > 1
     ? reports.map((report) => (report.kind === 'audit' ? { ...report, kind: 'scan' } : report))
@@ -106,8 +109,8 @@ function sortFiles(inputFiles: readonly InputFile[]) {
 }
 
 /**
- * Finds a report's lock file in the report's folder, or in a folder above that has no report of its own. Among several
- * in one folder, the names must match, as in `web-audit.json` and `web-package-lock.json`.
+ * Finds a report's lock file in the report's folder, or in a parent folder that has no report of its own. If a folder
+ * has several lock files, the names must match, as in `web-audit.json` and `web-package-lock.json`.
  */
 function findOwnLock(
   report: string,

@@ -31,7 +31,7 @@ function readDocuments(values: readonly unknown[]): AuditReport | null {
   const [first] = reports;
   if (!first || values.length === 1) return first ?? null;
   return {
-    // Appended audits come from different projects, so no one lock file can rule them out.
+    // Concatenated audits come from different projects. Treat them as a scan, so that no lock file dismisses findings.
     kind: reports.every(({ kind }) => kind === 'records') ? 'records' : 'scan',
     ecosystems: reports.every(({ ecosystems }) => ecosystems)
       ? reports.flatMap(({ ecosystems = [] }) => ecosystems)

@@ -94,7 +94,7 @@ export function getDeployValidationError(written: unknown): string | null {
   const schema = fields.revision ? DeployFileSchema : z.object({ objectives: Objectives });
   const [issue] = schema.safeParse(written).error?.issues ?? [];
   if (issue) return `\`${issue.path.join('.')}\` ${issue.message}`;
-  // Pipelines may add fields of their own, but thresholds under a misspelled key must not be lost.
+  // Allow a pipeline's own fields, but reject any that contain thresholds, since `objectives` is probably misspelled.
   const stray = Object.keys(fields).find(
     (key) => key !== 'objectives' && /"(?:series|below|above)":/.test(JSON.stringify(fields[key])),
   );

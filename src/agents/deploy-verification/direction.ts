@@ -7,10 +7,10 @@ const GOOD_WORD = /^(?:success\w*|succeeded|avail\w*|up|uptime|throughput|ready|
 /** Words that can reverse the meaning of a name, as in `error_budget_remaining` or `seconds_since_last_success`. */
 const REVERSING_WORD =
   /^(?:no|non|not|without|free|budget|remaining|left|since|last|until|between|timestamp|limit|capacity|processed|consumers|workers|false|unknown)$/;
-/** Words beside which more of a good thing may be bad, as in `time_to_ready_seconds` or `throttle_hits`. */
+/** Words that can make a good-sounding metric a bad one, as in `time_to_ready_seconds` or `throttle_hits`. */
 const DOUBTFUL_WORD =
   /^(?:time|seconds|ms|milliseconds|age|wait\w*|throttl\w*|block\w*|ratelimit\w*|quota|scale|backed|queue)$/;
-/** Words beside which a bad thing may name a share of good events, as in `latency_sli` or `requests_under_500_ms`. */
+/** Words that can make a bad-sounding metric a success rate, as in `latency_sli` or `requests_under_500_ms`. */
 const COMPLIANCE_WORD = /^(?:sl[aio]|compliance|compliant|within|under|below|good|ok|met|headroom|score|margin)$/;
 /** Matches the labels that give the outcome which a series counts. */
 const OUTCOME_LABEL = /\b\w*(?:status|code|result|outcome|condition|state|phase)="([^"]*)"/g;
@@ -21,7 +21,7 @@ export function inferBadDirection(name: string): BadDirection {
   const outcomes = splitWords([...name.matchAll(OUTCOME_LABEL)].map(([, value]) => value).join(' '));
   const words = splitWords(metric);
   if ([...words, ...outcomes].some((word) => REVERSING_WORD.test(word))) return 0;
-  // These series of a histogram count requests, whatever the histogram measures.
+  // A latency histogram's `_count`, `_bucket` and `_sum` grow with traffic, so only their labels give a direction.
   const isRequestCount = /(?:seconds|duration|latency)_(?:count|bucket|sum)$/.test(metric);
   const telling =
     !isRequestCount && words.some((word) => BAD_WORD.test(word) || GOOD_WORD.test(word)) ? words : outcomes;

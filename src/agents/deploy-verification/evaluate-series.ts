@@ -26,7 +26,7 @@ export interface Evaluation {
 const MAX_WINDOW_MS = 60 * 60_000;
 /** Minimum number of data points on each side of the deploy. */
 const MIN_POINTS = 8;
-/** A series may always be silent for this long, because queries and scrapes do not end at the same moment. */
+/** A gap in a series up to this long is always tolerated, because the last scrape may precede the end of the query. */
 const MIN_SILENCE_MS = 2 * 60_000;
 
 /** Compares a series before and after a deploy. */
@@ -35,7 +35,7 @@ export const evaluateSeries = (series: Series, evaluation: Evaluation): SeriesVe
   return { series: series.name, says, because, needsReview: needsReview || mayBeQuietCounter(series) };
 };
 
-/** A series that is named like a counter and never falls is judged as a gauge, but may be a counter that rarely moves. */
+/** Checks whether a series that was judged as a gauge may be a slow counter: it is named like one and never falls. */
 const mayBeQuietCounter = ({ name, kind, points }: Series): boolean =>
   kind === 'level' &&
   /^[\w:]+_(?:count|sum|bucket)(?:\{|$)/.test(name) &&
@@ -85,13 +85,19 @@ function judge(comparison: Comparison, objectives: readonly Objective[]): Judgem
     : judgement;
 }
 
-/** The last value before the deploy is ignored, because it may have been measured during the deploy. */
+/**
+ * Reports a latency that has dropped to 0 after always being positive. The last value before the deploy is ignored,
+ * because it may have been measured during the deploy.
+ */
 const describeZeroLatency = ({ name, before, after }: Comparison): string | null =>
   /latency|duration/i.test(name) && after.at(-1) === 0 && before.slice(0, -1).every((value) => value > 0)
     ? 'the latest value is 0, which usually means that there are no requests'
     : null;
 
-/** A service that was down both before and after the deploy shows no regression, but does not show that the deploy works. */
+/**
+ * Reports a higher-is-better metric that stays at 0. A service that was down both before and after the deploy shows no
+ * regression, but that does not mean that the deploy works.
+ */
 const describeOutage = ({ name, after }: Comparison): string | null =>
   inferBadDirection(name) === -1 && after.every((value) => value === 0)
     ? 'every value after the deploy is 0, although higher is better'

@@ -50,7 +50,10 @@ export function examineDeploy(inputFiles: readonly InputFile[]): Analysis {
   };
 }
 
-/** Evaluates the series from files. An objective applies to the series named like it, or else to such files. */
+/**
+ * Evaluates the series in the input files. An objective applies to each series whose name contains the objective's
+ * `series`. If there is none, it is matched against the file names instead.
+ */
 function evaluateFiles(
   files: readonly { readonly name: string; readonly series?: readonly Series[] }[],
   objectives: readonly Objective[],

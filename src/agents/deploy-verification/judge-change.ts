@@ -56,7 +56,7 @@ function measureFromFullSuccess(comparison: Comparison): Comparison {
   return { ...comparison, before: shift(before), after: shift(after) };
 }
 
-/** A test of the `scaled` values. Its message uses the values as `written`. */
+/** Looks for a change in the `scaled` values, and describes it using the original (`written`) values. */
 type ChangeTest = (scaled: Comparison, written: Comparison) => Change | null;
 
 const findLevelChange: ChangeTest = ({ before, after }, written) => {

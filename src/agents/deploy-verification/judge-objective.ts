@@ -35,7 +35,7 @@ export function judgeObjective(comparison: Comparison, objective: Objective): Ju
 
 type Bounds = Pick<Objective, 'below' | 'above'>;
 
-/** Finds a regression that meets the objective only if the objective is on another scale than the values. */
+/** Detects an objective that may be in the wrong unit: the series meets it as written, but misses it once rescaled. */
 function findScaleMismatch(comparison: Comparison, bounds: Bounds): Judgement | null {
   const rescaled = guessRescaledBounds(comparison.name, bounds);
   if (!rescaled || judgeBounds(comparison, rescaled).says !== 'worse') return null;
@@ -45,7 +45,7 @@ function findScaleMismatch(comparison: Comparison, bounds: Bounds): Judgement | 
   };
 }
 
-/** Covers the usual mix-ups, which are a ratio for a percentage, the reverse, and milliseconds for seconds. */
+/** Rescales bounds for the usual unit mix-ups: a ratio for a percentage, the reverse, or milliseconds for seconds. */
 function guessRescaledBounds(name: string, { below = 0, above = 0 }: Bounds): Bounds | null {
   if (above > 0.5 && above < 1) return { above: above * 100 };
   if (below >= 1 && /(?<![a-z])ratio/i.test(name)) return { below: below / 100 };
@@ -76,7 +76,7 @@ function judgeBounds(
   if (trailing >= MIN_OUTAGE_POINTS)
     return {
       says: trailing > 2 * missedBefore.length && !hasRegressedBeforeDeploy(before, badDirection) ? 'worse' : 'unknown',
-      // One burst stays in a query's rate window for several values.
+      // Ask a person, because one short burst affects several consecutive values of a rate query.
       needsReview: true,
       because: `${text}, and the last ${trailing} values miss it, ending at ${formatValue(after.at(-1) ?? 0, comparison)}`,
     };

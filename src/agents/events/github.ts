@@ -27,7 +27,7 @@ const OPENED = [
   'publicly_leaked',
 ];
 
-/** Repeated failures of a workflow on one branch are the same problem. */
+/** Deduplicates by workflow and branch, so that repeated failures count as one problem. */
 const WorkflowRun = z
   .object({
     workflow_run: z.object({
@@ -43,7 +43,7 @@ const WorkflowRun = z
     return { fields: { workflow, branch, conclusion }, keys: [workflow, branch] };
   });
 
-/** Each deployed revision is a separate problem. */
+/** Deduplicates by environment and commit, so that each deployed revision is a separate problem. */
 const DeploymentStatus = z
   .object({
     deployment_status: z.object({ state: z.string() }),

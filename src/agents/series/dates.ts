@@ -80,13 +80,13 @@ function parseDay(text: string, order: DayOrder): number | null {
 /** Returns the year, month and day, or an empty list. A month without a day stands for its first day. */
 function splitDay(text: string, order: DayOrder): readonly (string | number | undefined)[] {
   const iso = YEAR_FIRST.exec(text);
-  // `2026.5` is a number.
+  // Reject `2026.5`, which is a decimal number rather than a year and month.
   if (iso) return iso[4] === undefined && iso[2] === '.' ? [] : [iso[1], iso[3], iso[4] ?? 1];
   const [, first, , second, year] = YEAR_LAST.exec(text) ?? [];
   if (year) return order === 'day-first' ? [year, second, first] : [year, first, second];
   const [, dayBefore, name, dayAfter, namedYear = ''] = WITH_MONTH_NAME.exec(text) ?? [];
   const day = dayBefore ?? dayAfter;
-  // `Sep 26` may be a day or a month.
+  // Reject `Sep 26`, in which 26 could be the day or the year.
   if (name && (day || namedYear.length === 4))
     return [namedYear, MONTHS.findIndex((month) => month.test(name)) + 1, day ?? 1];
   return COMPACT.exec(text)?.slice(1) ?? [];

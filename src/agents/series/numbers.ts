@@ -30,7 +30,7 @@ export function splitNumber(cell: string): WrittenNumber | null {
   const groups = NUMBER.exec(ACCOUNTING_ZERO.test(compact) ? compact.replace('-', '0') : compact)?.groups;
   if (!groups?.digits) return null;
   const { before, currency, between, digits, unit, after } = groups;
-  // An amount such as `$2.40K` has lost digits.
+  // Reject an abbreviated amount such as `$2.40K`, because it has lost precision.
   if (currency && unit && !isCurrency(unit)) return null;
   return { digits, isNegative: /[-(]/.test(`${before}${between}${after}`), symbol: currency ?? unit ?? '' };
 }
@@ -43,9 +43,9 @@ export function inferDecimalSeparator(written: readonly WrittenNumber[], delimit
   const numbers = written.map(({ digits }) => digits);
   const votes = new Set(numbers.flatMap(guessSeparator));
   if (votes.size > 0) return votes.size === 1 ? ([...votes][0] ?? null) : null;
-  // Programs that write a decimal comma do not also separate cells with commas.
+  // In a comma-separated file, assume that a dot is a decimal point. Locales with a decimal comma use other delimiters.
   const open = delimiter === ',' ? /,/ : /[.,]/;
-  // Amounts such as `$1,200` have no decimals.
+  // In a comma-separated file, read the comma in an amount such as `$1,200` as a thousands separator.
   const isAmbiguous = ({ digits, symbol }: WrittenNumber) =>
     open.test(digits) && !(delimiter === ',' && /^[$£¥]$/.test(symbol));
   return written.some(isAmbiguous) ? null : '.';

@@ -59,7 +59,7 @@ function isCounter(metric: string, points: readonly Point[]): boolean {
   return suffix === 'total' ? falls <= Math.ceil(rises / 2) : rises > 2 + 4 * falls;
 }
 
-/** A counter starts again from 0 when its process restarts. */
+/** Converts a counter's values to increases. A drop means that its process restarted and counted from 0 again. */
 const toIncreases = (points: readonly Point[]): Point[] =>
   points.slice(1).map(({ at, value }, index) => {
     const before = points[index]?.value ?? 0;

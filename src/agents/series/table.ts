@@ -129,7 +129,9 @@ function detectType(rows: readonly Row[], index: number, head: string): Column['
   return mostAre(isNumber) ? 'number' : 'text';
 }
 
-/** Checks whether the last row stops short of the form that all the rows before it share. */
+/**
+ * Checks whether the last row looks truncated: it has fewer cells, or its last cell ends earlier, than in other rows.
+ */
 function isLastRowCut(rows: readonly Row[]): boolean {
   const [last, earlier] = [rows.at(-1) ?? [], rows.slice(-HEAD_ROWS, -1)];
   if (earlier.length < 2 || (last.length === 1 && !/^\d/.test(last[0] ?? ''))) return false;

@@ -2,8 +2,9 @@ import type { Change } from '../../domain/changes/change.js';
 import { bash, type ScriptPart } from './frame.js';
 
 /*
- * The engine limits the total of memory and swap, which must not be below the memory limit. By default it is twice the
- * memory. That default is kept, and so is any other amount of swap.
+ * The container engine has a second limit, on memory plus swap, which must not be below the memory limit. The script
+ * updates both. If the second limit is the default (twice the memory), it keeps that ratio. Otherwise, it keeps the
+ * amount of swap.
  */
 export const buildMemoryPart = ({ bytes }: Extract<Change, { kind: 'set-memory-limit' }>): ScriptPart => ({
   variables: { bytes: String(bytes) },

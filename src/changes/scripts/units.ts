@@ -3,10 +3,10 @@ import type { ChangedUnit, ChangeSite, ServiceManager } from '../../domain/chang
 import { bash, type ScriptPart } from './frame.js';
 
 /*
- * Each manager defines `status`, `main_pid`, `start_unit`, `stop_unit` and `restart_unit`. A unit that systemd restarted
- * within the last 5 s counts as failing, because a crash loop is `active` for a moment in each round. `systemctl start`
- * would wait for a pending automatic restart, so such a unit is restarted instead. A node's unit is named without its suffix,
- * as in the sudoers rules of docs/hosts.md.
+ * Each service manager's script defines `status`, `main_pid`, `start_unit`, `stop_unit` and `restart_unit`. A unit that
+ * systemd restarted within the last 5 s counts as failing, because a crash-looping unit is briefly `active` after each
+ * restart. `systemctl start` would wait for a pending automatic restart, so such a unit is restarted instead. A node's
+ * unit is named without `.service`, to match the sudoers rules in docs/hosts.md.
  */
 const SYSTEMD = bash`
 short=$unit; [ -z "$member" ] || short=#{unit%.service}

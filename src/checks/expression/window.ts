@@ -57,7 +57,7 @@ export function advanceWindow(
   const observed = listObserved(term, sample.value);
   if (sample.atMs >= history.startsAtMs && sample.atMs !== history.sampledAtMs) {
     const expiredBeforeMs = sample.atMs - Math.max(term.windowMs, 3 * sample.intervalMs);
-    // If the clock was set back, the history is useless.
+    // Discard the whole history if the clock was set back.
     const isEarlier = sample.atMs < (history.sampledAtMs ?? 0);
     const mayHaveExpired = history.tracks.size > observed.length || (history.sampledAtMs ?? 0) < expiredBeforeMs;
     if (isEarlier || mayHaveExpired)

@@ -75,7 +75,7 @@ export async function listFiles(path: string, isWanted = (name: string) => !isTe
   return names.sort().map((name) => join(path, name));
 }
 
-/** Shipped files do not change while Medic runs, and a worker may load them for hundreds of subjects. */
+/** Caches the built-in check files, which never change at run time and may be loaded for hundreds of subjects. */
 const shippedFiles = new Map<string, Promise<YamlSource>>();
 
 const readYaml = async (file: string) => parseYamlSource({ path: file, text: (await readConfigText(file)).text });

@@ -118,7 +118,7 @@ export function createPoller(options: PollerOptions): Poller {
             slot.isQueued = true;
             pacer.schedule('source', () => {
               slot.isQueued = false;
-              // A ticket may have had the source read in the meantime.
+              // Check again, because a ticket may have triggered a read while this one was queued.
               if (isDue()) start();
             });
           }

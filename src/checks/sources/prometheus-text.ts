@@ -88,7 +88,7 @@ const MAX_CACHED_LENGTH = 500;
 function getLabelSet(slice: string): LabelSet | null {
   const cached = labelSets.get(slice);
   if (cached) return cached;
-  // A slice would keep the whole response in memory, so it is copied.
+  // Copy the text, because caching a string slice would keep the whole response in memory.
   const text = Buffer.from(slice).toString();
   const labels: [string, string][] = [];
   for (LABEL.lastIndex = 0; LABEL.lastIndex < text.trimEnd().length; ) {

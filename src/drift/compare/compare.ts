@@ -25,7 +25,7 @@ export interface CompareContext extends CompareInput {
   readonly clockOffsetMs: number;
 }
 
-/** `unread` means that the current value is unknown, and `no-reference` that the healthy value is. */
+/** `unread` means that the current value is unknown. `no-reference` means that the healthy value is unknown. */
 export type FactVerdict = Difference | 'same' | 'unread' | 'no-reference';
 
 /** Lists the facts that do not have their healthy value, without those that merely follow from another one. */
@@ -41,8 +41,8 @@ export function listDifferences(context: CompareContext): readonly Difference[] 
 }
 
 /**
- * Finds data directories that are not the ones of the healthy snapshot, or have kept none of their subdirectories. A
- * service that starts without its data creates the same names again, so the names alone do not show the loss.
+ * Finds data directories that were recreated since the healthy snapshot, or whose subdirectories all were. It compares
+ * inodes, because a service that starts without its data recreates directories with the same names.
  */
 function listReplacedData({ current, baseline, isHealthy }: CompareContext): readonly Difference[] {
   if (!baseline || isHealthy) return [];
@@ -88,7 +88,9 @@ export function compareFact(fact: FactId, context: CompareContext): FactVerdict 
   };
 }
 
-/** Recognises what changes whenever a process starts or stops. */
+/**
+ * Checks whether a difference is a normal side effect of a process starting or stopping, such as a missing PID file.
+ */
 function isExpected(
   { kind, name }: FactId,
   { value, healthy }: { readonly value: string | null; readonly healthy: string | null },
@@ -126,7 +128,7 @@ function listHunks(
   const versions = healthy.sources.flatMap((source) => (source.lines[path] ? [source.lines[path]] : []));
   const [first, ...others] = versions.map((version) => buildHunks(version, lines));
   if (healthy.basis === 'snapshot') return first;
-  // Lines in which the peers also differ from each other are specific to each node.
+  // Keep only the hunks that are the same against every peer. Lines on which the peers disagree are node-specific.
   return first?.filter(
     (hunk) =>
       others.every((hunks) => hunks.some((other) => getHunkKey(other) === getHunkKey(hunk))) &&
@@ -134,7 +136,10 @@ function listHunks(
   );
 }
 
-/** A file system reuses the inode numbers of deleted files, so the number alone does not identify one. */
+/**
+ * Finds where a missing path was moved to. It compares timestamps as well as the inode number, because file systems
+ * reuse the numbers of deleted files.
+ */
 function findMove({ kind, name }: FactId, { sources }: HealthyValue, { moves }: CompareContext) {
   const [move, before] = [moves.get(name), sources[0]?.inodes[name]];
   if (!move || !before || move.inode.type !== before.type || !EXISTENCE_KINDS.includes(kind)) return undefined;
@@ -149,7 +154,7 @@ function findMove({ kind, name }: FactId, { sources }: HealthyValue, { moves }: 
 
 function getChangeTime({ kind }: FactId, inode: Inode | undefined): number | null {
   if (!inode || !PATH_KINDS.includes(kind)) return null;
-  // A write also updates the change time, which then says nothing about the owner, mode or attributes.
+  // A write also updates ctime, so ctime dates a change of owner, mode or attribute only if it is later than mtime.
   const isMetadata = kind === 'owner' || kind === 'mode' || kind === 'attribute';
   return isMetadata && inode.changedAtMs <= inode.modifiedAtMs ? null : inode.changedAtMs;
 }
@@ -177,7 +182,7 @@ function foldConsequences(differences: readonly Difference[]): readonly Differen
           (current === null || healthy === null) &&
           files.some((file) => file.name === name))
       );
-    // Files keep their numeric owner when an account is removed or gets another ID.
+    // An unknown owner is a consequence of an account that was removed or given another ID.
     if (kind === 'owner' && current?.startsWith('UNKNOWN:') && ofKind('account').length > 0) return true;
     if (kind !== 'owner' && kind !== 'mode') return false;
     const isReplaced = entries.some((entry) => entry.name === name && !entry.wasHealthyWith);

@@ -101,7 +101,8 @@ export class NodeComparer {
     const { current, baseline, isHealthy } = context;
     const verdict = compareFact(fact, context);
     const key = getDifferenceKey(fact);
-    // A healthy peer defines what is healthy, even for a path that it does not use.
+    // A healthy peer that is read as a reference also counts as `same` if it has no known healthy value, does not use
+    // the path, or is running fine despite the difference.
     const isReference = isHealthy && isPeerCheck;
     const entry = PATH_KINDS.includes(fact.kind) ? getFact(current, { kind: 'entry', name: fact.name }) : undefined;
     if (verdict === 'same') return { answer: 'same' };
@@ -121,7 +122,7 @@ export class NodeComparer {
     const { node } = target;
     const baseline = await this.#deps.store.read(node);
     const finding = this.#findPeers(target, { role: node.role ?? baseline?.latest.role ?? null, signal });
-    // Without a baseline, the peers show what a process that is down depends on.
+    // Without a baseline, take the dependencies from a peer, because they cannot be read from a process that is down.
     const [model] = baseline ? [baseline] : translatePeers([...(await finding).values()], describeIdentity(node));
     const known = listKnownDependencies(model, { isOwn: baseline !== null, fact });
     const part = fact && (NETWORK_PART.test(fact.kind) ? ('network' as const) : ('node' as const));
@@ -178,7 +179,8 @@ export class NodeComparer {
   ): Pick<ErrorOptions, 'sinceMs' | 'healthy'> {
     const { getHealthHistory, settleMs } = this.#deps;
     const { lastHealthyAtMs, recovery } = getHealthHistory(node.name);
-    // A node that looks healthy may be between two crashes, so the errors before its latest recovery still count.
+    // Skip the errors from before the latest recovery only if the node is failing now. A node that looks healthy may be
+    // between two crashes, so its earlier errors still count.
     const hasRecovered = recovery && !isHealthy && recovery.at > (baseline?.latest.at ?? '');
     const healthy = hasRecovered ? recovery : (baseline?.latest ?? null);
     const sinceMs = Math.max(
@@ -193,7 +195,7 @@ export class NodeComparer {
 
 function isCrashLooping({ snapshot: { process }, clock }: Collection, baseline: Baseline | null): boolean {
   const [now, before] = [process.restarts ?? 0, baseline?.latest.process.restarts ?? 0];
-  // A manual start resets the count.
+  // A count below the baseline's means that a manual start has reset it.
   const restarts = now >= before ? now - before : now;
   return restarts >= REPEATED_RESTARTS && clock.nowMs - (process.startedAtMs ?? 0) < STABLE_RUN_MS;
 }

@@ -31,7 +31,7 @@ export interface HealthyValue extends Pick<Difference, 'basis' | 'wasHealthyWith
 /** systemd applies these properties to a running unit. */
 const LIVE_PROPERTY = /^(Memory|CPUQuota|AllowedCPUs|TasksMax|IO|IPAddress|FreezerState)/;
 
-/** Checks whether a running process can be unaffected by a change to this fact until it starts again. */
+/** Checks whether a change to this fact may take effect only when the process next starts. */
 export const appliesAtStart = ({ kind, name }: FactId): boolean =>
   PATH_KINDS.includes(kind)
     ? !HOST_FILES.includes(name)
@@ -62,25 +62,29 @@ function findOwnValue(
   if (!atStart || !latest) return atStart ?? latest ?? null;
   const isLatest = isSameValue(fact, latest.value, value);
   if (!appliesAtStart(fact)) return isLatest ? { ...atStart, wasHealthyWith: true } : latest;
-  // A running service adds its own entries to its data directory. Without peers, only their owner shows that.
+  // A running service adds entries to its data directory. Without peers to compare with, a new entry is attributed to
+  // the service only if the service's user owns it.
   if (atStart.value !== null || latest.value === null || !isInDataDir(baseline.latest, fact.name)) return atStart;
   const isOwn = getFact(baseline.latest, { kind: 'owner', name: fact.name }) === baseline.latest.dependencies.user;
   if (!isLatest || (isOwn && input.isHealthy)) return latest;
   return isOwn && input.peers.length === 0 ? { ...atStart, wasHealthyWith: true } : atStart;
 }
 
-/** Returns the snapshot that shows what a peer is known to work with. */
+/** Selects the peer's snapshot that proves a value works: `atStart` for facts that apply at startup, else `latest`. */
 const selectProof = (fact: FactId, peer: Baseline): Snapshot =>
   appliesAtStart(fact) && !isInDataDir(peer.latest, fact.name) ? peer.atStart : peer.latest;
 
-/** Checks whether the healthy peers are known to work with a value. They may have a file that they never started with. */
+/**
+ * Checks whether the healthy peers are known to work with a value. A file that changed after a peer started does not
+ * count, because the peer may never have read it.
+ */
 function isSharedByPeers(fact: FactId, value: string | null, { peers }: CompareInput): boolean {
   const informed = peers.filter((peer) => getFact(selectProof(fact, peer), fact) !== undefined);
   return (
     informed.length > 0 &&
     informed.every((peer) => {
       const proof = selectProof(fact, peer);
-      // Something that only this node ever had may be something that only this node needs.
+      // If this node has lost something, a peer that never had it proves nothing. Only this node may need it.
       const isRelevant = value !== null || typeof getFact(peer.atStart, fact) === 'string';
       return isRelevant && isSameValue(fact, getFact(proof, fact), value) && !isChangedSinceStart(proof, fact.name);
     })
@@ -93,7 +97,7 @@ function findPeerValue(fact: FactId, value: string | null, { peers, current }: C
   const [first, ...others] = sources.map((source) => getFact(source, fact));
   if (first === undefined) return null;
   const isText = fact.kind === 'file' && sources.every(({ lines }) => lines[fact.name]);
-  // Each node has its own keys and certificates.
+  // Compare file contents with peers only if the text is stored. Keys and certificates always differ between nodes.
   if (fact.kind === 'file' && first !== null && value !== null && !(isText && current.lines[fact.name])) return null;
   return isText || others.every((other) => isSameValue(fact, other, first))
     ? { value: first, sources, basis: 'peers' }
@@ -104,7 +108,7 @@ function findPeerValue(fact: FactId, value: string | null, { peers, current }: C
 function inferUsualValue(fact: FactId, { current, baseline, peers }: CompareInput): HealthyValue | null {
   const { kind, name } = fact;
   const source = (baseline ?? peers[0])?.latest;
-  // A file system that was mounted later has no healthy value of its own.
+  // A file system that was mounted after the snapshot has no recorded value, so expect it to have free space.
   if (source && kind === 'space') return { value: 'ok', sources: [], basis: baseline ? 'snapshot' : 'peers' };
   const value = getFact(current, fact);
   if (!source || !value || !isInDataDir(source, name)) return null;
@@ -129,7 +133,7 @@ function getUsualValue(
   return user.startsWith('root:') || user.split(':')[0] === value.split(':')[0] ? value : user;
 }
 
-/** The kernel derives many limits from the amount of memory, which varies slightly from one boot to the next. */
+/** Relative tolerance for limits that the kernel derives from total memory, which varies slightly between boots. */
 const TOLERANCE = 0.02;
 const MIN_DERIVED_VALUE = 2_000;
 

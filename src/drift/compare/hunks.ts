@@ -66,7 +66,7 @@ function buildRevert(
   for (let added = 0; added <= MAX_CONTEXT_LINES; added++) {
     const restored = [...lines.slice(start, run.start), ...run.healthy, ...lines.slice(run.end, end)];
     const edit = { old: lines.slice(start, end).join('\n'), new: restored.join('\n') };
-    // An empty text means "no lines", so it cannot stand for one blank line.
+    // In an edit, an empty string means "no lines". Restoring a single blank line therefore needs more context.
     const isExpressible = edit.new !== '' || restored.length === 0;
     const isLocated = edit.old === '' ? start === lines.length : occursOnce(lines, edit.old);
     if (isExpressible && isLocated) return { edit, end };

@@ -36,7 +36,7 @@ export function listKnownDependencies(
   };
 }
 
-/** Combines what a node needed while it was healthy with what it names now. */
+/** Merges a node's dependencies from its healthy snapshot with those in its current snapshot. */
 export function mergeDependencies(current: Snapshot, healthy: Snapshot | undefined): Snapshot['dependencies'] {
   const [now, before] = [current.dependencies, healthy?.dependencies];
   return {

@@ -11,7 +11,7 @@ export interface RenderLimits {
   readonly lineLength: number;
 }
 
-/** The parts of a comparison as lines. Text from the host never starts a line. */
+/** A comparison's sections, as lines of text. Untrusted text from the host never appears at the start of a line. */
 export interface RenderedComparison {
   readonly errors: readonly string[];
   readonly differences: readonly string[];
@@ -58,7 +58,7 @@ export function renderComparison(comparison: Comparison, limits: RenderLimits): 
 const take = <T>(items: readonly T[], limit: number): readonly (T | string)[] =>
   items.length <= limit ? items : [...items.slice(0, limit), `and ${items.length - limit} more`];
 
-/** Puts fatal errors first, and the process's own words before those of its manager. */
+/** Sorts fatal errors first, and the process's own messages before those of its service manager. */
 function sortErrors(errors: readonly ReportedError[]): readonly ReportedError[] {
   const sources = [...new Set(errors.map(({ source }) => source))];
   return [...errors]

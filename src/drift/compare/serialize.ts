@@ -5,7 +5,9 @@ import { rankDifferences } from '../rank/rank.js';
 const MAX_DIFFERENCES = 60;
 const MAX_HUNK_BYTES = 160 * 1024;
 
-/** Limits the differences. Each kind keeps its highest-ranked ones, so that a flood of one kind hides no other. */
+/**
+ * Caps the number of differences. It keeps the highest-ranked of each kind, so that one kind cannot crowd out others.
+ */
 export function limitComparison(comparison: Comparison): Comparison {
   const counts = new Map<string, number>();
   const kept = rankDifferences(comparison)

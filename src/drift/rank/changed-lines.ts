@@ -110,7 +110,7 @@ function listLineSignals(part: Part, { file, comparison, clues }: LineContext): 
     [...dataDirs, ...startFiles].find((path) => namesPath(before, path) && !namesPath(after, path));
   const breaksScript = hasNewLineEndings(part) && (file.name.endsWith('.sh') || before.startsWith('#!'));
   const values = listQuotedValues(after).filter((value) => !containsTerm(before, value));
-  // Every message from systemd has the unit's name, as do many of the node's paths.
+  // Ignore terms that are part of the unit's name, which appears in every systemd message and in many paths.
   const quoted = [...terms, ...values, ...keys.flatMap(listDistinctiveTerms)].filter((term) => !unit?.includes(term));
   return [
     ...findStrongest(clues, ({ text, label, paths, isFatal }) => {
@@ -121,7 +121,7 @@ function listLineSignals(part: Part, { file, comparison, clues }: LineContext): 
         ...keys.map((key) => measureMention(text, [], listWords(key))),
       );
       if (mention === 2) return { points: POINTS.named, reason: `${label} quotes the changed text` };
-      // A running process logs errors about many things, so one of them may share a word by chance.
+      // Score a non-fatal error lower. A running process logs many errors, so one may share a word by chance.
       const points = isFatal ? POINTS.related : POINTS.weak;
       return mention === 1 ? { points, reason: `${label} is about the changed setting` } : null;
     }),
@@ -139,7 +139,7 @@ function listLineSignals(part: Part, { file, comparison, clues }: LineContext): 
 /** In a unit file, `-` before a path means that a missing file or a failed command is not an error. */
 const IGNORES_FAILURE = /^\s*[A-Z]\w+=-\//;
 
-/** A longer line is a command, and its first word says nothing about what changed in it. */
+/** A longer line is assumed to be a command, so its first word is not treated as the name of a setting. */
 const MAX_SETTING_LINE = 120;
 
 /** Returns the edits that revert these changes and no others, or `null` if redaction hides text that they need. */

@@ -8,7 +8,7 @@ export interface Clue {
   /** How to refer to the clue, such as `the fatal error`. */
   readonly label: string;
   readonly isFatal: boolean;
-  /** False for an error that the process survived, if it has also reported one that it did not. */
+  /** False for a non-fatal clue if the node has also reported a fatal error. */
   readonly isDecisive: boolean;
   readonly classes: readonly ErrorClass[];
   readonly paths: readonly string[];

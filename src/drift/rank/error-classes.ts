@@ -68,7 +68,7 @@ const ERROR_CLASSES: readonly ErrorClass[] = [
     settings: /nofile|file-max|nr_open|open.files/i,
   },
   {
-    // With cgroup v1, systemd reports an out-of-memory kill like any other.
+    // Repeated SIGKILLs also match, because with cgroup v1, systemd does not identify out-of-memory kills as such.
     name: 'a lack of memory',
     pattern: /\boom|out of memory|cannot allocate|allocation.{0,30}fail|bad_alloc|\bENOMEM|SIGKILL.*repeatedly/i,
     kinds: [],

@@ -3,15 +3,18 @@ import type { Comparison, Difference } from '../../domain/drift/comparison.js';
 import { parseAddress } from '../../subject/address.js';
 import { POINTS, type Signal } from './clues.js';
 
-/** Lists the ways in which a difference in routes, firewall or interfaces lies between the node and other members. */
+/**
+ * Scores how a difference in routes, firewall rules or interfaces affects traffic between the node and other members.
+ */
 export function listNetworkSignals(difference: Difference, comparison: Comparison): readonly Signal[] {
   const reach = measureReach(difference, comparison);
-  // A process that has exited sends no traffic, so only an error message can link its exit to the network.
+  // Halve the score if the process has exited. The network then explains the failure only if an error also points to
+  // it.
   const points = comparison.process === 'failing' ? reach / 2 : reach;
   return points > 0 ? [{ points, reason: 'it affects traffic between the node and other members' }] : [];
 }
 
-/** Packets of this size pass any link that carries IPv6, so a smaller MTU is almost never deliberate. */
+/** The minimum MTU for IPv6. A smaller MTU is almost never deliberate. */
 const MIN_USUAL_MTU = 1280;
 
 function measureReach(difference: Difference, comparison: Comparison): number {
@@ -33,7 +36,8 @@ function measureReach(difference: Difference, comparison: Comparison): number {
   ];
   if (matches.includes(false)) return 0;
   if (matches.includes(true)) return isDenial(difference) ? POINTS.named : POINTS.related;
-  // An entry that names no address or port may well be about other traffic, such as that of another interface or user.
+  // The entry names no address or port. Score it lower if it is limited to an interface, user or other match, because
+  // it may then apply to unrelated traffic.
   return /(^| )(-[io]|[io]if(name)?|-m|--(mark|uid-owner)|fwmark|meta) /.test(name) ? POINTS.weak : POINTS.related;
 }
 
@@ -43,7 +47,10 @@ const isDenial = ({ kind, name, current }: Difference): boolean =>
   (kind !== 'route' && kind !== 'routing-rule') ||
   /\b(blackhole|unreachable|prohibit)\b/.test(name);
 
-/** Checks whether adding or removing the entry can stop traffic. A firewall can block only by a new denial or a lost permit. */
+/**
+ * Checks whether adding or removing the entry can block traffic. For a firewall, that means adding a deny rule or
+ * removing an accept rule.
+ */
 function canBlock({ kind, name, current }: Difference): boolean {
   if (kind !== 'iptables' && kind !== 'nftables') return true;
   if (/ (-A|-P) FORWARD | forward /.test(name)) return false;

@@ -25,7 +25,7 @@ export function listPathSignals(
     if (!caused) return isNamed && kind === 'entry' ? { points: POINTS.related, reason: `${label} names it` } : null;
     if (isNamed || (name !== '/' && paths.some((path) => isWithin(path, name))))
       return { points: harm === 0 ? POINTS.related : POINTS.named, reason: `${label} is ${caused.name} at this path` };
-    // An error that names only other paths of the node is about one of those.
+    // Score lower if the error names another path that the node needs, because it is probably about that path.
     const isElsewhere = paths.some((path) => isNeededPath(path, comparison.dependencies) && !isWithin(name, path));
     return { points: isElsewhere ? POINTS.weak : POINTS.related, reason: `it can cause ${caused.name}` };
   });

@@ -18,7 +18,10 @@ export interface RankedDifference {
   readonly lines: readonly LineChange[];
 }
 
-/** Reached by an error that names the difference, or by two independent links. Being recent is never enough. */
+/**
+ * The score at which a difference can explain the failure by itself. It takes an error that names the difference, or
+ * two independent signals. Having changed recently is never enough.
+ */
 export const EXPLAINS_FAILURE = 4;
 
 /** Orders a node's differences by how well each explains its errors and symptoms, best first. */
@@ -81,7 +84,7 @@ const listClassSignals = ({ kind }: Difference, clues: readonly Clue[]): readonl
     return caused ? { points: POINTS.related, reason: `it can cause ${caused.name}` } : null;
   });
 
-/** A port or lock matters if something else holds it. That the node no longer does is only a symptom. */
+/** Scores a port or lock that the node needs and another process holds. If nothing holds it, that is only a symptom. */
 function listHolderSignals(
   difference: Difference,
   { dependencies }: Comparison,
@@ -108,14 +111,14 @@ function listSettingSignals({ kind, name, healthy, current }: Difference, clues:
   // A container without a memory limit has a `Memory` of 0.
   const toLimit = (value: string | null) => (name === 'Memory' && value === '0' ? 'infinity' : (value ?? ''));
   if (isResourceLimit && isRaised(toLimit(healthy), toLimit(current))) return [];
-  // This only reports that one of the unit's files is invalid.
+  // Ignore this load state, which is only a symptom of an invalid unit file.
   if (name === 'LoadState' && (current === 'bad-setting' || current === 'error')) return [];
   const shortName = name.split('.').at(-1) ?? name;
   const terms = [
     ...listDistinctiveTerms(`${name} ${shortName}`),
     ...(isResourceLimit ? listSizeTerms(current ?? '') : []),
   ];
-  // Limits apply to the process whatever it does. Most kernel parameters and service settings do not concern it.
+  // A unit property or limit always affects the process, whereas most kernel parameters and service settings do not.
   const isLimit = kind === 'unit' || kind === 'limit';
   const applies = isLimit || (shortName === 'ip_local_port_range' && countPorts(current) < MIN_LOCAL_PORTS);
   return [

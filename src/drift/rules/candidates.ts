@@ -9,7 +9,10 @@ import { describeLink, describeSuspect, getCauseClass } from './describe.js';
 import type { Suspect } from './explain.js';
 import { planRevert } from './revert.js';
 
-/** Above a cause that only describes the symptom, and below a playbook that a person has accepted. */
+/**
+ * Confidence in a difference as the cause. It ranks above a cause that only describes the symptom, and below a playbook
+ * that a person has accepted.
+ */
 export const DIFFERENCE_CONFIDENCE = 0.96;
 
 /** Builds the candidate cause for the changes that could explain a node's failure, or returns `null` if there is none. */
@@ -77,13 +80,16 @@ function describeRisk(changes: readonly Change[]): string {
 
 const MAX_PROBED_CHARS = 60;
 
-/** Chooses a line to probe if the repair leaves other edits in the file, which therefore keeps differing. */
+/**
+ * Chooses one reverted line for the probe to check, if the repair leaves other edits in the file. Probing the whole
+ * file would still report a difference after the repair.
+ */
 function chooseProbedLine([{ difference, lines }]: Suspect): string | undefined {
   const { healthy, current, hunks = [] } = difference;
   const isWhole = hunks.every((hunk) => lines.some((change) => change.hunk === hunk && change.isWholeHunk));
   if (isWhole || healthy === null || current === null) return undefined;
   const changed = hunks.flatMap((hunk) => [...hunk.healthy, ...hunk.current]);
-  // A line that has to return is a stricter test than one that has to go.
+  // List restored lines last, so that `findLast` prefers them. They are a stricter test than removed lines.
   const reverted = [...lines.flatMap((one) => one.current), ...lines.flatMap((one) => one.healthy)];
   const kept = changed.filter((line) => !reverted.includes(line));
   return reverted

@@ -43,12 +43,12 @@ export function listNetworkSuspects(
 }
 
 /**
- * Lists the edits that apply at a start, if the process ended with a plain error status and without a message. Nothing
- * links any of them to the failure, but nothing points elsewhere either.
+ * Lists the changes to the files that the process reads at startup, if it exited with an error status but no message.
+ * No evidence links these changes to the failure, but there is no other lead.
  */
 export function listSilentExitSuspects(comparison: Comparison): readonly Suspect[] {
   const { errors, dependencies, notChecked } = comparison;
-  // The message or the cause may be in whatever could not be read.
+  // Give up if a file, the host or its systemd journal could not be read. The message or the cause may be there.
   if (notChecked.some(({ what }) => /\/|^the host |^journal$/.test(what))) return [];
   const messages = errors.filter(({ isFatal, text }) => isFatal && !text.includes('Main process exited'));
   if (messages.length === 0 || !messages.every(({ text }) => /^exited with status \d+(,|$)/.test(text))) return [];
@@ -73,14 +73,17 @@ function traceToFile(
   if (!SET_IN_FILES.includes(kind)) return effect;
   for (const { difference, lines } of ranked) {
     const setting = lines.filter((line) => isSetBy(line, name));
-    // Some services write a change that was made at run time back to their configuration file.
+    // Do not blame a file that changed after startup, because some services save runtime changes to their config file.
     const isEcho = kind === 'setting' && startedAt !== null && (difference.changedAt ?? '') > startedAt;
     if (setting.length > 0 && !isEcho) return { ...effect, difference, lines: setting };
   }
   return effect;
 }
 
-/** Compares loosely, because systemd reports `CPUQuota` as `CPUQuotaPerSecUSec`, and `LimitNOFILE` sets `nofile`. */
+/**
+ * Checks whether an edit sets a property. Names are matched loosely, because systemd reports `CPUQuota` as
+ * `CPUQuotaPerSecUSec`, and `LimitNOFILE` sets `nofile`.
+ */
 function isSetBy({ healthy, current }: LineChange, property: string): boolean {
   const normalize = (name: string) => name.toLowerCase().replace(/^(default)?(limit)?|[-_]/g, '');
   const wanted = normalize(property.split('.').at(-1) ?? property);

@@ -37,8 +37,8 @@ const concernsEncryption = ({ difference, lines }: RankedDifference): boolean =>
   );
 
 /**
- * Drops what restoring an enclosing path or a file's entry also restores. Additions are removed first, because they may
- * be in the way, and a directory is restored before its content.
+ * Orders a suspect's differences for reverting, and drops those that reverting another one already fixes. Additions are
+ * removed first, because they may be in the way, and a directory is restored before its contents.
  */
 function orderMembers(suspect: Suspect): readonly RankedDifference[] {
   const covers = (outer: Difference, inner: Difference) =>
@@ -56,7 +56,7 @@ function orderMembers(suspect: Suspect): readonly RankedDifference[] {
     );
 }
 
-/** Of the facts about one missing path, the file's has its content and is the most useful. */
+/** Ranks the differences for one missing path. `file` comes first, because it includes the content to restore. */
 const rank = ({ kind }: Difference): number => (kind === 'file' ? 0 : kind === 'entry' ? 1 : 2);
 
 const restoresDescendants = (outer: Difference, inner: Difference): boolean =>

@@ -115,7 +115,7 @@ function listUnread(records: Records, { sudo, runner }: NodeDescription): Compar
   ];
 }
 
-/** Returns the names by which a node differs from its peers, as far as the subject knows them. */
+/** Returns the names, addresses and ports that distinguish a node from its peers. */
 export function describeIdentity({ name, host, runner, addresses }: NodeDescription): Record<string, string> {
   const parts = addresses.flatMap((address, at) => [
     [`address ${at}`, address],
@@ -162,7 +162,7 @@ function buildSnapshot(node: NodeDescription, readings: Readings, { secrets, now
   const startFiles = records.names('start');
   const listed = new Set([...dataDirs, ...startFiles]);
   const hostname = records.output('hostname');
-  // Entries are reported after their directory's listing. If the script was cut off, an unreported entry may exist.
+  // Discard directory listings if the script was cut off, because their entries may not all have been reported.
   const listings = records.output('end') === undefined ? [] : [...records.all('listing')];
   return {
     at: instant(now()),

@@ -12,7 +12,7 @@ export type LogMark = Pick<Snapshot, 'at' | 'inodes'>;
 export interface ErrorOptions {
   /** Messages before this time, by the host's clock, are left out. */
   readonly sinceMs: number;
-  /** What a log held at this mark is left out, even if it has no timestamps. */
+  /** Lines that a log already contained at this mark are left out, even if they have no timestamps. */
   readonly healthy: LogMark | null;
   readonly isFailing: boolean;
   readonly secrets: readonly string[];
@@ -61,7 +61,7 @@ function readLogFile(
   options: ErrorOptions,
 ): readonly LogLine[] {
   const [inode, before] = [snapshot.inodes[path], options.healthy?.inodes[path]];
-  // The modification time is rounded down to a second.
+  // Skip logs that were last written before `sinceMs`. Allow 1 s, because the modification time is rounded down.
   if (!mayRead(records, path) || (inode?.type === 'file' && inode.modifiedAtMs + 1000 < options.sinceMs)) return [];
   const tail = Buffer.from((records.all('tail').get(path) ?? '').slice(0, -1));
   const hasGrown = inode?.type === 'file' && before?.number === inode.number && before.sizeBytes <= inode.sizeBytes;
@@ -70,7 +70,7 @@ function readLogFile(
   let atMs: number | null = null;
   return lines.slice(newBytes >= LOG_TAIL_BYTES ? 1 : 0).map((text) => {
     const ownMs = parseLogTime(text, clock.zone);
-    // A line without a timestamp may have been written long after the line before it, unless it is indented.
+    // A line without a timestamp inherits the previous line's only if it is indented. Otherwise it may be much newer.
     atMs = ownMs ?? (/^\s/.test(text) ? atMs : null);
     return { text, atMs, startsMessage: ownMs !== null };
   });
@@ -88,7 +88,7 @@ function parseJournal(output: string): readonly (LogLine & { readonly isManager:
   return output.split('\n').map((line) => {
     const [, time, writer = '', text = ''] = /^(\d{4}-\S+) \S+ (\S+?): (.*)$/.exec(line) ?? [];
     if (time === undefined) return { ...previous, text: line.trim(), startsMessage: false };
-    // systemd's child has its name in parentheses until it executes the program.
+    // A name in parentheses is also systemd: its forked child logs under that name until it executes the program.
     const isManager = /^(systemd\[|\()/.test(writer);
     const startsMessage = isManager || writer !== previous.writer || parseLogTime(text, 'Z') !== null;
     previous = { atMs: (parseLogTime(time, 'Z') ?? 0) + 999, writer, isManager };

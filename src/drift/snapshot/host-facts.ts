@@ -46,7 +46,7 @@ function describeSpace(counts: string): string {
   return freeBlocks < blocks / 50 && freeBlocks * blockBytes < GIB ? 'full' : 'ok';
 }
 
-/** Units that host other people's programs. Such a unit does not describe a process that it contains. */
+/** Units that run arbitrary programs, such as sshd and cron. A process in one is identified by its program instead. */
 const SESSION_UNIT = /^(sshd?|crond?|atd|rc-local|(ssh|sshd|user|getty|serial-getty)@.*)$/;
 
 export const describeOwnHolder = (runner: NodeRunner): string | null =>
@@ -95,7 +95,7 @@ export function parseListeners(
   const facts = ports.flatMap((port): Fact[] => {
     const here = sockets.filter((socket) => socket.port === port);
     const holder = (here.find(({ isOwn }) => isOwn) ?? here[0])?.holder ?? null;
-    // While the process runs, a holder that Medic may not see could be the process itself.
+    // Omit a port whose holder is unknown while the node's process is running, because that process may be the holder.
     return holder === 'unknown' && ownPid !== undefined ? [] : [['listener', `tcp/${port}`, holder]];
   });
   return { facts, ports };
@@ -106,7 +106,7 @@ export interface HostClock {
   readonly bootedAtMs: number;
   /** The host's time zone, such as `+0100`. */
   readonly zone: string;
-  /** How far the host's clock is certainly ahead of Medic's. */
+  /** How far the host's clock is ahead of Medic's (negative if behind), beyond what the command's duration explains. */
   readonly offsetMs: number;
 }
 

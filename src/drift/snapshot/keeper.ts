@@ -68,7 +68,7 @@ export class SnapshotKeeper {
   onSample(nodes: readonly NodeDescription[], failing: ReadonlySet<Target | null>): void {
     const nowMs = this.#deps.now();
     this.#nodes = new Map(nodes.map((node) => [node.name, this.#nodes.get(node.name) ?? createProgress(node)]));
-    // A new failure of the whole cluster could come from a change on any node.
+    // A new cluster-wide failure discards every candidate snapshot, because a change on any node could have caused it.
     const hasNewSharedFailure = [...failing].some((one) => !this.#failing.has(one) && !this.#nodes.has(one ?? ''));
     this.#failing = failing;
     for (const node of nodes) {
@@ -136,7 +136,7 @@ export class SnapshotKeeper {
     }
     const intervalMs = getIntervalMs(this.#nodes.size);
     const stored = await store.read(node);
-    // When Medic itself restarts, the rotation continues where it was.
+    // After Medic restarts, schedule the next snapshot from the time of the stored one instead of taking it at once.
     if (stored && generation === 0 && progress.dueAtMs === 0) {
       progress.dueAtMs = Math.min(Date.parse(stored.latest.at), now()) + intervalMs;
       if (progress.dueAtMs > now()) return;
@@ -147,7 +147,7 @@ export class SnapshotKeeper {
     if (generation !== progress.generation) return;
     progress.dueAtMs = now() + (snapshot ? intervalMs : retryMs);
     if (!snapshot) return;
-    // The first snapshot displaces nothing, so it is used at once.
+    // The first snapshot becomes the baseline at once, because there is no earlier baseline to lose.
     if (!stored) return store.write(node, advanceBaseline(null, snapshot));
     if (progress.recoveredGeneration !== generation) {
       const logs = Object.entries(snapshot.inodes).filter(([path]) => snapshot.logFiles.includes(path));

@@ -60,7 +60,7 @@ function groupMessages(lines: readonly LogLine[]): readonly Message[] {
     const severity = getSeverity(text);
     const last = messages.at(-1);
     const isOpen = last?.severity === 'fatal' || (last?.severity === 'error' && severity !== 'fatal');
-    // A process that is restarted prints the same lines again.
+    // A repeat of the message's first line starts a new message, because a restarted process prints the same lines.
     const continues = isOpen && !startsMessage && severity !== 'routine' && last.lines[0] !== text;
     if (!continues) messages.push({ lines: [text], severity });
     else if (last.lines.length < MAX_MESSAGE_LINES) last.lines.push(text);

@@ -21,7 +21,7 @@ const PARSERS: Readonly<Record<NetworkTable, TableParser>> = {
       return address && !/^fe80:/.test(address) && !/ temporary /.test(line) ? [`${address} dev ${device}`] : [];
     }),
   neighbour: (lines) => lines.map((line) => line.replace(/ PERMANENT.*/, '')),
-  // The kernel's default queues have the handle `0:`.
+  // Skip the kernel's default queues, which have the handle `0:`.
   qdisc: (lines) =>
     lines.flatMap((line) => {
       const [, type, handle, place, options = ''] =

@@ -143,7 +143,10 @@ function parseContainer(text: string | undefined): ManagerReport | null {
   };
 }
 
-/** The engine reports the total of memory and swap, which would show a second difference when only the memory changes. */
+/**
+ * Describes a container's swap limit by itself. The container engine reports memory plus swap, so a change to the
+ * memory limit would otherwise show as two differences.
+ */
 function describeSwap(memoryBytes: number, totalBytes: number): string {
   if (totalBytes === 2 * memoryBytes || !totalBytes) return 'default';
   return totalBytes < 0 ? 'unlimited' : String(totalBytes - memoryBytes);

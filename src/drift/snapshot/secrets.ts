@@ -2,7 +2,10 @@ import { createHash } from 'node:crypto';
 import { MASK, redact } from '../../domain/text/redact.js';
 
 const SECRET_NAME = String.raw`[\w.-]{0,60}(?:pass(?:word|wd|phrase)?|secret|(?<!cluster)[_-]token|(?:master|primary)auth|auth-pass|[_-]key)`;
-/** A key or a token is often given as the path of its file. A password that starts with a slash is still a password. */
+/**
+ * Matches a file path given for a key, secret or token, which needs no redaction. Passwords are excluded, because a
+ * password may start with a slash.
+ */
 const KEY_FILE = String.raw`(?<=(?:key|secret|token)[\s=:,"']{1,20})\/[\w.-]+\/`;
 const VARIABLE = String.raw`\$\{\w+\}["',;\]]*\s*$`;
 const HARMLESS_VALUE = String.raw`["']?(?:${KEY_FILE}|${VARIABLE}|https?:|\[redacted\]|(?:yes|no|on|off|true|false|\d{1,3})?["',;]*\s*$)`;

@@ -62,7 +62,10 @@ export function advanceBaseline(baseline: Baseline | null, snapshot: Snapshot): 
   return { atStart: isSameRun ? atStart : keepProvenFiles(snapshot, atStart), latest: snapshot };
 }
 
-/** Keeps the earlier version of each start file that was changed between the start of the process and the snapshot. */
+/**
+ * Keeps the earlier snapshot's version of each startup file that changed after the process started. The new version is
+ * not known to work, because the process may never have read it.
+ */
 function keepProvenFiles(snapshot: Snapshot, earlier: Snapshot): Snapshot {
   const [facts, lines, inodes] = [{ ...snapshot.facts }, { ...snapshot.lines }, { ...snapshot.inodes }];
   for (const name of snapshot.dependencies.startFiles.filter((path) => isChangedSinceStart(snapshot, path))) {

@@ -12,9 +12,11 @@ export type ContainerAddress =
 /** The current addresses of one engine's containers. */
 export interface AddressBook {
   add(container: string): void;
-  /** Returns a recent answer at once if there is one, so that asking the engine does not count as a node's latency. */
+  /**
+   * Returns a cached address if it is recent, so that querying the engine does not add to a node's measured latency.
+   */
   find(container: string): Promise<ContainerAddress>;
-  /** Returns the container that last had an IP address. */
+  /** Returns the container that most recently had this IP address. */
   findOwner(ip: string): string | undefined;
 }
 
@@ -28,7 +30,7 @@ export interface AddressBookOptions {
 
 /** Age at which the addresses are read again, depending on whether the container's process is still the same. */
 const REFRESH_MS = { sameProcess: 30_000, otherwise: 1_000 };
-/** Age at which a caller waits for the new reading. */
+/** Age after which callers wait for a refresh instead of using the cached addresses. */
 const EXPIRY_MS = 60_000;
 const TIMEOUT_MS = 8_000;
 const MAX_BYTES = 256 * 1024;
@@ -48,7 +50,8 @@ export function createAddressBook({ engine, machine, isAlive, clock }: AddressBo
     const why = explainMissingExitCode(outcome) ?? output.split('\n').find((line) => /^(?!address )./.test(line));
     for (const name of names) {
       const last = addresses.get(name);
-      // Containers keep running while their engine is down or slow.
+      // If the engine listed nothing, keep the last address. Containers keep running while their engine is down or
+      // slow.
       const isKept = found.size === 0 && last?.kind === 'running';
       const address =
         found.get(name) ??
@@ -75,7 +78,7 @@ export function createAddressBook({ engine, machine, isAlive, clock }: AddressBo
       const ageMs = clock() - readAtMs;
       if (ageMs >= EXPIRY_MS) await refresh();
       else if (ageMs >= REFRESH_MS[isSameProcess ? 'sameProcess' : 'otherwise']) void refresh();
-      // A reading that began before the container was added does not cover it.
+      // Try twice, because a refresh that began before the container was added does not include it.
       for (let tries = 0; tries < 2 && !addresses.get(container); tries += 1) await refresh();
       return addresses.get(container) ?? { kind: 'unknown', why: 'it is not in medic.yaml' };
     },

@@ -8,11 +8,12 @@ export interface ContainerRef {
 
 /**
  * Builds the script that replaces the current bash with one inside a container. The new bash reads the rest of standard
- * input. It runs the machine's programs, so the image needs no shell or tools.
+ * input. It runs the programs of the machine that hosts the container, so the image needs no shell or tools.
  *
- * The bash joins the container's network namespace, or an empty one if the container is not running. Its root is a
- * private view of the container's files, in which the program directories are the machine's. It stays in the machine's
- * PID namespace and cgroup, so it survives a restart of the container and does not count towards its limits.
+ * The new bash joins the container's network namespace, or an empty one if the container is not running. Its root
+ * directory is the "view": a private mount of the container's files, with the machine's program directories on top. The
+ * bash stays in the machine's PID namespace and cgroup, so it survives a restart of the container and does not count
+ * towards the container's limits.
  */
 export const buildEnterScript = ({ engine, name }: ContainerRef): string =>
   `exec bash --noprofile --norc -c ${quote(`engine=${engine} name=${quote(name)}\n${SCRIPT}`)}`;
@@ -24,7 +25,9 @@ const INSPECT_FORMAT = [
   '{{range .Mounts}}{{println .Source}}{{println .Destination}}{{end}}',
 ].join('');
 
-/** A container that never started has no mount points in its layers. */
+/**
+ * Prints a container's overlay layers. Prints nothing if it never started, because its layers then lack mount points.
+ */
 const LAYERS_FORMAT =
   '{{if ne .State.Status "created"}}{{.GraphDriver.Data.UpperDir}}:{{.GraphDriver.Data.LowerDir}}{{end}}';
 
@@ -33,16 +36,20 @@ const bash = (strings: TemplateStringsArray, ...values: readonly string[]): stri
   String.raw(strings, ...values).replaceAll('#{', '${');
 
 /*
- * The engine's answer is kept for as long as the same process runs. The script saves itself as `enter`, for operators.
+ * The output of `inspect` is cached while the container's main process stays the same. The script saves itself as
+ * `$state/enter`, so that an operator can enter the container in the same way.
  *
- * A mount of another namespace cannot be bound, so `find_root` looks for the engine's own mount of the container's root.
- * A stopped container has none, and its layers are opened read-only, because the engine may mount them at any time.
+ * A mount in another namespace cannot be bind-mounted, so `find_root` looks for the engine's own mount of the
+ * container's root. A stopped container has no such mount. Its layers are then opened read-only, because the engine may
+ * mount them at any time.
  *
- * The view's root is a read-only overlay of a skeleton on the container's root. The skeleton provides the mount points
- * and hides the masked files. Directories and configuration files are then bound one by one, which makes them writable.
+ * The view's root is a read-only overlay of a skeleton directory on the container's root. The skeleton provides the
+ * mount points and hides `MASKED_FILES`. Directories and configuration files are then bind-mounted one by one, which
+ * makes them writable.
  *
- * The engine's client returns to the machine's namespaces through descriptors 6 and 7. Podman has no daemon, and would
- * otherwise start a container from inside the view. `df` needs `-a`, because it hides bind mounts of one device.
+ * Inside the view, `docker` or `podman` is a wrapper that re-enters the machine's namespaces through descriptors 6 and
+ * 7. Podman has no daemon, and would otherwise start a container from inside the view. `df` is wrapped to add `-a`,
+ * because it otherwise hides bind mounts of the same device.
  */
 const SCRIPT = bash`
 fail() { echo "cannot enter the container $name: $*"; exit 1; }

@@ -9,7 +9,7 @@ export function getMachineName({ containers = 'docker', transport, ssh = {} }: H
   return `${containers}@${ssh.address}${ssh.port === undefined ? '' : `:${ssh.port}`}`;
 }
 
-/** Lists the machines of the hosts that are containers. The engine's commands run there, for all containers at once. */
+/** Lists the distinct machines that run the container hosts. Docker or Podman commands run on these machines. */
 export function listMachines(hosts: readonly HostSettings[]): readonly HostSettings[] {
   const machines = hosts.flatMap(({ container, ...host }) =>
     container === undefined ? [] : [{ ...host, name: getMachineName(host), services: [] }],

@@ -44,18 +44,20 @@ export const isAddressOf = ({ address, container }: HostSettings, other: string)
 function withContainers(system: typeof dns.lookup): typeof dns.lookup {
   const lookup: LookupFunction = (hostname, options, callback) => {
     const entry = entries.get(String(hostname).toLowerCase());
-    // Sockets always pass an options object.
+    // Only lookups with an options object are intercepted, which includes all lookups by sockets.
     if (!entry || typeof options !== 'object') return (system as LookupFunction)(hostname, options, callback);
     findIp(entry).then(
       (address) => (options.all ? callback(null, [{ address, family: 4 }]) : callback(null, address, 4)),
       (error: NodeJS.ErrnoException) => callback(error, ''),
     );
   };
-  // The copied symbols tell `util.promisify` the names of the results.
+  // Copy the original's properties, whose symbols tell `util.promisify` how to name the results.
   return Object.defineProperties(lookup, Object.getOwnPropertyDescriptors(system)) as unknown as typeof dns.lookup;
 }
 
-/** A stopped container gives the same error as a closed port, because it proves as much. */
+/**
+ * Returns a container's IP address. If it is stopped, throws `ECONNREFUSED`, because nothing in it can be listening.
+ */
 async function findIp({ container, book }: Entry): Promise<string> {
   const found = await book.find(container);
   if (found.kind === 'running') return found.ips[0] ?? '';

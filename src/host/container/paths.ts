@@ -1,13 +1,13 @@
-/** Medic's own folder in the view of a container. It does not exist in the container itself. */
+/** Medic's own folder in its view of a container (see enter-script.ts). It does not exist in the container itself. */
 const OWN_FOLDER = '/.medic';
 
 /** Paths in the view of a container. */
 export const VIEW = {
   folder: OWN_FOLDER,
   journal: `${OWN_FOLDER}/journal`,
-  /** Holds the host's ID of the container's main process. It is missing if the container is not running. */
+  /** Contains the PID of the container's main process, as the machine sees it. Missing if the container is stopped. */
   pidFile: `${OWN_FOLDER}/pid`,
-  /** Lists the paths that show the container's files, one on each line. It has `/` if the image could be opened. */
+  /** Lists the container's paths that the view exposes, one per line. Includes `/` if the image could be mounted. */
   shownFile: `${OWN_FOLDER}/shown`,
 } as const;
 

@@ -6,8 +6,8 @@ const START_FORMAT =
   '{{println "cwd" .Config.WorkingDir}}{{range .Mounts}}{{println .Type .Destination}}{{end}}{{println "word" .Path}}{{range .Args}}{{println "word" .}}{{end}}';
 
 /**
- * Bash functions for a host that is a container. Only the places of mounts are reported, because their options are
- * those of Medic's view. Owners are numbers, because many images have no account names.
+ * Bash functions for a host that is a container. Only mount points are reported, because the mount options that Medic
+ * sees are those of its own bind mounts. Owners are numeric IDs, because many images have no account names.
  */
 export const CONTAINER_FUNCTIONS = bash`
 is_shown() {
