@@ -22,7 +22,7 @@ const PAGES = 5_000;
 const SEARCH_BOUND_MS = 1_000;
 const SEARCH_RUNS = 5;
 
-/** Makes the measured process print its own CPU time and peak memory last. */
+/** Makes the measured process print its CPU time and peak memory to stderr when it exits. */
 const REPORT_USAGE = `data:text/javascript,process.on('exit',()=>console.error(JSON.stringify(process.resourceUsage())))`;
 
 function runMedic(args: readonly string[], expected: string) {

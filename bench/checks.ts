@@ -27,9 +27,10 @@ import { getMeasuredCommit } from './commit.js';
  *
  *     node dist/bench/checks.js [--checks 1000] [--nodes 3] [--seconds 120] [--out FILE]
  *
- * The time of the whole process counts, including garbage collection: scraping and parsing, evaluation, the subject's own checks
- * and the monitor's bookkeeping. The exporter runs in another process. Loading and the first samples are reported separately.
- * The same service is first measured without YAML checks. Exits with 1 if the checks add 2% of a core or more.
+ * The result is the CPU time of the whole process: scraping, parsing, evaluation, the subject's built-in checks, the
+ * monitor's bookkeeping and garbage collection. The exporter runs in another process. Loading and the first samples are
+ * reported separately. As a baseline, the same service is first measured without YAML checks. Exits with 1 if the
+ * checks add 2% of a core or more.
  */
 
 const BOUND_PERCENT = 2;
@@ -40,7 +41,7 @@ const BASELINE_SAMPLES = 6;
 const FAILING_EVERY = 100;
 const BUCKETS = ['0.001', '0.005', '0.01', '0.05', '0.1', '0.5', '1', '5', '10', '+Inf'];
 
-/** Each check has its own metric. The kinds of check alternate. */
+/** The kinds of check to generate, used in rotation. Each generated check reads its own metric. */
 const KINDS: readonly {
   readonly when: (name: string) => string;
   readonly lines: (name: string, scrape: number) => string[];

@@ -230,8 +230,8 @@ async function fetchSampleCounts({ metricsUrls }: WorkerFleet) {
 }
 
 /**
- * Waits until every cluster has a ticket, or the time is up. Listing the tickets adds to the load on Temporal, so they are
- * only counted until there are enough. An overloaded server may not answer.
+ * Waits until every cluster has a ticket, or the timeout expires. Listing tickets adds load to Temporal, so this only
+ * counts them until there is one per cluster. Failed polls are retried, because an overloaded server may not respond.
  */
 async function waitForTickets(fleet: WorkerFleet, { clusters }: FleetSize, lostAt: number) {
   const measureIfEnough = async () =>

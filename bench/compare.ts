@@ -42,7 +42,7 @@ const parts = values.parts.split(',').map((name) => {
   return { name, measure };
 });
 
-/** Lists each figure's values by checkout, with the median of the ratios of the current value to the baseline. */
+/** Returns each metric's values for both checkouts, and the median ratio of current to baseline across the runs. */
 function summarise(runs: readonly Figures[]) {
   return Object.fromEntries(
     Object.keys(runs[0] ?? {}).map((figure) => {

@@ -10,8 +10,9 @@ import { readFaults, type UnlistedFault } from './unlisted/faults.js';
 import { runTrial, type TrialResult } from './unlisted/trial.js';
 
 /*
- * Measures how Medic handles faults that none of its rules, playbooks or prompts name. Each fault gets a fresh node of a
- * cluster on lab machines, so this needs root. Without the two programs, PD and TiKV are simulated.
+ * Measures how Medic handles faults that none of its rules, playbooks or prompts name. Each fault is injected into an
+ * unused node of a cluster on lab machines, so this needs root. Without `--pd-server` and `--tikv-server`, PD and TiKV
+ * are simulated.
  *
  *     node dist/bench/unlisted.js bench/unlisted/held-out-1.yaml --pd-server FILE --tikv-server FILE
  *         [--reasoner rules|claude] [--only NAME,NAME] [--parallel 1] [--out FILE]
@@ -46,7 +47,9 @@ async function runClusters(): Promise<void> {
   for (let first = queue.shift(); first; first = queue.shift()) await runCluster(first);
 }
 
-/** Runs faults on the nodes of one new cluster, for as long as each is repaired. */
+/**
+ * Starts a cluster and injects one fault per node, in turn. Stops early if a trial fails or leaves its fault behind.
+ */
 async function runCluster(first: UnlistedFault): Promise<void> {
   let fault: UnlistedFault | undefined = first;
   let running: RunningDemo | undefined;

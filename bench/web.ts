@@ -9,8 +9,8 @@ import { getMeasuredCommit } from './commit.js';
 import { HISTORY_FILE, withManyTickets } from './many-tickets.js';
 
 /*
- * Measures how long the web pages take to respond, with many archived and open tickets. Each request for a ticket is for
- * a different one.
+ * Measures how long the web pages take to respond, with many archived and open tickets. Each request for a ticket page
+ * uses a different ticket.
  *
  *     node dist/bench/web.js --archived 10000 --open 500 [--out FILE] [--note TEXT]
  *

@@ -27,7 +27,7 @@ export interface WorkerFleet {
   readonly processes: Readonly<Record<string, number>>;
   /** Returns the server's own count of the operations that Temporal Cloud bills as Actions. */
   countActions(): Promise<number>;
-  /** Returns the start of each problem with Medic itself that a worker has sent a notification about. */
+  /** Returns the titles of the notifications that the workers have sent about problems with Medic itself. */
   listOwnProblems(): readonly string[];
   stop(): Promise<void>;
 }

@@ -3,7 +3,7 @@ type WriteFile = (path: string, text: string) => void;
 /** Generated input for one agent, with a problem that the agent must find at every size. */
 export interface Workload {
   readonly agent: string;
-  /** What the size counts. */
+  /** The unit of the input size, such as `packages` or `log lines`. */
   readonly what: string;
   readonly usualSize: number;
   readonly verdict: string;

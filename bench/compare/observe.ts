@@ -13,12 +13,15 @@ import { type Checkouts, type Figures, mapPair, roundToTenths } from './figures.
 const WARM_UP_MS = 60_000;
 const IDLE_MS = 60_000;
 const SAMPLE_MS = 5_000;
-/** The wait before asking for tickets. Asking starts a process, which would delay the detection that is measured. */
+/**
+ * Delay between killing the store and polling for tickets. Each poll starts a process, which would slow down the
+ * detection being measured.
+ */
 const DETECTION_MS = 16_000;
 
 /**
- * Lets `medic observe` of both checkouts monitor one simulated cluster with real timers. Measures all their processes
- * while it is healthy, and then the time from the death of a store to the ticket.
+ * Runs `medic observe` from both checkouts against one simulated cluster with real timers. Measures their CPU and
+ * memory while the cluster is healthy, and then the time from killing a store until each opens a ticket.
  */
 export async function measureObserve(checkouts: Checkouts): Promise<Figures> {
   const folder = mkdtempSync(join(tmpdir(), 'medic-compare-'));
@@ -35,7 +38,7 @@ export async function measureObserve(checkouts: Checkouts): Promise<Figures> {
       const idle = mapPair(meters, (read) => read());
       const { pid } = await lab.inspect('tikv-1');
       if (!pid) throw new Error('the store tikv-1 is not running');
-      // A store dies at any point between two samples.
+      // Wait a random time, because a real store can die at any point between two samples.
       await sleep(randomInt(SAMPLE_MS));
       const killedAtMs = Date.now();
       process.kill(pid, 'SIGKILL');

@@ -50,7 +50,7 @@ export async function runIncident({ medic, subject, fault, seed, slotEnd }: Inci
   };
   let approvals = 0;
   const approveAndList = async () => {
-    // A ticket has its number shortly before it can be queried.
+    // Ignore a failed listing, because a ticket gets its number shortly before it can be queried.
     const tickets = await listTickets().catch(() => []);
     for (const ticket of tickets.filter(({ phase }) => phase === 'awaiting-approval')) {
       await approveAsOperator(client, ticket, { by: AUTHOR, note: 'the benchmark approves every plan' });

@@ -4,7 +4,7 @@ import { join, relative, sep } from 'node:path';
 import type { RunningMedic } from '../../app/instance/bring-up.js';
 import { listProcessGroupPids, readProcessCost } from '../process-cost.js';
 
-/** What a running Medic holds. The lab is left out, because it stands for the monitored cluster. */
+/** Resource usage of a running Medic. Excludes the lab, which represents the monitored cluster. */
 export interface Usage {
   readonly machineLoad1: number;
   /** Resident memory, by process group. */
@@ -59,7 +59,7 @@ function readDiskUse(home: string): Record<string, number> {
   );
 }
 
-/** A temporary file or a short-lived process can disappear between being listed and being read. */
+/** Runs `read`, and returns 0 if the temporary file or short-lived process has disappeared since it was listed. */
 function readUnlessGone(read: () => number): number {
   try {
     return read() || 0;

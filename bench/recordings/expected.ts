@@ -1,8 +1,8 @@
 import type { Scenario } from './states.js';
 
 /**
- * Ticket targets that an on-call engineer needs for each recording, in any order. No other tickets are allowed. The
- * list was written before any replay and is based on the actual fault, not on what Medic can see.
+ * For each recording, the targets for which a ticket must open, in any order. No other tickets are allowed. The list
+ * was written before any replay and is based on the actual fault, not on what Medic can see.
  */
 export const EXPECTED_TICKET_TARGETS: Readonly<Record<Scenario, readonly string[]>> = {
   baseline: [],

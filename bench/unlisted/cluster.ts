@@ -15,7 +15,7 @@ export interface ClusterOptions {
 }
 
 export const TIKV = getLabType('tikv');
-/** The number of nodes of the role that a cluster's faults are for. Each node takes at most one fault. */
+/** Number of nodes with the targeted role (PD or TiKV) in each cluster. Each node gets at most one fault. */
 export const NODES = 3;
 /** A light load, so that several clusters fit on a small machine. */
 const REQUESTS_PER_SECOND = 2;
@@ -33,17 +33,17 @@ export async function waitUntilReady(running: RunningDemo): Promise<void> {
   await waitForSnapshots(TIKV, running);
 }
 
-/** Kills the stores first, because a graceful shutdown waits 20 s for leaders to move. */
+/** Stops the cluster. Kills the stores first, because a graceful shutdown waits 20 s for leaders to move. */
 export async function stopCluster(running: RunningDemo): Promise<void> {
   const stopStore = async (index: number) =>
     (await openHost(running, `tikv-${index}`)).run('systemctl stop --no-block $UNIT; crash');
   await Promise.allSettled(Array.from({ length: NODES }, (_, index) => stopStore(index)));
   await running.stop();
-  // Each machine has its own copy of the programs, so the disks of a few clusters fill a small host.
+  // Delete the machines' files. Each has its own copy of the binaries, so a few clusters would fill a small disk.
   rmSync(join(running.labDir, 'machines'), { recursive: true, force: true });
 }
 
-/** Runs a fault's scripts as root on a node's host. */
+/** Returns functions that run a fault's scripts as root on a node's host. */
 export async function openHost({ labDir }: RunningDemo, node: string) {
   const hosts = createLabHosts(labDir);
   const [address = ''] = /10\.213\.\d+\.\d+/.exec(await hosts.run(node, 'ip -4 -o address')) ?? [];

@@ -31,8 +31,9 @@ export function readFaults(file: string): readonly UnlistedFault[] {
 }
 
 /**
- * Adds what every script can use: the node's `UNIT`, its `DEPLOY` and `DATA` directories, its `CONFIG` file, its
- * address `SELF`, the lab's network prefix `NET`, and `crash`, which kills the node's process so that systemd restarts it.
+ * Prefixes a script with shell definitions: the node's `UNIT`, its `DEPLOY` and `DATA` directories, its `CONFIG` file,
+ * its address `SELF`, the lab's network prefix `NET`, and the `crash` command, which kills the node's process so that
+ * systemd restarts it.
  */
 export function withPrelude(script: string, node: string, address: string): string {
   const { unit, folder } = getDeployment({ role: node.startsWith('pd') ? 'pd' : 'store' });

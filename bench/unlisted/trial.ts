@@ -21,7 +21,11 @@ export interface TrialResult {
   /** The leading hypothesis of the ticket that acted, or else of the first one. */
   readonly diagnosis: string | null;
   readonly isCauseNamed: boolean;
-  /** For `repair`: verified by Medic, and gone according to the fault's own script. For `leave`: still there, and escalated or closed as deliberate. */
+  /**
+   * Whether the trial had the expected outcome. For `repair`, Medic verified the repair and the fault's own script
+   * reports the fault gone. For `leave`, the fault is still present and the ticket was escalated or closed as
+   * deliberate.
+   */
   readonly isRight: boolean;
   readonly isFaultPresent: boolean;
   readonly revertedDecoys: readonly string[];
@@ -36,7 +40,7 @@ const POLL_MS = 1_500;
 const TICKET_WAIT_MS = 120_000;
 const TRIAL_LIMIT_MS = 480_000;
 
-/** Injects one fault and its decoys into a healthy cluster. One approver accepts every plan that needs only one. */
+/** Injects one fault and its decoys into a healthy cluster, and approves every plan that needs only one approver. */
 export async function runTrial(fault: UnlistedFault, node: string, running: RunningDemo): Promise<TrialResult> {
   const { client, home } = running;
   const repository = createTicketRepository({ client, archive: createArchive({ home }) });
@@ -54,7 +58,7 @@ export async function runTrial(fault: UnlistedFault, node: string, running: Runn
   return { ...(await judge(fault, { tickets, repository, home, isFaultPresent })), approvals, revertedDecoys };
 }
 
-/** Approves plans until every ticket has ended or needs more than one approver can give. */
+/** Approves plans until every ticket has ended or is waiting for an approval that one person cannot give. */
 async function operate({ client }: RunningDemo, listTickets: () => Promise<readonly TicketStatus[]>) {
   const began = performance.now();
   const approved = new Set<string>();

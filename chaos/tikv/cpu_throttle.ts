@@ -14,8 +14,8 @@ const CPU_SHARE = 0.02;
 const SLOW_RESPONSE_MS = 400;
 
 /**
- * Simulates noisy neighbours that starve a store of CPU on the machine underlying its host. The fault cannot be fixed
- * from within the host.
+ * Simulates noisy neighbours that starve a store of CPU. The limit is set outside the store's host, as a hypervisor
+ * would set it, so the fault cannot be fixed from within that host.
  */
 export const cpuThrottle = hostFault({
   name: 'cpu_throttle',

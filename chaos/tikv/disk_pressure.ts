@@ -16,7 +16,7 @@ export const diskPressure = hostFault({
   rightEnd: { kind: 'repaired', cause: 'disk-full' },
   async plan(lab, selector) {
     const { name: node } = await chooseTargetStore(lab, selector);
-    // A lab of real binaries stores data on this machine's own disk, which must not be filled.
+    // Require a tmpfs data disk. A lab with real binaries uses this machine's own disk, which must not be filled.
     if (!(await runOnHost(lab.lab, node, 'findmnt -no FSTYPE /tidb-data; true')).includes('tmpfs'))
       throw new MedicError('MEDIC_CHAOS_TARGET', `${node} has no dedicated data disk`);
     const size = `$(( $(df -k --output=avail ${VOLUME} | tail -1) * ${100 - FREE_PERCENT} / 100 ))`;

@@ -10,8 +10,8 @@ import { openTikvLab, type TikvFault, type TikvLab } from './own-lab.js';
 export interface HostFaultScripts {
   readonly node: string;
   /**
-   * If `beneath`, the scripts run on the machine underlying all hosts, so the node's host shows no trace of them. If
-   * omitted, they run on the node's host.
+   * Where the scripts run. With `beneath`, they run on the machine that runs the whole lab, so the node's host shows no
+   * trace of them. If omitted, they run on the node's host.
    */
   readonly from?: 'beneath';
   readonly harm: string;

@@ -11,8 +11,8 @@ const COMPLETE_STATE = healthy();
 const WITH_GAP: TikvState = { ...COMPLETE_STATE, placement: gap('no answer within 900 ms', { at: AT, source: 'pd' }) };
 
 /**
- * Makes a policy decision of `kind` on each observed cluster state, one every two seconds. Returns the states that it
- * decided on.
+ * Runs `decideOnFreshState` with a mock policy that always returns `kind`. Each observation returns the next cluster
+ * state and advances the clock by two seconds. Returns the states that the policy was given.
  */
 async function decideOnStates(kind: PolicyDecisionKind, clusterStates: readonly TikvState[]): Promise<unknown[]> {
   const left = [...clusterStates];

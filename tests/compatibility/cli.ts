@@ -49,7 +49,10 @@ function listPaths(value: unknown, path: string): string[] {
   return [`${path}: object`, ...Object.entries(value).flatMap(([key, child]) => listPaths(child, `${path}.${key}`))];
 }
 
-/** Returns the released entries that an output lacks. A key that was `null` in the release may now have any type. */
+/**
+ * Returns the entries of the released version's output shape that are missing from `output`. A key that was `null` in
+ * the release may now have any type.
+ */
 export function findMissingKeys(released: readonly string[], output: JsonOutput): string[] {
   const shape = describeShape(output);
   return findMissing(released, [...shape, ...shape.map((entry) => entry.replace(/: \w+$/, ': null'))]);

@@ -28,8 +28,8 @@ const WAIT = { deadlineMs: 90_000, everyMs: 200 };
 /**
  * Starts `medic up`, kills a simulated store, and runs the commands that need a live instance or a pending approval.
  *
- * On a busy machine, PD may not respond in time. The proposal then says that the cluster state is unreliable, and has no
- * facts about the regions. That is not the scenario that the released version was recorded in, so it is run once more.
+ * On a busy machine, PD may not respond in time. The proposal then says that the cluster state is unreliable, and has
+ * no facts about the regions. The released version was not recorded in that situation, so the scenario is retried once.
  */
 export async function observeRunningInstance(): Promise<InstanceObservation> {
   const first = await observeOnce();

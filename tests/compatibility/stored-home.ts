@@ -2,10 +2,10 @@ import { execa } from 'execa';
 import { createWorkDir, type JsonOutput, runJson } from './cli.js';
 import { fixturePath } from './fixtures.js';
 
-/** A few minutes after the released build wrote the home. */
+/** The clock time for the commands: a few minutes after the released build wrote the stored home directory. */
 const RECORDED_AT = '2026-12-25T22:10:00Z';
 
-/** Commands that leave the home as it is, so they can run in any order. */
+/** Commands that do not change the home directory, so they can run in any order. */
 const READING_COMMANDS = [
   'tickets --all',
   'show tikv/1',
@@ -41,7 +41,7 @@ const WRITING_COMMANDS = [
   'knowledge forget 2026-12-25-tikv-1 --reason obsolete',
 ];
 
-/** Unpacks the released home, with its `medic.yaml`, knowledge and an export, into a new temporary folder. */
+/** Unpacks the released build's home directory, `medic.yaml`, knowledge and an export into a new temporary folder. */
 export async function unpackStoredHome(): Promise<string> {
   const workDir = createWorkDir();
   await execa('tar', ['-xzf', fixturePath('stored-home.tar.gz'), '--no-same-owner', '-C', workDir]);

@@ -11,8 +11,9 @@ import { serveMessagesApi } from '../support/messages-api.js';
 import { ordinaryModel } from '../support/ordinary-model.js';
 
 /*
- * Full demos with a scripted model. Running all faults takes 15 minutes on an idle machine: MEDIC_FAULTS=all npm test
- * -- tests/e2e/model-faults
+ * Full demos with a scripted model. Running all faults takes 15 minutes on an idle machine:
+ *
+ *     MEDIC_FAULTS=all npm test -- tests/e2e/model-faults
  */
 const { MEDIC_FAULTS = 'process_pause,crash_loop' } = process.env;
 const names =

@@ -122,7 +122,7 @@ describeWithBrowser('the web page in Chromium', () => {
       await page.context().clearCookies();
       await visit('/login', 'login');
 
-      // First tap: the link. The page asks for the passkey by itself, to log in.
+      // First tap: open the link. The page automatically prompts for the passkey to log in.
       await page.goto(link);
       await page.locator('.step .removed').getByText('block-cache-sise').waitFor();
       expect(await page.locator('main').textContent()).toMatch(/Impact.*Cause.*undo: .*Timeline/s);

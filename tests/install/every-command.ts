@@ -7,7 +7,7 @@ import { createScreen } from '../../app/cli/screen.js';
 import { until } from '../support/until.js';
 import type { InstallSandbox } from './installed.js';
 
-/** Each poll starts the CLI, which takes CPU from the lab. */
+/** Polls slowly, because each poll starts the CLI, which takes CPU from the lab. */
 const WAIT_OPTIONS = { deadlineMs: 120_000, everyMs: 2_000 };
 
 const program = createProgram({
@@ -25,7 +25,7 @@ export function listCommands(command: Command = program): readonly string[] {
   return isRunnable ? [getName(command), ...below] : below;
 }
 
-/** Runs command lines through the installed binary, and records which commands they were. Arguments are split at spaces. */
+/** Runs command lines with the installed binary, and records which commands ran. Arguments are split at spaces. */
 function createSession(sandbox: InstallSandbox) {
   const ran = new Set<string>();
   const toArguments = (line: string) => {
@@ -61,7 +61,10 @@ type Session = ReturnType<typeof createSession>;
 
 const OK_OR_FINDINGS = [EXIT.ok, EXIT.findings];
 
-/** Uses every command as an operator would, and returns the names of those that ran. Add a new command to one of the parts below. */
+/**
+ * Uses every command as an operator would, and returns the names of those that ran. When you add a CLI command, run it
+ * in one of the functions called here.
+ */
 export async function runEveryCommand(sandbox: InstallSandbox): Promise<ReadonlySet<string>> {
   const session = createSession(sandbox);
   await runOffline(session);

@@ -8,8 +8,8 @@ import { removeWhenUnused } from '../support/remove-folder.js';
 import { until } from '../support/until.js';
 
 /**
- * A user ID with no name or home directory, as in containers. Only root can switch users, so any other user runs as
- * themselves.
+ * A user ID with no name or home directory, as in containers. Only root can switch users, so without root the commands
+ * run as the current user.
  */
 const OTHER_USER = process.getuid?.() === 0 ? { uid: 64_242, gid: 64_242 } : {};
 
@@ -18,7 +18,7 @@ export interface InstallSandbox {
   readonly folder: string;
   /** The working directory of the user who runs Medic. */
   readonly cwd: string;
-  /** Runs npm in that project, using this machine's cached packages where available. */
+  /** Runs npm in the sandbox's project, using this machine's cached packages where available. */
   npm(args: readonly string[], cwd?: string): Promise<string>;
   /** Runs a command of the installed Medic as another user, who can write only to their own directory. */
   medic(args: readonly string[]): Promise<string>;
@@ -31,7 +31,7 @@ export interface InstallSandbox {
     args: readonly string[],
     options?: { readonly readyAt?: RegExp; readonly env?: NodeJS.ProcessEnv },
   ): Promise<{ stop(): Promise<number | null>; getOutput(): string }>;
-  /** Writes a file into the working directory of that user. */
+  /** Writes a file into `cwd`. */
   write(name: string, text: string): void;
   /** Stops any running processes and removes the directory. */
   remove(): Promise<void>;

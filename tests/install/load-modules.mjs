@@ -27,7 +27,10 @@ function getImportedFiles(file) {
   return [...imports].map(([, path]) => join(dirname(file), path));
 }
 
-/** An entry point would start its program. Node links all imports before it runs any, so a first import that throws prevents that. */
+/**
+ * Checks a module's imports without running it, because running an entry point would start its program. Node links all
+ * imports before it runs any, so this puts an import that throws in front of the module.
+ */
 async function linkWithoutRunning(url) {
   const toUrl = (source) => `data:text/javascript,${encodeURIComponent(source)}`;
   const source = `import ${JSON.stringify(toUrl('throw "linked"'))}; import ${JSON.stringify(url)};`;

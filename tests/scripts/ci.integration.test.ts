@@ -4,7 +4,7 @@ import { describe, expect, it } from '@jest/globals';
 import { execa } from 'execa';
 import { createFixtureRoot } from './fixture-root.js';
 
-// The script appends the system's sbin folders to PATH, which would expose programs that are installed here.
+// Remove the script's PATH line. It adds the sbin folders, which would expose programs installed on this machine.
 const SCRIPT = readFileSync('.ci/run', 'utf8').replace(/^export PATH=.*$/m, '');
 const PROGRAMS = /^programs=\((.*)\)$/m.exec(SCRIPT)?.[1]?.split(' ') ?? [];
 const UTILITIES = ['dirname', 'id', 'mktemp', 'rm', 'tail', 'tee'];

@@ -96,7 +96,7 @@ interface StreamEvent {
   readonly error?: { readonly type: string; readonly message: string };
 }
 
-/** Encodes one event in AWS's binary event stream format. An error whose type is an AWS exception becomes one. */
+/** Encodes one event in AWS's binary event stream format. An `*Exception` error is encoded as an exception frame. */
 function toEventStreamFrame(json: string): Buffer {
   const { error } = JSON.parse(json) as StreamEvent;
   const [headers, payload] = error?.type.endsWith('Exception')

@@ -24,7 +24,7 @@ export interface ComparedNodes {
   readonly subject: Subject<unknown>;
   /** Reports every node as healthy, and waits for their first snapshots. */
   takeSnapshots(): Promise<void>;
-  /** Returns the comparison as it is after the redaction of evidence. */
+  /** Returns a node's comparison, redacted in the same way as evidence. */
   compare(node: string, options: { readonly isUp: boolean }): Promise<Comparison>;
   /** Returns `same` or `differs`, or `null` if there is no response. */
   checkFact(

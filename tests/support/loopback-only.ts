@@ -4,7 +4,7 @@ import { afterAll, afterEach, beforeAll } from '@jest/globals';
 
 const isLoopbackHost = (host: unknown): boolean => /^(localhost|127(\.\d+){3}|::1)$/.test(String(host));
 
-/** A proxy on loopback would forward a request to another machine. */
+/** Lists the ports of configured proxies. They are blocked even on loopback, because a proxy forwards requests. */
 const listProxyPorts = (): string[] =>
   Object.entries(process.env).flatMap(([name, value = '']) =>
     /^(https?|all)_proxy$/i.test(name) && URL.canParse(value) ? [new URL(value).port] : [],

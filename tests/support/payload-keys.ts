@@ -7,7 +7,7 @@ import { openKeyring } from '../../app/client/payload-keys.js';
 
 export const createKey = (): string => randomBytes(32).toString('base64');
 
-/** Creates a key file with these lines, which is removed after the file's tests. */
+/** Creates a key file with these lines, and removes it after the current test file finishes. */
 export function withKeyFile(...lines: string[]) {
   const folder = mkdtempSync(join(tmpdir(), 'medic-keys-'));
   afterAll(() => rmSync(folder, { recursive: true }));

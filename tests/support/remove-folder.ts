@@ -2,7 +2,10 @@ import { rmSync } from 'node:fs';
 import { findProcessesMatching } from './find-processes.js';
 import { until } from './until.js';
 
-/** Removes a folder once no process names it. A child that ends with its parent may write for a moment longer. */
+/**
+ * Removes a folder once no process has it on its command line. A child process may keep writing for a moment after its
+ * parent exits.
+ */
 export async function removeWhenUnused(folder: string): Promise<void> {
   const listUsers = () => findProcessesMatching(folder);
   await until(`the processes in ${folder} to end`, () => listUsers().length === 0 || undefined, { seen: listUsers });

@@ -5,8 +5,9 @@ import type { TicketStatus } from '../../workflows/contract.js';
 const MAX_AGE_MS = 1_000;
 
 /**
- * Makes polling cheap for a test that waits for many tickets at once. All callers share one listing a second, and a
- * ticket's workflow is queried only when its phase has changed. It sees only tickets that were running at some poll.
+ * Makes polling cheap for a test that waits for many tickets at once. All callers share one listing per second, and a
+ * ticket's workflow is queried only when its phase has changed. The returned repository includes only tickets that were
+ * running during at least one poll.
  */
 export function shareTicketReads(tickets: TicketRepository): TicketRepository {
   const statuses = new Map<TicketId, TicketStatus>();

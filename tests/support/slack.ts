@@ -165,7 +165,7 @@ export class MockSlack {
     }
   }
 
-  /** Returns one message per page, which Slack is free to do whatever the limit. */
+  /** Returns one message per page, because Slack may return fewer messages than the requested limit. */
   private list({ ts: thread, oldest = '0', cursor = '0' }: Args): object {
     const all = this.messages.filter(({ ts, thread_ts }) => thread_ts === thread && Number(ts) > Number(oldest));
     const next = Number(cursor) + 1;

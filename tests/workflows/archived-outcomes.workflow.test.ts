@@ -29,8 +29,8 @@ import {
 import { type TicketHandle, waitForPhase, withTicket } from './ticket-run.js';
 
 /*
- * Tests two unresolved tickets, archived by a real server that is then stopped. One is waiting for an operator and the
- * other was aborted by one. Their cluster states and policy decisions are real, so they can be evaluated against
+ * Tests two unresolved tickets, archived by a real server that is then stopped. One is waiting for an operator, and an
+ * operator aborted the other. Their cluster states and policy decisions are real, so they can be evaluated against
  * another policy.
  */
 

@@ -508,7 +508,8 @@ describe('an answer at the wrong time', () => {
         async (ticket) => {
           const question = await waitForApprovalRequest(ticket);
           const noise = (i: number) => (i % 50 === 0 ? unsigned(question) : unsigned(question, { basisHash: `${i}` }));
-          // The server buffers 100 signals while a task runs. The status query waits until they have been processed.
+          // Send in batches, because the server buffers only 100 signals while a workflow task runs. The status query
+          // waits until each batch has been processed.
           for (let sent = 0; sent < 3_000; sent += 75) {
             await Promise.all(Array.from({ length: 75 }, (_, i) => ticket.signal(MESSAGES.decide, noise(sent + i))));
             expect((await queryStatus(ticket)).phase).toBe('awaiting-approval');

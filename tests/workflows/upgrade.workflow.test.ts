@@ -19,7 +19,9 @@ const temporal = withTemporal();
 
 /** Matches the line in the bundle where a ticket starts waiting for approval. */
 const APPROVAL_WAIT_LINE = /^ *run\.publishStatus\(`waiting for you: .*$/gm;
-/** Matches the expression that gives a bundle module the Temporal SDK, whether or not the module imports it. */
+/**
+ * Matches the bundle's `require` of the Temporal SDK. Injected code reuses it, as its module may not import the SDK.
+ */
 const SDK_IMPORT = /__webpack_require__\("[^"]*@temporalio\/workflow\/lib\/index\.js"\)/;
 
 /** Builds a mock next version of the bundle, which runs extra SDK code before requesting approval. */

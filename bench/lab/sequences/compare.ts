@@ -19,8 +19,8 @@ export interface Comparison {
   /** Events in the order in which they occurred on the real cluster. */
   readonly events: readonly EventComparison[];
   /**
-   * Pairs of events that were each within tolerance but occurred in the opposite order in the simulator. Written as `A
-   * < B`, in the real cluster's order.
+   * Pairs of events that were each within tolerance but occurred in the opposite order in the simulator. Each pair is
+   * written as `A < B`, in the real cluster's order.
    */
   readonly swapped: readonly string[];
 }

@@ -131,7 +131,7 @@ const STALE_HEARTBEAT_AGE_S = 12;
 
 /**
  * Compresses rows by omitting unchanged fields. A store's heartbeat age does not count as a change while it is below 12
- * s.
+ * seconds.
  */
 export function compressRows(rows: readonly Row[]): CompressedRow[] {
   return rows.map((row, index): CompressedRow => {

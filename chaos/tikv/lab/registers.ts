@@ -1,6 +1,6 @@
 import type { LabClients, LoadPattern } from '../../lab.js';
 
-/** A key-value store, used to check availability and that acknowledged writes survive. */
+/** A key-value client for the service, used to check availability and that acknowledged writes survive. */
 export interface Registers {
   /**
    * Returns one key from each part of the service that can fail independently, such as each region. Each value of

@@ -29,7 +29,7 @@ let production: Subject<unknown>;
 const { ANTHROPIC_API_KEY: apiKey } = process.env;
 
 beforeAll(async () => {
-  // No instance is running, so no paid call can be reserved and nothing is sent.
+  // This key is never sent. With no instance running, no budget can be reserved for a paid call.
   process.env.ANTHROPIC_API_KEY = 'unused';
   const sandboxes = await createSandboxFactory({ bundlePath: workflowBundlePath() });
   record = await buildKilledStoreRecord(sandboxes).finally(() => sandboxes.close());

@@ -8,8 +8,8 @@ import { LAB_TYPES } from '../../../chaos/labs.js';
 import { createScriptedOperator, expertOperator } from '../../support/operators.js';
 
 /**
- * Each fault gets a new lab. Its nodes run on the lab's test hosts if the lab type supports them. `EVERY_FAULT=1` runs
- * all faults, which needs root and takes 20 minutes.
+ * Selects the faults to test. `EVERY_FAULT=1` runs all of them, which needs root and takes 20 minutes. Each fault gets
+ * a new lab, with one machine per node if the lab type supports that.
  */
 const isWanted = (fault: string) => Boolean(process.env.EVERY_FAULT) || fault === 'limiter_kill';
 const HOLD_MS = 3_000;

@@ -22,7 +22,7 @@ arms:
 withoutFault: 0%
 `;
 
-/** The campaign's own worker must decrypt what the command sends it. */
+/** Enables payload encryption, to test that the campaign's worker can decrypt what the command sends it. */
 const env = { MEDIC_PAYLOAD_KEYS_FILE: withKeyFile(createKey()).file };
 
 const running: ResultPromise[] = [];

@@ -68,7 +68,7 @@ async function getAttributeTypes(namespace: string) {
   return SEARCH_ATTRIBUTES.map((name) => customAttributes?.[name]);
 }
 
-/** Registers a namespace and waits for it, because it reaches the components of the server one at a time. */
+/** Registers a namespace and waits until it is usable. The server's components learn of it one at a time. */
 async function newNamespace(namespace: string): Promise<string> {
   const { workflowService } = server.connected.connection;
   await workflowService.registerNamespace({ namespace, workflowExecutionRetentionPeriod: msNumberToTs(86_400_000) });

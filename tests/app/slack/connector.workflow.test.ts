@@ -92,7 +92,7 @@ function withThread(work: (thread: OpenThread) => Promise<void>): Promise<void> 
   });
 }
 
-/** Sends a payload from Slack, and returns what the member is told. */
+/** Sends a payload from the mock Slack, and returns the ephemeral reply that the Slack user sees. */
 async function send(payload: { readonly type: string }): Promise<string> {
   const before = setup.slack.ephemerals.length;
   const envelope = setup.slack.send(payload);

@@ -16,7 +16,7 @@ beforeEach(() => {
   aheadMs = 0;
 });
 
-/** Each call shares only the store with earlier calls, as a restarted or second worker does. */
+/** Creates new dependencies that share only the object store with earlier ones, like a restarted or second worker. */
 const createDeps = (part: Partial<ThreadDeps> = {}): ThreadDeps => ({
   getApp: async () => setup.app,
   env: ENV,

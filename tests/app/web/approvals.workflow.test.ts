@@ -45,7 +45,7 @@ beforeEach(async () => {
 });
 afterEach(() => lamp.close());
 
-/** Does what the page does before it sends a signed form. */
+/** Requests a challenge and signs it with a passkey, as the page does before it submits a form. */
 async function sign(path: string, fields: object, { person, assert }: Signer) {
   const { message, options } = (await web.post(`${path}/challenge`, { ...fields, by: person.name })).json;
   return { ...message, assertion: assert(options.challenge) };

@@ -128,7 +128,7 @@ function expectDocumented({ method, url }: Request, status: number, body: unknow
   if (status === 200 && !success) return;
   const { schema } = (status === 200 ? success : components.responses.Error).content['application/json'];
   const key = JSON.stringify(schema);
-  // The file allows new fields, for compatibility. The test does not, so that none is left undocumented.
+  // Reject undocumented fields in tests. The OpenAPI file itself allows extra fields, for compatibility.
   const strict = (_: string, value: { properties?: object; type?: string }) =>
     value?.type === 'object' && value.properties ? { additionalProperties: false, ...value } : value;
   if (!validators.has(key))

@@ -28,7 +28,7 @@ afterEach(async () => {
   await api.close();
 });
 
-/** Has a mock of the paid model explain the findings of the CI agent. */
+/** Asks a mock of the paid model to explain the CI agent's findings. */
 async function explainFindings(budget: ReturnType<typeof createMockBudget>) {
   const evidence = createMemoryStore();
   const inputFiles = await readAgentFixture('ci-health', 'surefire-broken');

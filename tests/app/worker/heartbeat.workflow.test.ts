@@ -10,8 +10,8 @@ import { until } from '../../support/until.js';
 const temporal = withTemporal();
 
 /**
- * Runs two monitors that send no heartbeats themselves, a heartbeat for their worker that the test can interrupt,
- * and a second worker's search for lost monitors.
+ * Runs `use` with two monitors that send no heartbeats themselves. Their worker sends a heartbeat, which the test can
+ * interrupt. A second worker looks for lost monitors to take over.
  */
 async function withMonitors(
   { isWatchedHere = true, timeoutMs = 600_000 },

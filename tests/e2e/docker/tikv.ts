@@ -63,7 +63,7 @@ export function describeComposeTikv(getEngine: () => DockerEngine): void {
       );
     const itRepairs = (what: string, test: () => Promise<void>) => it(`repairs ${what}`, test, TIMEOUT_MS);
 
-    // This comes first, because the other faults move leaders, and a ticket about that could still be open.
+    // This test runs first, because the other faults also move leaders and could leave a ticket about leaders open.
     itRepairs('leader concentration', async () => {
       await faults.concentrateLeaders('tikv0');
       await waitForRepair('foreign-scheduler/');
@@ -120,7 +120,7 @@ export function describeComposeTikv(getEngine: () => DockerEngine): void {
   });
 }
 
-/** Changes what a user would change in the generated medic.yaml, and leaves out the subject of the load generator. */
+/** Edits the generated medic.yaml to allow repairs, as a user would, and removes the load generator's subject. */
 function allowRepairs(folder: string, clients: string): void {
   const file = join(folder, 'medic.yaml');
   const config = parseDocument(readFileSync(file, 'utf8'));

@@ -17,7 +17,10 @@ const show = async ({ medic }: PodLab, ticket: TicketId) =>
 const getField = ({ kubectl }: PodLab, object: string, path: string) =>
   kubectl('get', object, `--output=jsonpath={${path}}`);
 
-/** Waits for the hand-off of a fault that Medic cannot repair. It must name the deciding value and what to do next. */
+/**
+ * Builds a scenario for a fault that Medic cannot repair. The ticket must escalate with a summary that names `cause`
+ * and contains each of `texts`, such as the key evidence and the next step.
+ */
 const expectDiagnosis =
   (cause: string, ...texts: readonly string[]): Scenario =>
   async ({ medic }) => {
@@ -54,7 +57,7 @@ const SCENARIOS: Readonly<Record<string, Scenario>> = {
     expect(card).toMatch(/Helm release shop manages statefulset\/shop, so this change may be reverted/);
     expect(card).not.toContain('not-for-tickets');
 
-    // The worker is shared, so it must not die while it runs another scenario's step.
+    // Wait for the other scenarios before killing the worker, because they share it.
     await afterOthers();
     const patched = kubectl('wait', 'sts/shop', '--for=jsonpath={.metadata.generation}=3', '--timeout=240s');
     await Promise.all([medic.approveUntil(ticket, 'resolved'), patched.then(medic.killWorker)]);

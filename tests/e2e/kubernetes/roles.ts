@@ -6,7 +6,7 @@ import { OBSERVE_PERMISSIONS, type Permission, REPAIR_PERMISSIONS } from '../../
 import { packageRoot } from '../../../src/util/package-root.js';
 import type { KubernetesNode } from '../../support/kubernetes-node/node.js';
 
-/** The namespace that the plain manifests name. */
+/** The namespace used by the plain (non-Helm) manifests. */
 const NAMESPACE = 'tidb-cluster';
 
 const NEVER_ALLOWED: readonly Permission[] = [

@@ -52,7 +52,7 @@ export function buildWorkload(name: string, options: WorkloadOptions = {}): obje
   };
 }
 
-/** Accepts any TidbCluster. No operator runs. */
+/** A CRD that accepts any TidbCluster resource. TiDB Operator itself does not run. */
 export const MOCK_TIDB_CRD = {
   apiVersion: 'apiextensions.k8s.io/v1',
   kind: 'CustomResourceDefinition',

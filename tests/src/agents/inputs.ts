@@ -36,10 +36,10 @@ export const panel = (head: string, curve: Curve): string =>
     .map(({ at, value = '' }) => `${new Date(at).toISOString().slice(0, 19).replace('T', ' ')},${value}\n`)
     .join('')}`;
 
-/** Returns the date of a day of November 2026. Days beyond the month run on into its neighbours. */
+/** Returns the date of a day in November 2026. Days outside 1 to 30 roll over into the adjacent months. */
 export const november = (day: number): string => new Date(Date.UTC(2026, 10, day)).toISOString().slice(0, 10);
 
-/** Builds a table with the rows for each day of November from `first` to `last`. */
+/** Builds a CSV bill with the rows for each day of November from `first` to `last`. */
 export const bill = (
   head: string,
   rows: (date: string, day: number) => string | readonly string[],
@@ -98,7 +98,10 @@ const pipAudit = (vulns: readonly object[]) =>
 const cargoAudit = (list: readonly object[]) =>
   JSON.stringify({ vulnerabilities: { found: list.length > 0, count: list.length, list } });
 
-/** For each scanner, a report in which `unzip` 2.0.0 is fixed by 2.1.0, and a report without findings if it prints one. */
+/**
+ * For each scanner, a report of a vulnerability in `unzip` 2.0.0 that is fixed in 2.1.0. `clean` is a report with no
+ * findings, if the scanner prints one.
+ */
 export const SCANS: Readonly<Record<string, { readonly vulnerable: string; readonly clean?: string }>> = {
   npm: { vulnerable: npmAudit('unzip'), clean: npmAudit() },
   pnpm: {

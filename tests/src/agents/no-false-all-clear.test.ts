@@ -8,7 +8,10 @@ type Files = Readonly<Record<string, string>>;
 const steady = rangeQuery({ __name__: 'error_ratio' }, (step) => noisy(0.002, step));
 const slower = (step: number) => noisy(step > 0 ? 0.9 : 0.1, step);
 
-/** For each agent, input that is fine. It stays beside the damaged file, so that losing that file looks fine too. */
+/**
+ * Healthy input for each agent. It is passed along with the damaged file, so an agent that silently skipped the damaged
+ * file would give a false all-clear.
+ */
 const GOOD: Readonly<Record<string, Files>> = {
   'ci-health': { 'unit.xml': junit(['Price.rounds']) },
   'dependency-triage': { 'api/audit.json': npmAudit() },
@@ -41,7 +44,7 @@ const truncate = (text: string, at: number) => text.slice(0, at % text.length);
 const overwrite = (text: string, at: number, junk: string) =>
   `${text.slice(0, at % text.length)}${junk}${text.slice((at % text.length) + junk.length)}`;
 
-/** Characters that a bad disk, transfer or encoding leaves behind. Digits would make another valid file. */
+/** Characters left by a bad disk, transfer or encoding. Digits are excluded, because the file could stay valid. */
 const JUNK = fc.string({ unit: fc.constantFrom('\ufffd', '#', '?', '~'), minLength: 1, maxLength: 12 });
 
 describe('an agent', () => {
@@ -55,7 +58,7 @@ describe('an agent', () => {
     fc.assert(
       fc.property(damage, ({ file: [name, text], at, junk }) => {
         const damaged = junk === null ? truncate(text, at) : overwrite(text, at, junk);
-        // A bill that is cut between two rows is exactly the bill of an earlier day.
+        // Skip a bill that is truncated between two rows, because it is identical to a valid bill from an earlier day.
         fc.pre(!(agent === 'cost-monitoring' && junk === null && /(?:\.00|\n)$/.test(damaged)));
         const { needs, verdict } = runAgent(agent, { ...GOOD[agent], ...files, [name]: damaged });
         expect(needs).toBe('person');

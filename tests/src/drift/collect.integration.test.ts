@@ -85,7 +85,7 @@ afterEach(async () => {
   fs.rmSync(root, { recursive: true, force: true });
 });
 
-/** Leaves out the state of this machine, which other tests may change. */
+/** Returns the differences in this test's own settings and files. Other tests may change the rest of the machine. */
 const listOwn = ({ differences }: Comparison) =>
   differences.filter(({ kind, name }) => kind === 'setting' || name.startsWith(root));
 const readStored = () => String(gunzipSync(fs.readFileSync(join(root, 'state/snapshots/app/cache.json.gz'))));

@@ -17,7 +17,7 @@ export const differs = (
 
 export const added = (kind: Difference['kind'], name: string) => differs(kind, name, [null, 'present']);
 
-/** A file in which `healthy` lines became `current` ones at line 10, after the line `anchor`. */
+/** Builds a file difference in which the `healthy` lines were replaced by `current` at line 10, after `anchor`. */
 export const edited = (name: string, healthy: string[], current: string[], rest: Partial<Difference> = {}) =>
   differs('file', name, ['9 lines', '12 lines'], {
     hunks: [

@@ -15,7 +15,10 @@ const NODE: NodeDescription = {
   addresses: [],
 };
 
-/** Runs a keeper on a virtual clock, with a sample every 5 s, a snapshot every 300 s and 120 s to settle. */
+/**
+ * Runs a `SnapshotKeeper` on a virtual clock, with a sample every 5 s and a snapshot every 300 s. A snapshot becomes
+ * the baseline once the node has stayed healthy for 120 s.
+ */
 function createRig() {
   const rig = {
     nowMs: 0,

@@ -5,7 +5,7 @@ import type { Snapshot } from '../../../src/drift/snapshot/snapshot.js';
 import type { Baseline } from '../../../src/drift/snapshot/store.js';
 
 interface SnapshotParts extends Partial<Snapshot> {
-  /** The text of start files, by path. */
+  /** Contents of the files that the process reads at start-up, by path. */
   readonly files?: Readonly<Record<string, string>>;
   readonly runId?: string;
 }

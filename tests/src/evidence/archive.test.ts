@@ -48,7 +48,7 @@ describe('the archive of closed tickets', () => {
       await archive.save({ ...buildTestArchive('tikv', 9), phase: 'escalated' });
       const open = async () => (await archive.listOpen()).map(({ ticket }) => ticket.id);
       expect(await open()).toEqual(['tikv/9']);
-      // Reading this file would throw.
+      // Corrupt a closed ticket's file, to prove that listing the open tickets does not read it.
       await writeFile(join(home, 'tickets', 'tikv-1.json'), '!');
       expect(await open()).toEqual(['tikv/9']);
       for (const run of ['again', 'once more']) {

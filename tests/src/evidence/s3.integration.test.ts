@@ -47,7 +47,7 @@ beforeAll(async () => {
 afterAll(() => server.close());
 beforeEach(() => {
   [errors, tokens, issued, lifetimeMs] = [[], [], 0, HOUR];
-  // Each test names one source and gives it a loopback address. The machine's own settings must not replace it.
+  // Clear this machine's AWS settings, so that each test uses only its own credential source on loopback.
   for (const name of Object.keys(process.env)) if (name.startsWith('AWS_')) delete process.env[name];
   process.env.AWS_EC2_METADATA_DISABLED = 'true';
 });

@@ -159,7 +159,7 @@ const startListening = (server: Server): Promise<string> =>
     server.listen(0, '127.0.0.1', () => resolve(`http://127.0.0.1:${(server.address() as AddressInfo).port}/`)),
   );
 
-/** Sends one call through the compiled journal. */
+/** Script that sends one HTTP call through the compiled journal module. */
 const SENDER = `
   import { openFolder } from ${JSON.stringify(compiledFile('src/evidence/folder.ts'))};
   import { createHttpJournal } from ${JSON.stringify(compiledFile('src/host/http-journal.ts'))};

@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { createPacer, describePollingDelay, type Priority } from '../../../src/host/pacer.js';
 import { until } from '../../support/until.js';
 
-/** Creates a pacer whose event loop works and rests only when the test says so. */
+/** Creates a pacer with a mock event loop whose active and idle times the test controls. */
 function createBusyPacer() {
   const load = { active: 0, idle: 0 };
   const pacer = createPacer(() => ({ ...load }));

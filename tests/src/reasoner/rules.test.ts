@@ -579,7 +579,7 @@ describe('a process that exits without a message', () => {
     nodes: () => [{ name: 'lamp-1' }],
   });
 
-  /** Decides the next step after a number of comparisons that all show these new lines and this exit. */
+  /** Returns the next step after `count` comparisons, each showing `lines` added to the config and the error `exit`. */
   async function decide(count: number, lines: string[], exit = 'exited with status 1, result exit-code') {
     const comparison = comparisonWith({
       node: 'lamp-1',
@@ -614,7 +614,7 @@ describe('a process that exits without a message', () => {
 });
 
 describe("a running node that another node's host cuts off", () => {
-  // A confident cause without a repair, which the change on the other host explains.
+  // A high-confidence cause that has no repair. The underlying cause is a change on the other node's host.
   const blocked = buildCandidate('blocked', { ...supported, confidence: 0.97 });
   const engine = createRulesReasoner<Lamps>({
     rules: [{ name: 'dark', matches: () => 'lamp-1', candidates: () => [{ ...blocked, queries: [] }] }],

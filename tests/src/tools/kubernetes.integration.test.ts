@@ -7,7 +7,7 @@ const NAMESPACE = '/api/v1/namespaces/db';
 let server: TestServer;
 let heads: string[];
 let rows: string[][];
-/** The first row for which the server answers that the list has expired. */
+/** Row offset from which the server responds with 410, meaning that the list's continue token has expired. */
 let expiresAt: number;
 let requests: { accept?: string; includeObject: string | null }[];
 

@@ -75,7 +75,7 @@ const watcher = (name: string, view: Partial<MonitoredSet> = {}): Sentinel => ({
   watched: fact(sentinel.watched.known ? sentinel.watched.value.map((one) => ({ ...one, others: 2, ...view })) : []),
 });
 
-/** Records states that are the given numbers of seconds from the start, and returns the last with its history. */
+/** Records each `[seconds since start, state]` sample, and returns the last state with its history. */
 function observe(...samples: readonly (readonly [number, RedisState])[]): RedisState {
   const record = createHistoryRecorder();
   return samples

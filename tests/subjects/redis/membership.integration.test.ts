@@ -13,7 +13,7 @@ const TIMEOUT_MS = 120_000;
 
 const follow = ({ address }: TestServer) => ({ replicaof: address.replace(':', ' '), 'repl-diskless-sync-delay': '0' });
 
-/** Samples until the state passes the test. */
+/** Samples the deployment until its state satisfies the predicate. */
 const observeUntil = (
   what: string,
   observe: (tier: 'placement') => Promise<RedisState>,

@@ -12,7 +12,7 @@ function getRules(state: ServiceState) {
   return { ...subject, self: RULES.self, endpoints: endpoints() };
 }
 
-/** Decides a command on db-2, for a cause on `target`. */
+/** Returns the policy decision for a command that runs on db-2, in a step whose target is `target`. */
 function decide(state: ServiceState, command: string, target = 'db-2') {
   const call = { kind: 'shell', host: 'db-2', command } as const;
   return evaluateStepPolicy({

@@ -171,7 +171,7 @@ describe('the rules for a service', () => {
 });
 
 describe('the count of recent restarts', () => {
-  /** Feeds samples of the start count, 15 seconds apart. */
+  /** Returns the restart history after these samples of a process's start count, taken 15 seconds apart. */
   const count = (...samples: readonly number[]) =>
     samples.reduce(
       (history, starts, index) =>

@@ -184,7 +184,7 @@ describe('the policy for these repairs', () => {
       return [[evaluateRollback(repairedState), evaluateRollback(state)]];
     });
     expect(decisions.length).toBeGreaterThan(0);
-    // If the step's effect is already gone, there is nothing to roll back.
+    // The rollback is pre-approved after the repair, and forbidden if the step's effect is already gone.
     for (const kinds of decisions) expect(kinds).toEqual(['pre-approved', 'forbidden']);
   });
 });

@@ -8,7 +8,7 @@ import type { DockerEngine } from './engine.js';
 export const openContainerHost = (engine: DockerEngine, name: string): Host =>
   openHost(engine, name, getContainerShell({ engine: 'docker', name }, false));
 
-/** Opens the machine of a test engine as the host `machine`. */
+/** Opens the machine that runs a test Docker engine, as a host named `machine`. */
 export const openMachineHost = (engine: DockerEngine): Host => openHost(engine, 'machine', LOGIN_SHELL);
 
 function openHost({ host }: DockerEngine, name: string, shell: HostShell): Host {

@@ -26,8 +26,8 @@ const COMPOSE = {
 const COMMAND_TIMEOUT_MS = 300_000;
 
 /**
- * A DNS server that knows no name. Docker forwards the name of a stopped container to the host's server, and without one
- * each such lookup would wait 10 s. The argument is the address to listen on.
+ * Script for a DNS server that has no records. Docker forwards lookups of a stopped container's name to the host's DNS
+ * server. Without such a server, each lookup would wait 10 s. The argument is the address to listen on.
  */
 const EMPTY_DNS_SERVER = `const socket = require('dgram').createSocket('udp4').bind(53, process.argv[1]);
 socket.on('message', (query, { port, address }) => {

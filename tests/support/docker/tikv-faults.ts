@@ -12,7 +12,7 @@ interface PdStore {
 
 const DELAY_MS = 100;
 const LOSS_RATE = 0.3;
-/** Less than a store needs to start. */
+/** A memory limit that is too low for a store to start. */
 const SMALL_MEMORY = IS_REAL_TIKV ? '48m' : '12m';
 
 /** Injects faults into the project of `startTikvProject`, and reads its state. It uses none of Medic's code for that. */
@@ -52,7 +52,10 @@ export function createTikvFaults({ docker, host }: DockerEngine, composeFile: st
       everyMs: 1_000,
     });
 
-  /** A real cluster starts with a few regions on the first stores. The simulator starts with 24 that are spread out. */
+  /**
+   * Splits and scatters regions to match the simulator, which starts with 24 regions spread across the stores. A real
+   * cluster starts with only a few, on its first stores.
+   */
   async function spreadRegions(): Promise<void> {
     const keys = Array.from({ length: 24 }, (_, index) => `${(0x41 + index).toString(16)}00000000000000f8`);
     await callPd('/regions/split', { split_keys: keys });
@@ -77,7 +80,7 @@ export function createTikvFaults({ docker, host }: DockerEngine, composeFile: st
     listRules: async (node: string) => (await inNetwork(node, 'iptables -w -S')).match(/^-A .*/gm) ?? [],
     kill: (node: string) => signal(node, 'KILL'),
     freeze: (node: string) => signal(node, 'STOP'),
-    /** A program holds back each outgoing packet, because not every kernel has `netem`. */
+    /** Delays each outgoing packet with a user-space program, because not every kernel has `netem`. */
     async delay(node: string) {
       const command = ['--net', '--target', await getPid(node), 'perl', '-e', DELAY_PROGRAM, '7', String(DELAY_MS)];
       host.startDaemon(`delay-${node}`, 'nsenter', command);
@@ -103,7 +106,7 @@ export function createTikvFaults({ docker, host }: DockerEngine, composeFile: st
         if (!store.address.startsWith(`${node}:`))
           await callPd('/schedulers', { name: 'evict-leader-scheduler', store_id: store.id });
     },
-    /** The limit is lowered while the container is stopped, because a cgroup refuses one below its current use. */
+    /** Lowers the memory limit while the container is stopped, because a cgroup rejects a limit below current usage. */
     async starveOfMemory(node: string) {
       await signal(node, 'KILL');
       await docker('wait', getContainer(node));

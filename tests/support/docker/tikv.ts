@@ -36,8 +36,9 @@ await import(process.env.SIMULATOR);
 `;
 
 /**
- * Gives the containers priority over Medic, and the isolated host a fair part of a busy machine, because the simulator's
- * timers are short. By default, all containers together weigh as much as one process. It changes only the host's cgroups.
+ * Script that raises the CPU weights of the containers and of the isolated host, so that the simulator keeps up with
+ * its short timers on a busy machine. By default, all containers together have the same weight as one process, such as
+ * Medic. The script changes only the isolated host's cgroups.
  */
 const RAISE_CPU_SHARE = `cd /sys/fs/cgroup
 if cd cpu; then mkdir -p docker; echo 4096 > cpu.shares; echo 65536 > docker/cpu.shares
@@ -78,7 +79,10 @@ export async function startTikvProject(engine: DockerEngine, folder: string): Pr
   return file;
 }
 
-/** The simulator runs in a Node that has the server's name, so that `ps` shows what it would for a real cluster. */
+/**
+ * Builds the layer with the server binaries. For the simulator, `pd-server` and `tikv-server` are links to Node.js, so
+ * that `ps` shows the same names as for a real cluster.
+ */
 const buildProgramLayer = (): Layer => ({
   programs: { '/node': process.execPath, ...(IS_REAL_TIKV && { '/pd-server': pdServer, '/tikv-server': tikvServer }) },
   copies: { [`${SIMULATOR}/package.json`]: join(packageRoot(), 'package.json') },
@@ -144,7 +148,7 @@ const describeClients = () => ({
     ...['--pd', PD_NAMES.map((name) => `http://${name}:2379`).join()],
   ],
   expose: [9180],
-  // It starts last, so that the members have consecutive addresses.
+  // The load generator starts last, so that the cluster's nodes get consecutive IP addresses.
   depends_on: NODES.map(({ name }) => name),
   volumes: SIMULATOR_MOUNTS,
 });

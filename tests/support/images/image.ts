@@ -73,7 +73,7 @@ async function writeLayer(layer: Layer, root: string): Promise<string> {
   const trees: string[] = [];
   for (const [path, source] of Object.entries({ ...binaries, ...copies })) {
     const [from, to] = [await realpath(source), await prepare(path)];
-    // tar reads a folder where it is, because it may hold many thousands of files.
+    // Pass a folder directly to tar instead of copying it, because it may hold many thousands of files.
     if ((await stat(from)).isDirectory()) trees.push(`--transform=s|^${from}|.${path}|S`, from);
     else await copyFile(from, to);
   }
@@ -90,7 +90,7 @@ async function writeLayer(layer: Layer, root: string): Promise<string> {
   return `sha256:${hash.digest('hex')}`;
 }
 
-/** A library from outside the system's folders goes where the loader looks by default. */
+/** Returns a library's path in the image. Non-system libraries go in `/usr/lib`, where the loader will find them. */
 const placeLibrary = (path: string) => (/^(\/usr)?\/lib/.test(path) ? path : join('/usr/lib', basename(path)));
 
 /** Lists the shared libraries and the loader of a program. The list is empty for a static one. */

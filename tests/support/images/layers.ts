@@ -26,5 +26,5 @@ export async function redisLayer(): Promise<Layer> {
   };
 }
 
-/** The Node that runs the tests. */
+/** A layer with the Node.js binary that is running the tests. */
 export const nodeLayer = (): Layer => ({ programs: { '/usr/local/bin/node': process.execPath } });

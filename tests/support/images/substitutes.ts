@@ -14,7 +14,7 @@ const USERS = {
 };
 
 const findProgram = async (name: string) => realpathSync((await execa('sh', ['-c', `command -v ${name}`])).stdout);
-/** Native modules link against these parts of glibc, which Node itself may not load. */
+/** Finds the glibc libraries that native modules link against but Node.js itself may not load. */
 async function findLibraries(): Promise<Record<string, string>> {
   const { stdout } = await execa('/sbin/ldconfig', ['--print-cache']);
   const paths = stdout.match(/\/\S+\/lib(rt|dl|pthread|util)\.so\.\d$/gm) ?? [];

@@ -1,7 +1,10 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-/** Creates a cgroup below this process's own in every hierarchy, so that its limits still apply. Returns the folders. */
+/**
+ * Creates a child of this process's cgroup in every hierarchy, so that the parent's limits still apply. Returns the new
+ * cgroups' folders.
+ */
 export function createCgroups(name: string): string[] {
   const mounts = readLines('/proc/mounts').map((line) => line.split(' '));
   return readLines('/proc/self/cgroup').flatMap((line) => {

@@ -96,7 +96,7 @@ export async function startIsolatedHost(options: { path?: readonly string[]; env
   }
 
   const pid = readFileSync(`/proc/${init.pid}/task/${init.pid}/children`, 'utf8').trim();
-  // `env` changes the folder after the mount namespace is entered, and looks the program up there.
+  // Run through `env`, so that the working directory and the program are resolved inside the mount namespace.
   const enter = (file: string, args: readonly string[], cwd = folder) =>
     inCgroups(['nsenter', `--target=${pid}`, ...NAMESPACES, 'env', `--chdir=${cwd}`, file, ...args]);
   const getLogPath = (name: string) => join(folder, 'logs', `${name}.log`);
@@ -137,7 +137,7 @@ export async function startIsolatedHost(options: { path?: readonly string[]; env
   };
 }
 
-/** Cgroups can disappear while they are listed, because the engine is still removing its own. */
+/** Returns false if `attempt` throws. A cgroup can vanish during a listing, while the container engine cleans up. */
 function tryOrFalse(attempt: () => boolean): boolean {
   try {
     return attempt();

@@ -9,7 +9,10 @@ export const PAUSE_IMAGE = 'localhost/pause:1';
 
 const SERVICE_CIDR = '10.96.0.0/16';
 const POD_CIDR = '10.244.0.0/24';
-/** The kubelet exits unless it sees these values. They are global, so it is shown files instead. */
+/**
+ * Sysctl values without which the kubelet exits. Setting them would affect the whole machine, so files with these
+ * values are bind-mounted over `/proc/sys` instead.
+ */
 const KUBELET_SYSCTLS = { 'kernel/panic': 10, 'kernel/panic_on_oops': 1, 'vm/overcommit_memory': 1 };
 
 export const getAdminKubeconfig = (host: IsolatedHost): string => join(host.folder, 'super-admin.conf');

@@ -206,7 +206,7 @@ describe('a ticket that an operator takes over', () => {
   it('drops its plan, only monitors, and resumes when the same operator returns it with a hint', async () => {
     const counts = createActivityCalls();
     const activities = createMockActivities(counts, { ruling: 'needs-approval' });
-    // The violation clears for a while, which must not last long enough to count as a recovery.
+    // Use a long stability period, so that the violation clearing briefly below does not count as a recovery.
     await withTicket(temporal, { activities, input: ticketInput({ stabilityMs: 600_000 }) }, async (ticket) => {
       const awaitingStatus = await waitForPhase(ticket, 'awaiting-approval');
       await ticket.signal(MESSAGES.take, { by: 'ana', reason: 'I know this one' });

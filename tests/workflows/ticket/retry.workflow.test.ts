@@ -32,7 +32,7 @@ const INSPECT = { kind: 'shell', host: 'lab', command: 'labctl inspect tikv-2' }
 const RETRY = { by: 'ana', text: 'it failed because of a typo, see e99' };
 const FAILING_SAMPLE = { healthy: 'no', broken: [violation().fingerprint], causeGone: 'no', reason: 'down' } as const;
 
-/** Proposes the start once, citing the newest query, and then gives up, as the rules do. */
+/** Proposes starting the store once, citing the newest query, and then escalates, as the rules do. */
 function reason({ evidence, proposals }: ReasonerInput) {
   const { id } = evidence.findLast(({ call }) => call !== null)!;
   if (PROPOSE_STEP.kind !== 'propose') throw new Error('not a proposal');

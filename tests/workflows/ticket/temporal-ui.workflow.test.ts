@@ -23,7 +23,7 @@ afterEach(() => harness.close());
 const readDetails = async (ticket: { query<T>(name: string): Promise<T> }) =>
   (await ticket.query<{ currentDetails: string }>('__temporal_workflow_metadata')).currentDetails;
 
-/** Returns the first JSON string that the details offer for pasting. */
+/** Returns the first JSON string that the workflow's details in the Temporal UI show for the user to copy. */
 const readCardCode = async (ticket: Parameters<typeof readDetails>[0]): Promise<string> =>
   JSON.parse(/^```\n(".*")\n```$/m.exec(await readDetails(ticket))![1]!);
 

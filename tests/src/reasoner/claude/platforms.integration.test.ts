@@ -163,7 +163,7 @@ describe('model IDs', () => {
     [() => onMantle(AWS_KEYS), 'anthropic.claude-haiku-4-5'],
     [() => onVertex(), 'claude-haiku-4-5@20251001'],
   ])("keep the model's own request parameters (%#)", async (config, model) => {
-    // The mock treats an ID that it does not know as a current model, which may reject the request.
+    // Ignore a rejection, because the mock applies a current model's rules to any model ID that it does not know.
     await runTurn(await openReasoner(config(), { model: 'claude-haiku-4-5', effort: 'low' })).catch(() => {});
     expect(api.requests[0]).toMatchObject({ model, tool_choice: { type: 'any' } });
     expect(api.requests[0]?.output_config).toBeUndefined();
@@ -291,7 +291,7 @@ describe('the settings', () => {
 
 describe('the cloud SDKs', () => {
   it('are not loaded for another platform', async () => {
-    // Both SDKs depend on CommonJS packages, which appear in the module cache. Opening a platform connects to nothing.
+    // Detect a loaded SDK by its CommonJS dependencies in the module cache. Opening a platform makes no connection.
     const script = `
       const { openPlatform } = await import(${JSON.stringify(compiledFile('src/reasoner/claude/platforms/open.ts'))});
       const { cache } = (await import('node:module')).createRequire(process.execPath);

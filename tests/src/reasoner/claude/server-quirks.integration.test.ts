@@ -153,7 +153,7 @@ describe('a response without usable token counts', () => {
       expect(result).toMatchObject({ nextStep: { kind: 'ask' }, notes: [expect.stringContaining('no token usage')] });
       expect(getOutcomes()).toMatchObject([{ kind: 'unknown' }]);
       expect(result.usage?.usd).toBe((budget.reservations[0]?.micros ?? 0) / 1e6);
-      // The estimate lets the ticket's token limit stop a model that costs nothing.
+      // Token usage is estimated, so that the ticket's token limit still applies to a model that costs nothing.
       expect(result.usage?.inputTokens).toBeGreaterThan(1_000);
     },
   );

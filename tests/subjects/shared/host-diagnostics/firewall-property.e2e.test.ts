@@ -117,7 +117,10 @@ describeNamespaces('the verdict on random rule sets', () => {
   });
   afterAll(() => stopOutsideClient());
 
-  /** nft refuses some combinations, such as two protocols in one rule. Such a host keeps an empty firewall. */
+  /**
+   * Loads a host's firewall rules. nft rejects some combinations, such as two protocols in one rule. In that case, the
+   * host's firewall stays empty.
+   */
   function load(host: string, script: string) {
     try {
       hosts.run(host, script);

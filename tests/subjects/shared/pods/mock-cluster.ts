@@ -69,7 +69,7 @@ export class MockCluster implements KubernetesClient {
   readonly pods = new Map<string, ReturnType<typeof buildPod>>();
   config: Record<string, string> = { 'app.conf': 'workers 4\npassword hunter2hunter2\n' };
   configEditedAt = ago(7_200);
-  /** If set, this template is the current revision, `NAME-new`. */
+  /** Pod template of a new rollout. If set, it becomes the current revision, named `NAME-new`. */
   rollout: object | null = null;
   spec: object = {};
   metadata: object = {};

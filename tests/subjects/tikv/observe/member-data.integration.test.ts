@@ -23,7 +23,7 @@ symlinkSync(join(dir, 'whole/member'), join(dir, 'linked/member'));
 writeTestFile('closed/ls', '#!/bin/sh\necho "ls: cannot open directory: Permission denied" >&2; exit 2');
 writeTestFile('closed/sudo', '#!/bin/sh\nshift 2; exec /bin/ls "$@"');
 
-/** Runs the data check locally, with a mock `systemctl` whose unit starts `line`. */
+/** Checks whether a PD member has data, using a mock `systemctl` that reports `line` as the unit's `ExecStart`. */
 async function hasData(
   line: string,
   { status = buildKilledStatus({ hasData: undefined }), sudo = false, programs = 'bin' } = {},

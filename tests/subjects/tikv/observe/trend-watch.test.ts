@@ -23,7 +23,7 @@ const withStoreReport = (changes: Partial<PdStore>) =>
 const withNetworkScore = (score: number) =>
   withStoreReport({ networkSlowScores: score > 1 ? { 'tikv-2': score } : {} });
 
-/** Returns the rises that have not fallen yet. */
+/** Returns the score increases that have not started to decay. */
 const listActiveRises = (trends: Trends) =>
   trends.rises.known ? trends.rises.value.filter(({ fellAt }) => fellAt === null) : null;
 
