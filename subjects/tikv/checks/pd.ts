@@ -59,10 +59,12 @@ function checkClusterId(state: TikvState): Finding {
  * they are not reported individually.
  */
 function isGroupDown(state: TikvState): boolean {
-  const unresponsive = state.vitals.pd.filter(({ reach }) => reach.known && !isResponding(reach.value));
   const { voters, need } = getPdMajority(state);
-  return voters.length - unresponsive.length < need;
+  return voters.length - countUnresponsive(state) < need;
 }
+
+const countUnresponsive = ({ vitals }: TikvState): number =>
+  vitals.pd.filter(({ reach }) => reach.known && !isResponding(reach.value)).length;
 
 function checkMember({ name, reach, quorum }: PdMember, state: TikvState): Finding {
   if (isUnavailable(reach) && quorum.known)
@@ -88,6 +90,9 @@ function checkPdQuorum(state: TikvState): Finding {
     return isElecting(state)
       ? UNKNOWN
       : broken('critical', `PD has a quorum, but Medic cannot read from PD (${leadership.reason})`);
+  // After the leader dies, the other members report no quorum until they elect a new one, which can take several
+  // rounds. The dead member is reported in the meantime.
+  if (countUnresponsive(state) > 0 && !isGroupDown(state) && isElecting(state)) return UNKNOWN;
   return broken(
     'critical',
     `PD has no quorum: ${inQuorum} of ${voters.length} members report being in a quorum, but ${need} are needed (${pd.map(describePdMember).join(', ')})`,

@@ -172,6 +172,32 @@ describe('PD', () => {
     ]);
   });
 
+  describe('without a leader', () => {
+    const leaderless = (seconds: number, dead: string[]) => {
+      const { vitals, ...rest } = pdUnreadable();
+      const trends = { ...vitals.trends, leaderlessSince: secondsAgo(seconds) };
+      return dead.reduce((state, name) => withPd(state, name, { reach: REFUSED, quorum: NO_RESPONSE }), {
+        ...rest,
+        vitals: { ...vitals, trends },
+      });
+    };
+    const noQuorum = expect.stringMatching(/^pd-quorum pd: PD has no quorum/);
+    const deadMember = 'pd-members pd-0: pd-0 is not responding (connection refused)';
+
+    it('reports only the dead member while the others can still elect a leader', () => {
+      expect(listFailures(leaderless(5, ['pd-0']))).toEqual([deadMember]);
+      expect(check(leaderless(5, ['pd-0']), 'pd-quorum').known).toBe(false);
+    });
+
+    it('has no quorum if that election does not end in time', () => {
+      expect(listFailures(leaderless(7, ['pd-0']))).toEqual(expect.arrayContaining([deadMember, noQuorum]));
+    });
+
+    it.each([[[]], [['pd-0', 'pd-1']]])('has no quorum at once if the dead members are %j', (dead) => {
+      expect(listFailures(leaderless(0, dead))).toEqual([noQuorum]);
+    });
+  });
+
   it('keeps its quorum with one dead member, which is named', () => {
     const state = withPd(healthy(), 'pd-2', { reach: REFUSED, quorum: NO_RESPONSE });
     expect(listFailures(state)).toEqual(['pd-members pd-2: pd-2 is not responding (connection refused)']);
