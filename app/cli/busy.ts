@@ -1,7 +1,7 @@
 import { MedicError } from '../../src/domain/errors.js';
 import type { ProfileName } from '../../src/domain/profile.js';
 import { computeSlowdown, describeSlowdown, isTooSlowFor, readSchedulerStats } from '../../src/host/slowdown.js';
-import { fetchWorkerHealth } from '../worker/worker-client.js';
+import { describeOverload, fetchWorkerHealth } from '../worker/worker-client.js';
 import type { LinePrinter } from './demo-lines.js';
 
 export interface RequestedProfile {
@@ -73,7 +73,7 @@ export function warnWhenBusy({ metricsUrl }: { readonly metricsUrl: string }, pr
   const pollHealth = async () => {
     const health = await fetchWorkerHealth(metricsUrl);
     if (!health) return;
-    const overload = health.busy ? `${health.busy}. Timing-sensitive checks are paused` : health.behind;
+    const overload = describeOverload(health);
     if (!overload && times >= BUSY_POLLS_BEFORE_WARNING)
       printLine('busy', 'the machine is no longer overloaded: all health checks are running again');
     times = overload ? times + 1 : 0;

@@ -16,7 +16,7 @@ import { checkPlaybookReferences } from '../config/playbook-references.js';
 import { type RunningInstance, readInstance } from '../instance/process/instance.js';
 import { temporalCli } from '../instance/temporal-cli/provide.js';
 import { workflowBundlePath } from '../replay/replay.js';
-import { fetchWorkerHealth } from '../worker/worker-client.js';
+import { describeOverload, fetchWorkerHealth } from '../worker/worker-client.js';
 import { resolveConfigFile } from './config-file.js';
 import { buildSubjectFromFlags, type DiscoveryCliOptions, parseDiscoveryTarget } from './discovery-options.js';
 import { approvalFindings } from './doctor/approvals.js';
@@ -270,9 +270,8 @@ async function checkTemporal(instance: TemporalTarget): Promise<string> {
 async function workerFinding({ ports }: RunningInstance): Promise<Finding> {
   const health = await fetchWorkerHealth(`http://127.0.0.1:${ports.metrics}`);
   if (!health) return unreachable('worker', `no healthy worker is responding on port ${ports.metrics}`);
-  if (!health.busy && health.behind) return { check: 'worker', state: 'busy', seen: health.behind };
-  if (!health.busy) return ok('worker', 'running all health checks');
-  return { check: 'worker', state: 'busy', seen: `${health.busy}. Timing-sensitive checks are paused` };
+  const overload = describeOverload(health);
+  return overload ? { check: 'worker', state: 'busy', seen: overload } : ok('worker', 'running all health checks');
 }
 
 async function checkLab(dir: string | undefined): Promise<string> {

@@ -14,6 +14,10 @@ const TIMEOUT_MS = 1_000;
 export const fetchWorkerHealth = (metricsUrl: string): Promise<HealthyWorker | null> =>
   getJson<HealthyWorker>('/healthz', metricsUrl).catch(() => null);
 
+/** Describes why a worker cannot run all health checks on time, if it cannot. */
+export const describeOverload = ({ busy, behind }: HealthyWorker) =>
+  busy ? `${busy}. Timing-sensitive checks are paused` : behind;
+
 /**
  * Fetches the named lists from the worker that uses this home directory. Returns `null` if they are not available in
  * time, in which case the caller must query Temporal.
