@@ -21,17 +21,16 @@ import { readUsage, type Usage } from './endurance/usage.js';
  * one resolved ticket or if one of Medic's processes died.
  */
 
-/** Used in turn. The list is long enough that no repair exceeds the lab policy's limit of two per target and hour. */
+/**
+ * Used in turn. Medic escalates the seventh ticket for one target within an hour. All scheduling faults have the same
+ * target, the cluster, so they are spaced out to stay within that limit at the default interval.
+ */
 const FAULTS = [
-  'node_kill',
   'scheduler_paused',
-  'process_pause',
   'store_limit_strangled',
-  'pd_leader_kill',
   'leader_concentration_weight',
-  'node_kill',
   'leader_concentration_grant',
-];
+].flatMap((fault, at) => ['node_kill', fault, at % 2 === 0 ? 'pd_leader_kill' : 'process_pause']);
 const MINUTE_MS = 60_000;
 
 const { values } = parseArgs({
