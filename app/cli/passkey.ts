@@ -26,7 +26,8 @@ const POLL_MS = 500;
 
 /** Implements `medic passkey enrol NAME`. Prints a one-time link, waits until it is used, and records the passkey. */
 export async function enrolPasskey(name: string, options: EnrolOptions, screen: Screen): Promise<number> {
-  if (options.for > MAX_LINK_MS) throw new MedicError('MEDIC_USAGE', 'a link can work for at most 24h', 'Lower --for.');
+  if (options.for > MAX_LINK_MS)
+    throw new MedicError('MEDIC_USAGE', 'an enrolment link can be valid for at most 24h', 'Lower --for.');
   const file = await requireListedPerson(name, resolveConfigFile(options.config));
   const { webUrl: origin } = readInstance(options);
   if (!origin) throw new MedicError('MEDIC_USAGE', 'this Medic serves no web page', 'Remove `web.enabled: false`.');
@@ -36,7 +37,7 @@ export async function enrolPasskey(name: string, options: EnrolOptions, screen: 
   // Put the secret code in the URL fragment, which browsers do not send, so that it stays out of proxy logs.
   screen.out(`${origin}/enrol#${code}`);
   screen.err(
-    `Send this link only to ${name}. It works once, for ${formatAge(options.for)}. Waiting for it to be used.`,
+    `Send this link only to ${name}. It can be used once and expires in ${formatAge(options.for)}. Waiting for it to be used.`,
   );
   const passkey = await waitForPasskey(objects, { code, origin }, expiresAt);
   if (!options.print && (await addToConfigList(file, (document) => locatePasskeys(document, name), passkey))) {

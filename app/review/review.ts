@@ -52,7 +52,7 @@ export async function reviewSubject(inquiry: Inquiry, { subject, by, asksModel }
 }
 
 const QUESTION =
-  'Review the health of this service. Say which of the findings matter most, which have one cause, and what to do first. Name any further risk that your queries show.';
+  'Review the health of this service. Say which of the findings matter most, which share a cause, and what to do first. Name any further risk that your queries show.';
 
 const MAX_FACTS = 40;
 

@@ -78,7 +78,7 @@ async function sendHint({ text }: Reply, { ticket, by, client, tickets }: Answer
   if (ticket.taken)
     throw new MedicError(
       'MEDIC_DECIDE_NOT_ALLOWED',
-      `${ticket.taken.by} has taken over ${ticket.id}, so replies are not passed to Medic. To hand it back, use its page or ./medic retry ${ticket.id}`,
+      `${ticket.taken.by} has taken over ${ticket.id}, so replies are not passed to Medic. To hand the ticket back, use its web page or run ./medic retry ${ticket.id}`,
     );
   if (text.length > MAX_NOTE_LENGTH)
     throw new MedicError(

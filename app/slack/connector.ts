@@ -131,4 +131,4 @@ function requireApp({ slack }: Pick<MedicConfig, 'slack'>): SlackAppConfig {
 const describeRefusal = (error: unknown, ticket: TicketId): string =>
   error instanceof MedicError
     ? withCommandName(`Not accepted: ${error.message} (${error.code})`)
-    : `${ticket} is not responding, so Medic cannot tell whether it received this. Check the ticket, then try again.`;
+    : `${ticket} is not responding, so Medic cannot tell whether your click or reply was received. Check the ticket, then try again.`;

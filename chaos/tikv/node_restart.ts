@@ -23,5 +23,5 @@ export const nodeRestart: TikvFault<NodeProcessDetail> = {
   supports: async (lab) =>
     lab.lab.restartsNodes
       ? killFault.supports(lab)
-      : { supported: false, reason: 'a process-only lab does not restart nodes; use `--machines`, which has systemd' },
+      : { supported: false, reason: 'this lab has no systemd to restart nodes; start the lab with `--machines`' },
 };

@@ -41,7 +41,7 @@ export const settingChanged = hostFault({
     const limit = await runOnHost(lab, node, `systemctl show -p LimitNOFILE ${UNIT}`);
     return {
       isThere: ms === null && limit.trim() === SETTING,
-      words: `the unit of ${node} has ${limit.trim()}; ${other} ${ms === null ? 'has no connection to that node' : 'can reach that node'}`,
+      words: `the unit of ${node} has ${limit.trim()}; ${other} ${ms === null ? 'cannot reach that node' : 'can reach that node'}`,
     };
   },
 });

@@ -11,7 +11,7 @@ const describeEffect = (effect: Exclude<Effect, 'unknown'>, { site }: HostChange
     applied: 'the change is in effect',
     absent: 'the change is not in effect',
     partial: `the change was interrupted: roll it back on ${site.host} with \`bash ${site.folder}/run undo\``,
-    pending: 'the change is not confirmed, and the host is about to roll it back',
+    pending: 'Medic has not confirmed the change by logging in again, so the host is about to roll it back',
     stuck: `the change was not confirmed, and the host failed to roll it back: see ${site.folder}/timer.log`,
   })[effect];
 

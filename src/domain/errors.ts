@@ -127,7 +127,7 @@ export const ERRORS = {
   },
   MEDIC_DECIDE_NOT_ALLOWED: {
     what: "None of this person's roles allows this decision.",
-    next: 'Ask an approver listed by `./medic show`, or extend a role in medic.yaml.',
+    next: 'Ask an approver listed by `./medic show`, or allow this decision for one of the roles that this person has in medic.yaml.',
   },
   MEDIC_DECIDE_EXPIRED: {
     what: 'The decision has expired, or its expiry time is too far in the future.',
@@ -280,7 +280,7 @@ export const ERRORS = {
   },
   MEDIC_EVIDENCE_MISSING: {
     what: 'Recorded content is missing from the evidence store.',
-    next: 'Check that --home points to the right directory. The `retention` setting in medic.yaml deletes old evidence.',
+    next: 'Check that --home points to the right directory. Old evidence may have been deleted under the `retention` setting in medic.yaml.',
   },
   MEDIC_EVIDENCE_CORRUPT: {
     what: 'Recorded evidence does not match its hash.',
@@ -345,7 +345,7 @@ export const ERRORS = {
   },
   MEDIC_JOURNAL_UNREADABLE: {
     what: "Medic's command journal on a host cannot be read, so it is not known which commands ran there.",
-    next: 'Restore the host, then check the state of the subject.',
+    next: 'Restore access to the host and its journal, then check whether the commands took effect.',
   },
   MEDIC_SOURCE_REPOSITORY: {
     what: "The subject's `repository` is not a git repository.",

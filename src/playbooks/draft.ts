@@ -137,7 +137,7 @@ function formatDraft({ probe, difference, changes }: Repair, origin: Origin): Pl
     claim,
     refutedBy: 'a probe that does not show the fault',
     effect: `the node recovers, as it did in ${ticket.id}`,
-    risk: 'the change that this reverts may have been deliberate',
+    risk: 'this playbook reverts a change that may have been deliberate',
     ...(parameters.length > 0 && { parameters: Object.fromEntries(parameters) }),
     ...repair,
   };

@@ -32,7 +32,7 @@ function describeNode(node: NodeLayout): string {
     `host ${host}${hasHostAccess ? '' : ' (no access)'}`,
     `address ${address ?? hostname}`,
     ...(service ? [`${service.engine ? `${service.engine} container` : 'unit'} ${service.name}`] : []),
-    ...(service?.machine ? ['commands on its host run inside the container'] : []),
+    ...(service?.machine ? ['shell commands for this node run inside its container'] : []),
     ...(service?.sudo ? ['changes need `sudo -n`'] : []),
     ...Object.entries(paths).flatMap(([label, list]) => (list.length > 0 ? [`${label} ${list.join(', ')}`] : [])),
   ];

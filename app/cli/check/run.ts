@@ -81,7 +81,7 @@ function noChecksError(id: string | undefined, loaded: readonly SubjectChecks[])
     return new MedicError(
       'MEDIC_USAGE',
       'there are no YAML checks to run',
-      'docs/checks.md shows how to add one. Pass --shipped to run the checks that come with Medic.',
+      'See docs/checks.md to add a check, or pass --shipped to run the built-in checks.',
     );
   const ids = loaded.flatMap(({ set }) => set.checks.map((check) => check.id));
   return new MedicError('MEDIC_USAGE', `there is no YAML check named ${id}`, suggestName(id, ids));

@@ -53,7 +53,7 @@ async function runFile(file: string, loaded: readonly SubjectChecks[], options: 
       : [
           {
             path: ['subject'],
-            message: `\`subject\` must name a subject of medic.yaml. ${suggestName(subject ?? '', names)}`,
+            message: `\`subject\` must name a subject that is defined in medic.yaml. ${suggestName(subject ?? '', names)}`,
           },
         ];
     const failures = found.map(({ path, message }) => ({ ...yaml.getPosition(['tests', index, ...path]), message }));

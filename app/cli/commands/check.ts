@@ -31,7 +31,7 @@ export function addCheckCommands(parent: ParentCommand, { screen, done }: Comman
     .description('Evaluate the YAML checks now, and print their values')
     .addOption(subjectOption())
     .addOption(nodeOption())
-    .option('--shipped', "Run the checks that come with the subject's type, instead of your own")
+    .option('--shipped', 'Run the built-in checks for this type of service, instead of your own')
     .option('--samples <n>', 'Number of samples (default: 1, or 2 if a check has a window)', integerParser(1, 1_000))
     .option('--interval <duration>', 'Time between samples (default: 5s)', parseDurationOption)
     .option('--save <file>', 'Write the samples and verdicts to a new file, for `check test`')
@@ -56,9 +56,7 @@ export function addCheckCommands(parent: ParentCommand, { screen, done }: Comman
     });
   check
     .command('test <paths...>')
-    .description(
-      'Test checks against the samples in files, or in the *.test.yaml files of folders, without any network',
-    )
+    .description('Test checks offline against saved samples; pass test files, or folders of *.test.yaml files')
     .addOption(subjectOption())
     .addOption(configOption())
     .addOption(homeOption())

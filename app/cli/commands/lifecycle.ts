@@ -113,7 +113,10 @@ export function addLifecycleCommands(parent: ParentCommand, { screen, done }: Co
     .option('--kube <namespace[/name]>', 'Discover a StatefulSet or a TiDB Operator cluster in Kubernetes')
     .option('--kubeconfig <file>', 'Kubeconfig for --kube (default: as for kubectl)')
     .option('--context <name>', 'Kubeconfig context for --kube (default: the current one)')
-    .option('--compose <file>', 'Find the nodes of a Docker Compose deployment, by its file or project name')
+    .option(
+      '--compose <file>',
+      'Discover the nodes of a Docker Compose deployment, given its Compose file or project name',
+    )
     .option('--subject <name>', 'Name for the cluster (default: its TiUP name, or tikv)')
     .option('--out <file>', 'Output file; an existing file is never overwritten', 'medic.yaml')
     .action(async (options) => {

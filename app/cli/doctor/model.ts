@@ -138,6 +138,6 @@ async function makeTestCall({ model, claude, prompt, budget }: TestCallOptions):
   if (message.content.some(({ type }) => type === 'tool_use')) return ok(CHECK, seen);
   return fix(
     CHECK,
-    `${seen}; it called no tool, so tickets would be escalated: check that the model and server support tools`,
+    `${seen}; the model called no tool, so tickets would be escalated: check that the model and server support tools`,
   );
 }

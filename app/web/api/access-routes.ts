@@ -60,7 +60,7 @@ export const ACCESS_ROUTES: readonly Route[] = [
       ...open,
       id: 'enrol',
       path: '/enrolment',
-      summary: 'Hand a new passkey to the waiting `medic passkey enrol`',
+      summary: 'Submit a new passkey to the `medic passkey enrol` command that is waiting for it',
       input: z.strictObject({ code: Code, response: z.looseObject({}).describe('The result of a WebAuthn `create`.') }),
     },
     async ({ deps, input }) => {

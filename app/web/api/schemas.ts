@@ -110,7 +110,9 @@ export const TicketDetail = named(
     isClosed: z.boolean(),
     isAgentRun: z
       .boolean()
-      .describe('True if the ticket is an agent run on a file or an event. Such a ticket has no cluster.'),
+      .describe(
+        'True if the ticket was opened for an agent to analyse a file or an event. Such a ticket has no cluster.',
+      ),
     waitsFor: z.string(),
     sections: z.array(Section).describe('Symptom, impact, cause and so on, as in `medic show`.'),
     card: Card.nullable(),
@@ -139,7 +141,7 @@ export const Turn = named(
 
 const SubjectHealth = z.object({
   state: z.enum(['healthy', 'failing', 'unknown']),
-  sampledAt: Time.nullable().describe('The latest sample that this worker took.'),
+  sampledAt: Time.nullable().describe('When this worker last sampled the subject.'),
   summary: Lines,
   failing: Lines,
   unknownChecks: Lines,

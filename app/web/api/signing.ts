@@ -98,7 +98,7 @@ export async function buildChallenge(
   if (!holder)
     throw new MedicError(
       'MEDIC_DECIDE_UNKNOWN_PERSON',
-      `medic.yaml lists no passkey of ${by} for ${deps.settings.url}`,
+      `medic.yaml lists no passkey that ${by} can use at ${deps.settings.url}`,
       `Run \`./medic passkey enrol ${by}\`.`,
     );
   return {

@@ -44,7 +44,7 @@ export function mergeBills(bills: readonly NamedBill[], overlap: CostSettings['o
     const shared = `${file}: ${formatCountWithNoun(days, 'day')} also in another file`;
     if (days > 0 && !overlap && !isSameBill)
       gaps.push(
-        `${shared} with different costs, which were added: confirm with \`overlap: add\` in budget.yaml, or set \`overlap: latest\``,
+        `${shared} with different costs, so both were counted: confirm with \`overlap: add\` in budget.yaml, or set \`overlap: latest\``,
       );
     else if (days > 0) notes.push(`${shared}, ${replaces ? 'counted once' : 'added up'}`);
     for (const item of items) {
@@ -121,7 +121,7 @@ const RECENT_DAYS = 31;
 function describeMissingDays({ file, days }: Source, last: number): string[] {
   const [first, end] = [min(days), max(days)];
   if (end < last - MAX_REPORTING_DELAY_DAYS)
-    return [`${file}: the costs end on ${formatDay(end)}, but others go on to ${formatDay(last)}`];
+    return [`${file}: the costs end on ${formatDay(end)}, but other files continue to ${formatDay(last)}`];
   const missing = Array.from({ length: RECENT_DAYS }, (_, at) => end - at).filter(
     (day) => day > first && !days.has(day),
   );

@@ -34,7 +34,8 @@ export function judgeChange(comparison: Comparison): Judgement {
 }
 
 function judge({ direction, text, isLasting }: Change, bad: BadDirection, { before }: Comparison): Judgement {
-  if (bad === 0) return { says: 'unknown', because: `${text}; define an objective to say if higher or lower is worse` };
+  if (bad === 0)
+    return { says: 'unknown', because: `${text}; define an objective that says whether higher or lower is worse` };
   if (bad !== direction) return { says: 'well', because: `${isLasting ? 'better' : 'not worse'}: ${text}` };
   if (hasRegressedBeforeDeploy(before, bad))
     return { says: 'unknown', because: `${text}, but the metric was already getting worse before the deploy` };

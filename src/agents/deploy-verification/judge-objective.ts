@@ -29,7 +29,7 @@ export function judgeObjective(comparison: Comparison, objective: Objective): Ju
   if (!isSignificant(computeShift(comparison.before, comparison.after))) return well;
   return {
     says: 'unknown',
-    because: `${describeMedians(comparison)}; it is unclear whether the objective is also in ${comparison.unit?.symbol}: export the values without a unit`,
+    because: `${describeMedians(comparison)}; it is unclear whether the objective is also in ${comparison.unit?.symbol}: export the values as plain numbers, in the unit of the objective`,
   };
 }
 

@@ -53,7 +53,7 @@ export function explainByOverload(
   const reported = known.find(({ of }) => of.includes(ALL_SUBJECTS));
   if (behind === null) return unmonitored;
   if (!unmonitored) return reported ?? null;
-  const means = `Some subjects have had no sample for ${UNMONITORED_AFTER_MS / 1_000} s, so Medic will detect their failures late. Add a worker, or give this one more CPU.`;
+  const means = `Some subjects have had no sample for ${UNMONITORED_AFTER_MS / 1_000} s, so Medic will detect their failures late. Add a worker, or give this worker more CPU.`;
   return { about: 'watch', of: [ALL_SUBJECTS], text: `${behind}\n\n${means}` };
 }
 

@@ -59,7 +59,7 @@ export function listSilentExitSuspects(comparison: Comparison): readonly Suspect
 }
 
 const SILENT_EXIT_REASON =
-  'the process exits without a message, and this is the only change to what it uses at startup';
+  'the process exits without a message, and this is the only change to the files that it reads at startup';
 
 const SET_IN_FILES: readonly FactKind[] = ['unit', 'limit', 'setting'];
 

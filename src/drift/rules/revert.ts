@@ -15,7 +15,7 @@ const MAX_CHANGES = 8;
 export function planRevert(suspect: Suspect, comparison: Comparison): Revert {
   if (suspect.some(isMarkedDeliberate)) return { whyNot: 'a comment marks the change as deliberate' };
   if (suspect.some(concernsEncryption))
-    return { whyNot: 'it concerns encryption, and data may already have been written with the new setting' };
+    return { whyNot: 'the change affects encryption, and data may already have been written with the new setting' };
   const changes: Change[] = [];
   for (const member of orderMembers(suspect)) {
     const revert = revertDifference(member, comparison);
@@ -132,7 +132,7 @@ function revertDifference(ranked: RankedDifference, { dependencies }: Comparison
   }
 }
 
-const NO_TYPED_CHANGE: Revert = { whyNot: 'Medic has no reversible step that restores it' };
+const NO_TYPED_CHANGE: Revert = { whyNot: 'Medic has no reversible step that restores the healthy value' };
 
 /** `Memory` is a container's limit in bytes, or 0 if it has none. */
 function revertContainerMemory(name: string, healthy: number, current: number): Revert | null {

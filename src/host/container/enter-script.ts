@@ -96,7 +96,7 @@ build_view() {
       path=skeleton#{targets[at]}
       if [ -d "#{sources[at]}" ]; then mkdir -p "$path"; else mkdir -p "#{path%/*}" && : > "$path"; fi
     done
-    mount -n -t overlay -o "$safe,lowerdir=skeleton:empty" medic root || fail 'the kernel has no overlay file system'
+    mount -n -t overlay -o "$safe,lowerdir=skeleton:empty" medic root || fail 'the kernel could not mount an overlay file system'
   fi
   add_program $engine "exec nsenter --mount=/proc/self/fd/6 --net=/proc/self/fd/7 $(printf '%q ' env "PATH=$PATH" "HOME=$HOME" \
     bash -c 'exec "$@" 6<&- 7<&-' - $engine)\"\$@\""

@@ -128,5 +128,5 @@ function checkData(
   );
   return unknown === undefined
     ? null
-    : forbid(`${unknown} could hold service data, because the data directories on ${site.host} are not all known`);
+    : forbid(`${unknown} may hold service data, and Medic does not know all the data directories on ${site.host}`);
 }

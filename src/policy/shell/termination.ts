@@ -10,7 +10,7 @@ const MAX_WORDS = 1_000;
 export function getUnboundedReason(node: bash.SyntaxNode): string | null {
   switch (node.type) {
     case 'ArithmeticFor':
-      return 'a counting loop may never end';
+      return 'a C-style for loop may never end';
     case 'While':
       return isLineReadLoop(node) ? null : `the \`${node.kind}\` loop may never end`;
     case 'Word':

@@ -100,7 +100,7 @@ export function waitForNextExit<P>(
   if (listSilentExitSuspects(comparison).length === 0) return null;
   return {
     kind: 'wait',
-    why: `${node} exited without logging an error; waiting to see whether its next exit logs one`,
+    why: `${node} exited without logging an error; waiting to see whether it logs an error the next time it exits`,
     forMs: NEXT_EXIT_MS,
   };
 }

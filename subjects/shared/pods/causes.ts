@@ -17,7 +17,7 @@ const TITLES = {
   'bad-configmap': 'a change to a ConfigMap broke the pod',
   'pod-stuck': 'Kubernetes cannot create, start or remove the pod',
   'pod-starting': 'Kubernetes is replacing or restarting the pod',
-  'pod-unresponsive': 'Kubernetes reports the pod as ready, but its node is not responding',
+  'pod-unresponsive': 'Kubernetes reports the pod as ready, but the service in it is not responding',
 } as const;
 
 export type PodCause = keyof typeof TITLES;

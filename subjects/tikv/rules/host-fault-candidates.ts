@@ -101,7 +101,7 @@ const HOST_FAULT_LABELS: Readonly<
     action: 'delete-filter-rule',
     decides: '`iptables-save -c` and `nft -a list ruleset` as root',
     byHand:
-      'Medic does not delete a rule that also blocks other sources, or whose comment says that it must be kept: unless the block is intended, insert an earlier rule that accepts traffic from the cluster member',
+      'Medic does not delete a rule that also blocks other sources, or whose comment says that it must be kept. If the block is unintended, insert a rule above it that accepts traffic from the cluster member',
   },
   'slow-queue': {
     what: 'traffic shaper',

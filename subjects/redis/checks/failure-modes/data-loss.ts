@@ -31,7 +31,7 @@ function buildProblem(state: RedisState, server: Server, loss: DataLoss): Proble
   const holder = followers.find(hasData);
   const spread = emptied.length > 0 ? `; the loss was replicated to ${formatList(emptied)}` : '';
   const rescue = holder
-    ? `${holder.name} still had the data when it last responded: detach it with REPLICAOF NO ONE before it syncs`
+    ? `${holder.name} still had the data when it last responded: detach it with REPLICAOF NO ONE before a sync overwrites that data`
     : 'Restore the data from a backup';
   return {
     target: server.name,

@@ -85,7 +85,7 @@ function buildResetRepair(state: RedisState, views: readonly SentinelView[]): Re
     wouldHaveRefuted: 'a SENTINEL CKQUORUM reply that counts every listed Sentinel as usable',
     effect:
       'each Sentinel forgets the Sentinels and replicas that it knows, and rediscovers the live ones within seconds',
-    risk: 'no failover can start for a few seconds; if the missing Sentinels are only cut off, both groups could later fail over on their own',
+    risk: 'no failover can start for a few seconds; if the missing Sentinels are still running behind a network partition, each side could later start its own failover',
     steps: stale.map(({ sentinel, name }) => ({
       kind: 'action',
       action: 'reset-sentinel',

@@ -14,7 +14,7 @@ export function getAdvice(cause: PodCause, namespace: string, { pod, workload }:
     case 'oom-killed':
       return `Raise the memory limit of container ${container} in ${definition}, or make the program use less memory`;
     case 'unschedulable':
-      return `Add or uncordon a node that can run the pod, or change the resource requests, node selector or tolerations in ${definition}`;
+      return `Add or uncordon a Kubernetes node that can run the pod, or change the resource requests, node selector or tolerations in ${definition}`;
     case 'failing-probe':
       return `Run ${describe} to see what the probe tests. If the program is only slow, raise the probe's timeout or threshold in ${definition}`;
     case 'missing-image':
@@ -32,7 +32,7 @@ export function getAdvice(cause: PodCause, namespace: string, { pod, workload }:
     case 'bad-configmap':
       return `Revert the change to the ConfigMap${workload.owner ? ` in ${definition}` : ''}, then restart pod ${pod.name}`;
     case 'pod-unresponsive':
-      return `Check that Medic can reach the pod's network, then restart pod ${pod.name}. A liveness probe would let Kubernetes do that`;
+      return `Check that Medic can reach the pod's network, then restart pod ${pod.name}. With a liveness probe, Kubernetes would restart the container automatically`;
     case 'pod-stuck':
     case 'pod-starting':
       return `Read the events with ${describe}, and check that the Kubernetes node is ready`;

@@ -43,7 +43,11 @@ const DEFINITIONS: Readonly<Record<PodCause, Definition>> = {
   unschedulable: { claim: 'fits on no Kubernetes node', assess: assessUnschedulable },
   'pod-stuck': { claim: 'is stuck', assess: assessStatus },
   'pod-starting': { claim: 'is being restarted by Kubernetes', assess: assessStarting },
-  'pod-unresponsive': { claim: 'hangs without Kubernetes noticing', assess: assessUnresponsive, action: 'restart-pod' },
+  'pod-unresponsive': {
+    claim: 'is hung, but Kubernetes reports it as ready',
+    assess: assessUnresponsive,
+    action: 'restart-pod',
+  },
 };
 
 /** The causes that can be behind each kind of problem. */
