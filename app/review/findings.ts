@@ -37,7 +37,7 @@ type CheckOutcome = Omit<CheckReview, 'passed'>;
 
 /**
  * Evaluates all of a subject's checks on one cluster state. Unlike the monitor, this function also reports checks that
- * open no tickets, and latent risks that have existed from the start.
+ * never open tickets, and latent risks that already existed when monitoring began.
  */
 export function reviewChecks<P>({ checks }: Pick<Subject<P>, 'checks'>, state: P): CheckReview {
   const outcomes = checks.map(({ name, use, check }) => {

@@ -9,7 +9,7 @@ import type { WorkerSettings } from './settings.js';
 
 type Deps = Omit<LiveClaudeDeps, 'model' | 'subject' | 'hosts' | 'rules'>;
 
-/** Creates the reasoners that explain each agent's tool findings, keyed by agent name. */
+/** Creates a reasoner (Claude or rule-based) for each agent that analyses files. It explains the analysis results. */
 export async function openAgentReasoners(
   { reasoner }: Pick<WorkerSettings, 'reasoner'>,
   deps: Deps,

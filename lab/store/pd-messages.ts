@@ -96,7 +96,7 @@ export interface RegionHeartbeatResponse extends WithHeader {
   transfer_leader: { peer: IncomingPeer | null; peers: IncomingPeer[] } | null;
   change_peer: ChangePeerMessage | null;
   /**
-   * Peer changes requested by PD. An empty list differs from an absent field, because it exits a joint configuration.
+   * Peer changes requested by PD. Unlike an absent field, an empty list means: leave the joint configuration.
    */
   change_peer_v2: { changes: ChangePeerMessage[] } | null;
   merge: object | null;

@@ -8,11 +8,11 @@ import { type PassedTargets, recordPasses } from './passed-targets.js';
 /**
  * Remembers the targets on which each check has ever had a result. This distinguishes data that has gone missing from a
  * coverage gap, where the data was never available. The record survives restarts, so that a source that is down after a
- * restart does not clear an open ticket. For a check that detects a latent risk, the record also lists the targets on
- * which the check has passed.
+ * restart does not clear an open ticket. A check for a latent risk opens a ticket only where it used to pass, so the
+ * record also lists the targets on which such a check has passed.
  *
- * Built-in checks run without the team having asked for them, so their missing data matters only where it could hide a
- * failure. For a built-in check, only the targets on which the last result was a failure are remembered.
+ * Built-in checks are on by default, so their missing data is reported only where they were already failing. For a
+ * built-in check, only those targets are remembered.
  */
 export interface KnownTargets {
   has(check: Check, evaluation: Evaluation): boolean;

@@ -215,7 +215,7 @@ describe('a dispatcher that receives alerts as well as monitor reports', () => {
   });
 });
 
-describe('tickets with one cause', () => {
+describe('tickets that share a cause', () => {
   const disks = ['tikv-2', 'tikv-3'].map((store) => violation('store-has-space', store));
   const cause = violation('gc-held', 'cluster');
   const explained = [...disks.map((disk) => ({ ...disk, causedBy: cause.fingerprint })), cause];

@@ -79,7 +79,7 @@ export function fillTemplate(
     const escaped = value === undefined ? null : ESCAPES[kind](value, template.slice(0, at));
     if (value === undefined) problems.push(`the node's {{${name}}} is not known`);
     else if (escaped === null)
-      problems.push(`the node's {{${name}}} has characters that are not safe in a ${kind} source`);
+      problems.push(`the node's {{${name}}} has characters that are not safe in a source of type ${kind}`);
     return escaped ?? '';
   });
   return problems[0] === undefined ? { kind: 'filled', text } : unavailable(problems[0]);

@@ -1,6 +1,6 @@
 import type { Violation } from '../monitor/violation.js';
 
-/** The active violations that have one cause. */
+/** A group of active violations that share a cause. */
 export interface CauseGroup {
   /**
    * The violation that explains the others. Omitted if the check that is the cause has not yet failed for long enough

@@ -234,7 +234,7 @@ class DispatchBuilder {
   }
 
   /**
-   * Finds the ticket for a group of violations with one cause. The first choice is the ticket that already has the
+   * Finds the ticket for violations that share a cause. The first choice is the ticket that already has the
    * cause. For a newly reported cause, the second choice is an open ticket for the same node. The last choice is an
    * open ticket that has only the cause's consequences. If the cause is a risk whose ticket was closed because the risk
    * is intended, that ticket is not used, so the consequences are still reported.

@@ -12,7 +12,7 @@ import {
   type OpenedTicket,
 } from './recorded-ticket.js';
 
-/** Returns the tickets of a recording, each with its investigation by the rules. */
+/** Returns the tickets that a recorded fault opens, each with the result of its rule-based investigation. */
 async function investigateRecording(scenario: Scenario) {
   const { moments, healedAtS } = readRecording(scenario);
   const tickets = await Promise.all(

@@ -184,7 +184,7 @@ describe('a worse fault on a node that has a ticket', () => {
   });
 });
 
-describe('violations with one cause', () => {
+describe('violations that share a cause', () => {
   const cause = violation('gc-held', 'cluster');
   const full = (store: string): Violation => ({ ...violation('store-has-space', store), causedBy: cause.fingerprint });
   const [a, b] = [full('tikv-1'), full('tikv-2')];

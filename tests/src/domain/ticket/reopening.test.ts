@@ -85,7 +85,7 @@ describe('the overview of a ticket that has been waiting', () => {
   });
 });
 
-describe('symptoms with one cause', () => {
+describe('symptoms that share a cause', () => {
   it('reopen the ticket for the cause, but not for a late consequence', () => {
     const cause = symptom('gc-held', 9, 5);
     expect(
