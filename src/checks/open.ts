@@ -169,8 +169,8 @@ class CheckMonitor {
   }
 
   /**
-   * Lists the sources that a verification needs fresh readings of. They are the sources of all the team's own checks,
-   * and of each built-in check that is the cause being verified or whose condition is currently true.
+   * Lists the data sources that must be read again to verify a repair: those of the team's own checks, of the built-in
+   * check that reported the problem, and of any built-in check that is currently failing.
    */
   private listVerifiedSources(cause: CauseUnderVerification): ReadonlySet<string> {
     const failing = new Set(this.listTrueConditions().map(({ check }) => check));

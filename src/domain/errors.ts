@@ -144,7 +144,7 @@ export const ERRORS = {
   MEDIC_IDENTITY_UNWRITABLE: { what: 'The identity file cannot be written.', next: 'Pass a different --file.' },
   MEDIC_POLICY_PATCH: {
     what: 'The patch does not apply to the running revision, fails the test, or contains a secret.',
-    next: 'No action needed: the reasoner is notified, and proposes another patch or hands off.',
+    next: 'No action needed. Medic will propose another patch or escalate the ticket to a person.',
   },
   MEDIC_POLICY_PARSE: {
     what: 'The command cannot be parsed reliably.',

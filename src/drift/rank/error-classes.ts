@@ -1,6 +1,9 @@
 import type { FactKind } from '../../domain/drift/comparison.js';
 
-/** A class of errors that the kernel, systemd or a common library reports, and the facts that can cause it. */
+/**
+ * A class of errors from the kernel, systemd or a common library, and the kinds of host state (such as routes or
+ * firewall rules) that can cause them.
+ */
 export interface ErrorClass {
   readonly name: string;
   readonly pattern: RegExp;

@@ -79,7 +79,7 @@ function matchesAddresses(entry: string, hosts: readonly string[]): boolean | nu
 
 const getFamily = (address: string): 'ipv4' | 'ipv6' => (isIP(address) === 4 ? 'ipv4' : 'ipv6');
 
-/** Returns whether the ports and port ranges in an entry include a member's, or `null` if the entry names none. */
+/** Returns whether a firewall or routing rule matches one of `ports`, or `null` if the rule specifies no ports. */
 function matchesPorts(entry: string, ports: readonly number[]): boolean | null {
   const lists = [...entry.matchAll(/\b[sd]ports? (\{[^}]*\}|[\d,:-]+)/g)].map(([, list = '']) => list);
   const ranges = lists.flatMap((list) => [...list.matchAll(/(\d+)(?:[:-](\d+))?/g)]);
