@@ -26,11 +26,19 @@ import { readUsage, type Usage } from './endurance/usage.js';
  * target, the cluster, so they are spaced out to stay within that limit at the default interval.
  */
 const FAULTS = [
+  'node_kill',
   'scheduler_paused',
+  'pd_leader_kill',
+  'node_kill',
   'store_limit_strangled',
+  'process_pause',
+  'node_kill',
   'leader_concentration_weight',
+  'pd_leader_kill',
+  'node_kill',
   'leader_concentration_grant',
-].flatMap((fault, at) => ['node_kill', fault, at % 2 === 0 ? 'pd_leader_kill' : 'process_pause']);
+  'process_pause',
+];
 const MINUTE_MS = 60_000;
 
 const { values } = parseArgs({

@@ -15,7 +15,7 @@ export const fetchWorkerHealth = (metricsUrl: string): Promise<HealthyWorker | n
   getJson<HealthyWorker>('/healthz', metricsUrl).catch(() => null);
 
 /** Describes why a worker cannot run all health checks on time, if it cannot. */
-export const describeOverload = ({ busy, behind }: HealthyWorker) =>
+export const describeOverload = ({ busy, behind }: HealthyWorker): string | undefined =>
   busy ? `${busy}. Timing-sensitive checks are paused` : behind;
 
 /**

@@ -86,13 +86,12 @@ function checkPdQuorum(state: TikvState): Finding {
     return isUnobservable
       ? broken('critical', `Medic cannot read from PD, so the state of this cluster is unknown (${leadership.reason})`)
       : UNKNOWN;
-  if (!leadership.known && inQuorum >= need)
-    return isElecting(state)
-      ? UNKNOWN
-      : broken('critical', `PD has a quorum, but Medic cannot read from PD (${leadership.reason})`);
   // After the leader dies, the other members report no quorum until they elect a new one, which can take several
   // rounds. The dead member is reported in the meantime.
-  if (countUnresponsive(state) > 0 && !isGroupDown(state) && isElecting(state)) return UNKNOWN;
+  const hasLostMinority = countUnresponsive(state) > 0 && !isGroupDown(state);
+  if (isElecting(state) && (inQuorum >= need || hasLostMinority)) return UNKNOWN;
+  if (!leadership.known && inQuorum >= need)
+    return broken('critical', `PD has a quorum, but Medic cannot read from PD (${leadership.reason})`);
   return broken(
     'critical',
     `PD has no quorum: ${inQuorum} of ${voters.length} members report being in a quorum, but ${need} are needed (${pd.map(describePdMember).join(', ')})`,
