@@ -6,6 +6,7 @@ import { createFleetTikv } from '../../../../subjects/tikv/subject.js';
 import { EMPTY_SELF_SCOPE } from '../../../support/empty-self-scope.js';
 import { buildCommonFirewalls, iptables, nftables } from '../../../support/firewalls.js';
 import { describeNamespaces, PORT, SUBNET, withNamespaces } from '../../../support/namespaces.js';
+import { until } from '../../../support/until.js';
 import { healthy } from '../../tikv/states.js';
 import { listFirewall, observe, startOutsideHost } from './firewall-cluster.js';
 
@@ -227,14 +228,20 @@ describeNamespaces('real firewalls and shapers', () => {
     });
   });
 
-  /** Keeps kv-1 sending to kv-2 while `work` runs. */
+  const countSentDatagrams = () =>
+    Number(/^Udp: \d+ \d+ \d+ (\d+)/m.exec(network.run('kv-1', 'cat /proc/net/snmp'))[1]);
+
+  /** Keeps kv-1 sending to kv-2 from before `work` starts until it ends. */
   async function underLoad(work) {
+    const before = countSentDatagrams();
     const stop = network.start(
       'kv-1',
       `const socket = require('dgram').createSocket('udp4').on('error', () => {});
        setInterval(() => socket.send(Buffer.alloc(1200), 9, '10.0.1.2', () => {}), 10);`,
     );
-    return work().finally(stop);
+    return until('kv-1 to send', () => countSentDatagrams() >= before + 5 || undefined)
+      .then(work)
+      .finally(stop);
   }
 
   it.each([
