@@ -33,7 +33,7 @@ export interface FleetObserverOptions {
   readonly warn: (why: string) => void;
   /** Returns the current time in epoch milliseconds. */
   readonly clock: () => number;
-  /** Minimum time between discoveries. */
+  /** Minimum time between discoveries. A failed discovery is retried sooner if PD responds to samples. */
   readonly everyMs: number;
 }
 
@@ -43,6 +43,9 @@ export interface FleetObserver extends SubjectObserver<TikvState> {
   /** Returns the latest cluster state, or `null` if there is none yet. */
   lastState(): TikvState | null;
 }
+
+/** The delay before a failed discovery is retried. It doubles with each further failure. */
+const FIRST_RETRY_MS = 1_000;
 
 /**
  * Creates an observer that rediscovers the members from PD when the cluster state shows an unknown node or lacks a
@@ -55,12 +58,20 @@ export function createFleetObserver(options: FleetObserverOptions): FleetObserve
   let observer = openObserver(found.inventory, ports, found.clusterId);
   let lastQueriedAt = Number.NEGATIVE_INFINITY;
   let last: TikvState | null = null;
-  let isStrange = found.clusterId === null;
+  let isOutdated = found.clusterId === null;
+  let failures = 0;
+
+  function getDelayMs(): number {
+    const canRetry = failures > 0 && last?.vitals.leadership.known;
+    return canRetry ? Math.min(FIRST_RETRY_MS * 2 ** (failures - 1), everyMs) : everyMs;
+  }
 
   async function refreshInventory(): Promise<void> {
-    if (!isStrange || clock() - lastQueriedAt < everyMs) return;
+    if (!isOutdated || clock() - lastQueriedAt < getDelayMs()) return;
     lastQueriedAt = clock();
     const seen = await discover(found.inventory);
+    // Failures during an outage of PD do not add up, so that discovery follows soon after PD's return.
+    failures = seen.known ? 0 : 1 + (last?.vitals.leadership.known ? failures : 0);
     if (!seen.known) return;
     const { clusterId, inventory } = seen.value;
     if (found.clusterId !== null && found.clusterId !== clusterId)
@@ -83,7 +94,7 @@ export function createFleetObserver(options: FleetObserverOptions): FleetObserve
       await refreshInventory();
       const state = await observer.observe(tier, signal, proving);
       last = state;
-      isStrange = found.clusterId === null || hasMembershipChanged(state, found.inventory);
+      isOutdated = found.clusterId === null || hasMembershipChanged(state, found.inventory);
       return state;
     },
     http: (call, signal) => observer.http(call, signal),

@@ -211,6 +211,27 @@ describe('the observer of a cluster with changing membership', () => {
     expect(asked()).toBe(2);
   });
 
+  it('retries a failed discovery with a growing delay while PD responds to samples', async () => {
+    const { observer, asked, later } = createTestObserver({ ...KNOWN_CLUSTER, clusterId: null }, []);
+    const askedAt = [];
+    for (let second = 0; second < 200; second++, later(1_000)) {
+      await observer.observe('vitals');
+      if (asked() > askedAt.length) askedAt.push(second);
+    }
+    expect(askedAt).toEqual([0, 1, 3, 7, 15, 31, 63, 123, 183]);
+  });
+
+  it('tries discovery once a minute while PD is down, and again as soon as PD is back', async () => {
+    const { observer, asked, later, show } = createTestObserver({ ...KNOWN_CLUSTER, clusterId: null }, []);
+    show({ ...healthy(), vitals: { ...healthy().vitals, leadership: gap('away', { at: '', source: 'test' }) } });
+    for (let second = 0; second < 605; second++, later(1_000)) await observer.observe('vitals');
+    expect(asked()).toBe(11);
+    show(healthy());
+    await observer.observe('vitals');
+    await observer.observe('vitals');
+    expect(asked()).toBe(12);
+  });
+
   it('picks up a store that joined and forgets one that was removed', async () => {
     const [gone, ...stores] = INVENTORY.stores;
     const joined = { ...INVENTORY, stores: [...stores, { ...gone!, name: 'new', address: 'new:20160' }] };
