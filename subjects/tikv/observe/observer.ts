@@ -16,6 +16,7 @@ import type { TikvInventory } from '../inventory.js';
 import type { Profile } from '../profiles.js';
 import type { ClientStatsByStore, Placement, Probe, TikvState, Vitals } from '../state.js';
 import { createApiClient } from './api-client.js';
+import { readWithInspection } from './host-inspection.js';
 import type { HttpAccess } from './http.js';
 import { createLeaderWatch } from './leader-memory.js';
 import { discountLocalStall, isSomethingDown } from './local-stall.js';
@@ -129,16 +130,31 @@ export function createTikvObserver(options: TikvObserverOptions): SubjectObserve
 
   async function observe(tier: ObservationTier, signal?: AbortSignal, proving?: Cause): Promise<TikvState> {
     const few = proving && units && selectVerificationUnits(proving, { units, inventory, answering });
+    const readCluster = () => readState(tier, few?.processes ?? units, signal);
+    if (tier !== 'placement' || !inspectHosts) return readCluster();
+    return readWithInspection({
+      readCluster,
+      inspectHosts: () => inspectHosts(few?.hosts ?? units ?? [], signal),
+      // The policy accepts a state that is three samples old. Verification samples are not used for policy decisions.
+      maxAgeMs: proving ? Number.POSITIVE_INFINITY : 2 * profile.watch.sampleMs,
+      clock,
+    });
+  }
+
+  async function readState(
+    tier: ObservationTier,
+    processes?: readonly Service[],
+    signal?: AbortSignal,
+  ): Promise<TikvState> {
     const at = instant(clock());
     const stalledBeforeMs = totalStallMs();
     const goodForMs = tier === 'vitals' ? gently?.portsMs : 0;
     const portOptions = { inventory, requestMs, clock, access, ports, goodForMs };
-    const [witnessOf, members, told, rotated, hosts] = await Promise.all([
-      fetchProcessStatus(tier, signal, few?.processes ?? units),
+    const [witnessOf, members, told, rotated] = await Promise.all([
+      fetchProcessStatus(tier, signal, processes),
       observeMembers(tier, signal),
       observePd(tier, signal),
       observeStorePorts(portOptions, signal),
-      tier === 'placement' ? inspectHosts?.(few?.hosts ?? units ?? [], signal) : undefined,
     ]);
     const { listed, stores, regions, scheduling, held } = told;
     const entries = mapReading(stores, (list) => list.stores);
@@ -173,7 +189,6 @@ export function createTikvObserver(options: TikvObserverOptions): SubjectObserve
       vitals: { ...vitals, trends: trackTrends({ at, ...vitals }) },
       placement: buildPlacementReading({ held, stores, names, seen: { at, source: 'pd' } }),
       ...(units && { units }),
-      ...(hosts && { hosts }),
       ...(busy && isBeside && !isSomethingDown(seen) && { late: busy }),
     };
     const majorityLoss = await observeMajorityLoss?.(state, signal);

@@ -1,0 +1,28 @@
+import type { TikvState } from '../state.js';
+
+export interface InspectionOptions {
+  /** Reads everything except the hosts' faults. */
+  readonly readCluster: () => Promise<TikvState>;
+  readonly inspectHosts: () => Promise<TikvState['hosts']>;
+  /** How old the cluster state may be when the inspection ends. */
+  readonly maxAgeMs: number;
+  readonly clock: () => number;
+}
+
+/** A second read helps only if at least this share of `maxAgeMs` was spent waiting for the inspection alone. */
+const MIN_WAITING_SHARE = 0.25;
+
+/**
+ * Reads the cluster while its hosts are inspected. An inspection can take several rounds of commands, especially during
+ * a network fault. The policy rejects an old cluster state, so the cluster is read again after a slow inspection.
+ */
+export async function readWithInspection(options: InspectionOptions): Promise<TikvState> {
+  const { readCluster, inspectHosts, maxAgeMs, clock } = options;
+  const startedMs = clock();
+  const [first, hosts] = await Promise.all([
+    readCluster().then((state) => ({ state, endedMs: clock() })),
+    inspectHosts(),
+  ]);
+  const hasAged = clock() - startedMs > maxAgeMs && clock() - first.endedMs >= MIN_WAITING_SHARE * maxAgeMs;
+  return { ...(hasAged ? await readCluster() : first.state), ...(hosts && { hosts }) };
+}
