@@ -35,6 +35,7 @@ const PURE_SUBJECT = [
 const LAB_CLIENTS = [
   '^lab/labd/(client|launch|down|report|topology|process-status)\\.ts$',
   '^lab/store/(client|layout)\\.ts$',
+  '^lab/clients/key-value-client\\.ts$',
   '^lab/connect\\.ts$',
   '^lab/limiter/(requests|client|launch|limits|live-config|source|topology)\\.ts$',
   '^lab/redis/program\\.ts$',

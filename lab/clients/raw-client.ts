@@ -10,10 +10,10 @@ export interface RawRequest {
 
 /**
  * Result of a request. `leader` is the ID of the store that leads the region. `why` is a short failure reason, such as
- * `refused`.
+ * `refused`. `value` is set if a read found the key.
  */
 export type RawResult =
-  | { readonly kind: 'ok' }
+  | { readonly kind: 'ok'; readonly value?: Buffer }
   | { readonly kind: 'moved'; readonly leader: string }
   | { readonly kind: 'failed'; readonly why: string };
 
@@ -26,6 +26,7 @@ export interface RawClient {
 interface RawReply {
   readonly region_error?: RegionErrorMessage | null;
   readonly error: string;
+  readonly value?: Buffer;
 }
 
 /** A connection and the time of its last response. */
@@ -116,7 +117,8 @@ function encodeGrpcFrame(message: Buffer): Buffer {
 
 function toRawResult(reply: RawReply): RawResult {
   const error = reply.region_error;
-  if (!error) return reply.error ? { kind: 'failed', why: 'error' } : { kind: 'ok' };
+  if (!error && reply.error) return { kind: 'failed', why: 'error' };
+  if (!error) return { kind: 'ok', ...(reply.value?.length ? { value: reply.value } : {}) };
   const leader = error.not_leader?.leader?.store_id;
   if (leader && leader !== '0') return { kind: 'moved', leader };
   if (error.not_leader) return { kind: 'failed', why: 'no-leader' };
