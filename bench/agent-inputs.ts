@@ -3,10 +3,10 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { availableParallelism, loadavg, tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { parseArgs } from 'node:util';
+import { getMeasuredCommit } from '../app/eval/commit.js';
 import { median } from '../src/util/median.js';
 import { compiledFile } from '../src/util/package-root.js';
 import { WORKLOADS, type Workload, writeKnowledgePages } from './agent-inputs/workloads.js';
-import { getMeasuredCommit } from './commit.js';
 
 /*
  * Measures the time and memory of `medic agent run` at the usual input size and at ten times that size, and the time of

@@ -6,6 +6,7 @@ import type { Client } from '@temporalio/client';
 import { DefaultLogger, NativeConnection, Runtime, Worker } from '@temporalio/worker';
 import { createBudgetClient, readLedger } from '../app/budget/budget-client.js';
 import { connectClient } from '../app/client/connection.js';
+import { getMeasuredCommit } from '../app/eval/commit.js';
 import { devServerAddress, devServerChild, devServerReadiness } from '../app/instance/process/dev-server.js';
 import { claimPort } from '../app/instance/process/ports.js';
 import { createSupervisor } from '../app/instance/process/supervisor.js';
@@ -17,7 +18,6 @@ import type { BudgetPort } from '../src/domain/budget/reservation.js';
 import { ticketId } from '../src/domain/ids.js';
 import type { BudgetActivities } from '../workflows/activity-contract.js';
 import { BUDGET_ID } from '../workflows/contract.js';
-import { getMeasuredCommit } from './commit.js';
 
 /*
  * Measures the overhead that budget accounting adds to a paid model call. Runs reservations and settlements against a

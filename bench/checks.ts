@@ -12,6 +12,7 @@ import { gzipSync } from 'node:zlib';
 import { stringify } from 'yaml';
 import { loadSubjectChecks, OFFLINE_SELF } from '../app/config/checks.js';
 import { loadMedicConfig } from '../app/config/medic.js';
+import { getMeasuredCommit } from '../app/eval/commit.js';
 import { openChecks } from '../src/checks/open.js';
 import { getChecksState } from '../src/checks/outcome.js';
 import { instant } from '../src/domain/ids.js';
@@ -20,7 +21,6 @@ import { advanceWatchState, INITIAL_WATCH_STATE } from '../src/domain/monitor/wa
 import { listMissingSources } from '../src/subject/coverage.js';
 import type { OpenSubject } from '../src/subject/type.js';
 import { getSubjectType } from '../subjects/registry.js';
-import { getMeasuredCommit } from './commit.js';
 
 /*
  * Measures the CPU time of monitoring a service with YAML checks. The service is sampled every 5 s, in real time.

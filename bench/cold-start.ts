@@ -3,8 +3,8 @@ import { availableParallelism, loadavg, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { execa } from 'execa';
+import { getMeasuredCommit } from '../app/eval/commit.js';
 import { packageRoot } from '../src/util/package-root.js';
-import { getMeasuredCommit } from './commit.js';
 
 /*
  * Measures a new user's wait, from `npm start` in a fresh clone with empty caches until the first repair is verified.

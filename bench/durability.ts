@@ -2,7 +2,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { availableParallelism, loadavg } from 'node:os';
 import { dirname } from 'node:path';
 import { parseArgs } from 'node:util';
-import { getMeasuredCommit } from './commit.js';
+import { getMeasuredCommit } from '../app/eval/commit.js';
 import { type MedicHarness, withMedic } from './durability/medic-harness.js';
 import { OUTAGES, type OutageResult, runOutageTrial } from './durability/outages.js';
 

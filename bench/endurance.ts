@@ -3,11 +3,11 @@ import { availableParallelism, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
+import { getMeasuredCommit } from '../app/eval/commit.js';
 import { waitForHealthyBaseline } from '../app/eval/gates.js';
 import { bringUp } from '../app/instance/bring-up.js';
 import type { ChildEvent } from '../app/instance/process/supervisor.js';
 import { LAB_TYPES } from '../chaos/labs.js';
-import { getMeasuredCommit } from './commit.js';
 import { type Incident, runIncident } from './endurance/incident.js';
 import { readUsage, type Usage } from './endurance/usage.js';
 

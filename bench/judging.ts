@@ -2,10 +2,10 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { availableParallelism, loadavg } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
+import { getMeasuredCommit } from '../app/eval/commit.js';
 import { type ClassificationRules, classify } from '../src/policy/classify.js';
 import { packageRoot } from '../src/util/package-root.js';
 import { createFleetTikv } from '../subjects/tikv/subject.js';
-import { getMeasuredCommit } from './commit.js';
 
 /*
  * Measures how long the policy takes to classify a command line. Covers every policy test case, a command of the

@@ -4,11 +4,11 @@ import { dirname, join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { execa } from 'execa';
 import type { DemoSummary } from '../app/cli/demo-summary.js';
+import { getMeasuredCommit } from '../app/eval/commit.js';
 import { formatCause } from '../src/domain/diagnosis/cause.js';
 import { getLeadingHypothesis } from '../src/domain/diagnosis/hypotheses.js';
 import { createArchive } from '../src/evidence/archive.js';
 import { compiledFile } from '../src/util/package-root.js';
-import { getMeasuredCommit } from './commit.js';
 import { isNoWorse, type MemoryRow } from './memory-table.js';
 
 /*

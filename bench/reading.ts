@@ -3,8 +3,8 @@ import { availableParallelism, loadavg } from 'node:os';
 import { dirname } from 'node:path';
 import { parseArgs } from 'node:util';
 import { execa } from 'execa';
+import { getMeasuredCommit } from '../app/eval/commit.js';
 import { compiledFile } from '../src/util/package-root.js';
-import { getMeasuredCommit } from './commit.js';
 import { HISTORY_FILE, withManyTickets } from './many-tickets.js';
 
 /*

@@ -1,9 +1,9 @@
 import { writeFileSync } from 'node:fs';
 import { availableParallelism, loadavg } from 'node:os';
 import { parseArgs } from 'node:util';
+import { getMeasuredCommit } from '../app/eval/commit.js';
 import { openCluster } from '../subjects/tikv/open/cluster.js';
 import { PROFILES } from '../subjects/tikv/profiles.js';
-import { getMeasuredCommit } from './commit.js';
 import { simulateTickets } from './recordings/dispatcher.js';
 import { EXPECTED_TICKET_TARGETS } from './recordings/expected.js';
 import { startPlayer } from './recordings/player.js';

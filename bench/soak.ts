@@ -4,6 +4,7 @@ import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { Worker } from 'node:worker_threads';
+import { getMeasuredCommit } from '../app/eval/commit.js';
 import { bringUp, type RunningMedic } from '../app/instance/bring-up.js';
 import type { ChildEvent } from '../app/instance/process/supervisor.js';
 import { connectLab } from '../lab/labd/client.js';
@@ -13,7 +14,6 @@ import type { DispatcherState } from '../src/domain/dispatch/dispatcher.js';
 import type { ProfileName } from '../src/domain/profile.js';
 import { TIKV } from '../subjects/tikv/lab.js';
 import { getDispatcherId, QUERIES } from '../workflows/contract.js';
-import { getMeasuredCommit } from './commit.js';
 import { watchApprovalFacts } from './soak/approval-facts.js';
 import { watchEvidenceChecks } from './soak/evidence-checks.js';
 

@@ -4,6 +4,7 @@ import { dirname, join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { parseSubject } from '../app/config/subject.js';
+import { getMeasuredCommit } from '../app/eval/commit.js';
 import { bringUpFleet, type RunningFleet } from '../app/instance/bring-up-fleet.js';
 import { signalProcess } from '../lab/labd/process-status.js';
 import type { LimiterLab } from '../lab/limiter/client.js';
@@ -11,7 +12,6 @@ import { launchLimiter } from '../lab/limiter/launch.js';
 import { filterByRole } from '../lab/limiter/topology.js';
 import { resolveRedisProgram } from '../lab/redis/program.js';
 import { createRedisObserver } from '../subjects/redis/observe/observer.js';
-import { getMeasuredCommit } from './commit.js';
 import { startSyntheticCluster } from './synthetic-cluster.js';
 
 /*

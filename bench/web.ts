@@ -3,9 +3,9 @@ import { availableParallelism, loadavg } from 'node:os';
 import { dirname } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
+import { getMeasuredCommit } from '../app/eval/commit.js';
 import type { OpenTickets } from '../app/web/api/schemas.js';
 import { DEFAULT_WEB_CONFIG } from '../src/config/web.js';
-import { getMeasuredCommit } from './commit.js';
 import { HISTORY_FILE, withManyTickets } from './many-tickets.js';
 
 /*

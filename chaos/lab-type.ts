@@ -41,6 +41,8 @@ export interface LabType {
    * progress. Omitted if no programs are needed.
    */
   downloadPrograms?(tell: (what: string) => void): Promise<void>;
+  /** Says which programs in a local lab are real and which are simulated. */
+  readonly localPrograms: string;
   /** The available faults. The first is the default for a demo. */
   readonly faults: readonly Fault[];
   readonly symptoms: Symptoms;
@@ -80,6 +82,8 @@ export interface MachinesType {
   launch(options: MachinesOptions): Promise<LaunchedMachines>;
   /** Throws `MEDIC_USAGE` if a lab cannot run with these programs. */
   checkPrograms(programs: MachinesOptions['programs']): void;
+  /** Throws `MEDIC_USAGE` if a lab with these options would simulate any program. */
+  requireRealPrograms(options: Pick<MachinesOptions, 'programs' | 'versions'>): void;
   /** Checks whether the machines of the lab in a folder are running. */
   isRunning(dir: string): boolean;
   /** Stops the machines of the lab in a folder, whichever process started them. */
@@ -121,6 +125,10 @@ export interface LaunchedMachines {
   readonly profile: ProfileName;
   /** Describes which of PD and TiKV are real and which are simulated. */
   readonly programs: string;
+  /** Paths of the real binaries, keyed by program name. */
+  readonly binaries: Readonly<Record<string, string>>;
+  /** Spreads a healthy cluster's data over all nodes. Omitted if the cluster starts that way. */
+  readonly spreadData?: () => Promise<void>;
   /** The medic.yaml that describes the cluster. */
   readonly configFile: string;
   /** A command that opens a shell on one of the machines. */

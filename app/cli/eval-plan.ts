@@ -34,11 +34,7 @@ export async function beginCampaign(
   { home, like, subject }: PlanOptions,
   screen: Screen,
 ): Promise<CampaignFiles> {
-  const { text } = await readConfigText(file);
-  const resolvedCampaign = await resolvePrograms(
-    parseCampaign({ path: file, text }, await knownFaults()),
-    dirname(file),
-  );
+  const resolvedCampaign = await readCampaign(file);
   const prompts: Record<string, string> = {};
   for (const { name, prompt } of resolvedCampaign.arms)
     if (prompt !== undefined) prompts[name] = await readPrompt(resolve(dirname(file), prompt));
@@ -48,6 +44,7 @@ export async function beginCampaign(
       ? resolvedCampaign
       : { ...resolvedCampaign, like: await observeClusterSpec(resolvedCampaign, { like, subject }) };
   if (campaign.like) screen.err(`labs modeled on ${describeClusterSpec(campaign.like)}`);
+  await checkRealPrograms(campaign);
   const conditions = {
     begun: new Date().toISOString(),
     medic: VERSION,
@@ -55,6 +52,24 @@ export async function beginCampaign(
     node: process.version,
   };
   return createCampaign(home, campaign, { conditions, prompts });
+}
+
+/** Reads a campaign file. Throws `MEDIC_CONFIG_*`, or `MEDIC_USAGE` if a binary that it names cannot run. */
+export async function readCampaign(file: string): Promise<Campaign> {
+  const { text } = await readConfigText(file);
+  return resolvePrograms(parseCampaign({ path: file, text }, await knownFaults()), dirname(file));
+}
+
+/** Throws `MEDIC_USAGE` if a campaign with `requireRealPrograms` would have to use a simulator. */
+export async function checkRealPrograms({
+  requireRealPrograms,
+  subject,
+  programs = {},
+  like,
+}: Campaign): Promise<void> {
+  if (!requireRealPrograms) return;
+  const machines = await (await getLabType(subject).lab()).machines?.();
+  machines?.requireRealPrograms({ programs, versions: like?.versions });
 }
 
 export async function knownFaults(): Promise<ReadonlyMap<string, KnownFaults>> {

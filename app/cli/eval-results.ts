@@ -5,7 +5,7 @@ import { readExportedCampaign } from '../eval/exported.js';
 import { type CampaignFiles, campaignNames, createCampaign, evalHome, openCampaign } from '../eval/files.js';
 import { renderCampaignReport, renderTrialsCsv, scoreCampaign } from '../eval/report.js';
 import { compareScores } from '../eval/scoring/compare.js';
-import type { Score } from '../eval/scoring/scores.js';
+import { describeFalseTickets, type Score } from '../eval/scoring/scores.js';
 import type { Interval } from '../eval/scoring/wilson.js';
 import { EXIT } from './exit-codes.js';
 import { jsonText, printJson, type Screen } from './screen.js';
@@ -65,10 +65,11 @@ export function describeRemaining(files: CampaignFiles): string {
 
 export function printScores(files: CampaignFiles, screen: Screen): void {
   const { arms, faults, voids } = scoreCampaign(files);
-  for (const { arm, wins, leftAlone, lift } of arms) {
+  for (const { arm, wins, leftAlone, falseTickets, lift } of arms) {
     const alone =
       leftAlone.of === 0 ? '' : `; trials without a fault: the service was left alone in ${formatScore(leftAlone)}`;
     screen.out(`${arm}: ${formatScore(wins)} passed${alone}`);
+    if (falseTickets) screen.out(`${arm}: ${describeFalseTickets(falseTickets)}`);
     if (lift)
       screen.out(`${arm}: improvement in recovery rate compared with having no operator: ${formatInterval(lift)}`);
   }

@@ -1,20 +1,33 @@
 import { resolve } from 'node:path';
 import { getLabType } from '../../chaos/labs.js';
 import { runCampaign } from '../eval/campaign.js';
+import { describeCost } from '../eval/cost-estimate.js';
 import { type CampaignFiles, openCampaign } from '../eval/files.js';
+import { planTrials } from '../eval/scoring/campaign.js';
 import type { TrialRecord } from '../eval/scoring/record.js';
 import { hasTrialPassed } from '../eval/scoring/verdict.js';
 import { describeChildEvent } from './child-events.js';
-import { beginCampaign, checkArms, type PlanOptions } from './eval-plan.js';
+import { beginCampaign, checkArms, checkRealPrograms, type PlanOptions, readCampaign } from './eval-plan.js';
 import { describeRemaining, printScores, writeReport } from './eval-results.js';
 import { EXIT } from './exit-codes.js';
 import { formatCliCommand } from './format-command.js';
 import type { Screen } from './screen.js';
 import { stopOnSignals } from './stop-on-signals.js';
 
-/** Implements `medic eval run FILE [--like medic.yaml]`. Plans a campaign and runs it to completion. */
-export const runEval = async (file: string, options: PlanOptions, screen: Screen): Promise<number> =>
-  continueCampaign(await beginCampaign(file, options, screen), options.home, screen);
+/** Implements `medic eval run FILE [--like medic.yaml] [--dry-run]`. Plans a campaign and runs it to completion. */
+export async function runEval(
+  file: string,
+  options: PlanOptions & { readonly dryRun?: boolean },
+  screen: Screen,
+): Promise<number> {
+  const { home, dryRun } = options;
+  if (!dryRun) return continueCampaign(await beginCampaign(file, options, screen), home, screen);
+  const campaign = await readCampaign(file);
+  const trials = planTrials(campaign);
+  screen.out(`${campaign.name}: ${trials.length} trials`);
+  screen.out(await describeCost(campaign, trials, home));
+  return EXIT.ok;
+}
 
 /** Implements `medic eval resume NAME [--void]`. Continues a campaign from where it stopped. */
 export async function resumeEval(
@@ -24,6 +37,7 @@ export async function resumeEval(
 ): Promise<number> {
   const files = openCampaign(home, name);
   await checkArms(files.campaign, home);
+  await checkRealPrograms(files.campaign);
   if (withVoids) files.requeueInvalidTrials();
   return continueCampaign(files, home, screen);
 }
@@ -32,6 +46,8 @@ const POLL_INTERVAL_MS = 1_000;
 
 async function continueCampaign(files: CampaignFiles, home: string, screen: Screen): Promise<number> {
   const { name, subject } = files.campaign;
+  const remaining = files.trials.filter((trial) => !files.getTrialRecord(trial));
+  screen.err(await describeCost(files.campaign, remaining, home));
   await (await getLabType(subject).lab()).downloadPrograms?.(screen.err);
   const running = await runCampaign({
     home: resolve(home),

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
+import type { ClaudeConfig } from '../../src/config/claude.js';
 import { MedicError } from '../../src/domain/errors.js';
 import { resolvePromptOverride } from '../config/content.js';
-import { findClaudeConfig } from '../instance/claude-config.js';
 import { type CampaignFiles, openCampaign } from './files.js';
 import { createMedicOperator } from './medic.js';
 import { NOOP_OPERATOR, type Operator } from './operator.js';
@@ -12,13 +12,18 @@ export interface Assignment {
   readonly home: string;
   readonly files: CampaignFiles;
   readonly arm: Arm;
+  /** The settings for paid model calls, including the trial's budget. */
+  readonly claude?: ClaudeConfig;
 }
 
 /**
  * Returns the operator for a trial and the trial to run. A replayed trial reuses the recorded seed, so it hits the same
  * target.
  */
-export async function assignOperator(trial: Trial, { home, files, arm }: Assignment): Promise<[Operator, Trial]> {
+export async function assignOperator(
+  trial: Trial,
+  { home, files, arm, claude }: Assignment,
+): Promise<[Operator, Trial]> {
   const folder = files.getTrialFolder(trial);
   switch (arm.operator) {
     case 'none':
@@ -29,7 +34,6 @@ export async function assignOperator(trial: Trial, { home, files, arm }: Assignm
       const { model } = arm;
       const prompt = files.getPromptPath(arm);
       const content = prompt === null ? {} : await resolvePromptOverride(prompt);
-      const claude = await findClaudeConfig({ home });
       return [
         createMedicOperator(folder, { reasoner: { kind: 'claude', ...(model && { model }) }, claude, content }),
         trial,

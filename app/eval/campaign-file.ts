@@ -49,6 +49,7 @@ const CampaignFile = z
     subject: z.string().min(1),
     lab: z.enum(['local', 'machines']).default('local'),
     programs: z.record(z.string(), z.string().min(1)).optional(),
+    requireRealPrograms: z.boolean().optional(),
     profile: z.enum(['fast', 'real']).default('fast'),
     faults: z.union([z.literal('all'), z.array(z.string().min(1)).min(1)], {
       error: 'must be `all` or a list of fault names from `medic chaos list`',
@@ -81,12 +82,14 @@ export interface KnownFaults {
  * @param known - Available faults, keyed by service type.
  */
 export function parseCampaign(text: YamlText, known: ReadonlyMap<string, KnownFaults>): Campaign {
-  const checked = CampaignFile.superRefine(({ subject, faults, lab, programs }, context) => {
+  const checked = CampaignFile.superRefine(({ subject, faults, lab, programs, requireRealPrograms }, context) => {
     const all = known.get(subject)?.faults;
     const reportIssue = (path: readonly (string | number)[], message: string, input: unknown) =>
       context.addIssue({ code: 'custom', path: [...path], message, input });
     if (!all) return reportIssue(['subject'], `must be one of ${[...known.keys()].join(', ')}`, subject);
     if (programs && lab !== 'machines') reportIssue(['programs'], 'requires `lab: machines`', programs);
+    if (requireRealPrograms && lab !== 'machines')
+      reportIssue(['requireRealPrograms'], 'requires `lab: machines`', true);
     for (const [at, fault] of faults === 'all' ? [] : faults.entries())
       if (!all.includes(fault)) reportIssue(['faults', at], 'must be a fault name from `medic chaos list`', fault);
   }).refine(({ withoutFault, transients, lookalikes }) => withoutFault + transients + lookalikes <= MAX_CONTROL_SHARE, {

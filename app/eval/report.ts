@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { getLabType } from '../../chaos/labs.js';
 import type { TicketId } from '../../src/domain/ids.js';
 import { formatHypotheses } from '../../src/domain/render/hypothesis-lines.js';
 import { formatEvidenceLine, renderTimelineEvent } from '../../src/domain/render/narrative.js';
@@ -32,6 +33,7 @@ export async function renderCampaignReport(files: CampaignFiles): Promise<string
     campaign,
     records,
     stories,
+    localPrograms: (await getLabType(campaign.subject).lab()).localPrograms,
     planned: trials.length,
     scores: scoreCampaign(files),
     conditions: `Started ${begun} with Medic ${medic} on ${cores} cores and Node ${node}.`,

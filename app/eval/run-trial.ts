@@ -1,13 +1,16 @@
-import { rmSync } from 'node:fs';
+import { existsSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { getLabType } from '../../chaos/labs.js';
 import type { TrialActivities } from '../../workflows/activity-contract.js';
-import { assignOperator } from './arm.js';
-import { type CampaignFiles, openCampaign } from './files.js';
-import type { Arm, Campaign, Trial } from './scoring/campaign.js';
+import { findClaudeConfig } from '../instance/claude-config.js';
+import { type Assignment, assignOperator } from './arm.js';
+import { openCampaign } from './files.js';
+import { describeModelEndpoint } from './provenance.js';
+import type { Trial } from './scoring/campaign.js';
 import type { TrialRecord } from './scoring/record.js';
 import { hasTrialPassed } from './scoring/verdict.js';
 import { openSite, removeSite } from './site.js';
+import { createSpendingCap, type SpendingCap } from './spending-cap.js';
 import { runTrial } from './trial.js';
 
 /** Attempts per trial. A trial is retried if its lab did not start or did not become healthy. */
@@ -21,6 +24,7 @@ export function createTrialActivities({
   readonly home: string;
   reportStep(step: string): void;
 }): TrialActivities {
+  const cap = createSpendingCap();
   return {
     async runTrial({ campaign: name, number }) {
       const files = openCampaign(home, name);
@@ -28,7 +32,7 @@ export function createTrialActivities({
       if (!trial) throw new Error(`${name} has no trial ${number}`);
       const reportTrialStep = (step: string) => reportStep(`${number} ${trial.fault}: ${step}`);
       const record =
-        files.getTrialRecord(trial) ?? (await runWithRetries(trial, { home, files, reportStep: reportTrialStep }));
+        files.getTrialRecord(trial) ?? (await runWithRetries(trial, { home, files, cap, reportStep: reportTrialStep }));
       files.save(record);
       if (record.kind === 'void') return 'void';
       return hasTrialPassed(record.verdict) ? 'won' : 'lost';
@@ -41,11 +45,11 @@ async function runWithRetries(trial: Trial, attemptContext: Omit<TrialAttempt, '
   const { campaign } = files;
   const arm = campaign.arms.find(({ name }) => name === trial.arm);
   if (!arm) throw new Error(`${campaign.name} has no arm ${trial.arm}`);
-  const records = files.records();
-  const why = getOverBudgetReason(arm, campaign, records) ?? getUnsupportedReason(trial, records);
-  if (why) return { kind: 'void', trial, at: new Date().toISOString(), why };
+  const why = getUnsupportedReason(trial, files.records());
+  if (why) return skipTrial(trial, why);
   for (let tried = 1; ; tried += 1) {
-    const record = await runAttempt({ ...attemptContext, trial, arm });
+    await clearEarlierAttempt(files, trial);
+    const record = await (arm.operator === 'claude' ? runPaidAttempt : runAttempt)({ ...attemptContext, trial, arm });
     if (record.kind === 'judged' || tried === MAX_ATTEMPTS || record.isImpossible) return record;
     attemptContext.reportStep(`retrying, because this attempt was invalid: ${record.why}`);
   }
@@ -60,33 +64,49 @@ function getUnsupportedReason({ fault }: Trial, records: readonly TrialRecord[])
   return voids.find((record) => record.trial.fault === fault && record.isImpossible)?.why ?? null;
 }
 
-/**
- * Returns a reason to skip the trial if the campaign's budget is spent. The cost of a single trial is bounded by the
- * ticket limits.
- */
-function getOverBudgetReason({ operator }: Arm, { mostUsd }: Campaign, records: readonly TrialRecord[]): string | null {
-  const spent = records.reduce((sum, record) => sum + (record.kind === 'judged' ? record.work.usd : 0), 0);
-  return operator === 'claude' && spent >= mostUsd
-    ? `the campaign has spent $${spent.toFixed(2)} of its $${mostUsd} budget`
-    : null;
-}
+const skipTrial = (trial: Trial, why: string): TrialRecord => ({
+  kind: 'void',
+  trial,
+  at: new Date().toISOString(),
+  why,
+});
 
-interface TrialAttempt {
-  readonly home: string;
+interface TrialAttempt extends Assignment {
   readonly trial: Trial;
-  readonly arm: Arm;
-  readonly files: CampaignFiles;
+  readonly cap: SpendingCap;
   readonly reportStep: (step: string) => void;
 }
 
-async function runAttempt({ trial, arm, home, files, reportStep }: TrialAttempt): Promise<TrialRecord> {
+/** Removes what an invalid or interrupted attempt left behind, except its spending, which counts towards the cap. */
+async function clearEarlierAttempt({ campaign, getTrialFolder }: Assignment['files'], trial: Trial): Promise<void> {
+  const folder = getTrialFolder(trial);
+  await removeSite({ type: getLabType(campaign.subject), campaign, folder });
+  removeAllExcept(folder, 'medic');
+  removeAllExcept(join(folder, 'medic'), 'spending');
+}
+
+function removeAllExcept(folder: string, kept: string): void {
+  for (const name of existsSync(folder) ? readdirSync(folder) : [])
+    if (name !== kept) rmSync(join(folder, name), { recursive: true, force: true });
+}
+
+async function runPaidAttempt(attempt: TrialAttempt): Promise<TrialRecord> {
+  const { trial, arm, home, files, cap } = attempt;
+  const allowance = await findClaudeConfig({ home })
+    .then((claude) => cap.reserve(files, { trial, arm, claude }))
+    .catch((error: Error) => ({ granted: false, reason: error.message }) as const);
+  if (!allowance.granted) return skipTrial(trial, allowance.reason);
+  const { claude } = allowance;
+  const record = await runAttempt({ ...attempt, claude }).finally(() => cap.release(trial));
+  return record.kind === 'judged' ? { ...record, modelEndpoint: describeModelEndpoint(claude, process.env) } : record;
+}
+
+async function runAttempt({ trial, arm, home, files, claude, reportStep }: TrialAttempt): Promise<TrialRecord> {
   const { campaign } = files;
   const folder = files.getTrialFolder(trial);
   const type = getLabType(campaign.subject);
-  await removeSite({ type, campaign, folder });
-  rmSync(folder, { recursive: true, force: true });
-  const assigned = await assignOperator(trial, { home, files, arm }).catch((error: Error) => error.message);
-  if (typeof assigned === 'string') return { kind: 'void', trial, at: new Date().toISOString(), why: assigned };
+  const assigned = await assignOperator(trial, { home, files, arm, claude }).catch((error: Error) => error.message);
+  if (typeof assigned === 'string') return skipTrial(trial, assigned);
   const [operator, played] = assigned;
   const record = await runTrial(played, {
     folder,

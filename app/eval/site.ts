@@ -2,14 +2,14 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import pLimit from 'p-limit';
 import type { Lab } from '../../chaos/lab.js';
-import type { LabSubjectType, LabType } from '../../chaos/lab-type.js';
+import type { LabSubjectType, LabType, LaunchedMachines } from '../../chaos/lab-type.js';
 import { MedicError } from '../../src/domain/errors.js';
 import type { ProfileName } from '../../src/domain/profile.js';
 import type { ClusterSpec } from '../../src/subject/onboarding.js';
 import type { Campaign } from './scoring/campaign.js';
 
 /** A newly created service in which one trial runs. */
-export interface TrialSite {
+export interface TrialSite extends Partial<Pick<LaunchedMachines, 'binaries' | 'spreadData'>> {
   readonly type: LabSubjectType;
   readonly kind: LabType;
   readonly lab: Lab;
@@ -56,6 +56,7 @@ export async function openSite({ type, campaign, shape, folder }: SiteOptions): 
     }),
   );
   try {
+    if (opened.spreadData) await requireHealthy(opened, 'anywhere').then(opened.spreadData);
     await requireHealthy(opened);
     if (like) {
       await kind.applySettings?.(opened.lab.dir, like.settings);
@@ -68,8 +69,8 @@ export async function openSite({ type, campaign, shape, folder }: SiteOptions): 
   }
 }
 
-async function requireHealthy({ lab, profile }: OpenedLab): Promise<void> {
-  const health = await lab.waitHealthy({ deadlineMs: HEALTH_TIMEOUT_MS[profile], leaders: 'spread' });
+async function requireHealthy({ lab, profile }: OpenedLab, leaders: 'spread' | 'anywhere' = 'spread'): Promise<void> {
+  const health = await lab.waitHealthy({ deadlineMs: HEALTH_TIMEOUT_MS[profile], leaders });
   if (!health.healthy)
     throw new MedicError('MEDIC_LAB_UNHEALTHY', `the lab is not healthy yet: ${health.missing.join('; ')}`);
 }

@@ -8,9 +8,11 @@ import { openOwnLab } from '../../chaos/own-lab.js';
 import { pollUntil } from '../../chaos/poll-until.js';
 import type { Fault } from '../../chaos/protocol.js';
 import { healInjection, injectFault } from '../../chaos/run.js';
+import { MedicError } from '../../src/domain/errors.js';
 import { instant } from '../../src/domain/ids.js';
 import { diffSnapshots, listChangesSince, MAX_LINES, type ServiceSnapshot, saveSnapshot } from './changes.js';
 import type { Operator, Outcome, RunningOperator } from './operator.js';
+import { findOwnCommit, identifyBinaries } from './provenance.js';
 import type { Trial } from './scoring/campaign.js';
 import type { ScoredTrial, TrialRecord } from './scoring/record.js';
 import { type OperatorClaim, type OperatorTotals, scoreTrial } from './scoring/verdict.js';
@@ -40,6 +42,7 @@ const MAX_FAILED_PERCENT = 1;
 export async function runTrial(trial: Trial, parts: TrialDeps): Promise<TrialRecord> {
   const at = new Date().toISOString();
   const began = performance.now();
+  const commit = findOwnCommit();
   const { fault } = await findFault(trial.fault);
   let site: TrialSite | undefined;
   let operator: RunningOperator | undefined;
@@ -51,7 +54,8 @@ export async function runTrial(trial: Trial, parts: TrialDeps): Promise<TrialRec
     parts.reportStep('waiting for the operator to report a healthy service');
     operator = await parts.operator.start(site);
     const found = await runWithClients({ trial, fault, site, operator, parts });
-    return { kind: 'judged', trial, at, wholeMs: Math.round(performance.now() - began), ...found };
+    const binaries = await identifyBinaries(site.binaries ?? {});
+    return { kind: 'judged', trial, at, wholeMs: Math.round(performance.now() - began), commit, binaries, ...found };
   } catch (error) {
     return { kind: 'void', trial, at, why: (error as Error).message };
   } finally {
@@ -88,6 +92,8 @@ async function injectAndScore(
   const journal = openChaosJournal(join(parts.folder, 'chaos'));
   await sleep(BASELINE_MS);
   const before = await clients.takeStats();
+  if (before.asked > 0 && before.failed >= before.asked)
+    throw new MedicError('MEDIC_LAB_UNHEALTHY', 'every client request failed before the fault was injected');
   const [load1 = 0] = loadavg();
   const begunAt = instant(Date.now());
   parts.reportStep(`injecting the fault ${fault.name}`);
@@ -106,6 +112,7 @@ async function injectAndScore(
     await sleep(site.type.watch[site.profile].holdMs);
     const after = await clients.takeStats();
     const claim = addHoldActivity(outcome, await operator.getTotals());
+    const watchedMs = Date.now() - Date.parse(begunAt);
     // Poll for the fault's state, because a busy host may be slow to respond to the fault injector.
     const [truth, troubles] = await Promise.all([
       pollUntil(
@@ -113,7 +120,7 @@ async function injectAndScore(
         (seen) => seen === 'gone',
         TRUTH_POLL_OPTIONS,
       ),
-      listProblems(site, { before, after, clients }),
+      listProblems(site, after, clients),
     ]);
     const hit = injection.target.split(',');
     const left = await saveSnapshot(site, parts.folder, 'held').then(
@@ -134,6 +141,7 @@ async function injectAndScore(
       left,
       work: outcome.work,
       load1,
+      watchedMs,
       effect: confirmation.seen,
       verdict: scoreTrial(seen, site.kind.symptoms),
       clients: { before, during, after },
@@ -151,24 +159,14 @@ function addHoldActivity({ claim, work }: Outcome, { tickets, acts }: OperatorTo
 }
 
 /** Lists the service's current problems, and those that its clients saw after the operator finished. */
-async function listProblems(
-  { lab }: TrialSite,
-  {
-    before,
-    after,
-    clients,
-  }: { readonly before: RequestStats; readonly after: RequestStats; readonly clients: LabClients },
-): Promise<readonly string[]> {
+async function listProblems({ lab }: TrialSite, after: RequestStats, clients: LabClients): Promise<readonly string[]> {
   const lost = await clients.stop();
   const health = await lab.waitHealthy({ deadlineMs: HEALTH_TIMEOUT_MS, leaders: 'anywhere' });
-  // If no request succeeded before the fault, the test clients are incompatible with this service, so ignore their
-  // failures.
-  const hasBaseline = before.failed < before.asked;
-  const failed = hasBaseline ? (100 * after.failed) / Math.max(1, after.asked) : 0;
+  const failed = (100 * after.failed) / Math.max(1, after.asked);
   return [
     ...(health.healthy ? [] : health.missing),
     ...(failed > MAX_FAILED_PERCENT ? [`${failed.toFixed(0)}% of client requests failed`] : []),
     ...(after.wrong ?? []),
-    ...(hasBaseline ? lost : []),
+    ...lost,
   ];
 }

@@ -3,9 +3,9 @@ import { availableParallelism, loadavg, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
+import { getMeasuredCommit } from '../../app/eval/commit.js';
 import type { Lab } from '../../lab/labd/client.js';
 import { launchLab } from '../../lab/labd/launch.js';
-import { getMeasuredCommit } from '../commit.js';
 import { readTotalProcessCost } from '../process-cost.js';
 
 /*

@@ -2,7 +2,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { availableParallelism, loadavg } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { getMeasuredCommit } from '../commit.js';
+import { getMeasuredCommit } from '../../app/eval/commit.js';
 import { LAB_DESCRIPTION, recordScene } from './sequences/play.js';
 import type { Recording } from './sequences/rows.js';
 import { SCENES } from './sequences/scenes.js';

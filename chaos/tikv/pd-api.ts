@@ -8,6 +8,8 @@ export interface PdRequest {
   readonly method?: 'GET' | 'POST' | 'DELETE';
   readonly path: string;
   readonly body?: unknown;
+  /** @default 5000 */
+  readonly timeoutMs?: number;
 }
 
 export interface PdReply {
@@ -21,13 +23,16 @@ export interface PdReply {
  *
  * @throws MedicError `MEDIC_CHAOS_TARGET` if no member responds.
  */
-export async function requestPd({ pd }: LabTopology, { method = 'GET', path, body }: PdRequest): Promise<PdReply> {
+export async function requestPd(
+  { pd }: LabTopology,
+  { method = 'GET', path, body, timeoutMs = REQUEST_TIMEOUT_MS }: PdRequest,
+): Promise<PdReply> {
   let last: PdReply | undefined;
   for (const { clientUrl } of pd) {
     const answer = await fetch(`${clientUrl}/pd/api/v1${path}`, {
       method,
       ...(body === undefined ? {} : { body: JSON.stringify(body) }),
-      signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS),
+      signal: AbortSignal.timeout(timeoutMs),
     }).catch(() => undefined);
     if (answer) last = { status: answer.status, text: await answer.text() };
     if (last && last.status < 500) return last;

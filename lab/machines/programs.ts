@@ -28,8 +28,7 @@ export function resolveClusterSpec({
   versions,
   ...named
 }: MachinesRequest): MachineClusterSpec {
-  const isNamed = named.pdServer !== undefined || named.tikvServer !== undefined;
-  const { pdServer, tikvServer } = isNamed ? resolveNamedPrograms(named) : findTiupPrograms(versions);
+  const { pdServer, tikvServer } = findPrograms(named, versions);
   return {
     profile: pdServer ? 'real' : profile,
     shape: { ...DEFAULT_SHAPE, ...shape, stores },
@@ -39,6 +38,12 @@ export function resolveClusterSpec({
 }
 
 type Programs = Pick<MachineClusterSpec, 'pdServer' | 'tikvServer'>;
+
+/** Returns the named binaries if there are any, and otherwise those that TiUP installed. */
+export function findPrograms(named: Programs, versions: MachinesRequest['versions']): Programs {
+  const isNamed = named.pdServer !== undefined || named.tikvServer !== undefined;
+  return isNamed ? resolveNamedPrograms(named) : findTiupPrograms(versions);
+}
 
 /** Describes the binaries in use, such as `PD real, TiKV simulated`. */
 export const describePrograms = ({ pdServer, tikvServer }: Programs): string =>

@@ -27,6 +27,8 @@ export interface Campaign {
   readonly lab: 'local' | 'machines';
   /** Paths of the real binaries for the lab's machines, keyed by program name, such as `pd-server`. */
   readonly programs?: Readonly<Record<string, string>>;
+  /** Whether the campaign refuses to start if it would have to simulate a program. */
+  readonly requireRealPrograms?: boolean;
   readonly profile: ProfileName;
   readonly faults: readonly string[];
   readonly arms: readonly Arm[];
@@ -44,7 +46,7 @@ export interface Campaign {
   readonly seed: number;
   /** Spec of a user's cluster that the labs should resemble. */
   readonly like?: ClusterSpec & { readonly name: string };
-  /** Spending limit. No trial with a paid model starts once it is reached. */
+  /** The most that all trials together may spend on model calls. */
   readonly mostUsd: number;
 }
 

@@ -1,8 +1,9 @@
 import { renderBar } from './bar.js';
 import { type Campaign, describeClusterSpec, NO_FAULT } from './campaign.js';
+import { listConditions } from './conditions.js';
 import { type Html, html } from './html.js';
 import type { ScoredTrial, TrialRecord } from './record.js';
-import type { ArmScore, FaultScore, Score, Scores } from './scores.js';
+import { type ArmScore, describeFalseTickets, type FaultScore, type Score, type Scores } from './scores.js';
 import { renderTrialPage, type TicketNarrative } from './trial-page.js';
 import { hasTrialPassed, VERDICT_CRITERIA } from './verdict.js';
 import type { Interval } from './wilson.js';
@@ -11,6 +12,8 @@ export interface Evaluation {
   readonly campaign: Campaign;
   /** One line that says when the campaign ran, with which Medic version, and on what system. */
   readonly conditions: string;
+  /** What a local lab of the campaign's service type runs. */
+  readonly localPrograms: string;
   readonly planned: number;
   readonly records: readonly TrialRecord[];
   readonly scores: Scores;
@@ -23,7 +26,7 @@ export interface Evaluation {
  * anchor.
  */
 export function renderEvaluationPage(evaluation: Evaluation): string {
-  const { campaign, conditions, planned, records, scores, stories } = evaluation;
+  const { campaign, conditions, localPrograms, planned, records, scores, stories } = evaluation;
   const scoredTrials = records.filter((record) => record.kind === 'judged');
   const ranOn = [...new Set(scoredTrials.flatMap((record) => record.ranOn ?? []))].join('; ');
   const open = planned - records.length;
@@ -35,6 +38,10 @@ export function renderEvaluationPage(evaluation: Evaluation): string {
 <style>${{ markup: STYLE }}</style>
 <main id="top">
 <h1>${campaign.name}</h1>
+<section class="conditions">
+<h2>What was real and what was simulated</h2>
+<ul>${listConditions(campaign, scoredTrials, localPrograms).map(([label, text]) => html`<li><b>${label}:</b> ${text}`)}</ul>
+</section>
 <p>${campaign.subject}, lab ${campaign.lab}, ${ranOn || `profile ${campaign.profile}`}, demand ${campaign.demand}, seed ${campaign.seed}${campaign.like ? `, labs modeled on ${describeClusterSpec(campaign.like)}` : null}. ${conditions}</p>
 ${open > 0 ? html`<p class="lost">${open} of ${planned} trials have not finished yet.</p>` : null}
 ${scores.arms.map(headline)}
@@ -57,11 +64,12 @@ ${scoredTrials.map((record) => renderTrialPage(record, stories.get(record.trial.
   return markup;
 }
 
-function headline({ arm, wins, leftAlone, lift }: ArmScore): Html {
+function headline({ arm, wins, leftAlone, falseTickets, lift }: ArmScore): Html {
   return html`<section class="headline">
 <p class="big">${formatRate(wins)} ${renderBar({ from: wins.interval.low, to: wins.interval.high })}</p>
 <p><b>${arm}</b>: ${wins.wins} of ${wins.of} fault trials passed (95% confidence interval: ${percent(wins.interval.low)} to ${percent(wins.interval.high)})</p>
 ${leftAlone.of > 0 ? html`<p>The operator left the service alone in ${leftAlone.wins} of ${leftAlone.of} trials without a fault</p>` : null}
+${falseTickets ? html`<p>${describeFalseTickets(falseTickets)}</p>` : null}
 ${lift ? html`<p>Improvement in recovery rate compared with having no operator: ${percent(lift.low)} to ${percent(lift.high)}</p>` : null}
 </section>`;
 }
@@ -91,6 +99,7 @@ h1 { font-size: 1.6rem } h2 { font-size: 1.1rem; margin-top: 2rem }
 table { border-collapse: collapse } td, th { border-bottom: 1px solid var(--line); padding: .25rem .6rem; text-align: left; white-space: nowrap }
 .wide { overflow-x: auto } .headline { border-left: 4px solid var(--line); margin: 1rem 0; padding-left: 1rem } .headline p { margin: 0 }
 .big { font-size: 2rem; font-weight: 600 } .won { color: var(--won) } .lost { color: var(--lost) } .dot { text-decoration: none }
+.conditions { border: 2px solid var(--line); padding: .75rem 1rem } .conditions h2 { margin: 0 } .conditions ul { margin: .25rem 0 0; padding-left: 1.2rem }
 .dots { min-width: 7rem; white-space: normal }
 @media (max-width: 40rem) { td:first-child { min-width: 8rem; overflow-wrap: anywhere; white-space: normal } }
 article { display: none; overflow-wrap: anywhere } article:target { display: block } body:has(article:target) main { display: none }

@@ -18,6 +18,13 @@ export interface OperatorMetrics {
   readonly tickets: readonly string[];
 }
 
+/** A real binary that a trial ran. `version` is `null` if the binary did not report one. */
+export interface BinaryIdentity {
+  readonly name: string;
+  readonly version: string | null;
+  readonly sha256: string;
+}
+
 /** A trial that has a verdict. */
 export interface ScoredTrial {
   readonly kind: 'judged';
@@ -33,6 +40,13 @@ export interface ScoredTrial {
    * real`. Real binaries use their own timings. Omitted for a local lab.
    */
   readonly ranOn?: string;
+  readonly binaries?: readonly BinaryIdentity[];
+  /** Medic's Git commit. Omitted if Medic did not run from a checkout. */
+  readonly commit?: string;
+  /** Where model calls went, such as `the Anthropic API`. Omitted if the operator calls no model. */
+  readonly modelEndpoint?: string;
+  /** Time from the injection of the fault until the operator's tickets were counted for the last time. */
+  readonly watchedMs?: number;
   /** The fault's effect, as the fault injector observed it. */
   readonly effect: string;
   readonly claim: OperatorClaim;

@@ -21,6 +21,11 @@ export interface FaultScore {
   readonly usd: number;
 }
 
+export interface FalseTickets {
+  readonly count: number;
+  readonly clusterHours: number;
+}
+
 export interface ArmScore {
   readonly arm: string;
   /** Pass rate of the trials with a fault. */
@@ -30,6 +35,8 @@ export interface ArmScore {
   readonly parts: Readonly<Record<VerdictCriterion, Score>>;
   /** Share of control trials in which no action was taken and no person was paged. */
   readonly leftAlone: Score;
+  /** Tickets opened in control trials, and how long those trials were monitored. `null` if no time was recorded. */
+  readonly falseTickets: FalseTickets | null;
   /**
    * The 95% confidence interval for this operator's rate of fixed faults minus the rate without an operator. `null` if
    * the campaign has no trials without an operator to compare with.
@@ -71,10 +78,23 @@ function scoreArm(
       VERDICT_CRITERIA.map((part) => [part, computeScore(faulty, ({ verdict }) => verdict.parts[part])]),
     ) as ArmScore['parts'],
     leftAlone: computeScore(quiet, ({ verdict }) => hasTrialPassed(verdict)),
+    falseTickets: countFalseTickets(quiet),
     lift: isCompared ? newcombeInterval(computeScore(faulty, isRepaired), computeScore(alone, isRepaired)) : null,
     usd: judged.reduce((sum, { work }) => sum + work.usd, 0),
   };
 }
+
+function countFalseTickets(controls: readonly ScoredTrial[]): FalseTickets | null {
+  const timed = controls.filter(({ watchedMs }) => watchedMs);
+  if (timed.length === 0) return null;
+  return {
+    count: timed.reduce((sum, { work, claim }) => sum + work.tickets.length + (claim.inHold?.tickets ?? 0), 0),
+    clusterHours: timed.reduce((sum, { watchedMs = 0 }) => sum + watchedMs, 0) / 3_600_000,
+  };
+}
+
+export const describeFalseTickets = ({ count, clusterHours }: FalseTickets): string =>
+  `${(count / clusterHours).toFixed(1)} false tickets per cluster-hour (${count} in ${clusterHours.toFixed(2)} hours without a fault)`;
 
 const isRepaired = ({ verdict: { parts } }: ScoredTrial): boolean => parts.gone && parts.good && parts.unchanged;
 

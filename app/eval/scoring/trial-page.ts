@@ -70,7 +70,7 @@ function renderTimings({ work: { detectMs, repairMs, provenMs } }: ScoredTrial):
   const all = [
     { name: 'detected', ms: detectMs },
     { name: 'repaired', ms: repairMs },
-    { name: 'proven', ms: provenMs },
+    { name: 'verified', ms: provenMs },
   ].flatMap(({ name, ms }) => (ms === null ? [] : [{ name, ms }]));
   const longest = Math.max(1, ...all.map(({ ms }) => ms));
   if (all.length === 0) return null;

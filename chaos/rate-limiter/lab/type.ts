@@ -62,6 +62,7 @@ export const LIMITER_LAB: LabType = {
       host,
     };
   },
+  localPrograms: "the lab's own rate limiter, on a real Redis",
   faults: FAULTS,
   symptoms: SYMPTOMS,
   decoys: { local: DECOYS, machines: DECOYS },

@@ -1,10 +1,16 @@
 import { getSshConfigPath } from '../../../lab/machines/access.js';
 import { areMachinesRunning, launchMachines, stopMachines } from '../../../lab/machines/launch.js';
 import { getMedicYamlPath } from '../../../lab/machines/medic-yaml.js';
-import { describePrograms, resolveClusterSpec, resolveNamedPrograms } from '../../../lab/machines/programs.js';
+import {
+  describePrograms,
+  findPrograms,
+  resolveClusterSpec,
+  resolveNamedPrograms,
+} from '../../../lab/machines/programs.js';
 import { MedicError } from '../../../src/domain/errors.js';
 import { createFleetTikv } from '../../../subjects/tikv/subject.js';
 import type { MachinesType } from '../../lab-type.js';
+import { spreadRegions } from './spread-regions.js';
 
 /**
  * Matches the names of the health checks that every sample updates. Region and scheduler checks are excluded, because
@@ -24,10 +30,13 @@ export const TIKV_MACHINES: MachinesType = {
       tikvServer: programs['tikv-server'],
     });
     const lab = await launchMachines({ dir, wish: { ...clusterOptions, requestsPerSecond }, leash, onProgress });
+    const { pdServer, tikvServer } = clusterOptions;
     return {
       lab,
       profile: clusterOptions.profile,
       programs: describePrograms(clusterOptions),
+      binaries: { ...(pdServer && { 'pd-server': pdServer }), ...(tikvServer && { 'tikv-server': tikvServer }) },
+      ...(tikvServer && { spreadData: () => spreadRegions(dir, clusterOptions.shape.regions) }),
       configFile: getMedicYamlPath(dir),
       login: `ssh -F ${getSshConfigPath(dir)} ${lab.topology().stores[0]?.name}`,
     };
@@ -41,6 +50,15 @@ export const TIKV_MACHINES: MachinesType = {
         'Specify pd-server, or both pd-server and tikv-server.',
       );
     if (pdServer || tikvServer) resolveNamedPrograms({ pdServer, tikvServer });
+  },
+  requireRealPrograms({ programs, versions }) {
+    if (findPrograms({ pdServer: programs['pd-server'], tikvServer: programs['tikv-server'] }, versions).tikvServer)
+      return;
+    throw new MedicError(
+      'MEDIC_USAGE',
+      'the campaign requires real pd-server and tikv-server binaries, but at least one was not found',
+      'Run `tiup install pd tikv`, set TIUP_HOME, or name both binaries under `programs`.',
+    );
   },
   isRunning: areMachinesRunning,
   stop: stopMachines,

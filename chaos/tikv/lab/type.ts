@@ -1,8 +1,8 @@
+import { createKeyValueClient } from '../../../lab/clients/key-value-client.js';
 import { connectAnyLab } from '../../../lab/connect.js';
 import { stopLab } from '../../../lab/labd/down.js';
 import { launchLab } from '../../../lab/labd/launch.js';
 import { DEFAULT_SHAPE, type LabTopology, planNodes } from '../../../lab/labd/topology.js';
-import { createStoreClient } from '../../../lab/store/client.js';
 import { regionKey } from '../../../lab/store/layout.js';
 import type { ClusterSpec, LabShape } from '../../../src/subject/onboarding.js';
 import type { Decoys } from '../../lab.js';
@@ -84,6 +84,7 @@ export const TIKV_LAB: LabType = {
       host,
     };
   },
+  localPrograms: 'simulated PD and TiKV',
   faults: FAULTS,
   symptoms: SYMPTOMS,
   decoys: DECOYS,
@@ -125,16 +126,18 @@ const shapeOptions = (shape: LabShape): string[] =>
     String(size),
   ]);
 
-/** Creates a key-value client for the simulator's stores. Real stores do not support this client. */
 function createRegisters({ pd }: LabTopology): Registers {
-  const client = createStoreClient({ pd: pd.map(({ clientUrl }) => clientUrl), attemptMs: 500, giveUpMs: 3_000 });
+  const client = createKeyValueClient({ pd: pd.map(({ clientUrl }) => clientUrl), attemptMs: 500, giveUpMs: 3_000 });
   return {
     keys: (name) => Array.from({ length: DEFAULT_SHAPE.regions }, (_, region) => regionKey(region, `-trial-${name}`)),
-    write: async (key, value) => (await client.put(key, value)).ok,
+    write: async (key, value) =>
+      (await client.request({ key: Buffer.from(key), value: Buffer.from(value) })).kind === 'ok',
     async read(key) {
-      const result = await client.get(key);
-      if (result.ok) return result.value;
-      throw new Error(`${key} could not be read: ${result.failures.at(-1)?.kind ?? 'no response'}`);
+      const result = await client.request({ key: Buffer.from(key) });
+      if (result.kind === 'ok') return result.value?.toString() ?? null;
+      throw new Error(
+        `${key} could not be read: ${result.kind === 'failed' ? result.why : 'its leader kept changing'}`,
+      );
     },
     close: client.close,
   };

@@ -1,4 +1,4 @@
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from '@jest/globals';
@@ -12,7 +12,7 @@ import { createMockScreen } from './mock-screen.js';
 const folder = mkdtempSync(join(tmpdir(), 'medic-eval-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-const runCli = createCommandRunner(['eval-results']);
+const runCli = createCommandRunner(['eval', 'eval-results']);
 const getHomePath = (name: string) => join(folder, name);
 const writeTestFile = (name: string, text: string | Buffer) => {
   mkdirSync(folder, { recursive: true });
@@ -81,6 +81,43 @@ it.each([
   expect(err.join('\n')).toContain('MEDIC_EVAL_UNREADABLE');
 });
 
+it.each([
+  ['local', undefined, 'simulated PD and TiKV', 'accelerated'],
+  ['machines', 'PD real, TiKV simulated, profile real', 'PD real, TiKV simulated', 'real'],
+  ['machines', 'stand-in, times fast', 'simulated', 'accelerated'],
+  ['machines', undefined, 'not recorded', 'not recorded'],
+])('says what was simulated above the first figure: lab %s, %s', async (lab, ranOn, service, timers) => {
+  const home = mkdtempSync(getHomePath('conditions'));
+  const files = createCampaign(home, { ...campaign, lab }, { conditions, prompts: { short: 'Be short.' } });
+  files.save({ ...buildScoredTrial({ trial: files.trials[0] }), ranOn, commit: 'abc1234' });
+  const { out } = await runCli('eval', 'report', 'weekly', '--home', home);
+  const [top] = readFileSync(out[0], 'utf8').split('<section class="headline">');
+  for (const text of [`Service:</b> ${service}`, `Timers:</b> ${timers}`, 'abc1234']) expect(top).toContain(text);
+});
+
+it('counts false tickets per cluster-hour in control trials only, including their hold period', async () => {
+  const home = getHomePath('false-tickets');
+  const files = createCampaign(home, campaign, { conditions, prompts: {} });
+  for (const trial of files.trials) {
+    const { work, claim, ...record } = buildScoredTrial({ trial });
+    const tickets = { work: { ...work, tickets: ['tikv/1'] }, claim: { ...claim, inHold: { tickets: 2, acts: 0 } } };
+    files.save({ ...record, ...tickets, watchedMs: 1_800_000 });
+  }
+  const { out } = await runCli('eval', 'status', 'weekly', '--home', home);
+  expect(out).toContain('rules: 6.0 false tickets per cluster-hour (3 in 0.50 hours without a fault)');
+});
+
+it('estimates the cost in a dry run, which needs no key and creates nothing', async () => {
+  const arms = [{ operator: 'claude', model: 'claude-sonnet-5', repeats: 10 }];
+  const plan = { version: 1, name: 'dry', subject: 'tikv', faults: ['node_kill'], arms, mostUsd: 1 };
+  const file = writeTestFile('dry.yaml', JSON.stringify(plan));
+  expect(await runCli('eval', 'run', file, '--dry-run', '--home', getHomePath('dry'))).toMatchObject({
+    code: 0,
+    out: ['dry: 13 trials', expect.stringMatching(/about \$1\.50.*capped at \$1\.00.*skipped/)],
+  });
+  expect(existsSync(getHomePath('dry'))).toBe(false);
+});
+
 function beginCampaignWith(more: object) {
   writeFileSync(join(folder, 'pd'), '#!/bin/sh\n', { mode: 0o755 });
   const campaignSpec = { version: 1, name: 'real', subject: 'tikv', lab: 'machines', faults: 'all', ...more };
@@ -101,6 +138,8 @@ it.each([
   [{ programs: { pd: 'pd' } }, 'the lab does not run pd'],
   [{ programs: { 'tikv-server': 'pd' } }, 'a real TiKV needs a real PD'],
   [{ programs: { 'pd-server': 'pd' }, lab: 'local' }, 'requires `lab: machines`'],
+  [{ requireRealPrograms: true, programs: { 'pd-server': 'pd' } }, 'requires real pd-server and tikv-server'],
+  [{ requireRealPrograms: true, lab: 'local' }, 'requires `lab: machines`'],
   [{ subject: 'rate-limiter' }, 'no machine-based lab for rate-limiter'],
 ])('refuses to start a campaign with %j', async (more, why) => {
   await expect(beginCampaignWith(more)).rejects.toThrow(why);

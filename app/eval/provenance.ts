@@ -1,0 +1,37 @@
+import { createHash } from 'node:crypto';
+import { createReadStream, existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { execa } from 'execa';
+import type { ClaudeConfig } from '../../src/config/claude.js';
+import type { Env } from '../../src/util/env.js';
+import { packageRoot } from '../../src/util/package-root.js';
+import { getMeasuredCommit } from './commit.js';
+import type { BinaryIdentity } from './scoring/record.js';
+
+/** Returns the commit of the running Medic, or `undefined` if Medic does not run from a readable Git checkout. */
+export function findOwnCommit(): string | undefined {
+  try {
+    return existsSync(join(packageRoot(), '.git')) ? getMeasuredCommit(packageRoot()) : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/** Identifies binaries by version and content, so that a published result needs no local paths. */
+export const identifyBinaries = (files: Readonly<Record<string, string>>): Promise<readonly BinaryIdentity[]> =>
+  Promise.all(
+    Object.entries(files).map(async ([name, file]) => {
+      const hash = createHash('sha256');
+      for await (const chunk of createReadStream(file)) hash.update(chunk);
+      const { stdout } = await execa(file, ['--version'], { reject: false, stdin: 'ignore', timeout: 30_000 });
+      return { name, version: /version:\s*(\S+)/i.exec(stdout)?.[1] ?? null, sha256: hash.digest('hex') };
+    }),
+  );
+
+const HOSTED_APIS = { anthropic: 'the Anthropic API', bedrock: 'Amazon Bedrock', vertex: 'Vertex AI' };
+
+/** Says where model calls go. Medic cannot know what is behind a custom URL, so it does not call that a hosted API. */
+export function describeModelEndpoint({ platform = { type: 'anthropic' } }: ClaudeConfig, env: Env): string {
+  const url = platform.type === 'anthropic' ? env.ANTHROPIC_BASE_URL?.trim() : platform.url;
+  return url || platform.type === 'gateway' ? 'a custom endpoint' : HOSTED_APIS[platform.type];
+}

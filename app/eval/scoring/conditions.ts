@@ -1,0 +1,56 @@
+import type { Arm, Campaign } from './campaign.js';
+import type { ScoredTrial } from './record.js';
+
+const TIMERS = { real: 'real', fast: 'accelerated to five times normal speed' };
+const HOSTS = {
+  local: 'none; all nodes ran as processes on one machine',
+  machines: 'one Linux container with systemd and sshd per node, all on one machine',
+};
+
+/**
+ * Lists what was real and what was simulated in a campaign's trials, as pairs of a label and a text.
+ *
+ * @param localPrograms - What a local lab of this service type runs.
+ */
+export function listConditions(
+  campaign: Campaign,
+  trials: readonly ScoredTrial[],
+  localPrograms: string,
+): readonly (readonly [string, string])[] {
+  const isLocal = campaign.lab === 'local';
+  // `ranOn` has the form `PROGRAMS, profile NAME`. The first release wrote `times NAME`, and `stand-in` for a simulator.
+  const ranOn = trials.map((trial) => /^(.*), \w+ (real|fast)$/.exec(trial.ranOn ?? '') ?? []);
+  const programs = ranOn.map(([, text]) => text?.replaceAll('stand-in', 'simulated'));
+  const timers = ranOn.map(([, , profile]) => profile && TIMERS[profile as Campaign['profile']]);
+  const binaries = trials.flatMap((trial) => trial.binaries ?? []);
+  const builds = binaries.map(
+    ({ name, version, sha256 }) => `${name} ${version ?? '?'} (SHA-256 ${sha256.slice(0, 12)})`,
+  );
+  return [
+    ['Service', isLocal ? localPrograms : listDistinct(programs, 'not recorded, so it may have been simulated')],
+    ...(builds.length > 0 ? [['Binaries', listDistinct(builds)] as const] : []),
+    ['Hosts', HOSTS[campaign.lab]],
+    ['Timers', isLocal ? TIMERS[campaign.profile] : listDistinct(timers)],
+    ['Faults', "from Medic's own catalogue, on which its rules were developed"],
+    ...campaign.arms.map((arm) => [`Operator "${arm.name}"`, describeOperator(arm, trials)] as const),
+    ['Commit', listDistinct(trials.map(({ commit }) => commit))],
+  ];
+}
+
+function describeOperator({ name, operator, model, answersOf }: Arm, trials: readonly ScoredTrial[]): string {
+  switch (operator) {
+    case 'none':
+      return 'a baseline in which nothing responds to the fault';
+    case 'rules':
+      return 'Medic with its built-in rules and no language model';
+    case 'recorded':
+      return `Medic with the recorded model responses of ${answersOf}`;
+    case 'claude': {
+      const endpoints = trials.filter(({ trial }) => trial.arm === name).map(({ modelEndpoint }) => modelEndpoint);
+      return `Medic, requesting ${model ?? 'the default model'} from ${listDistinct(endpoints, 'an unrecorded endpoint')}`;
+    }
+  }
+}
+
+const listDistinct = (values: readonly (string | undefined)[], missing = 'not recorded'): string =>
+  [...new Set(values.map((value) => value ?? missing))].join('; ') || missing;
