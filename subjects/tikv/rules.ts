@@ -162,7 +162,7 @@ export const RULES: readonly Rule[] = [
 ].map(withNoHostFallback);
 
 /** Change this whenever a rule, query or confidence changes. It is part of the hash of every reasoner result. */
-export const RULES_VERSION = 'tikv-rules-18';
+export const RULES_VERSION = 'tikv-rules-19';
 
 function findViolationTarget(violations: readonly Violation[], checkName: string): Target | null {
   return violations.find((violation) => violation.invariant === checkName && violation.target !== null)?.target ?? null;

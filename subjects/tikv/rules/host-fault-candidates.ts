@@ -1,6 +1,6 @@
 import type { ShellCall } from '../../../src/domain/diagnosis/query.js';
 import type { Target } from '../../../src/domain/ids.js';
-import type { CandidateCause, RepairPlan } from '../../../src/subject/diagnosis-rule.js';
+import type { Assessment, CandidateCause, RepairPlan } from '../../../src/subject/diagnosis-rule.js';
 import { buildFirewallJobsQuery, buildHostStateQuery, buildNftQuery } from '../../shared/host-diagnostics/state.js';
 import { open, refuted, supported, undecided } from '../../shared/verdicts/assessment.js';
 import { buildHostFaultTarget } from '../actions/host-faults.js';
@@ -14,7 +14,7 @@ import {
   listHostFaultsAffecting,
   locateHostFault,
 } from '../state/host-faults.js';
-import { findStore, isResponding } from '../state/lookup.js';
+import { findStore, getTimings, isResponding } from '../state/lookup.js';
 import { getHostState } from '../state/volumes.js';
 import type { TikvState } from '../state.js';
 import { buildLinkFlappingCandidate, findFlappingLink, isPossiblyFlapping } from './flapping-candidate.js';
@@ -135,8 +135,8 @@ function buildHostFaultCandidate(kind: HostFaultKind, { store, node, picture, lo
     queries: [look, ...(origin ? [origin] : [])],
     assess(facts) {
       const answer = facts.getResponse(look);
-      if (!answer) return open(0.3, "the node's host has not been queried yet");
       const now = listForRepair(facts.state, { store, node, kind });
+      if (!answer) return assessBeforeQuery(kind, now, facts.state);
       const ids = [answer.evidence.id, facts.stateId];
       if (now.length === 0) {
         const doubt =
@@ -152,6 +152,15 @@ function buildHostFaultCandidate(kind: HostFaultKind, { store, node, picture, lo
     },
     ...(found.length > 0 && found.every(({ removal }) => removal) ? { repair: planRemoval(kind, found) } : {}),
   };
+}
+
+/**
+ * Assesses a host fault before its host has been queried. The symptoms of packet loss and delay come and go. A fault
+ * that was already measured is therefore marked as intermittent, which keeps the ticket open for the next turn.
+ */
+function assessBeforeQuery(kind: HostFaultKind, measured: readonly HostFault[], state: TikvState): Assessment {
+  if (measured.length === 0) return open(0.3, "the node's host has not been queried yet");
+  return { ...open(0.6, describeHostFaults(kind, measured)), returnsWithinMs: getTimings(state).disconnectedMs };
 }
 
 /**

@@ -1,4 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
+import { hasIntermittentCause } from '../../../src/domain/diagnosis/hypotheses.js';
 import {
   buildHostStateQuery,
   buildLinkResetsQuery,
@@ -65,6 +66,14 @@ describe('a firewall rule', () => {
     });
     expect(found['slow-queue/tikv-2']).toMatchObject({ status: 'refuted' });
     expect(found['link-loss/tikv-2']).toMatchObject({ status: 'refuted' });
+  });
+
+  it('keeps a ticket whose symptoms come and go open until the measured rule has been diagnosed', () => {
+    const blocked = buildDisconnectedState(hostState({ rules: [BLOCKING_RULE] }));
+    const keepsOpen = (found) => hasIntermittentCause([found['packet-filter/tikv-2']]);
+    expect(keepsOpen(assessCandidates(blocked, []))).toBe(true);
+    expect(keepsOpen(assessCandidates(buildDisconnectedState(), []))).toBe(false);
+    expect(keepsOpen(assessNode(blocked))).toBe(false);
   });
 
   it('is listed in the cluster state under the target name that a model must use', () => {
