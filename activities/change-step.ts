@@ -24,7 +24,7 @@ async function checkServiceSetting(
  */
 export async function findSettingConflict(context: SubjectContext, step: Step): Promise<string | null> {
   const found = await checkServiceSetting(context, step, 'start');
-  return found && found.verdict !== 'yes' ? `the setting was left alone: ${found.reason}` : null;
+  return found && found.verdict !== 'yes' ? `Medic did not change the setting: ${found.reason}` : null;
 }
 
 /**

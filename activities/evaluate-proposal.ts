@@ -237,7 +237,7 @@ const buildManualStep = (
   patch,
   timeoutMs: CALL_TIMEOUT_MS,
   call: { kind: 'shell', host: 'you', command: `medic patch ${ticket} x.patch && git apply --recount x.patch` },
-  inverse: { kind: 'none', why: `Medic changes nothing; to roll back manually, redeploy ${patch.revision}` },
+  inverse: { kind: 'none', why: `Medic does not deploy patches; to roll back manually, redeploy ${patch.revision}` },
 });
 
 /**

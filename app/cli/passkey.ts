@@ -30,7 +30,12 @@ export async function enrolPasskey(name: string, options: EnrolOptions, screen: 
     throw new MedicError('MEDIC_USAGE', 'an enrolment link can be valid for at most 24h', 'Lower --for.');
   const file = await requireListedPerson(name, resolveConfigFile(options.config));
   const { webUrl: origin } = readInstance(options);
-  if (!origin) throw new MedicError('MEDIC_USAGE', 'this Medic serves no web page', 'Remove `web.enabled: false`.');
+  if (!origin)
+    throw new MedicError(
+      'MEDIC_USAGE',
+      'the web page is disabled on this Medic instance',
+      'Remove `web.enabled: false`.',
+    );
   const objects = openHomeStore(options.home);
   const expiresAt = Date.now() + options.for;
   const code = await createInvitation(objects, { name, expiresAt });

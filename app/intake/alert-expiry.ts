@@ -83,7 +83,8 @@ export function createAlertExpiry({ store, expireAfterMs, list, now, log }: Aler
     async sweep(resolve) {
       if ((await read()).size === 0) return;
       const listing = await list();
-      if (listing.state === 'failed') log('no alert can expire, because an Alertmanager is not responding', {});
+      if (listing.state === 'failed')
+        log('stale alerts are not being cleared, because an Alertmanager is not responding', {});
       // Block incoming webhooks during this step. Otherwise an alert could fire again and then be wrongly cleared here.
       await oneByOne(async () => {
         const before = await read();

@@ -49,7 +49,7 @@ export async function registerWorker(options: WorkerHeartbeatOptions): Promise<W
       if (!(error instanceof ActivityNotFoundError)) throw error;
       [token, isRegistered, lapses] = [null, false, lapses + 1];
       throw new Error(
-        'this worker missed its heartbeat deadline, so it stops its current monitors and accepts new ones',
+        'this worker missed its heartbeat deadline, so it is stopping its current monitors; it can still be assigned new ones',
       );
     }
   }
@@ -104,6 +104,6 @@ async function takeHeartbeatActivity(
   const { taskToken } = await client.withAbortSignal(signal, () =>
     client.withDeadline(Date.now() + POLL_TIMEOUT_MS, () => client.workflowService.pollActivityTaskQueue(request)),
   );
-  if (!taskToken?.length) throw new Error('its workflow has not started');
+  if (!taskToken?.length) throw new Error('the heartbeat workflow has not started');
   return taskToken;
 }

@@ -28,7 +28,8 @@ export async function enforceRetention(options: RetentionOptions, log: Logger, s
     if (signal.aborted) return;
     try {
       const removed = await removeExpiredData(options);
-      if (removed.evidence + removed.snapshots > 0) log.info(removed, 'deleted data that is older than its retention');
+      if (removed.evidence + removed.snapshots > 0)
+        log.info(removed, 'deleted data that is older than its retention period');
     } catch (error) {
       log.warn({ error: String(error) }, 'failed to apply the retention settings');
     }

@@ -48,7 +48,7 @@ const HOSTS_COMMENT = [
 ];
 
 const CONTAINERS_COMMENT = [
-  '    # Each container is a host, and `address` is its name in its network. See docs/docker.md',
+  '    # Each container is a host, and `address` is its name on the Docker network. See docs/docker.md',
 ];
 
 function formatHostLines({ hosts }: SubjectDraft): string[] {

@@ -42,7 +42,7 @@ export function checkSlackApp({ slack, notify, people }: SlackSettings, context:
     context.addIssue({
       code: 'custom',
       path: ['slack', 'key'],
-      message: "must be the connector's own key, which no one in `people` uses",
+      message: 'must be a separate key for the Slack app, not the key of anyone in `people`',
       input: slack.key,
     });
 }

@@ -54,7 +54,7 @@ export const ERRORS = {
     next: 'View the ticket with `./medic show`. If the problem recurs, Medic opens a new ticket.',
   },
   MEDIC_RETRY_REFUSED: {
-    what: 'The ticket does not accept a retry.',
+    what: 'The ticket cannot be retried.',
     next: 'Check the ticket with `./medic show`, which lists the commands that apply to it.',
   },
   MEDIC_SUBJECT_UNKNOWN: {
@@ -152,7 +152,7 @@ export const ERRORS = {
   },
   MEDIC_POLICY_DYNAMIC_COMMAND: {
     what: 'The command to execute is only determined at run time.',
-    next: 'Write the command name literally.',
+    next: 'Write the command name without variables or substitutions.',
   },
   MEDIC_POLICY_CONTROL_CHARACTER: {
     what: 'The command contains control or bidirectional text characters.',
@@ -378,7 +378,7 @@ export const ERRORS = {
     next: 'Open the address that Medic printed, or set `web.url` in medic.yaml.',
   },
   MEDIC_WEB_ORIGIN: {
-    what: 'A web request came from another site.',
+    what: 'A cross-site web request was rejected.',
     next: 'Open the address that Medic printed, or set `web.url` in medic.yaml.',
   },
   MEDIC_WEB_TOO_LARGE: { what: 'The body of a web request is too large.', next: 'Send a shorter text.' },
@@ -389,7 +389,7 @@ export const ERRORS = {
   },
   MEDIC_WEB_FAILED: { what: 'A web request failed unexpectedly.', next: "See the worker's log for the cause." },
   MEDIC_DIFF_UNAVAILABLE: {
-    what: 'A node cannot be compared.',
+    what: 'A node cannot be compared with its healthy snapshot or its peers.',
     next: "Check the node's name with `./medic status`, and the access to its host with `./medic doctor`.",
   },
   MEDIC_HOST_UNKNOWN: { what: 'No host of that name is configured.', next: 'Use a host from the inventory.' },
@@ -399,7 +399,7 @@ export const ERRORS = {
   },
   MEDIC_PAYLOAD_UNREADABLE: {
     what: 'Encrypted data from Temporal cannot be decrypted.',
-    next: "Set MEDIC_PAYLOAD_KEYS_FILE to a file that has the workers' keys, including earlier ones.",
+    next: "Set MEDIC_PAYLOAD_KEYS_FILE to a file that has the workers' current and previous encryption keys.",
   },
   MEDIC_HISTORY_UNREADABLE: {
     what: 'The file is not a workflow history.',

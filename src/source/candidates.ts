@@ -166,7 +166,7 @@ function buildRollbackRepair({ deployed, change }: DeployContext): Pick<Candidat
       title: `roll back to ${good}`,
       wouldHaveRefuted: `no commit between ${good} and ${now} that affects this service`,
       effect: `${good} replaces ${now}`,
-      risk: 'the changes in the newer revision are unavailable until that revision is fixed; both revisions use the same schema',
+      risk: 'the service runs without the changes in the newer revision until a fix is deployed; the schema has not changed',
       steps: [{ kind: 'action', action: ROLL_BACK, target: now }],
     },
   };

@@ -155,7 +155,7 @@ export function createMetrics({
   if (isTooBusy)
     new Gauge({
       name: 'medic_machine_too_busy',
-      help: '1 while this machine is too busy to distinguish a slow subject from delays in Medic itself.',
+      help: '1 while this machine is so overloaded that Medic cannot distinguish a slow subject from its own delays.',
       registers,
       collect() {
         this.set(isTooBusy() ? 1 : 0);
@@ -243,7 +243,7 @@ function registerObservationAge({ clock, registry }: { clock: MetricsOptions['cl
 function registerUnknownChecks(registry: Registry) {
   const gauge = new Gauge({
     name: 'medic_check_unknown',
-    help: '1 while this health check cannot be evaluated for a subject; absent if the check could always be evaluated.',
+    help: '1 while this health check cannot be evaluated for a subject; absent if the check has never been unknown.',
     labelNames: ['subject', 'check'],
     registers: [registry],
   });

@@ -67,7 +67,7 @@ const FORBIDDEN_COMMANDS: readonly (readonly [RegExp, string])[] = [
     buildCommandPattern(`GET|GETRANGE|MGET|HGET|HMGET|HGETALL|HKEYS|HVALS|HRANDFIELD|LRANGE|LINDEX|SMEMBERS|SRANDMEMBER|ZRANGE\\w*
       ZREVRANGE\\w*|ZRANDMEMBER|XRANGE|XREVRANGE|XREAD|XINFO|DUMP|[HSZ]?SCAN|RANDOMKEY|SORT_RO|GETDEL|GETEX
       CLUSTER GETKEYSINSLOT|PUBSUB (CHANNELS|SHARDCHANNELS)|P?SUBSCRIBE|SSUBSCRIBE|ACL LOG`),
-    'the command shows client data',
+    'the command shows application data',
   ],
   [buildCommandPattern('FLUSHALL|FLUSHDB|SWAPDB|MIGRATE|RESTORE'), 'the command deletes or overwrites data'],
   [

@@ -48,7 +48,7 @@ export const SERVICE_ONBOARDING: Onboarding<ServiceSettings> = {
 function rejectDiscovery(): never {
   throw new MedicError(
     'MEDIC_USAGE',
-    'a service cannot be discovered',
+    'Medic cannot discover a subject of type `service` automatically',
     'Describe it in medic.yaml: see docs/services.md.',
   );
 }

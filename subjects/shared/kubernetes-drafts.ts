@@ -151,7 +151,7 @@ function draftService(set: V1StatefulSet): KubernetesDraft {
     workloads: [`statefulset/${getName(set)}`],
     lines: [
       ...(port === undefined ? [] : [`port: ${port}`]),
-      '# A repair never leaves fewer working pods than this. This value is a majority of the replicas.',
+      '# The minimum number of pods that must stay up during a repair. Set here to a majority of the replicas.',
       `minUp: ${Math.floor(getReplicas(set) / 2) + 1}`,
     ],
     summary: `a service in ${countPods([set])}`,

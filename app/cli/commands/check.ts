@@ -9,7 +9,7 @@ import {
   parseDurationOption,
 } from './options.js';
 
-const subjectOption = () => new Option('--subject <name>', 'Only this subject of medic.yaml');
+const subjectOption = () => new Option('--subject <name>', 'Use only this subject (a service in medic.yaml)');
 const nodeOption = () => new Option('--node <name>', 'Only this node');
 
 /** Registers `check list`, `run`, `values` and `test`. */
@@ -32,7 +32,11 @@ export function addCheckCommands(parent: ParentCommand, { screen, done }: Comman
     .addOption(subjectOption())
     .addOption(nodeOption())
     .option('--shipped', 'Run the built-in checks for this type of service, instead of your own')
-    .option('--samples <n>', 'Number of samples (default: 1, or 2 if a check has a window)', integerParser(1, 1_000))
+    .option(
+      '--samples <n>',
+      'Number of samples (default: 1, or 2 if a check uses a time window)',
+      integerParser(1, 1_000),
+    )
     .option('--interval <duration>', 'Time between samples (default: 5s)', parseDurationOption)
     .option('--save <file>', 'Write the samples and verdicts to a new file, for `check test`')
     .addOption(configOption())

@@ -47,7 +47,7 @@ export function addControlCommands(parent: ParentCommand, { screen, done }: Comm
     });
   parent
     .command('retry <ticket> [note]')
-    .description('Say that you changed or fixed something; Medic discards its evidence and investigates again')
+    .description('Tell Medic that you changed or fixed something; it discards its evidence and investigates again')
     .addOption(byOption())
     .addOption(homeOption())
     .action(async (ticket, note, options) => {

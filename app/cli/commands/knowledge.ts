@@ -7,7 +7,7 @@ export function addKnowledgeCommands(parent: ParentCommand, { screen, done }: Co
   const knowledge = parent.command('knowledge').description("Search and manage your team's runbooks and post-mortems");
   knowledge
     .command('search <words...>')
-    .description('Search the documents as a ticket would, best match first')
+    .description('Search the documents as Medic does for a ticket, best match first')
     .addOption(configOption())
     .addOption(homeOption())
     .addOption(jsonOption())

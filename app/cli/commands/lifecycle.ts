@@ -109,7 +109,7 @@ export function addLifecycleCommands(parent: ParentCommand, { screen, done }: Co
   const beginning = parent
     .command('init')
     .description('Generate a starter medic.yaml from a running cluster or a template')
-    .option('--template <name>', 'Describe a service from a template: etcd, nginx or postgresql')
+    .option('--template <name>', 'Generate the configuration from a template: etcd, nginx or postgresql')
     .option('--kube <namespace[/name]>', 'Discover a StatefulSet or a TiDB Operator cluster in Kubernetes')
     .option('--kubeconfig <file>', 'Kubeconfig for --kube (default: as for kubectl)')
     .option('--context <name>', 'Kubeconfig context for --kube (default: the current one)')

@@ -62,7 +62,7 @@ function addDraftCommands(playbook: ParentCommand, { screen, done }: CommandDeps
     });
   playbook
     .command('accept <name>')
-    .description('Accept a draft, so that Medic proposes it whenever its probe shows the fault')
+    .description('Accept a draft playbook, so that Medic proposes it whenever it detects the same fault')
     .addOption(configOption())
     .addOption(homeOption())
     .addOption(jsonOption())

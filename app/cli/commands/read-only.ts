@@ -63,7 +63,7 @@ export function addReadOnlyCommands(parent: ParentCommand, { screen, done }: Com
     });
   parent
     .command('replay <ticket-or-file>')
-    .description('Run the workflow code on a recorded history and print its decisions')
+    .description('Replay a recorded ticket on the current code and print the decisions')
     .addOption(
       new Option('--until <turn>', 'Stop printing after this turn (investigation round)').argParser(
         integerParser(1, 10_000),

@@ -33,5 +33,8 @@ function describeMembers({ authority }: MedicConfig): Finding {
   const names = authority.people.filter(({ slack }) => slack).map(({ name }) => name);
   return names.length > 0
     ? ok('slack members', `${names.join(', ')} can answer in Slack`)
-    : fix('slack members', 'no one can answer in Slack: add a `slack` member ID to each person under `people`');
+    : fix(
+        'slack members',
+        'no one can approve or deny plans in Slack: add a `slack` member ID to each person under `people`',
+      );
 }

@@ -81,7 +81,7 @@ const Plot = named(
         name: z.string(),
         spans: z
           .array(z.object({ from: Time, to: Time, state: z.enum(['passing', 'failing']) }))
-          .describe('What was observed. Any other time is unknown.'),
+          .describe('The periods in which the check passed or failed. At all other times, its result is unknown.'),
       }),
     ),
   }),
@@ -170,7 +170,9 @@ const AuditEntry = named(
     event: z.enum(['approved', 'denied', 'rejected', 'ran', 'not-run', 'rollback']),
     proposal: z.number().nullable(),
     title: z.string(),
-    by: z.string().describe('Who answered. For a command, who approved it, or `policy`.'),
+    by: z
+      .string()
+      .describe('Who approved or denied the plan. For a command, the approver, or `policy` if it was pre-approved.'),
     signature: z.string().describe('`key`, `passkey`, `slack` or `none`, for each person in `by`.'),
     commands: Lines,
     outcome: z.string(),

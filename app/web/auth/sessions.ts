@@ -64,7 +64,7 @@ export function createSessions(deps: Pick<WebDeps, 'settings' | 'objects' | 'rea
       if (!owner || !(await isValidAssertion(assertion, { passkey: owner.passkey, challenge })))
         throw refuse('this passkey is not listed in medic.yaml, or its signature is not valid');
       if (!(await objects.create(`web/logins/${hashSecret(challenge)}`, owner.name)))
-        throw refuse('this login has already been used');
+        throw refuse('this login challenge has already been used');
       const session = `${now() + SESSION_MS} ${hashSecret(owner.passkey.id)}`;
       await setSignedCookie(c, cookie, session, await getKey(), { ...attributes, maxAge: SESSION_MS / 1000 });
       return owner.name;

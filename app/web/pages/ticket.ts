@@ -91,7 +91,12 @@ ${canApprove && html`<button class="primary" name="answer" value="approve" ${isS
 }
 
 const ACTIONS = [
-  { api: 'hint', name: 'Hint', field: 'text', label: 'What should Medic know? This withdraws a pending plan.' },
+  {
+    api: 'hint',
+    name: 'Hint',
+    field: 'text',
+    label: 'What should Medic know? Sending a hint withdraws any pending plan.',
+  },
   {
     api: 'retry',
     name: 'Retry',

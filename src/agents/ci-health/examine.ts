@@ -24,7 +24,7 @@ export function examineRuns(inputFiles: readonly InputFile[]): Analysis {
   const groups = groupFailures(histories).sort((a, b) => rank(a) - rank(b) || b.tests.length - a.tests.length);
   const worst = groups[0]?.course.kind;
   const tests = runs.reduce((most, run) => Math.max(most, run.passedInSummary ?? 0), histories.size);
-  if (tests === 0 && gaps.length === 0) return inconclusive('the reports show no test that ran', { gaps });
+  if (tests === 0 && gaps.length === 0) return inconclusive('no tests ran, according to the reports', { gaps });
   return {
     verdict: worst === 'once' ? CANNOT_TELL : (worst ?? 'healthy'),
     status: worst ? 'attention' : 'clear',

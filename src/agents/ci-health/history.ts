@@ -70,7 +70,7 @@ function followJob(unsorted: readonly TestRun[], commitOrder: ReadonlyMap<string
   const hasRecovered = (history: readonly ResultWithRun[]) =>
     history.at(-1)?.outcome === 'passed' && history.some(({ outcome }) => outcome === 'failed');
   if (!hasOrderKeys && [...histories.values()].some(hasRecovered))
-    notes.push(`the reports have no times, so they were read as successive builds that end with ${last.name}`);
+    notes.push(`the reports have no timestamps, so they were read as successive builds that end with ${last.name}`);
   return { runs, histories, gaps, notes };
 }
 

@@ -117,7 +117,7 @@ class LogReader {
     if (planned !== reported) return `the log says that ${planned} tests would run, but has results for ${reported}`;
     const missing = Math.max(0, ...this.missing.values());
     if (missing > 0) return `the summary has no result for ${missing} of the tests that were due to run`;
-    return this.passedCount <= 0 && this.results.size === 0 ? 'the log shows no test that ran' : null;
+    return this.passedCount <= 0 && this.results.size === 0 ? 'no tests ran, according to the log' : null;
   }
 
   private unwrapGoEvent(line: string): string {

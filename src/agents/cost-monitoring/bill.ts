@@ -67,7 +67,7 @@ export function readBill(table: Table, settings: CostSettings): Bill {
   const items = collectItems(columns, dated, costs);
   if (new Set(items.map(({ name }) => name)).size > MAX_SERVICES)
     return unreadableBill(
-      `the limit is ${MAX_SERVICES} services: choose a coarser column in budget.yaml, as \`columns: { service: NAME }\``,
+      `the limit is ${MAX_SERVICES} services: choose a column with fewer distinct values in budget.yaml, as \`columns: { service: NAME }\``,
     );
   return {
     items,

@@ -39,7 +39,7 @@ function readDocuments(values: readonly unknown[]): AuditReport | null {
     advisories: reports.flatMap(({ advisories }) => advisories),
     gaps: [
       ...reports.flatMap(({ gaps }) => gaps),
-      ...(reports.length < values.length ? ['part of the JSON is not a known report'] : []),
+      ...(reports.length < values.length ? ['part of the JSON is not in a known report format'] : []),
     ],
   };
 }

@@ -80,7 +80,7 @@ function judge(comparison: Comparison, objectives: readonly Objective[]): Judgem
   return change?.says === 'worse'
     ? {
         says: 'unknown',
-        because: `${change.because}; the objective is met per sample interval, but not by the total after the deploy`,
+        because: `${change.because}; each sample meets the objective, but the sum of the samples after the deploy does not`,
       }
     : judgement;
 }

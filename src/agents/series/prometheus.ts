@@ -49,8 +49,7 @@ export function parsePrometheusSeries(json: unknown, naming: Naming = {}): Parse
     return { series: [], gaps: [`the query failed: ${toOneLine(response.error, 200)}`] };
   const { data: matrix } = Matrix.safeParse(response ? response.data.result : json);
   if (!response) return matrix?.length ? parseMatrix(matrix, naming) : null;
-  if (!matrix)
-    return { series: [], gaps: ['the response has no series of values over time: use `/api/v1/query_range`'] };
+  if (!matrix) return { series: [], gaps: ['the response has no time series: use `/api/v1/query_range`'] };
   const { series, gaps } = parseMatrix(matrix, naming);
   const warnings = response.isPartial ? ['the response is partial'] : (response.warnings ?? []);
   return { series, gaps: [...gaps, ...warnings.map((warning) => `Prometheus warned: ${toOneLine(warning, 200)}`)] };

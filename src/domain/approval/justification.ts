@@ -42,7 +42,8 @@ export function listMissingJustification(draft: ProposalDraft, proposalEvidence:
  * used. Any other class needs a probe, which is a query that shows whether the cause exists.
  */
 function checkVerifiable({ cause, probe }: ProposalDraft, causes: readonly string[]): string[] {
-  if (cause.class === 'other') return ['a fix for the cause `other` cannot be verified, so no action is allowed'];
+  if (cause.class === 'other')
+    return ['a fix for an unknown cause (`other`) cannot be verified, so no action is allowed'];
   if (causes.length === 0 || causes.includes(cause.class)) return [];
   if (!isCauseClassName(cause.class))
     return [`a cause class must be kebab-case and have at most ${MAX_CAUSE_CLASS_LENGTH} characters`];

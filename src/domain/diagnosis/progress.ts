@@ -81,7 +81,7 @@ export const trackWait = (progress: Progress): Progress =>
   recordEntries(
     progress,
     [{ key: 'wait', outcome: progress.world }],
-    'a second wait, after the first showed no change',
+    'another wait, although nothing changed during the previous wait',
   );
 
 /**

@@ -45,7 +45,7 @@ export function buildOverviewParts(ticket: Ticket, now?: Instant) {
     problem: dropEmpty([errand ? ['Input', [symptom]] : ['Symptom', listSymptoms(ticket, now)]]),
     diagnosis: dropEmpty(errand ? buildAgentFindings(ticket) : buildDiagnosis(ticket, now)),
     response: dropEmpty([
-      ['Merged', ticket.duplicateOf ? [`into ${ticket.duplicateOf}, which now has these symptoms`] : []],
+      ['Merged', ticket.duplicateOf ? [`into ${ticket.duplicateOf}, which now tracks these symptoms`] : []],
       ['Tried', keepLastLines(formatPastProposals(ticket))],
       ['Retry', formatRetry(ticket)],
       ['Fix', ticket.fixedBy ? [describeManualFix(ticket.fixedBy)] : []],
@@ -220,7 +220,7 @@ function describeNextAction(ticket: Ticket): string {
     return `Medic keeps monitoring but takes no action until the service recovers or ${taken.by} hands the ticket back. ${retry}`;
   if (violations.length === 0) return `The failing checks have recovered. ${retry}`;
   if (isAboutRisk(violations))
-    return `Remove the risk. If it is intended, close the ticket: Medic then opens a new ticket only if the check passes and later fails again. ${retry}`;
+    return `Fix the risk. If you accept the risk, close the ticket: Medic then opens a new ticket only if the check passes and later fails again. ${retry}`;
   if (listAdvice(ticket).length > 0) return `Follow the advice, or give Medic a hint. ${retry}`;
   const target = getTicketTarget(ticket);
   const place = target === null || target === CLUSTER ? ticket.subject : target;

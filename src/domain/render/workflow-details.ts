@@ -38,7 +38,8 @@ export function formatWorkflowDetails(
   const { phase, severity, pending } = ticket;
   const formatCommand = (words: string) => formatCodeBlock(`${command} ${words}${options}`);
   const instructions = formatInstructions(ticket, formatCommand);
-  const advice = instructions.length > 0 ? 'Follow the instructions below.' : 'The ticket needs no answer now.';
+  const advice =
+    instructions.length > 0 ? 'Follow the instructions below.' : 'The ticket is not waiting for your input.';
   const sections = buildOverview(ticket)
     .filter(([name, [first]]) => first !== awaiting && !/^ +(Step \d+|Then)$/.test(name))
     .map(([name, lines]): Section => [name.trim(), lines.map((line) => line.replaceAll('./medic ', `${command} `))]);

@@ -31,7 +31,8 @@ export function getRetryRefusal(
   if (isClosed(phase as Phase)) return { code: 'MEDIC_TICKET_CLOSED', message: `${ticket} is closed (${phase})` };
   if (text.length > MAX_NOTE_LENGTH)
     return { code: 'MEDIC_USAGE', message: `the note has ${text.length} characters; the limit is ${MAX_NOTE_LENGTH}` };
-  if (isErrand) return refuse(`${ticket} is an agent run, whose input does not change; send a hint instead`);
+  if (isErrand)
+    return refuse(`${ticket} is an agent run, so a retry would analyze the same input again; send a hint instead`);
   if (taken && taken.by !== by)
     return refuse(`only ${taken.by}, who took over ${ticket}, can hand it back; take it over yourself first`);
   return retries < MAX_RETRIES

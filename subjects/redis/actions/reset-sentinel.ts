@@ -18,7 +18,7 @@ export const resetSentinel: Action<RedisState> = {
   cures: ['quorum-lost'],
   precondition: (state, target) => checkView(state, target, (view) => checkResetIsSafe(state, view)),
   call: (target) => buildRedisCall(getTargetServer(target), 'SENTINEL', 'RESET', getTargetSetting(target)),
-  inverse: () => ({ kind: 'none', why: 'a Sentinel that comes back is listed again automatically' }),
+  inverse: () => ({ kind: 'none', why: 'if a dead Sentinel comes back, the others rediscover it automatically' }),
   isDone: (state, target) => checkView(state, target, (view) => checkResetIsComplete(state, view)),
   // After a reset, a Sentinel rediscovers the replicas by asking the primary, which it does every 10 s. Allow time for
   // several attempts.

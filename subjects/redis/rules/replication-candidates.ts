@@ -121,7 +121,7 @@ function explainAuthFailure(replica: Server, state: RedisState): string | null {
   if (!source || !isLinkDown(replica) || isInFullSync(state, replica) || isRepeatingSyncs(source)) return null;
   const rejected = source.lately?.authFailures ?? 0;
   if (rejected === 0) return null;
-  const passwords = { no: 'has no masterauth', yes: 'has a masterauth, which may be wrong' };
+  const passwords = { no: 'has no masterauth', yes: 'has masterauth set, possibly to the wrong password' };
   const password = passwords[hasReplicationPassword(replica) as 'yes' | 'no'] ?? 'cannot connect';
   return `${replica.name} ${password}, and ${source.name} recently rejected ${rejected} commands for a missing or wrong password`;
 }

@@ -6,7 +6,7 @@ import type { WithPods, Workload } from './state.js';
 
 export const POD_READY: HealthCheck<WithPods> = {
   name: POD_CHECK,
-  title: 'every pod is ready, or is starting without help',
+  title: 'every pod is ready, or Kubernetes is still starting it',
   use: 'files',
   explainsUnknown: true,
   check: (state) => ({

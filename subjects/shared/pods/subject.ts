@@ -85,7 +85,7 @@ const refuseHostCommands = (action: Action<WithPods>): Action<WithPods> => ({
   ...action,
   precondition: (state, target) =>
     findPod(state, target) && action.call(target, state).kind === 'shell'
-      ? no(`${target} runs in a pod, whose processes Kubernetes starts`)
+      ? no(`${target} runs in a pod, so Kubernetes manages its process`)
       : action.precondition(state, target),
 });
 

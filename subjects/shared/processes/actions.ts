@@ -30,7 +30,7 @@ export const isRunning = ({ state }: ProcessStatus): boolean => state === 'runni
 /** Checks whether a process exited without being asked to. A node that an operator stopped must stay down. */
 export const hasDied = ({ state, stoppedByRequest }: ProcessStatus): boolean => state === 'exited' && !stoppedByRequest;
 
-const RESTORATIVE = { kind: 'none', why: 'restorative: it takes nothing out of service' } as const;
+const RESTORATIVE = { kind: 'none', why: 'the action only returns a node to service' } as const;
 
 /**
  * Builds the common part of an action that starts a dead process. It needs approval if the process exited soon after its last start,

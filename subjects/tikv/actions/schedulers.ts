@@ -33,7 +33,7 @@ export const resumeScheduler: Action<TikvState> = {
   call: (target) => buildPdMutation('POST', `/schedulers/${target}`, '{"delay":0}'),
   inverse: () => ({
     kind: 'none',
-    why: 'a pause expires automatically; pause the scheduler again if it is still needed',
+    why: 'the pause would have expired anyway; if you still need the pause, pause the scheduler again',
   }),
   isDone: (state, target) => negateVerdict(isPaused(state, target)),
   timeoutMs: 15_000,

@@ -3,7 +3,7 @@ export const ADVICE: Readonly<Record<string, string>> = {
   'process-dead':
     "Check the service's status and the end of its log on the host, and `dmesg` for an out-of-memory kill. Then start the service.",
   'process-frozen':
-    "Check the process's state with `ps -o stat,wchan`. Resume a stopped process with `kill -CONT`. If it waits for I/O, check the disk.",
+    "Check the process's state with `ps -o stat,wchan`. Resume a stopped process with `kill -CONT`. If it is waiting for I/O, check the disk.",
   'crash-loop': 'Read the last FATAL or panic line in the log and in stderr, and fix that error before the next start.',
   'link-loss': 'Test connectivity from the store to PD and to the other stores, and check firewall and route changes.',
   'stopped-by-request': 'Ask the operator who stopped the node to start it, or open a maintenance window.',

@@ -33,9 +33,7 @@ export const peerNetworkCheck: HealthCheck<TikvState> = {
       const links = slow.value.find(({ store }) => store === name);
       if (!links || links.worst < PROFILES[state.profile].remark.filedScore) return PASSED;
       const only =
-        links.to.length === 1 && state.vitals.stores.length > 2
-          ? ", but the first store's other links are not slow"
-          : '';
+        links.to.length === 1 && state.vitals.stores.length > 2 ? `, but the other links of ${name} are not slow` : '';
       return broken(
         'medium',
         `the network between ${name} and ${links.to.join(', ')} is slow (TiKV slow score ${links.worst} of 100)${only}`,

@@ -36,7 +36,12 @@ describe('the slack section of medic.yaml', () => {
     ['plain HTTP to another machine', { apiUrl: 'http://slack.example.com/api/' }, {}, 'must be an https URL'],
     ['a token in the file', { botToken: BOT_TOKEN }, {}, 'botToken'],
     ['a channel name', {}, { notify: [{ name: 'chat', type: 'slack-app', channel: '#db' }] }, 'channel ID'],
-    ["a person's key", { key: OTHER_KEY }, { people: [{ name: 'ana', key: OTHER_KEY, roles: ['oncall'] }] }, 'own key'],
+    [
+      "a person's key",
+      { key: OTHER_KEY },
+      { people: [{ name: 'ana', key: OTHER_KEY, roles: ['oncall'] }] },
+      'separate key',
+    ],
   ])('refuses %s', async (_what, slack, rest, message) => {
     await expect(loadMedicConfig(await writeConfig(slack, rest))).rejects.toThrow(message);
   });

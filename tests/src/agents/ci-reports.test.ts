@@ -106,7 +106,7 @@ describe('a JUnit report', () => {
     [PASS.replace('failures="0"', 'failures="2"'), 'count 2 failures, but it lists 0'],
     [PASS.replace('tests="1"', 'tests="5"'), 'count 5 tests, but it lists 1'],
     [PASS.replace('name="sums"', 'name="sums" status="odd"'), 'unknown status `odd`'],
-    [PASS.replace('</testcase>', '<skipped/></testcase>'), 'no test that ran'],
+    [PASS.replace('</testcase>', '<skipped/></testcase>'), 'no tests ran'],
   ])('is not healthy if it proves nothing: %#', (report, reason) => {
     expect(examine({ 'a.xml': report })).toMatchObject({
       verdict: 'cannot tell',

@@ -329,7 +329,7 @@ describe('trend signals', () => {
       complain(['tikv-0', 'tikv-2'], ['tikv-1', 'tikv-2'], ['tikv-2', 'tikv-0'], ['tikv-2', 'tikv-1']),
     ).toHaveLength(1);
     const pair =
-      "the network between tikv-1 and tikv-2 is slow (TiKV slow score 99 of 100), but the first store's other links are not slow";
+      'the network between tikv-1 and tikv-2 is slow (TiKV slow score 99 of 100), but the other links of tikv-1 are not slow';
     expect(complain(['tikv-1', 'tikv-2'], ['tikv-2', 'tikv-1'])).toEqual([`peers-fast tikv-1: ${pair}`]);
   });
 
@@ -339,7 +339,7 @@ describe('trend signals', () => {
       buildScoreRise({ reporter: 'tikv-2', about: 'tikv-0', since: secondsAgo(8) }),
     ];
     expect(listFailures(watching({ rises: fact(pair) }))).toEqual([
-      "peers-fast tikv-0: the network between tikv-0 and tikv-2 is slow (TiKV slow score 99 of 100), but the first store's other links are not slow",
+      'peers-fast tikv-0: the network between tikv-0 and tikv-2 is slow (TiKV slow score 99 of 100), but the other links of tikv-0 are not slow',
     ]);
   });
 

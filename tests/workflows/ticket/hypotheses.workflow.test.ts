@@ -129,7 +129,7 @@ describe("a ticket's hypotheses", () => {
       return seen;
     });
     expect(listRejectionReasons(events)).toEqual([
-      'proposal: a fix for the cause `other` cannot be verified, so no action is allowed',
+      'proposal: a fix for an unknown cause (`other`) cannot be verified, so no action is allowed',
       'proposal: Medic has no check of its own for the cause gremlins, so the proposal needs a probe',
       'proposal: H4 is not the leading hypothesis (leading: H3)',
     ]);

@@ -101,7 +101,7 @@ describe('a reasoner that waits', () => {
       await ticket.advance(30_000);
       const { phase, brief, spent } = await ticket.status();
       expect(phase).toBe('escalated');
-      expect(brief).toContain('a second wait, after the first showed no change');
+      expect(brief).toContain('another wait, although nothing changed during the previous wait');
       expect(spent.turns).toBeLessThanOrEqual(8);
     });
   });

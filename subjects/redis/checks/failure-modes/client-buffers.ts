@@ -57,7 +57,7 @@ const buildDisconnectRepair = (server: Server, clients: readonly ClientBuffer[])
   title: `disconnect ${clients.map(({ kind, address }) => `the ${kind} client at ${address}`).join(' and ')} from ${server.name}`,
   wouldHaveRefuted: 'small client buffers',
   effect: 'the buffer is freed at once; evicted keys do not come back',
-  risk: 'the client loses the replies that it has not read, and may reconnect and do the same again',
+  risk: 'the client loses the replies that it has not read, and may reconnect and fill its buffer again',
   steps: clients.map(({ id }) => ({
     kind: 'action',
     action: 'disconnect-client',

@@ -12,7 +12,7 @@ const RESTORED_SHARE = 0.9;
 /** Detects data that vanished when a primary restarted, or when a replica without the data was promoted. */
 export const dataLoss: FailureMode = {
   check: { name: 'keeps-data', title: 'the data survives restarts and failovers' },
-  cause: { name: 'data-lost', title: 'a primary came back, or took over, without the data' },
+  cause: { name: 'data-lost', title: 'a primary lost data in a restart or failover' },
   reads: 'servers',
   find: (state) =>
     listEvents(state, 'data-loss').flatMap((loss) => {

@@ -63,7 +63,7 @@ function buildProblem(state: RedisState, server: Target, views: readonly Sentine
       message: `the Sentinels at ${formatList(views.map(({ sentinel }) => sentinel.name))} consider ${consequence}, although that server is working`,
       advice:
         rejected > 0
-          ? `${server} recently rejected ${rejected} commands for a missing or wrong password. Correct it with SENTINEL SET ${view.name} auth-pass PASSWORD`
+          ? `${server} recently rejected ${rejected} commands for a missing or wrong password. Correct the password on the Sentinels with SENTINEL SET ${view.name} auth-pass PASSWORD`
           : `Check that the Sentinels can connect to that address (behind NAT, set replica-announce-ip and replica-announce-port), and check auth-pass for ${view.name}`,
       query: buildRedisCall(view.sentinel.name, 'SENTINEL', isPrimary ? 'MASTER' : 'REPLICAS', view.name),
       lasts: { samples: RECONNECT_SAMPLES, id: server },

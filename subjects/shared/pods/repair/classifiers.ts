@@ -88,7 +88,9 @@ function explainUnsafeChange(repair: Repair, workload: Workload, quorum: QuorumS
   const { owner } = workload;
   switch (repair.action) {
     case 'restart-pod':
-      return repair.viaOperator && owner?.component !== 'tikv' ? 'only a TiKV pod has a graceful restart' : null;
+      return repair.viaOperator && owner?.component !== 'tikv'
+        ? 'only a TiKV pod can be restarted through TiDB Operator'
+        : null;
     case 'restore-configmap':
       return workload.configMaps.find(({ name }) => name === repair.configMap)?.current?.owner
         ? `an operator controls configmap/${repair.configMap}`

@@ -109,7 +109,7 @@ async function setMemoryLimit(repair: RepairOf<'raise-memory-limit'>, context: R
 /** Changes the TidbCluster, because the operator would revert a change to its StatefulSet. */
 async function setOperatorMemoryLimit(repair: RepairOf<'raise-memory-limit'>, context: RepairContext) {
   const { name, component } = context.workload.owner ?? {};
-  if (!component) refuse(`an operator other than TiDB Operator controls ${formatWorkload(context.workload)}`);
+  if (!component) refuse(`a Kubernetes operator other than TiDB Operator controls ${formatWorkload(context.workload)}`);
   const path = buildPath(context.namespace, 'tidbclusters', name);
   const { metadata, spec } = await readExpected<TidbCluster>(context, path, repair.uid);
   const field = `/spec/${component}/limits/memory`;

@@ -15,7 +15,8 @@ export interface RepairTarget extends PodInWorkload {
 /** Builds the repair that an action would make to a pod, or explains why the action does not apply. */
 export function planRepair(action: PodActionName, target: RepairTarget): PlannedRepair {
   const { pod, quorum } = target;
-  if (pod.health.kind === 'starting') return { refusal: `Kubernetes is already at work: ${describePod(pod)}` };
+  if (pod.health.kind === 'starting')
+    return { refusal: `Kubernetes is already starting or replacing the pod: ${describePod(pod)}` };
   const unsafeStart = findUnsafeStart(pod, quorum);
   return unsafeStart ? { refusal: unsafeStart } : PLANNERS[action](target);
 }

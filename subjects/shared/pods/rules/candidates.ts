@@ -40,7 +40,7 @@ const DEFINITIONS: Readonly<Record<PodCause, Definition>> = {
   'failing-probe': { claim: 'fails a probe', assess: assessProbe, action: 'restart-pod' },
   'crash-loop-backoff': { claim: 'exits soon after each start', assess: assessCrashLoop },
   'missing-image': { claim: 'cannot get its image', assess: assessStatus },
-  unschedulable: { claim: 'fits on no Kubernetes node', assess: assessUnschedulable },
+  unschedulable: { claim: 'cannot be scheduled on any Kubernetes node', assess: assessUnschedulable },
   'pod-stuck': { claim: 'is stuck', assess: assessStatus },
   'pod-starting': { claim: 'is being restarted by Kubernetes', assess: assessStarting },
   'pod-unresponsive': {

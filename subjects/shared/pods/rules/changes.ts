@@ -82,7 +82,7 @@ export function assessConfigMap(facts: PodFacts): Assessment {
   const what = changed.map(describeConfigChange).join('; ');
   return log?.lines.length === 0
     ? supported(0.85, `${what}, and since then ${describeExit(facts)}`, cited)
-    : open(0.5, `${what}, but the log does not mention it`, cited);
+    : open(0.5, `${what}, but the log does not mention the change`, cited);
 }
 
 const MIN_WORD_LENGTH = 3;

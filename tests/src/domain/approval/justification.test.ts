@@ -58,7 +58,7 @@ describe('proposal validation before the policy decision', () => {
         update(frozen, 'refuted', 0, [2]),
       ),
       collectedEvidence,
-      'a fix for the cause `other` cannot be verified, so no action is allowed',
+      'a fix for an unknown cause (`other`) cannot be verified, so no action is allowed',
     ],
     [
       'relies on a hypothesis that is still open',

@@ -118,6 +118,6 @@ describe('an escalated ticket', () => {
 
   it('says where to look if there is no advice, and that a risk can be closed as intended', () => {
     expect(getSections(FIRST).Next).toEqual([expect.stringContaining('logs of tikv-2')]);
-    expect(getSections({ ...FIRST, risk: 'latent' }).Next).toEqual([expect.stringContaining('If it is intended')]);
+    expect(getSections({ ...FIRST, risk: 'latent' }).Next).toEqual([expect.stringContaining('If you accept the risk')]);
   });
 });
