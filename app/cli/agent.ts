@@ -43,7 +43,7 @@ export async function listAgents({ json }: { readonly json?: boolean }, screen: 
   if (json) printJson(screen, 'agents', agents);
   else
     printTable(screen, {
-      heads: ['AGENT', 'VERSION', 'WHAT IT DOES', 'GETS'],
+      heads: ['AGENT', 'VERSION', 'WHAT IT DOES', 'TRIGGERS'],
       rows: agents.map((one) => [one.name, `${one.version}`, one.title, one.triggers.map(describeTrigger).join('; ')]),
       cut: ['WHAT IT DOES'],
     });

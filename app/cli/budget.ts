@@ -44,7 +44,7 @@ async function readBudget(home: string): Promise<{ readonly view: BudgetView; re
 export function printBudget(view: BudgetView, screen: Screen): void {
   for (const line of describeBudget(view)) screen.err(line);
   printTable(screen, {
-    heads: ['OF', 'NAME', 'SPENT', 'RESERVED', 'LEFT', 'CEILING', 'STATE'],
+    heads: ['SCOPE', 'NAME', 'SPENT', 'RESERVED', 'LEFT', 'CEILING', 'STATE'],
     rows: [
       accountRow('month', view.month, view.total),
       ...view.agents.map((agent) => accountRow('agent', agent.agent, agent)),

@@ -108,7 +108,7 @@ export async function matrix(
     if (json) printJson(screen, 'chaos-matrix', { rows });
     else
       printTable(screen, {
-        heads: ['FAULT', 'TARGET', 'HOLDS', 'SECONDS', 'NOTE'],
+        heads: ['FAULT', 'TARGET', 'RESULT', 'SECONDS', 'NOTE'],
         rows: rows.map((row) => [
           row.fault,
           row.target,

@@ -83,7 +83,7 @@ export async function doctor(options: DoctorOptions & DiscoveryCliOptions, scree
   if (json) printJson(screen, 'doctor', findings);
   else
     printTable(screen, {
-      heads: ['CHECK', 'STATE', 'SEEN'],
+      heads: ['CHECK', 'STATE', 'DETAILS'],
       rows: findings.map((f) => [f.check, f.state, f.seen]),
     });
   if (findings.some((f) => f.state === 'unreachable')) return EXIT.connection;

@@ -34,7 +34,7 @@ export async function evalStatus(
   else if (name !== undefined) for (const files of all) printScores(files, screen);
   else
     printTable(screen, {
-      heads: ['CAMPAIGN', 'ENDED', 'REST', 'WON'],
+      heads: ['CAMPAIGN', 'FINISHED', 'TIME LEFT', 'PASSED'],
       rows: rows.map(({ name: of, trials, ended, restMs: ms, arms }) => [
         of,
         `${ended} of ${trials}`,
@@ -77,7 +77,7 @@ export function printScores(files: CampaignFiles, screen: Screen): void {
     screen.out(`${voids.length} trials were invalid and not scored; first reason: ${voids[0]?.why}`);
   screen.out('');
   printTable(screen, {
-    heads: ['FAULT', 'OPERATOR', 'WON', '95 %', 'PROVEN'],
+    heads: ['FAULT', 'OPERATOR', 'PASSED', '95% CI', 'VERIFIED'],
     rows: faults.map(({ fault, arm, score, provenMs }) => [
       ...[fault, arm, `${score.wins} of ${score.of}`, formatInterval(score.interval)],
       provenMs === null ? '-' : `${(provenMs / 1000).toFixed(1)} s`,
@@ -156,7 +156,7 @@ export async function compareEvals(
   if (json) printJson(screen, 'comparison', { before, after, compared });
   else
     printTable(screen, {
-      heads: ['OPERATOR', 'WHAT', 'SAYS', 'BY'],
+      heads: ['OPERATOR', 'MEASURE', 'RESULT', 'DIFFERENCE'],
       rows: compared.map(({ arm, what, says, by }) => [arm, what, says, formatInterval(by)]),
     });
   return failIf && compared.some(({ says }) => says === failIf) ? EXIT.findings : EXIT.ok;

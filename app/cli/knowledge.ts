@@ -97,7 +97,7 @@ export async function checkKnowledge(
   if (options.json) printJson(screen, 'knowledge-check', findings);
   else
     printTable(screen, {
-      heads: ['DOCUMENT', 'STATE', 'SEEN'],
+      heads: ['DOCUMENT', 'STATE', 'DETAILS'],
       rows: findings.map(({ check, state, seen }) => [check, state, seen]),
       cut: ['DOCUMENT'],
     });

@@ -35,7 +35,7 @@ export async function testNotify({ config, json }: NotifyOptions, screen: Screen
   else if (tested.length === 0) screen.err('no notification targets: medic.yaml has no `notify` section');
   else
     printTable(screen, {
-      heads: ['TARGET', 'TYPE', 'STATE', 'SEEN'],
+      heads: ['TARGET', 'TYPE', 'STATE', 'DETAILS'],
       rows: tested.map((each) => [each.target, each.type, each.state, each.seen]),
     });
   if (tested.some(({ state }) => state === 'fix')) return EXIT.findings;

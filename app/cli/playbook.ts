@@ -49,7 +49,7 @@ export async function listPlaybooks({ json, ...places }: PlaybookOptions, screen
   if (json) printJson(screen, 'playbooks', entries);
   else
     printTable(screen, {
-      heads: ['PLAYBOOK', 'HASH', 'CURES', 'STEPS', 'FROM', 'WHAT IT DOES'],
+      heads: ['PLAYBOOK', 'HASH', 'REPAIRS', 'STEPS', 'FROM', 'WHAT IT DOES'],
       rows: entries.map((one) => [
         one.name,
         shortHash(one.sha256),
@@ -58,7 +58,7 @@ export async function listPlaybooks({ json, ...places }: PlaybookOptions, screen
         one.from,
         one.title,
       ]),
-      cut: ['FROM', 'CURES'],
+      cut: ['FROM', 'REPAIRS'],
     });
   return EXIT.ok;
 }
@@ -118,7 +118,7 @@ export async function checkPlaybooks(
   if (json) printJson(screen, 'playbook-check', findings);
   else
     printTable(screen, {
-      heads: ['PLAYBOOK', 'STATE', 'SEEN'],
+      heads: ['PLAYBOOK', 'STATE', 'DETAILS'],
       rows: findings.map(({ check, state, seen }) => [check, state, seen]),
     });
   return findings.some(({ state }) => state === 'fix') ? EXIT.findings : EXIT.ok;

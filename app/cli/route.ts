@@ -44,7 +44,7 @@ export async function explainRoute(
   if (json) printJson(screen, 'routes', routes);
   else
     printTable(screen, {
-      heads: ['FILE', 'EVENT', 'GOES TO', 'BECAUSE'],
+      heads: ['FILE', 'EVENT', 'ROUTED TO', 'REASON'],
       rows: routes.map(({ file, event, agent, because, claims }) => [
         ...[file, event, describeRecipient(event, agent)],
         [because, ...(agent === null ? claims.map((claim) => `${claim.agent}: ${claim.why}`) : [])].join('; '),

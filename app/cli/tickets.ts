@@ -81,7 +81,7 @@ export const ticketTable = (tickets: readonly TicketRow[], now: number): Table =
 
 /** Builds the table for a pipe. Scripts read its columns by position, so they must not change. */
 export const pipedTicketTable = (tickets: readonly TicketRow[], now: number): Table => ({
-  heads: ['TICKET', 'PHASE', 'SYMPTOM', 'CAUSE (BELIEF)', 'AGE', 'WAITING FOR'],
+  heads: ['TICKET', 'PHASE', 'SYMPTOM', 'CAUSE (CONFIDENCE)', 'AGE', 'WAITING FOR'],
   rows: tickets.map((t) => [
     t.ticket,
     t.phase,

@@ -34,7 +34,7 @@ export async function trust({ home, bar, json }: TrustOptions, screen: Screen): 
   }
   if (rows.length === 0) screen.err('no ticket has proposed anything yet');
   printTable(screen, {
-    heads: ['SUBJECT', 'ACTION', 'RIGHT', 'CHANGED', 'WRONG', 'AT LEAST', 'NOW'],
+    heads: ['SUBJECT', 'ACTION', 'VERIFIED', 'OVERRULED', 'FAILED', 'MIN RATE', 'ADVICE'],
     rows: rows.map(({ subject, action, right, changed, wrong, interval, advice }) => [
       ...[subject, action, right, changed, wrong, `${Math.round(100 * interval.low)} %`].map(String),
       ADVICE[advice],

@@ -44,7 +44,7 @@ describe('medic budget on a terminal', () => {
       'calls with a lost response, counted at worst-case cost: 1',
     ]);
     expect(out()).toEqual([
-      'OF      NAME        SPENT   RESERVED  LEFT    CEILING  STATE',
+      'SCOPE   NAME        SPENT   RESERVED  LEFT    CEILING  STATE',
       'month   2026-11     4.70    0.3000    5.00    10.00    open',
       'agent   triage      4.70    0.3000    3.00    8.00     open',
       'ticket  tikv/1      4.20    0.00      0.8000  5.00     limit reached: paid calls refused',
