@@ -8,8 +8,8 @@ import type { ActionOutcome } from '../workflows/activity-contract.js';
 export const MAX_OUTPUT_CHARS = 500;
 
 /**
- * Converts a host journal result to a step outcome. Throws if the outcome is uncertain, so that the workflow checks
- * what happened.
+ * Converts the result recorded in a host's journal to a step outcome. Throws if the outcome is uncertain, which makes
+ * the workflow check what happened.
  */
 export function toShellOutcome(once: RunOnceResult, { journal, host }: { journal: string; host: Host }): ActionOutcome {
   switch (once.kind) {
@@ -52,7 +52,10 @@ function completedShellOutcome(outcome: CommandOutcome, journal: string): Action
 const SUDO_DENIED_PATTERN = /^sudo: (a password is required|.*\bnot (allowed|in the sudoers)\b)/m;
 const SUDO_HINT = 'allow the user on that host to run this command with passwordless sudo';
 
-/** Converts an HTTP journal result to a step outcome. Throws if the outcome is uncertain, as for shell commands. */
+/**
+ * Converts the result recorded in the HTTP journal to a step outcome. Throws if the outcome is uncertain, which makes
+ * the workflow check what happened.
+ */
 export function toHttpOutcome(once: SendOnceResult, journal: string): ActionOutcome {
   switch (once.kind) {
     case 'ran':

@@ -91,8 +91,8 @@ async function executeStep(deps: ActDeps, input: ActionInput): Promise<ActionOut
 }
 
 /**
- * Checks whether a step is the rollback that was approved with the plan. The other facts behind the approval are not
- * compared, because the repair has changed them.
+ * Checks whether a step is the rollback that was approved with the plan. Only the rollback itself is compared with the
+ * approval, because the repair has since changed the other facts that the approver saw.
  */
 const isApprovedRollback = (seen: ApprovalFacts, { describe, call }: Step): boolean =>
   seen.find(({ fact }) => fact === 'undo')?.value === serializeRollback({ kind: 'restore', describe, call });
@@ -132,8 +132,8 @@ function buildCommand(
 }
 
 /**
- * Stores a step's output as evidence. Used for queries and for output too long to include in the outcome, such as an
- * Ansible play's.
+ * Stores a step's output as evidence. Used when the step is a query, or when its output is too long to include in the
+ * step's outcome, as with an Ansible play.
  */
 async function storeOutput(
   { head, tail, exitCode, durationMs }: CommandOutcome,

@@ -4,8 +4,8 @@ import { toCanonicalJson } from '../src/domain/canonical.js';
 import { buildPlanSections, type EvaluatedPlan, formatCardTitle, type Section } from '../src/domain/render/card.js';
 
 /**
- * Returns the hash that an approval refers to and its signature covers. The hash covers the observed facts, the
- * commands, their rollbacks and everything on the decision card.
+ * Hashes what an approver agrees to: the observed facts, the commands, their rollbacks and everything on the decision
+ * card. An approval includes this hash in its signed content.
  */
 export const hashApprovalFacts = (approvalFacts: ApprovalFacts): string =>
   sha256(serializeApprovalFacts(approvalFacts));

@@ -17,8 +17,8 @@ import { getCurrentRunId } from './run-id.js';
 export type AuthoriseDeps = Pick<PolicyDecisionDeps, 'policy' | 'authority' | 'now'>;
 
 /**
- * Reason shown when an approval requested by an older Medic version must be requested again. Those approvals covered
- * the commands but not all the facts shown with them.
+ * The reason shown when an approval must be requested again because an older Medic version made the request. In those
+ * versions, an approval covered the commands but not all the facts shown with them.
  */
 const OUTDATED_REQUEST_REASON =
   'the plan must be approved again: an older Medic version requested this approval, and approvals in that version did not cover every fact shown to the approver';

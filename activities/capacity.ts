@@ -15,9 +15,9 @@ export interface CapacityCheckInput {
 }
 
 /**
- * Returns the causes that must be ruled out before these steps may run, because the steps would only mask them. The
- * list is empty unless a step scales the cluster, moves replicas or leaders, or restarts a target that is healthy
- * according to `facts`.
+ * Returns the causes that must be ruled out before these steps may run, because the steps would hide those causes
+ * without fixing them. The list is empty unless a step scales the cluster, moves replicas or leaders, or restarts a
+ * target that is healthy according to `facts`.
  */
 export function listUpstreamCauses({ room, rules, facts, steps }: CapacityCheckInput): readonly string[] {
   const { upstream = [] } = room.subject;
@@ -40,8 +40,8 @@ function isCapacityStep({ room, rules, step, sick }: StepCapacityInput): boolean
     return stops && site.unit?.status === 'running' && site.unit.member !== null && isHealthy(site.unit.member);
   }
   const kind = classify(step.call, rules).worst;
-  // Changing a setting of a single node moves no data. A setting change counts only if the subject's command classifier
-  // marks it as one that moves data.
+  // Changing a setting on a single node moves no data. A setting change is therefore treated as a capacity change only
+  // if the subject's command classifier says that it moves data.
   if (step.change) return kind.kind === 'mutate' && kind.capacity === 'always';
   switch (classifyCapacity(room, step, kind)) {
     case 'always':

@@ -21,8 +21,8 @@ export interface DeliverDeps {
 const DELIVERY_TIMEOUT_MS = 10_000;
 
 /**
- * Creates the activity that sends a notification to one target. Temporal retries it until it is accepted or permanently
- * rejected, for up to a day.
+ * Creates the activity that sends a notification to one target. Temporal retries the activity for up to a day, until
+ * the target accepts or permanently rejects the notification.
  */
 export function createDeliverActivities(deps: DeliverDeps): DeliverActivities {
   return {

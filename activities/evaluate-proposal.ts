@@ -37,18 +37,22 @@ export interface PolicyActivityDeps extends PolicyDecisionDeps {
   readonly onPolicyDecision: (kind: PolicyDecisionKind) => void;
   /** Values to redact wherever they appear. */
   readonly secrets: readonly string[];
-  /** The journal directory for hosts that have none of their own. */
+  /** The default journal directory, used for hosts that do not configure one. */
   readonly journalDir: string;
   /**
-   * Builds the steps of typed changes. A what-if run has no access to hosts, so it supplies the recorded steps instead.
+   * Builds the steps of typed changes. A what-if replay has no access to hosts, so it overrides this function to return
+   * the recorded steps.
    */
   readonly prepareChanges?: typeof prepareChanges;
   /**
-   * Checks whether a plan only restores values that the nodes had when they were healthy. A what-if run supplies the
-   * recorded result instead.
+   * Checks whether a plan only restores values that the nodes had when they were healthy. A what-if replay overrides
+   * this function to return the recorded result.
    */
   readonly onlyRestoresHealthyValues?: typeof onlyRestoresHealthyValues;
-  /** Reads the cluster state for the decision. A what-if run has one recorded state, so it does not poll. */
+  /**
+   * Reads the cluster state and makes the policy decision. A what-if replay has only one recorded state, so it
+   * overrides this function to avoid polling.
+   */
   readonly decideOnFreshState?: typeof decideOnFreshState;
 }
 
@@ -74,7 +78,10 @@ export function createPolicyActivities(deps: PolicyActivityDeps): PolicyActiviti
   };
 }
 
-/** Reads what the plan needs from the hosts first, so that the cluster state is still fresh when policy decides. */
+/**
+ * Prepares a plan and evaluates it against policy. Data from the hosts is read before the cluster state, so that the
+ * state is still fresh when the decision is made.
+ */
 async function prepareAndEvaluate(
   deps: PolicyActivityDeps,
   open: SubjectContext,

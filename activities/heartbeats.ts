@@ -1,8 +1,9 @@
 import { Context } from '@temporalio/activity';
 
 /**
- * Minimum interval between the heartbeats that the Temporal SDK sends. Cancellation arrives in the heartbeat response.
- * With the SDK's default, 80% of the heartbeat timeout, cancelling a paid model call would take 12 s.
+ * Minimum interval between the heartbeats that the Temporal SDK sends. An activity learns that it was cancelled only
+ * from the response to a heartbeat. With the SDK's default interval (80% of the heartbeat timeout), cancelling a paid
+ * model call would take 12 s.
  */
 export const HEARTBEAT_THROTTLE_MS = 3_000;
 
@@ -21,8 +22,8 @@ const HEARTBEAT_INTERVAL_MS = 1_000;
 
 /**
  * Wraps activities so that each sends a heartbeat every second. A dead worker is then detected by the heartbeat timeout
- * rather than the activity's overall timeout. Activities that finish within a second send none. Do not use this for
- * activities whose heartbeats carry details.
+ * rather than the activity's overall timeout. Activities that finish within a second send no heartbeat. Do not use this
+ * for activities that attach progress details to their own heartbeats.
  */
 export function withHeartbeats<A extends object>(activities: A): A {
   const wrapped = Object.entries(activities).map(([name, activity]) => [

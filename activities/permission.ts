@@ -63,7 +63,10 @@ async function describeMissingApprovals(
   return [...lost, `the plan has ${validApprovals.length} of ${people} required approvals`].join('; ');
 }
 
-/** Builds an approval for a version 0.1 workflow, which could not pass the full approval record. */
+/**
+ * Builds an approval record for a workflow started by Medic 0.1. Those workflows did not pass the full record to the
+ * activity.
+ */
 function buildLegacyApproval(
   { proposal, approvedBy }: ActionInput,
   { basisHash, now }: { readonly basisHash: string; readonly now: Instant },

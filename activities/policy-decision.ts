@@ -94,7 +94,10 @@ export async function buildPolicyInput(
     readonly agent: string;
     readonly facts: ObservedState;
     readonly key?: string;
-    /** Reason why this step needs approval even if it is pre-approved. A reason from the action takes precedence. */
+    /**
+     * The reason why this step needs approval even if it is pre-approved. If the step's action gives its own reason,
+     * that one is used instead.
+     */
     readonly askFirst?: string;
   },
 ): Promise<StepPolicyInput> {

@@ -21,8 +21,8 @@ export interface ReasoningDeps {
 const HEARTBEAT_INTERVAL_MS = 3_000;
 
 /**
- * Creates the activity that turns the reasoner input into one next step. Evidence bodies are loaded from the evidence
- * store.
+ * Creates the activity that asks the reasoner for the next step of an investigation. The full text of each query result
+ * is loaded from the evidence store.
  */
 export function createReasoningActivities({ subjectContexts, evidence, onFailure }: ReasoningDeps): ReasonerActivities {
   return {
@@ -42,7 +42,7 @@ export function createReasoningActivities({ subjectContexts, evidence, onFailure
       try {
         return await reasoner.reason(digest, { body, signal: getCancellationSignal(), attempt });
       } catch (error) {
-        // The next attempt reads this attempt's paid calls and failures from the last heartbeat.
+        // Record this attempt's paid model calls and failures in a heartbeat, so that the next attempt can read them.
         Context.current().heartbeat(getAttemptProgress(attempt));
         await stopIfCancelled();
         throw toStorageFailure(error) ?? toActivityFailure(error);
@@ -69,7 +69,10 @@ function getCurrentAttempt(): Attempt {
   };
 }
 
-/** Converts a reasoner error to an activity failure. A `MedicError` is not retried, but an overloaded model is. */
+/**
+ * Converts a reasoner error to an activity failure. The activity is retried if the model was overloaded, but not after
+ * a `MedicError`.
+ */
 function toActivityFailure(error: unknown): unknown {
   if (error instanceof MedicError)
     return ApplicationFailure.create({ type: error.code, message: error.message, nonRetryable: true, cause: error });

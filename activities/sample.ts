@@ -13,7 +13,10 @@ import { getSubjectContext, type SubjectContext, type SubjectContexts } from './
 export interface SampleDeps {
   readonly subjectContexts: SubjectContexts;
   readonly now: () => number;
-  /** Runs a repair's probe. If omitted, a cause that only a probe can verify stays unknown. */
+  /**
+   * Runs a repair's probe. If omitted, verification returns an unknown result for any cause that only a probe can
+   * check.
+   */
   readonly runProbe?: ProbeRunner;
 }
 
@@ -96,8 +99,8 @@ function hasAnyRecovered({ subject }: SubjectContext, state: unknown, before: re
 const ALL_TARGETS: TicketScope = { targets: [], before: [] };
 
 /**
- * Checks whether a violation counts against the repair, because the ticket covers it or the action could have caused
- * it. Unrelated configuration changes and risks do not count.
+ * Checks whether a violation counts as a sign that the repair failed. It does if it belongs to the ticket or the action
+ * could have caused it. Violations that report unrelated configuration changes or risks are ignored.
  */
 function isCountedAgainstRepair({ subject }: SubjectContext, concern: TicketScope, violation: Violation): boolean {
   if (violation.risk) return false;
@@ -107,8 +110,8 @@ function isCountedAgainstRepair({ subject }: SubjectContext, concern: TicketScop
 }
 
 /**
- * Excludes non-critical violations on targets that an operator has deliberately stopped, which would otherwise cause
- * the repair to be rolled back. Whether the cause is gone is checked separately.
+ * Excludes non-critical violations on targets that an operator has deliberately stopped. These violations would
+ * otherwise cause the repair to be rolled back. Whether the cause is gone is checked separately.
  */
 function excludeExpectedViolations(context: SubjectContext, state: unknown, all: readonly Violation[]) {
   const expected = context.subject.expectations?.(state) ?? [];

@@ -11,9 +11,9 @@ export async function withStorageErrors<T>(stored: Promise<T>): Promise<T> {
 }
 
 /**
- * Converts a full-disk or unreachable shared storage error to a retryable activity failure, since an operator may fix
- * it. The message includes the error code and the suggested fix, because handoff summaries, logs and pending activities
- * show only the message.
+ * Converts an error caused by a full disk or unreachable shared storage to an activity failure. The failure is
+ * retryable, since an operator may fix the problem. Its message includes the error code and the suggested fix, because
+ * escalation summaries, logs and Temporal's list of pending activities show only the message.
  *
  * @returns `null` for any other error.
  */

@@ -6,8 +6,8 @@ import type { OpenSubject } from '../src/subject/type.js';
 import type { TicketTimes } from '../workflows/contract.js';
 
 /**
- * A subject and everything that activities need to work on it. `P` is the subject's cluster state, which activities
- * only pass from its observer to its pure functions.
+ * A subject and everything that activities need to work on it. `P` is the type of the subject's cluster state.
+ * Activities never inspect that state; they only pass it from the subject's observer to the subject's pure functions.
  */
 export interface SubjectContext<P = unknown> extends OpenSubject<P> {
   readonly reasoner: Reasoner;

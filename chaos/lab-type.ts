@@ -51,8 +51,8 @@ export interface LabType {
   /** Lists the valid targets of a fault in a new lab of the given size. */
   listTargets(fault: Fault, shape: LabShape): readonly string[];
   /**
-   * Captures the service's state, excluding anything that changes by itself. Equal snapshots before a fault and after
-   * its removal show that nothing else was changed.
+   * Captures the service's state, excluding anything that changes by itself. If the snapshots taken before a fault and
+   * after its removal are equal, no other change was left behind.
    */
   snapshot(dir: string): Promise<string>;
   /** Starts client applications against the lab. They exit with this process. */

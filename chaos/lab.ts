@@ -75,7 +75,10 @@ export interface LaunchedLab {
   stop(): Promise<void>;
 }
 
-/** Names of faults that are easy to misdiagnose. They expose an operator that has only memorised the usual faults. */
+/**
+ * Names of faults that are easy to misdiagnose. They reveal whether the operator under test really diagnoses faults or
+ * has only memorised the usual ones.
+ */
 export interface Decoys {
   /** Groups of faults that have similar symptoms but need different responses. */
   readonly alike: readonly (readonly string[])[];

@@ -14,8 +14,8 @@ export interface MatrixRow {
   /** True if the injector observed the effect. */
   readonly confirmed: boolean;
   /**
-   * True if the injector reported the fault as present and the cluster's snapshot changed. For the no-fault control,
-   * true if there was no such effect.
+   * True if the injector reported the fault as present and the cluster's snapshot changed. For the control, which
+   * injects no fault, true if no such effect was seen.
    */
   readonly effect: boolean;
   /** True if the injector reported the fault as gone after healing. */
@@ -98,8 +98,8 @@ const RESTORE_TIMEOUT_MS = 30_000;
 const POLL_INTERVAL_MS = 100;
 
 /**
- * Checks that a fault has its expected effect. Polls briefly, because a port stops responding just before its process
- * is reaped. The no-fault control is checked once.
+ * Checks that a fault has its expected effect. Polls briefly, because a killed process can still be listed for a moment
+ * after its port stops responding. The control, which injects no fault, is checked only once.
  */
 async function hasExpectedEffect(
   on: TypedLab,

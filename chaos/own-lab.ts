@@ -3,10 +3,10 @@ import type { Lab } from './lab.js';
 import type { ChaosLab } from './protocol.js';
 
 /**
- * Opens a lab after verifying that Medic created it. This is the only way for chaos code to access a lab.
+ * Opens a lab after verifying that Medic created it. This is the only way for fault injection code to access a lab.
  *
- * The directory must have Medic's marker. The daemon on its port must accept its token and report that it runs this
- * exact directory.
+ * The directory must contain Medic's marker. The daemon on the lab's port must accept the lab's token and report that
+ * it serves this exact directory.
  *
  * @param connect - Connector for the expected lab type.
  * @throws MedicError `MEDIC_LAB_NOT_RUNNING` if the daemon is not responding, or `MEDIC_CHAOS_NOT_OURS` if verification

@@ -48,14 +48,15 @@ export interface HealResult {
 export const TYPED_CHANGES = 'typed-changes';
 
 /**
- * Expected outcome of a fault's ticket when Medic operates the lab. `cause` is the cause that the ticket must name. A
- * cause without a target, such as `process-dead`, applies to the fault's target. A cause such as `pd-quorum-lost/pd`
- * gives its own target after the slash.
+ * Expected outcome of a fault's ticket when Medic operates the lab. `cause` is the cause that the ticket must diagnose.
+ * It may include a target after a slash, as in `pd-quorum-lost/pd`. If it does not, as in `process-dead`, the fault's
+ * own target is expected.
  */
 export type ExpectedOutcome =
   /**
-   * The ticket is resolved and verified, and the fault is gone. `afterApprovalOf` names an action that no policy
-   * pre-approves. If two nodes were hit, `cause` applies to the first and `secondCause` to the second.
+   * The ticket is resolved and verified, and the fault is gone. `afterApprovalOf` names the action that a person must
+   * approve first, because no policy pre-approves it. If the fault affects two nodes, `cause` is the expected cause for
+   * the first node and `secondCause` for the second.
    */
   | {
       readonly kind: 'repaired';
@@ -70,8 +71,8 @@ export type ExpectedOutcome =
   | { readonly kind: 'no-ticket' };
 
 /**
- * Health checks that each cause class breaks, either on the fault's target (`there`) or on any target (`anywhere`).
- * Tickets for other checks are unrelated to the fault.
+ * Maps each kind of cause to the health checks that it makes fail, either on the fault's target (`there`) or on any
+ * target (`anywhere`). A ticket for any other check is considered unrelated to the fault.
  */
 export type Symptoms = Readonly<
   Record<string, { readonly there?: readonly string[]; readonly anywhere?: readonly string[] }>

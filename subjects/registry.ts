@@ -34,6 +34,9 @@ export function getSubjectType(name: string): SubjectType {
 /** Returns the type of a subject for which only a name is known, as in an old ticket's record. Falls back to TiKV. */
 export const inferSubjectType = (subject: string): KnownType => findKnownType(subject) ?? SUBJECT_TYPES[0];
 
-/** Lists the kinds of source that subject types add. A check of any subject can use them. */
+/**
+ * Lists the kinds of data source that subject types provide for YAML health checks. A check can use any of them,
+ * whatever its own subject's type.
+ */
 export const listSourceProtocols = (): readonly SourceProtocol[] =>
   SUBJECT_TYPES.flatMap(({ sourceProtocol }) => sourceProtocol ?? []);

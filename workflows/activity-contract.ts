@@ -99,8 +99,8 @@ export interface TicketNotice {
   /** The ticket's severity. Missing in histories stored by Medic 0.1. */
   readonly severity?: Severity;
   /**
-   * Names of the only targets to notify, regardless of their subscriptions. If omitted, every subscriber to this kind
-   * is notified.
+   * Names of the notification targets to notify, whatever they subscribe to. If omitted, every target that subscribes
+   * to this kind of notification is notified.
    */
   readonly to?: readonly string[];
 }
@@ -143,7 +143,10 @@ export interface QueryActivities {
       readonly probe?: Probe & { readonly id: EvidenceId };
       /** Fingerprints of the violations that were present just before the repair that `probe` belongs to. */
       readonly failingBeforePlan?: readonly string[];
-      /** Set if no repair by Medic is being verified. Only the ticket's own violations count then. */
+      /**
+       * Set if the sample checks for a recovery that happened without a repair by Medic. In that case, only the
+       * ticket's own violations are considered.
+       */
       readonly withoutRepair?: true;
     },
   ): Promise<VerificationSample & { readonly probed?: Evidence }>;

@@ -136,9 +136,9 @@ export const reasonerActivities = proxyActivities<ReasonerActivities>({
 const ACTION_MARGIN_MS = 30_000;
 
 /**
- * Mutating activities, which are never retried. The heartbeat timeout also sets the latency of an abort, because
- * Temporal delivers cancellation in the response to a heartbeat. The default cancellation type would let the workflow
- * continue while the command is still running.
+ * Mutating activities, which are never retried. The heartbeat timeout also determines how long an abort takes, because
+ * Temporal delivers cancellation in the response to a heartbeat. The workflow waits for a cancellation to complete,
+ * because with Temporal's default it would continue while the command is still running.
  */
 export const createActionActivities = (timeoutMs: number) =>
   proxyActivities<ActionActivities>({
@@ -172,7 +172,7 @@ export const createHeartbeatActivities = (taskQueue: string, timeoutMs: number) 
 
 /**
  * Activities that run campaign trials. If the process running a trial dies, the trial restarts on a new service. A
- * trial that kills that process every time is abandoned.
+ * trial is abandoned if the process dies on every attempt.
  */
 export const trialActivities = proxyActivities<TrialActivities>({
   startToCloseTimeout: '2h',

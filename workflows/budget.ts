@@ -30,7 +30,10 @@ const reserveUpdate = defineUpdate<ReserveResult, [ReserveRequest]>(MESSAGES.res
 const settleUpdate = defineUpdate<void, [Settlement]>(MESSAGES.settle);
 const ledgerQuery = defineQuery<Ledger>(QUERIES.ledger);
 
-/** Maximum number of queued notices. The oldest are dropped, which bounds the state carried through continue-as-new. */
+/**
+ * Maximum number of queued notices. Beyond this, the oldest are dropped, which limits the size of the state passed to
+ * the next workflow run by continue-as-new.
+ */
 const MAX_PENDING_NOTICES = 16;
 const NOTICE_RETRY_MS = 60_000;
 
@@ -38,8 +41,9 @@ const now = (): Instant => instant(Date.now());
 
 /**
  * Budget workflow for one Medic instance. It is single-threaded and makes all spending decisions, so reservations from
- * all workers are serialized. Updates are decided immediately. The main loop sends notices, expires unsettled
- * reservations, and continues as new when the history is long. Prompts and model responses never reach this workflow.
+ * all workers are serialized. Temporal updates, such as reservation requests, are answered immediately. The main loop
+ * sends notices and expires unsettled reservations. When the history gets long, it starts a new run with
+ * continue-as-new. Prompts and model responses never reach this workflow.
  */
 export async function budget(input: BudgetInput): Promise<void> {
   let ledger = input.carried?.ledger ?? EMPTY_LEDGER;
@@ -83,7 +87,10 @@ export async function budget(input: BudgetInput): Promise<void> {
   await continueAsNew<typeof budget>({ carried: { v: 1, ledger, untold: pendingNotices } });
 }
 
-/** Waits until a notice is queued, a reservation may have expired, or the history is long. */
+/**
+ * Waits until a notice is queued, a reservation may have expired, or the workflow history is long enough to need
+ * continue-as-new.
+ */
 async function waitForNextEvent({
   ledger,
   pendingNotices,
@@ -94,7 +101,7 @@ async function waitForNextEvent({
   const isUp = () => pendingNotices().length > 0 || workflowInfo().continueAsNewSuggested;
   const expiry = getNextExpiry(ledger());
   if (expiry === null) return condition(() => isUp() || getNextExpiry(ledger()) !== null);
-  // One timer covers all open reservations, because later ones expire later.
+  // One timer for the earliest expiry is enough, because any reservation made during the wait expires later.
   const waitMs = Math.max(1, Date.parse(expiry) - Date.now());
   return condition(isUp, waitMs, { summary: 'waiting until the oldest reservation expires' });
 }

@@ -56,15 +56,19 @@ export const WORKFLOWS = {
 export const getTaskQueues = (prefix: string) => ({ main: prefix, watch: `${prefix}-watch` });
 
 /**
- * Priorities in Temporal's task queue, where a lower key comes first. When hundreds of subjects fail at once, opening
- * their tickets must not wait for the investigations that have already begun. A server without priorities ignores them.
+ * Priorities in Temporal's task queue, where a lower key comes first. The dispatcher has priority over tickets, so that
+ * when hundreds of subjects fail at once, running investigations do not delay the opening of new tickets. A server that
+ * does not support priorities ignores these values.
  */
 export const TASK_PRIORITIES = { dispatcher: { priorityKey: 2 }, ticket: { priorityKey: 3 } } as const;
 
 /** Search attributes, all of type Keyword. */
 export const SEARCH_ATTRIBUTES = ['MedicPhase', 'MedicSubject', 'MedicSeverity', 'MedicCause', 'MedicTarget'] as const;
 
-/** An optional Keyword attribute that says why a ticket needs a person. Tickets set it only if the namespace has it. */
+/**
+ * An optional search attribute, of type Keyword, that says why a ticket needs a person. Tickets set the attribute only
+ * if it is registered in the Temporal namespace.
+ */
 export const NEEDS_ATTRIBUTE = 'MedicNeeds';
 
 // ---- workflow inputs ----
@@ -96,7 +100,7 @@ export interface DispatcherInput {
   readonly firstNumber: number;
   /** Time for which a resolved ticket is monitored for recurrence. */
   readonly recurrenceMs: number;
-  /** State carried through continue-as-new. */
+  /** State passed on from the previous workflow run by Temporal's continue-as-new. */
   readonly carried?: { readonly v: 1; readonly state: DispatcherState };
 }
 
@@ -106,13 +110,16 @@ export interface TicketInput {
   readonly times: TicketTimes;
   /** Set for an agent run, in which an agent examines its input. If omitted, the ticket is a service incident. */
   readonly errand?: AgentRun;
-  /** State carried through continue-as-new. */
+  /** State passed on from the previous workflow run by Temporal's continue-as-new. */
   readonly carried?: { readonly v: 1; readonly ticket: CarriedTicket };
 }
 
-/** Input of the budget workflow. The ledger starts empty, and ceilings arrive with each reservation. */
+/**
+ * Input of the budget workflow. The ledger starts empty. Spending limits are not part of the input, because each
+ * reservation request includes them.
+ */
 export interface BudgetInput {
-  /** State carried through continue-as-new. */
+  /** State passed on from the previous workflow run by Temporal's continue-as-new. */
   readonly carried?: { readonly v: 1; readonly ledger: Ledger; readonly untold: readonly BudgetNotice[] };
 }
 
@@ -126,7 +133,7 @@ export interface CampaignInput {
    * @default 1
    */
   readonly parallel?: number;
-  /** Tally so far, carried through continue-as-new. */
+  /** The counts of finished trials so far, passed on from the previous workflow run by Temporal's continue-as-new. */
   readonly ended?: CampaignTally;
 }
 
@@ -158,7 +165,8 @@ export interface TicketTimes {
   /** Time after which an unanswered proposal expires. */
   readonly expireMs: number;
   /**
-   * Interval between lease requests while the dispatcher refuses the lease, for example because the subject is frozen.
+   * Interval between lease requests while the dispatcher refuses the lease, for example because a change freeze applies
+   * to the subject.
    */
   readonly gateRetryMs: number;
   /** Time for which the dispatcher may keep refusing the lease before the ticket is escalated. */
@@ -189,7 +197,10 @@ export interface Decision {
   readonly signature?: string;
 }
 
-/** Payload of the `approve` and `deny` messages, which are unsigned: the card code, alone or with a name and a note. */
+/**
+ * Payload of the unsigned `approve` and `deny` messages. It is the code shown on the decision card, either alone or
+ * with the sender's name and a note.
+ */
 export type CardAnswer = string | { readonly code: string; readonly by?: string; readonly note?: string };
 
 export interface Hint {
@@ -200,7 +211,7 @@ export interface Hint {
 /** Payload of the `retry` signal, which makes a ticket discard its evidence and investigate again. */
 export interface Retry {
   readonly by: string;
-  /** What the sender changed. */
+  /** The sender's description of what they changed before requesting the retry. */
   readonly text?: string;
 }
 
@@ -353,8 +364,9 @@ export const MEMO_KEYS = { ticket: 'row', desk: 'holds' } as const;
 export type TimelineQueryResult = readonly TimelineEvent[];
 
 /**
- * Sinks that stream timeline events as they happen. Registered as no-ops if there is no listener. `began` is the start
- * time of the incident, because a listener may join partway through.
+ * Temporal sinks that stream timeline events out of the workflow as they happen. They are registered as no-ops if there
+ * is no listener. Events are sent with `began`, the start time of the incident, because a listener that joins late has
+ * missed the first event.
  */
 export type NarrativeSinks = {
   story: { event(ticket: TicketId, event: TimelineEvent, began: Instant): void };

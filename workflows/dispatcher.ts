@@ -179,8 +179,8 @@ async function handleReport(handling: ReportContext, message: Report): Promise<v
   await refreshTickets(handling, report);
   const dispatch = correlate(books.get().tickets, report, getCorrelationRules());
   await applyDispatch(handling, { dispatch, at: message.at });
-  // This report may have added a violation to one ticket that is the root cause of other tickets. Merge those tickets
-  // into it.
+  // This report may have given one ticket a violation that is the root cause of other tickets' violations. Merge those
+  // tickets into the ticket with the root cause.
   const merges = listMerges(books.get().tickets, report);
   for (const { ticket, into: mergeInto } of merges.length > 0 && patched('consequences-are-merged') ? merges : []) {
     books.update((dispatcher) => updateTicket(dispatcher, ticket, (open) => ({ ...open, mergeInto })));
@@ -244,8 +244,9 @@ function isDuplicateReport({ get, update }: DispatcherContext, message: Report):
 }
 
 /**
- * Sends a violation update to a ticket that is still open. A ticket that cannot be signalled is marked closed. Either
- * it ended and its `closed` signal is on the way, or an operator terminated it on purpose.
+ * Sends a violation update to a ticket that is still open. If the signal cannot be delivered, the ticket is marked
+ * closed. That is safe because the ticket has either ended, and its `closed` signal has yet to arrive, or been
+ * terminated on purpose by an operator.
  */
 async function reportViolations({ books }: ReportContext, ticket: TicketId, sighting: ViolationUpdate): Promise<void> {
   const { get, update } = books;

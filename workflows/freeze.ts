@@ -28,7 +28,10 @@ export async function unfreeze(context: DispatcherContext, request: Unfreeze): P
   return open;
 }
 
-/** Handles the `unfreeze` signal. A signal has no reply, so a refusal is shown in the dispatcher's details. */
+/**
+ * Handles the `unfreeze` signal. A signal has no reply, so a refusal is shown in the dispatcher's workflow details in
+ * the Temporal UI.
+ */
 export async function handleUnfreezeSignal(context: DispatcherContext, request: Unfreeze): Promise<void> {
   if (!isAuthorisationRequired())
     return context.update((dispatcher) => liftFreeze(dispatcher, { endedBy: request.by, endedAt: context.now() }));
@@ -43,7 +46,7 @@ export async function handleUnfreezeSignal(context: DispatcherContext, request: 
 
 /**
  * Checks whether requests to lift a freeze or end a maintenance window must be authorized. Dispatchers started by older
- * versions did not authorize them.
+ * versions accepted these requests without checking the sender's permissions.
  */
 export const isAuthorisationRequired = (): boolean => patched('opening-is-weighed');
 

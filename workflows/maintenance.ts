@@ -87,9 +87,10 @@ function requireOpenWindow({ get }: DispatcherContext, { id }: EndMaintenanceReq
 }
 
 /**
- * Returns the rules for grouping violations into tickets. The rules depend on the Medic version that recorded this
- * workflow history. When many simultaneous violations had opened one shared ticket, older versions also added later
- * faults to that ticket. They also ignored symptoms that got worse.
+ * Returns the rules for grouping violations into tickets. To keep replay deterministic, the rules match the Medic
+ * version that recorded this workflow history. Older versions differed in two ways. If a burst of violations had opened
+ * one shared ticket, they added later faults to that ticket too. They also did not tell a ticket when its symptoms got
+ * worse.
  */
 export const getCorrelationRules = (): CorrelationRules => ({
   storms: patched('storms-stay-apart') ? 'apart' : 'together',

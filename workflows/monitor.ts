@@ -3,8 +3,8 @@ import { createWatchActivities } from './activity-options.js';
 import type { MonitorInput } from './contract.js';
 
 /**
- * Monitors one subject indefinitely, by running one long heartbeating activity after another. Heartbeats add no history
- * events, so each activity run costs nine events regardless of its length.
+ * Monitors one subject indefinitely, by running one long `watch` activity after another. The activity's heartbeats are
+ * not recorded in the workflow history, so each activity adds only nine history events, however long it runs.
  */
 export async function patrol(input: MonitorInput): Promise<void> {
   setCurrentDetails(

@@ -24,12 +24,12 @@ export const ATTRIBUTES = {
 const MAX_KEYWORD_CHARS = 200;
 
 /**
- * Prepares text for use as a search attribute. Unlike payloads, search attributes get no redaction on their way to the
- * server.
+ * Redacts and shortens text for use as a search attribute. Unlike payloads, search attributes are not redacted
+ * automatically before they are sent to the server.
  */
 export const toSearchKeyword = (text: string): string => toOneLine(sanitizeForDisplay(text), MAX_KEYWORD_CHARS);
 
-/** A filtered workflow list in the Temporal UI, which fills in `{namespace}` itself. */
+/** Path of the Temporal UI page that lists the tickets that need a person. The UI fills in `{namespace}` itself. */
 const NEEDS_PERSON_PATH =
   '/namespaces/{namespace}/workflows?query=ExecutionStatus%3D%22Running%22+AND+MedicPhase+IN+%28%22awaiting-approval%22,%22escalated%22%29';
 

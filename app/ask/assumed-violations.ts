@@ -22,7 +22,7 @@ export interface AssumptionInput<P> {
 
 /**
  * Builds a hypothetical violation for the problem that a user asks about, as in "why is tikv-2 slow?". Returns an empty
- * list if the subject offers no health check to associate with questions about this member.
+ * list if the subject's `checkAliases` suggests no health check for the member in question.
  */
 export function buildAssumedViolations<P>(
   { name, checkAliases }: Pick<Subject<P>, 'name' | 'checkAliases'>,

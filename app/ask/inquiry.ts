@@ -35,7 +35,7 @@ export interface InquiryOptions {
   /** Path of medic.yaml, or `null` if there is none. */
   readonly configFile: string | null;
   readonly warn: (why: string) => void;
-  /** The reasoner that answers questions. Defaults to the rules. */
+  /** The reasoner that answers questions. Defaults to the rule-based reasoner. */
   readonly thinking?: ReasonerSetup;
 }
 
@@ -65,8 +65,8 @@ export interface Inquiry {
   readonly evidence: EvidenceStore;
   query(subject: string, call: Call): Promise<Evidence>;
   /**
-   * Returns the cluster state. The first call for a subject retries until every health check can be evaluated, up to a
-   * limit, because a new client must first observe a few heartbeats.
+   * Returns the cluster state. The first call for a subject retries, up to a limit, until every health check can be
+   * evaluated. Some checks have no result until the new client has seen a few of the cluster's heartbeats.
    */
   observeState(subject: string): Promise<StateObservation>;
   think(digest: ReasonerInput): Promise<ReasonerResult>;
@@ -118,8 +118,8 @@ interface InquiryDeps extends Pick<Inquiry, 'subjectContexts' | 'evidence'> {
 }
 
 /**
- * Maximum number of initial observations while waiting for every health check to become known. The last one is used
- * regardless.
+ * Maximum number of times that the cluster state is read at first, while waiting for every health check to have a
+ * result. The last reading is used even if some results are still unknown.
  */
 const MAX_OBSERVATIONS = 4;
 

@@ -53,8 +53,8 @@ export interface Answer {
 
 const MAX_TURNS = 6;
 /**
- * The rules reasoner keeps its last few turns in reserve for finishing a ticket. A question needs no such reserve, so
- * this number is added to the count of remaining turns that the reasoner is given.
+ * The rule-based reasoner reserves its last few turns for finishing a ticket. A question does not need that reserve, so
+ * the reasoner is told that it has this many more turns than it really has.
  */
 const RESERVED_TURNS = 3;
 const QUESTION_BUDGET = { looks: 48, acts: 0, tokens: 200_000, usd: 1, wallMs: 300_000 };
@@ -76,8 +76,8 @@ export async function answerQuestion(inquiry: Inquiry, question: Question): Prom
 }
 
 /**
- * Checks whether nothing is violated and every hypothesis is refuted. A ticket would keep watching at this point, but a
- * question ends.
+ * Checks whether there are no violations and every hypothesis is refuted. A ticket would keep monitoring at this point,
+ * but the investigation of a question stops.
  */
 const isCleared = ({ broken, board }: Pick<Answer, 'broken' | 'board'>): boolean =>
   broken.length === 0 && board.length > 0 && board.every(({ status }) => status === 'refuted');

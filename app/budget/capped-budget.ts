@@ -9,8 +9,8 @@ export interface CapOptions {
 }
 
 /**
- * Wraps a budget with a spending cap. A granted reservation counts at its worst-case cost until its actual cost is
- * reported. Requests over the cap are refused without consulting the wrapped budget.
+ * Wraps a budget with a spending cap. Each granted reservation is charged against the cap at its worst-case cost until
+ * its actual cost is reported. Requests that would exceed the cap are refused without consulting the wrapped budget.
  */
 export function capBudget(budget: BudgetPort, { micros, onRefused }: CapOptions): BudgetPort {
   const open = new Map<string, number>();

@@ -35,9 +35,9 @@ export async function readBudgetViewFromJournal({
 }
 
 /**
- * Creates a budget for a CLI command that makes its own model call while no Medic is running. It checks requests
- * against the spending journal and records them there, so that a ledger later rebuilt from the journal includes the
- * cost.
+ * Creates a budget for a CLI command that calls the model itself while Medic is not running. Requests are checked
+ * against the spending journal on disk and recorded in it, so that their cost is included when the spending ledger is
+ * later rebuilt from the journal.
  */
 export function createOfflineBudget({
   home,
@@ -66,7 +66,10 @@ export function createOfflineBudget({
 export interface InstanceBudget {
   readonly port: BudgetPort;
   ceilings(): Promise<Ceilings>;
-  /** Returns the current ledger or, if there is none, the ledger that the next reservation would start with. */
+  /**
+   * Returns the current spending ledger. If Temporal has no ledger yet, returns the initial state with which the next
+   * reservation would create it.
+   */
   view(): Promise<BudgetView>;
 }
 

@@ -30,7 +30,10 @@ export function createJournaledBudget({ budget, journal, now }: JournaledBudgetD
   };
 }
 
-/** Rebuilds this month's spending from the journal, as the initial ledger if Temporal has none. */
+/**
+ * Rebuilds this month's spending from the journal. The result is used to initialise the spending ledger if Temporal
+ * does not have one.
+ */
 export async function restoreBudgetFromJournal(journal: SpendingJournal, now: Instant): Promise<BudgetInput> {
   const spendings = await journal.read(now);
   if (spendings.length === 0) return {};

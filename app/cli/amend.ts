@@ -32,8 +32,8 @@ type Pending = NonNullable<TicketStatus['pending']>;
 
 /**
  * Implements `medic amend T`. Replaces the steps of the pending proposal, and the policy engine evaluates the new steps
- * from scratch. If policy refuses them, the command throws the policy error and the original plan is pending again.
- * An escalated ticket has no pending proposal, so the steps become a new one.
+ * from scratch. If policy refuses them, the command throws the policy error and the original plan is pending again. An
+ * escalated ticket has no pending proposal, so the steps are submitted as a new proposal.
  */
 export const amend = (text: string, options: AmendOptions, screen: Screen): Promise<number> =>
   withLiveSession(options.home, async (session) => {
@@ -65,7 +65,10 @@ export const amend = (text: string, options: AmendOptions, screen: Screen): Prom
     return EXIT.ok;
   });
 
-/** The values that bind an amendment to the ticket's current state. */
+/**
+ * The proposal ID, approval facts hash and workflow run ID that an amendment must include. They tie the amendment to
+ * the ticket's current state.
+ */
 type AmendmentTarget = NonNullable<TicketStatus['ownPlan']>;
 
 async function findAmendmentTarget(

@@ -53,8 +53,8 @@ const NOT_UNDERSTOOD = [
 const isUnderstood = ({ intent, reasoner }: Answer): boolean => intent !== 'other' || reasoner !== 'rules';
 
 /**
- * Builds the opening sections. For a question about taking nodes out of service, or one that was not understood, the
- * reasoner's finding gets its own section instead of being shown as the answer.
+ * Builds the opening sections of an answer. The reasoner's finding is normally shown as the answer. It is moved to a
+ * separate section if the question is about taking nodes out of service, or if the question was not understood.
  */
 function leadSections(answer: Answer): readonly Section[] {
   const { quorum, reasoner, broken } = answer;

@@ -45,7 +45,7 @@ export const buildSignedDecision = (options: AnswerOptions, { pending, said, now
     },
   });
 
-/** A user's message and the workflow run that it applies to. */
+/** A user's message and the workflow run that it is addressed to. */
 export interface UserMessage<S> {
   /** The kind of message that is signed. Defaults to a decision on a proposal. */
   readonly purpose?: SignaturePurpose;

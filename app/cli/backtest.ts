@@ -40,8 +40,8 @@ export interface BacktestOptions {
 
 /**
  * Implements `medic backtest --policy FILE | --prompt FILE [BUNDLE...]`. Re-evaluates the archived tickets and the
- * given exported tickets with another policy or prompt. Exits with 3 if any outcome would change. Undetermined outcomes
- * are listed and count as unchanged.
+ * given exported tickets with another policy or prompt. Exits with 3 if any outcome would change. Outcomes that cannot
+ * be determined are printed, but do not affect the exit code.
  */
 export async function backtest(files: readonly string[], options: BacktestOptions, screen: Screen): Promise<number> {
   if ((options.policy === undefined) === (options.prompt === undefined))
@@ -133,8 +133,8 @@ async function loadBundleTicket(file: string): Promise<TicketOrMissing> {
 
 interface TicketSources extends Pick<BacktestTicket, 'evidence'> {
   /**
-   * Loads the actions run by the tickets in the same archive or export file. They count towards the policy's rate
-   * limits.
+   * Loads the actions that were run by the tickets in the same archive or export file, because those actions count
+   * towards the policy's rate limits.
    */
   runs(): Promise<(of: TicketId) => KnownRuns>;
 }

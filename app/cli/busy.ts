@@ -65,8 +65,8 @@ const POLL_INTERVAL_MS = 5_000;
 const BUSY_POLLS_BEFORE_WARNING = 6;
 
 /**
- * Prints one message when the machine is too busy for reliable health checks or the worker falls behind, and one when
- * that ends.
+ * Prints a warning when the machine becomes too busy for reliable health checks or the worker falls behind. Prints
+ * another message on recovery.
  */
 export function warnWhenBusy({ metricsUrl }: { readonly metricsUrl: string }, printLine: LinePrinter): void {
   let times = 0;

@@ -56,8 +56,8 @@ function leavePending({ status }: CardView, screen: Screen): number {
 }
 
 /**
- * Checks whether the plan changed or the policy engine refused an amendment. In either case there may be another card
- * to respond to.
+ * Checks whether an error means that the plan changed or that policy refused an amendment. In either case, there may be
+ * a new decision card for the user to respond to.
  */
 const isStaleOrRefusedPlan = (error: unknown): error is MedicError =>
   error instanceof MedicError &&

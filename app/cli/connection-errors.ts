@@ -3,8 +3,8 @@ import { convertTemporalError } from '../client/refusal.js';
 import { EXIT, getExitCode } from './exit-codes.js';
 
 /**
- * Converts a command's error to one that names the unresponsive component. Returns `null` if the command failed for
- * another reason.
+ * Converts a connection failure to an error that names the unresponsive component. Returns `null` if the command failed
+ * for another reason.
  */
 export async function toConnectionError(error: unknown): Promise<MedicError | null> {
   if (error instanceof MedicError) return getExitCode(error.code) === EXIT.connection ? error : null;

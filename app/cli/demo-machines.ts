@@ -26,8 +26,8 @@ export interface MachineDemoOptions extends MachinesCliOptions {
 }
 
 /**
- * Starts a new lab cluster with each node on its own machine, and a Medic instance that knows the cluster only through
- * its medic.yaml.
+ * Starts a new lab cluster with each node on its own machine, and a Medic instance whose only information about the
+ * cluster comes from medic.yaml.
  */
 export async function startMachineDemo(
   type: LabSubjectType,

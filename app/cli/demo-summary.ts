@@ -113,8 +113,8 @@ function classifyOutcome({ phase, status, faultTruth }: DemoFacts): DemoOutcome 
 }
 
 /**
- * Checks for the expected outcome. An escalation counts only if the leading hypothesis is the real cause, because a
- * wrong one misleads the operator.
+ * Checks whether the demo ended with the expected outcome. An escalation passes only if the leading hypothesis is the
+ * real cause, because a wrong hypothesis would mislead the operator.
  */
 function isExpectedOutcome(end: DemoOutcome, { rightEnd, status }: DemoFacts): boolean {
   if (end !== rightEnd.kind) return false;

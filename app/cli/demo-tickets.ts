@@ -28,9 +28,9 @@ export interface FollowTicketsOptions {
 }
 
 /**
- * Follows the first ticket to its end, then later tickets until one has repaired everything or is waiting for a person.
- * One fault can open several tickets: one repairs the fault, and the others close without acting. Two simultaneous
- * faults need two tickets.
+ * Follows the first ticket to its end, then follows later tickets until everything is repaired or a ticket is waiting
+ * for a person. A single fault can open several tickets, of which one makes the repair and the rest close without
+ * acting. Two simultaneous faults need two tickets.
  */
 export async function followTickets(
   first: TicketId,

@@ -104,8 +104,8 @@ const needsTypedChanges = (rightEnd: ExpectedOutcome): boolean =>
   rightEnd.kind === 'repaired' && rightEnd.afterApprovalOf === TYPED_CHANGES;
 
 /**
- * Archives the open tickets and stops the demo. On a terminal, users may have kept working on tickets, so the latest
- * state is stored.
+ * Archives the open tickets and stops the demo. On a terminal, the user may have kept working on the tickets after the
+ * result was printed, so their latest state is archived here.
  */
 async function stopDemo(running: RunningDemo, screen: Screen): Promise<void> {
   const late = new Promise<never>((_, fail) => {
@@ -199,7 +199,8 @@ async function runFault(
     home: options.home,
   });
   const { ticket, phase } = followed;
-  // The demo's final output points to the archive, so wait until the ticket is archived, which is its last step.
+  // Wait for the ticket's workflow to finish. Its last step archives the ticket, and the demo's final output refers the
+  // user to the archive.
   if (isClosed(phase)) await client.workflow.getHandle(ticketWorkflowId(ticket)).result();
   else await archiveOpenTickets(running);
   const status = await repository.status(ticket);

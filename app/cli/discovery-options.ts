@@ -15,7 +15,7 @@ export interface DiscoveryCliOptions {
   readonly [entrance: string]: unknown;
 }
 
-/** The options of `medic init` that say where the service is, and that belong to no subject type. */
+/** The `medic init` options that locate a service and are not specific to a subject type. */
 export const INIT_SOURCES = ['kube', 'compose', 'template'] as const;
 
 /** A service as specified on the command line. */
@@ -102,7 +102,10 @@ export async function buildSubjectFromFlags(
   return parsed;
 }
 
-/** Returns the onboarding support of a subject type. Every type that has command-line flags has it. */
+/**
+ * Loads a subject type's support for connecting to an existing service. Every type that defines command-line flags
+ * provides this support.
+ */
 export async function loadOnboarding(type: string): Promise<Onboarding<SubjectSettings>> {
   const onboarding = await getSubjectType(type).onboarding?.();
   if (!onboarding) throw new Error(`${type} does not support connecting to an existing service`);

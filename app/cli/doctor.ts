@@ -140,8 +140,8 @@ interface LoadedFile {
 }
 
 /**
- * Converts a configuration file's warnings to findings. Warnings concern settings that are valid but have no effect, or
- * will soon have none.
+ * Converts a configuration file's warnings to findings. The warnings are about valid settings that have no effect or
+ * will soon stop having an effect.
  */
 const warningsToFindings = (name: string, { warnings = [] }: LoadedFile): Finding[] =>
   warnings.map((warning) => fix(name, warning));

@@ -104,8 +104,8 @@ async function readPrompt(file: string): Promise<string> {
 }
 
 /**
- * Checks each operator configuration that a campaign compares for problems that would make its trials invalid. Throws
- * `MEDIC_MODEL_*` or `MEDIC_EVAL_UNKNOWN`.
+ * Checks that each of a campaign's arms (the operator configurations being compared) can run: its model settings must
+ * be valid, and any campaign that it refers to must exist. Throws `MEDIC_MODEL_*` or `MEDIC_EVAL_UNKNOWN`.
  */
 export async function checkArms({ arms }: Campaign, home: string): Promise<void> {
   for (const { operator, model, answersOf } of arms) {

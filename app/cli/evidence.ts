@@ -32,7 +32,10 @@ export const runEvidenceCommand = (text: string, { home, json, id }: EvidenceOpt
     return EXIT.ok;
   });
 
-/** Prints the stored output on stdout, so that it can be piped or saved for `whatif --set`, and the rest on stderr. */
+/**
+ * Prints a query's stored output to stdout, so that it can be piped or saved for `whatif --set`. The other details of
+ * the evidence go to stderr.
+ */
 function printEvidence({ evidence, text }: FullEvidence, screen: Screen): void {
   const { id, at, bytes, failure, line } = evidence;
   screen.err(`${id} ${describeSource(evidence)}`);

@@ -1,8 +1,8 @@
 import type { ErrorCode } from '../../src/domain/errors.js';
 
 /**
- * Exit codes of all commands, as listed in `docs/cli.md`. A signal exits with 128 plus its number, such as 130 for
- * Ctrl-C.
+ * Exit codes of all commands, as listed in `docs/cli.md`. A command that is stopped by a signal exits with 128 plus the
+ * signal number, such as 130 for Ctrl-C.
  */
 export const EXIT = {
   ok: 0,

@@ -76,8 +76,8 @@ export async function runFleet(
 }
 
 /**
- * Describes a cluster in one line. An unreadable service is reported and still monitored, because outages are what
- * Medic is for.
+ * Describes a cluster in one line. If the cluster cannot be read, the line says so. The cluster is monitored anyway,
+ * because it may be having an outage.
  */
 async function describeCluster(subject: FleetSubject): Promise<string> {
   const onboarding = await getSubjectType(subject.type).onboarding?.();

@@ -74,7 +74,10 @@ async function printIdentity(
     );
 }
 
-/** Returns the roles in medic.yaml. An invalid file yields none, so that the key can still be created. */
+/**
+ * Returns the roles in medic.yaml. Returns an empty list if the file is invalid, so that the user can still create a
+ * key.
+ */
 const loadRoles = (file: string | null): Promise<string[]> =>
   loadMedicConfig(file).then(
     ({ authority }) => Object.keys(authority.roles),

@@ -103,8 +103,8 @@ async function listWorkloads(namespace: string, kubeconfig: Kubeconfig | undefin
     listObjects<T>(client, `/apis/${api}/namespaces/${namespace}/${resource}`);
   try {
     const statefulSets = await list<V1StatefulSet>('apps/v1', 'statefulsets');
-    // List TidbCluster resources only if one owns a StatefulSet. Users without TiDB Operator then need neither its CRDs
-    // nor permission to list them.
+    // List `TidbCluster` resources only if a StatefulSet is owned by such a resource. This way, users without TiDB
+    // Operator need neither its CRDs nor permission to list them.
     const isOperated = statefulSets.some(({ metadata }) =>
       metadata?.ownerReferences?.some(({ kind }) => kind === 'TidbCluster'),
     );

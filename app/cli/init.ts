@@ -23,7 +23,7 @@ import { renderTemplate, type TemplateOptions } from './init-template.js';
 import type { Screen } from './screen.js';
 
 export interface InitOptions {
-  /** Defaults to the name of the deployment, or else to the subject type. */
+  /** The name of the new subject. Defaults to the name of the deployment, or else to the subject type. */
   readonly subject?: string;
   readonly out: string;
   /** The name of a folder in `templates/`. */

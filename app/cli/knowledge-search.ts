@@ -15,7 +15,7 @@ export async function searchKnowledge(searchText: string, options: KnowledgeOpti
   const { folder, found, complaints } = await searchWithSavedIndex(searchText, {
     indexFile: join(home, 'cache', 'knowledge-index.jsonl'),
     settings: `${describeFileVersion(resolve(options.config ?? 'medic.yaml'))} ${home} ${existsSync(join(home, 'knowledge'))}`,
-    // Loading the configuration takes longer than a search in the saved index.
+    // Load the configuration only when needed, because that takes longer than searching the saved index.
     open: async () => (await import('./knowledge.js')).openKnowledge(options),
   });
   for (const complaint of complaints) screen.err(complaint);

@@ -3,7 +3,8 @@ import { MedicError } from '../../src/domain/errors.js';
 import { readInstance } from '../instance/process/instance.js';
 
 /**
- * Returns the lab directory of the running instance, or else the one that `medic lab up` creates in the home directory.
+ * Returns the lab directory of the running instance. Falls back to the directory that `medic lab up` creates in the
+ * home directory.
  */
 export function resolveLabDir(home: string): string {
   try {

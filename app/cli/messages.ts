@@ -68,8 +68,8 @@ const send = (
   });
 
 /**
- * Implements `medic approve T --reason` and `medic deny T --reason`. Responds to the proposal in `seen`, or else to the
- * one that is currently pending.
+ * Implements `medic approve T --reason` and `medic deny T --reason`. The decision is for the proposal that the user
+ * reviewed (`options.seen`) or, if that is omitted, for the currently pending proposal.
  */
 export const decide = (
   answer: 'approve' | 'deny',

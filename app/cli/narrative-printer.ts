@@ -24,9 +24,9 @@ export interface NarrativePrinterOptions {
 }
 
 /**
- * Creates a printer that prints one paragraph per event. Verification is shown as a line of dots that grows with each
- * healthy sample. In a pipe, it is one line at the first healthy sample and one at the end. A sample that repeats the
- * previous result is skipped.
+ * Creates a printer that prints one paragraph per event. On a terminal, verification is shown as a line of dots that
+ * grows with each healthy sample. In piped output, verification prints one line at the first healthy sample and another
+ * at the end. A sample that repeats the previous result is skipped.
  */
 export function createNarrativePrinter(
   screen: Screen,
@@ -76,7 +76,7 @@ export function createNarrativePrinter(
   };
 }
 
-/** Maps the events that need a person's response to the phase that they start. */
+/** Maps each event that needs a person's response to the phase that the ticket then enters. */
 const PHASE_BY_EVENT: Partial<Record<TimelineEvent['type'], Phase>> = {
   asked: 'awaiting-approval',
   escalated: 'escalated',

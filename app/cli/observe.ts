@@ -36,8 +36,8 @@ export async function observe(options: ObserveOptions & DiscoveryCliOptions, scr
 }
 
 /**
- * Throws if the service cannot be read. Call this only for a new address, where no response probably means a typo. If
- * the address was monitored before, no response is more likely to mean an outage.
+ * Throws if the service cannot be read. Call this only for a new address, where a failure to respond probably indicates
+ * a typo. For an address that was monitored before, the more likely explanation is an outage.
  */
 async function requireReadable(subject: FleetSubject): Promise<void> {
   const onboarding = await loadOnboarding(subject.type);

@@ -16,7 +16,7 @@ import type { Screen } from './screen.js';
 export interface EnrolOptions {
   readonly home: string;
   readonly config?: string;
-  /** Time for which the link works, in ms. */
+  /** How long the enrolment link is valid, in ms. */
   readonly for: number;
   readonly print?: boolean;
 }

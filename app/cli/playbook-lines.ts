@@ -3,7 +3,9 @@ import { describeCondition } from '../../src/domain/diagnosis/probe.js';
 import { escapeControls } from '../../src/domain/text/plain-text.js';
 import type { ProbedPlaybook } from '../../src/playbooks/probed.js';
 
-/** Describes when a playbook with a probe applies and what it changes, including the text that it writes. */
+/**
+ * Describes a playbook that has a probe: when it can be used and what it changes, including any text that it writes.
+ */
 export function describeProbedPlaybook({ claim, cures, roles, probe, steps }: ProbedPlaybook): string[] {
   const { query, faultWhen, difference } = probe;
   const quote = (text: string | null) => (text === null ? 'absent' : JSON.stringify(text));

@@ -18,7 +18,7 @@ import type { Session, SessionOptions } from './session.js';
 export interface TicketRecord {
   /** The workflow history, as JSON text. */
   readonly history: string;
-  /** Histories of the earlier runs that this one continues, oldest first. */
+  /** Histories of the ticket's earlier workflow runs, oldest first. */
   readonly earlier: readonly string[];
   readonly workflowId: string;
   /** Origin of the record, for use in messages: `tikv/7 (archive)`, `tikv/7 (running)` or the file's path. */
@@ -111,8 +111,9 @@ async function loadHistory(
 }
 
 /**
- * Returns the source label for a ticket that is open in Temporal. It says "running again" only if the archived copy is
- * closed, because an escalated ticket is archived while still open.
+ * Returns the label that says where a ticket's record came from, for a ticket that is open in Temporal. The label says
+ * "running again" only if the archived copy is closed. Being in the archive does not by itself mean that the ticket was
+ * reopened, because escalated tickets are archived while still open.
  */
 export const describeRunningSource = (ticket: TicketId, archived: ArchivedTicket | null): string =>
   archived && isClosed(archived.phase)

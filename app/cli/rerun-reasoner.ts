@@ -25,7 +25,7 @@ export interface RerunReasonerOptions {
   readonly files?: Partial<ContentFiles>;
   /** Wraps the instance's budget before the reasoner uses it. */
   readonly wrapBudget?: (budget: BudgetPort) => BudgetPort;
-  /** Fallback reasoner for when no model is available or allowed. Defaults to the rules. */
+  /** Fallback reasoner for when no model is available or allowed. Defaults to the rule-based reasoner. */
   readonly otherwise?: Reasoner;
 }
 
@@ -67,7 +67,8 @@ export async function createRerunReasoner(options: RerunReasonerOptions): Promis
 }
 
 /**
- * Returns the running instance's budget, where paid calls are reserved. Without an instance, paid calls are refused.
+ * Returns the running instance's budget, from which the cost of each model call is reserved. If no instance is running,
+ * paid calls are refused.
  */
 function getBudgetPort({ client, why }: Session, owner: BudgetOwner): BudgetPort {
   if (client === null) {

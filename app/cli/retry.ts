@@ -15,7 +15,7 @@ interface RetryOptions {
 export const retry = (ticket: string, { home, by, note }: RetryOptions, screen: Screen): Promise<number> =>
   withLiveSession(home, async ({ book, client }) => {
     const id = await book.resolve(ticket);
-    // Throw here if the ticket does not exist. `sendRetry` would report it as closed.
+    // Throw here if the ticket does not exist, because `sendRetry` would wrongly report a missing ticket as closed.
     await book.status(id);
     await sendRetry(client, id, { by: getAuthorName(by), text: note });
     screen.out(`${id} retry sent`);

@@ -28,8 +28,7 @@ export interface LiveSession extends Session {
 export interface SessionOptions {
   readonly home: string;
   /**
-   * Screen for the notice that Temporal or the worker was unreachable. Omitted for commands that only concern the
-   * archive.
+   * Where to print a notice if Temporal or the worker is unreachable. Omitted for commands that only use the archive.
    */
   readonly screen?: Screen;
 }

@@ -11,7 +11,7 @@ export interface MedicStatus {
   /** The Medic process, or `null` if no instance is running. */
   readonly medic: { readonly pid: number; readonly since: string; readonly isUp: boolean } | null;
   readonly temporal: { readonly address: string; readonly ui: string | null; readonly answers: boolean } | null;
-  /** The worker's state. `busy` is the reason that it is skipping some health checks. */
+  /** The worker's state. If the worker is skipping some health checks, `busy` says why. */
   readonly worker: { readonly answers: boolean; readonly busy: string | null; readonly metrics: string } | null;
   readonly labs: readonly { readonly dir: string; readonly nodes: number; readonly running: number }[];
   /**

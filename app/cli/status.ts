@@ -39,8 +39,8 @@ async function collectStatus(home: string): Promise<MedicStatus> {
   const instance = holder ? tryReadInstance(home) : null;
   const [worker, labs] = await Promise.all([getWorkerHealth(instance), getLabStatuses(home, instance)]);
   const lists = worker && (await fetchWorkerLists(home, ['running', 'desks', 'watchers']));
-  // Pass on whether a worker is running. Without a worker, ticket queries must be skipped, because each would wait
-  // until its timeout.
+  // Tell `queryTemporal` whether a worker is running. Without a worker, it must skip the ticket queries, because each
+  // of them would time out.
   const live = lists ?? (instance && (await queryTemporal(instance, home, worker !== null)));
   const { running, desks, watchers } = live ?? NO_LISTS;
   const subjects = watchers
@@ -67,9 +67,9 @@ const getWorkerHealth = async (instance: RunningInstance | null) =>
   instance && fetchWorkerHealth(getMetricsUrl(instance));
 
 /**
- * Reads the running tickets, dispatchers and monitoring workers directly from Temporal, for when the local worker does
- * not provide them. The client is imported lazily, because it takes a second to load. Returns `null` if Temporal is not
- * responding.
+ * Lists the running tickets, the dispatchers and the monitoring workers by asking Temporal directly. Used when the
+ * local worker does not provide these lists. The client is imported lazily, because it takes a second to load. Returns
+ * `null` if Temporal is not responding.
  */
 async function queryTemporal(instance: RunningInstance, home: string, hasWorker: boolean) {
   const [{ connectClient }, { readWatchers }] = await Promise.all([

@@ -73,8 +73,8 @@ export interface FollowOptions {
   /** Sequence number of the last event already printed. */
   readonly after?: number;
   /**
-   * Also stops following when the ticket enters an open phase for which this returns true. Following always stops when
-   * the ticket closes.
+   * Returns true for any additional phase at which to stop following the ticket. Following always stops when the ticket
+   * closes.
    */
   readonly until?: (phase: Phase) => boolean | Promise<boolean>;
   /** Called once for each outage of the server or of the worker. */

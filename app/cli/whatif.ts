@@ -39,13 +39,13 @@ export interface WhatIfCommandOptions {
   readonly set: readonly Replacement[];
   readonly answer: Decision['answer'] | null;
   /**
-   * The reasoner to use. If omitted, the recorded reasoner results are reused. Where the recording has none, the rules
-   * take over if they were the original reasoner.
+   * The reasoner to use. If omitted, the recorded reasoner results are reused. For turns with no recorded result, the
+   * rule-based reasoner then takes over, but only if it also handled the original ticket.
    */
   readonly reasoner?: WorkerSettings['reasoner'];
   readonly policy?: string;
   readonly hint?: string;
-  /** Fetches the queries that were not recorded from the live service. */
+  /** Runs a query against the live service if the recording has no result for it. */
   readonly live?: boolean;
   readonly config?: string;
   readonly json?: boolean;
@@ -81,7 +81,10 @@ export async function runWhatIfCommand(what: string, options: WhatIfCommandOptio
   }
 }
 
-/** Opens the ticket's subject for queries, which pass the same read-only policy and redaction as a ticket's. */
+/**
+ * Connects to the ticket's subject so that live queries can be run. They go through the same read-only policy and
+ * redaction as the queries of a real ticket.
+ */
 async function withLiveQueries<T>(
   recording: Recording,
   { options, screen }: { readonly options: WhatIfCommandOptions; readonly screen: Screen },
@@ -181,8 +184,9 @@ interface PolicySource {
 }
 
 /**
- * Builds the policy options for a what-if run. Rate limits count the action runs in the home directory's archive. A
- * ticket read from a file may come from another instance, so it is evaluated without that archive.
+ * Builds the policy options for a what-if run. Past actions in the home directory's archive count towards the policy's
+ * rate limits. The archive is ignored for a ticket that was read from a file, because that ticket may come from another
+ * Medic instance.
  */
 async function buildPolicyOptions(
   { recording, isFile }: PolicySource,

@@ -1,6 +1,6 @@
 /**
- * Waits for all promises to settle, then throws the first failure. This prevents the caller from closing a resource
- * that the others still use.
+ * Waits for all promises to settle, then throws the first failure, if any. Waiting prevents the caller from closing a
+ * resource while unfinished operations are still using it.
  */
 export async function allSettled<T extends readonly unknown[]>(
   promises: {

@@ -25,7 +25,7 @@ import {
  */
 const MAX_SUMMARISED_TICKETS = 10;
 
-/** Reads what a ticket is about from its memo, which needs no worker. */
+/** Reads a ticket's summary from its Temporal memo. This works even if no worker is running. */
 async function readSummary(client: Client, ticket: TicketId): Promise<Pick<OtherTicket, 'summary'>> {
   const describe = () => client.workflow.getHandle(ticketWorkflowId(ticket)).describe();
   const found = await client.withDeadline(Date.now() + QUERY_TIMEOUT_MS, describe).catch(() => null);
@@ -36,7 +36,10 @@ async function readSummary(client: Client, ticket: TicketId): Promise<Pick<Other
 export interface DispatcherClientOptions {
   readonly client: Client;
   readonly taskQueue: string;
-  /** Returns the period after a ticket is resolved in which the same problem counts as a recurrence, in ms. */
+  /**
+   * Returns the recurrence window, in ms. A problem that comes back within this time after its ticket was resolved is
+   * treated as a recurrence.
+   */
   readonly recurrenceMs: (subject: string) => number;
   /** Returns the first ticket number for a new dispatcher. */
   readonly firstNumber: (subject: string) => Promise<number>;
@@ -48,7 +51,10 @@ export interface DispatcherClientOptions {
  * clients.
  */
 const MAX_UPDATES_IN_FLIGHT = 4;
-/** Timeout for listing other open tickets. They are optional context, so a turn does not wait longer. */
+/**
+ * Timeout for listing the other open tickets. The list is only optional context for the reasoner, so the turn continues
+ * without it after this time.
+ */
 const QUERY_TIMEOUT_MS = 3_000;
 
 /** Sends a signal. Returns `false` if the dispatcher does not exist. */

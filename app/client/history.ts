@@ -16,8 +16,8 @@ const { historyToJSON, historyFromJSON } = createRequire(import.meta.url)('@temp
 };
 
 /**
- * Returns the ID of the run that this one continues, or `null` for the first run. A ticket that waits for a long time
- * continues as a new run.
+ * Returns the ID of the ticket's previous workflow run, or `null` for the first run. A ticket that waits for a long
+ * time starts a new run with Temporal's Continue-As-New.
  */
 export const getPreviousRunId = ({ events }: History): string | null =>
   events?.[0]?.workflowExecutionStartedEventAttributes?.continuedExecutionRunId || null;
@@ -52,7 +52,10 @@ export async function loadEarlierHistories({
   return found;
 }
 
-/** Fetches the history so far, decrypted. Archives and exports therefore stay readable after a key is retired. */
+/**
+ * Fetches the workflow history so far and decrypts it, so that archives and exports stay readable after an encryption
+ * key is retired.
+ */
 export async function fetchHistory(client: Client, workflowId: string, runId?: string): Promise<History> {
   return decrypt(await client.workflow.getHandle(workflowId, runId).fetchHistory());
 }
@@ -69,7 +72,7 @@ export async function fetchHistoryText(client: Client, workflowId: string, runId
 
 /**
  * Parses a JSON history from `fetchHistoryText`, the Temporal CLI or the Temporal UI. Throws
- * `MEDIC_HISTORY_UNREADABLE`, or `MEDIC_PAYLOAD_UNREADABLE` if it is encrypted with a missing key.
+ * `MEDIC_HISTORY_UNREADABLE`, or `MEDIC_PAYLOAD_UNREADABLE` if the key that encrypted the history is not available.
  */
 export const parseHistory = (text: string, source: string): History => decrypt(parseHistoryJson(text, source));
 

@@ -4,8 +4,8 @@ import { type TicketId, ticketWorkflowId } from '../../src/domain/ids.js';
 const DESCRIBE_TIMEOUT_MS = 8_000;
 
 /**
- * Returns the ID of a ticket's running workflow run, even if the ticket was closed and then reopened. Returns `null` if
- * Temporal knows of none.
+ * Returns the ID of a ticket's current workflow run, even if the ticket was closed and then reopened. Returns `null` if
+ * Temporal has no open run for the ticket.
  */
 export async function findOpenRunId(client: Client, ticket: TicketId): Promise<string | null> {
   const handle = client.workflow.getHandle(ticketWorkflowId(ticket));

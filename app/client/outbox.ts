@@ -20,9 +20,9 @@ export interface OutboxOptions {
 /** Queues notifications. Each target is notified by its own workflow, which outlives this process. */
 export interface Outbox {
   /**
-   * Returns once Temporal has accepted the notification. Queuing the same event again has no effect. `to` names the
-   * targets regardless of their subscriptions. If it is omitted, all targets that subscribe to this kind of
-   * notification receive it.
+   * Queues a notification, and returns once Temporal has accepted it. Queuing the same event again has no effect. If
+   * `to` is given, the notification goes to those targets regardless of their subscriptions. Otherwise it goes to all
+   * targets that subscribe to this kind of notification.
    */
   enqueue(notification: Omit<Notification, 'title' | 'next'> & { readonly to?: readonly string[] }): Promise<void>;
 }

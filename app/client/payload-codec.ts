@@ -7,8 +7,9 @@ const decoder = new TextDecoder();
 const encoder = new TextEncoder();
 
 /**
- * Creates the codec for everything sent to Temporal: arguments, results, signals, updates, memos, summaries and details.
- * It removes secrets, and then encrypts if the keyring has an active key. Otherwise payloads remain plain JSON.
+ * Creates the codec for everything sent to Temporal: arguments, results, signals, updates, memos, summaries and
+ * details. The codec removes secrets from each payload and then encrypts it. If the keyring has no active key, payloads
+ * remain plain JSON.
  */
 export function createPayloadCodec(secrets: KnownSecrets, keyring: Keyring): PayloadCodec {
   const { encode, decode } = createEncryptingCodec(keyring);

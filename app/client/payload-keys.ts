@@ -4,7 +4,7 @@ import { MedicError } from '../../src/domain/errors.js';
 import type { Env } from '../../src/util/env.js';
 
 export interface PayloadKey {
-  /** A hash that names the key in each payload, without revealing it. */
+  /** A hash of the key. It is stored in each encrypted payload to identify the key without revealing it. */
   readonly id: string;
   readonly secret: Buffer;
 }
@@ -44,8 +44,8 @@ export function openKeyring({ MEDIC_PAYLOAD_KEYS_FILE: file }: Env): Keyring {
 }
 
 /**
- * Parses one key per line. The first key encrypts new payloads, and `none` in its place turns encryption off. Errors
- * never quote a line, because it may contain a key.
+ * Parses a key file, which has one key per line. The first key encrypts new payloads. If the first entry is `none`,
+ * encryption is off. Errors never quote a line, because it may contain a key.
  */
 function parseKeys(text: string, file: string): PayloadKeys {
   const entries = text.split('\n').flatMap((line, index) => {

@@ -1,8 +1,8 @@
 import type { Client } from '@temporalio/client';
 
 /**
- * Time since its last poll after which a worker counts as gone. A poll lasts one minute, but Temporal keeps listing a
- * stopped worker for five.
+ * A worker is considered gone if it has not polled for this long. Each poll lasts one minute, but Temporal keeps
+ * listing a stopped worker as a poller for five minutes.
  */
 const MAX_POLLER_AGE_MS = 75_000;
 

@@ -13,7 +13,10 @@ export async function throwRefusal(error: unknown): Promise<never> {
   throw type && type in ERRORS ? new MedicError(type as ErrorCode, message) : error;
 }
 
-/** Rethrows a missing dispatcher workflow as an unknown subject, and any other error unchanged. */
+/**
+ * Rethrows an error. If the dispatcher workflow was not found, the error is first converted to an unknown-subject
+ * error.
+ */
 export const throwUnknownSubject =
   (subject: string) =>
   async (error: unknown): Promise<never> => {

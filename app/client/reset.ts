@@ -38,11 +38,11 @@ export interface ResetRequest {
 /**
  * Resets an open or closed ticket to one of its turns. Earlier turns are kept, and everything from that turn onwards is
  * redone with current facts. Earlier approvals are not reapplied, and proposals get new IDs. For a closed ticket,
- * earlier signals are not reapplied either, because the abort that ended it would end it again.
+ * earlier signals are not reapplied either, because an abort signal would close the ticket again.
  *
  * @returns The ID of the new workflow run.
- * @throws MedicError `MEDIC_RESET_ACTING` while the ticket is running a repair or rollback, `MEDIC_RESET_TURN` if
- *   there is no such turn, or `MEDIC_RETRY_REFUSED` if someone else has taken it over.
+ * @throws MedicError `MEDIC_RESET_ACTING` while the ticket is running a repair or rollback, `MEDIC_RESET_TURN` if there
+ *   is no such turn, or `MEDIC_RETRY_REFUSED` if someone else has taken over the ticket.
  */
 export async function resetTicket({ client, status, turn, hint, archive }: ResetRequest): Promise<string> {
   const { ticket, phase, taken } = status;
@@ -71,8 +71,9 @@ export async function resetTicket({ client, status, turn, hint, archive }: Reset
 }
 
 /**
- * Notifies the dispatcher that a closed ticket has reopened, so that the ticket receives its violations again. A
- * missing dispatcher is ignored, since it opens no tickets.
+ * Notifies the dispatcher that a closed ticket has reopened, so that the dispatcher sends violations to that ticket
+ * again. It is not an error if no dispatcher is running, because then no other ticket can be opened for those
+ * violations.
  */
 async function notifyDispatcher(client: Client, { ticket, openedAt }: TicketStatus): Promise<void> {
   const reopened: TicketReopened = { ticket, openedAt };

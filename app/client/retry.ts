@@ -7,8 +7,8 @@ import { isNotFound } from './open-run.js';
 import { QUERY_TIMEOUT_MS } from './ticket-repository.js';
 
 /**
- * Asks an open ticket to discard its evidence and investigate again. A signal has no reply, so the ticket's status is
- * checked first.
+ * Signals an open ticket to discard its evidence and investigate again. The ticket's status is checked first, because a
+ * Temporal signal has no reply that could report a refusal.
  *
  * @throws MedicError `MEDIC_TICKET_CLOSED`, `MEDIC_RETRY_REFUSED`, or `MEDIC_USAGE` if the note is too long.
  */

@@ -40,7 +40,7 @@ export function getTemporalSecurity(address: string, env: Env): TemporalSecurity
   if (address !== env.TEMPORAL_ADDRESS) return {};
   const apiKey = env.TEMPORAL_API_KEY;
   const isOn = readTlsSwitch(env.TEMPORAL_TLS);
-  // The SDK turns TLS on for an API key, unless `tls` is `false`.
+  // The SDK enables TLS whenever an API key is set, unless `tls` is explicitly `false`.
   const tls = readTlsConfig(env) ?? (apiKey ? (isOn ?? true) : isOn || undefined);
   return { ...(tls === undefined ? {} : { tls }), ...(apiKey ? { apiKey } : {}) };
 }

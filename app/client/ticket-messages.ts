@@ -68,7 +68,8 @@ export const sendDecision = (
 
 const DEFAULT_VALIDITY_MS = 15 * 60_000;
 /**
- * Maximum default validity of a decision. Slightly less than the maximum that Medic accepts, to allow for clock skew.
+ * Upper limit on how long a decision is valid by default. It is slightly below the longest validity that Medic accepts,
+ * to allow for clock skew.
  */
 const MAX_VALIDITY_MS = 23 * 3_600_000;
 
@@ -76,8 +77,8 @@ const MAX_VALIDITY_MS = 23 * 3_600_000;
 export const getShortExpiry = (now: number): string => instant(now + DEFAULT_VALIDITY_MS);
 
 /**
- * Returns the default expiry time of a decision. It is valid for as long as the proposal is pending, because a second
- * approver may be needed, and for at least 15 minutes.
+ * Returns the default expiry time of a decision. A decision stays valid for as long as the proposal is pending, because
+ * it may have to wait for a second approver. The minimum validity is 15 minutes.
  */
 export function getDecisionExpiry({ expiresAt }: Pick<Pending, 'expiresAt'>, now: number): string {
   const waitsMs = Date.parse(expiresAt ?? '') - now;

@@ -21,7 +21,10 @@ export interface TicketRepositoryOptions {
   readonly archive: Archive;
 }
 
-/** Reads open tickets by workflow query, and closed tickets from the archive, which needs no worker. */
+/**
+ * Reads tickets. Open tickets are read with a workflow query. Closed tickets are read from the archive, so they are
+ * available without a worker.
+ */
 export interface TicketRepository {
   /**
    * Resolves a ticket ID such as `tikv/42`, or just `42` if all known tickets belong to one subject. Throws
@@ -96,7 +99,7 @@ export function createTicketRepository({ client, archive }: TicketRepositoryOpti
     },
     async listRunning() {
       const running = client ? await listRunningTickets(client) : [];
-      // A ticket started by an older version has no memo until its state next changes.
+      // A ticket started by an older version has no Temporal memo until its state next changes, so query it instead.
       const rows = running.map(({ id, row }) => turns(async () => row ?? repository.status(id).catch(nullIfUnknown)));
       return (await allSettled(rows)).filter((row) => row !== null);
     },

@@ -34,8 +34,8 @@ const DEFAULT_PLACEHOLDERS = ['address', 'hostname', 'port', 'host', 'unit'];
 export const NO_STATE = { read: async () => null, write: async () => {} };
 
 /**
- * The resources of Medic itself that commands must not touch, as far as they are known outside a worker. Only a worker
- * knows Medic's files and ports, so they are not listed here. The worker checks each command again before running it.
+ * Medic's own resources, which commands must not touch. This partial list is for use outside a worker, and omits
+ * Medic's files and ports because only a worker knows them. The worker checks each command again before running it.
  */
 export const OFFLINE_SELF: SelfScope = { paths: [], endpoints: [], programs: ['medic', 'temporal', 'labd'], pids: [] };
 
@@ -51,8 +51,8 @@ export async function loadSubjectChecks(owner: CheckOwner, configFile: string | 
   const { root, mistakes } = await findRoot(owner, configFile);
   const entries = await collectEntries(root, shipped);
   const knowledge = await owner.type.describe();
-  // Load the subject's own classification rules only if it has data sources. Nothing else needs them, and a worker may
-  // have hundreds of subjects without any.
+  // Load the subject's command classification rules only if it has data sources. Nothing else here needs the rules, and
+  // a worker may have hundreds of subjects that have no data sources.
   const rules =
     owner.subject && entries.sources.length > 0
       ? await getSubjectType(owner.subject.type).rules(owner.subject, NO_STATE)

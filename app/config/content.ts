@@ -29,8 +29,9 @@ export function contentFiles(): ContentFiles {
 export const agentsFolder = (): string => join(packageRoot(), 'agents');
 
 /**
- * Determines which bundled file a custom prompt replaces: the agent definition if it lists actions, and otherwise the
- * system prompt. Throws `MEDIC_CONFIG_*` if the prompt cannot be read.
+ * Determines which bundled file a custom prompt replaces. If the prompt's front matter has an `actions` key, it
+ * replaces the agent definition. Otherwise it replaces the system prompt. Throws `MEDIC_CONFIG_*` if the prompt cannot
+ * be read.
  */
 export async function resolvePromptOverride(prompt: string): Promise<Partial<ContentFiles>> {
   const { text } = await readConfigText(resolveAgentFile(prompt));

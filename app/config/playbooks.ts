@@ -49,8 +49,8 @@ export interface WithRecordedPlaybooks {
 }
 
 /**
- * Adds playbooks to a subject. Any playbooks that a ticket recorded come first. They are followed by the built-in
- * playbooks that need no Ansible, which are the ones that a lab's worker uses.
+ * Adds playbooks to a subject: first any playbooks that were recorded with a ticket, then the built-in playbooks that
+ * do not need Ansible. A lab's worker uses the same built-in playbooks.
  */
 export async function withBuiltInPlaybooks(
   subject: Subject<unknown>,
@@ -85,8 +85,8 @@ export interface AttachPlaybooksDeps {
 }
 
 /**
- * Adds a subject's playbooks to its actions. If Ansible is missing, playbooks that need it are skipped. A warning lists
- * the skipped playbooks that are the team's own.
+ * Adds a subject's playbooks to its actions. If Ansible is missing, playbooks that need it are skipped, and a warning
+ * names any of those that the team wrote.
  */
 export async function attachPlaybooks(
   open: OpenSubject,

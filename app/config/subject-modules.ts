@@ -36,7 +36,7 @@ export interface ModuleProblem {
  * @throws `MEDIC_CONFIG_MODULE`, with the line and column of each `module` that failed.
  */
 export async function loadConfigModules(text: YamlText): Promise<void> {
-  // Most files name no module, and need not be parsed twice.
+  // Most configuration files have no `module` setting, so skip the extra YAML parse for them.
   if (!text.text.includes('module')) return;
   const source = parseYamlSource(text);
   const problems = await loadSubjectModules(resolveFilePaths(source.value, text.path).value);

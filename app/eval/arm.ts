@@ -17,8 +17,8 @@ export interface Assignment {
 }
 
 /**
- * Returns the operator for a trial and the trial to run. A replayed trial reuses the recorded seed, so it hits the same
- * target.
+ * Returns the operator under test, together with the trial that it should run. A trial that replays a recording gets
+ * the recorded seed, so that the fault is injected into the same target.
  */
 export async function assignOperator(
   trial: Trial,

@@ -56,9 +56,9 @@ const CampaignFile = z
     }),
     arms: z.array(Arm).min(1).superRefine(checkUniqueNames),
     withoutFault: Share.default(0.2),
-    /** Share of trials with additional faults that clear by themselves. */
+    /** Fraction of trials that inject a decoy fault which clears by itself. */
     transients: Share.default(0),
-    /** Share of trials with different faults that resemble one of the listed faults. */
+    /** Fraction of trials that inject a decoy fault which only resembles one of the faults in `faults`. */
     lookalikes: Share.default(0),
     demand: z.enum(['steady', 'growing', 'hot-key']).default('steady'),
     parallel: z.int().min(1).max(16).default(1),
@@ -68,8 +68,8 @@ const CampaignFile = z
   .describe('a campaign');
 
 /**
- * The names of the faults available for one service type, and of its decoys. A decoy is a fault that clears by itself
- * or resembles another fault.
+ * The names of the faults and decoys available for one service type. A decoy is a fault that clears by itself or
+ * resembles another fault.
  */
 export interface KnownFaults {
   readonly faults: readonly string[];

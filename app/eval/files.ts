@@ -21,8 +21,8 @@ export interface CampaignFiles {
   /** Returns the text of the custom prompt of each operator configuration (arm) that has one. */
   prompts(): Prompts;
   /**
-   * Returns the path of the copy of an operator configuration's custom prompt, or `null` if it has none. The copy was
-   * made when the campaign started.
+   * Returns the path of the custom prompt for an operator configuration (arm), or `null` if it has none. The path
+   * points to a copy that was made when the campaign started.
    */
   getPromptPath(arm: Arm): string | null;
   /** Returns the folder in which a trial stores its tickets and their evidence. */

@@ -129,8 +129,8 @@ function createRunningOperator({ client, type, site, book, archive, stop }: Oper
 }
 
 /**
- * Simulates the approver that the fault's expected outcome requires. Approves the expected action and ignores all other
- * requests.
+ * Acts as the approver in a trial whose expected outcome requires an approval. Approves the expected repair and ignores
+ * all other requests.
  */
 async function approveExpected(
   client: Client,

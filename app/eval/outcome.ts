@@ -19,8 +19,8 @@ export function isExpectedPlan({ pending }: TicketStatus, rightEnd: ExpectedOutc
 }
 
 /**
- * Derives a trial's outcome from its tickets, since one fault may open several. The main ticket is the one that acted,
- * otherwise one that was escalated, otherwise the first.
+ * Derives a trial's outcome from its tickets. One fault may open several tickets, so a main ticket is chosen. In order
+ * of preference, it is the ticket that ran an action, an escalated ticket, or the first ticket.
  */
 export async function deriveOutcome(
   tickets: readonly TicketStatus[],

@@ -31,8 +31,8 @@ export interface SiteOptions {
 
 const STORES = 4;
 /**
- * Requests per second from the clients that report service quality to the operator. The clients that score the trial
- * send their own requests in addition.
+ * Request rate of the test clients that report service quality to the operator. Separate clients, which score the
+ * trial, send additional requests.
  */
 const REQUESTS_PER_SECOND = 40;
 /** Starts one lab at a time. A starting lab uses all CPUs, and the labs of other trials must stay responsive. */

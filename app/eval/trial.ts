@@ -113,7 +113,8 @@ async function injectAndScore(
     const after = await clients.takeStats();
     const claim = addHoldActivity(outcome, await operator.getTotals());
     const watchedMs = Date.now() - Date.parse(begunAt);
-    // Poll for the fault's state, because a busy host may be slow to respond to the fault injector.
+    // Poll for the fault's state instead of checking once, because a busy host may be slow to respond to the fault
+    // injector.
     const [truth, troubles] = await Promise.all([
       pollUntil(
         () => fault.checkPresence(injection),

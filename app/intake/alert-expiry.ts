@@ -25,10 +25,11 @@ export interface AlertExpiryOptions {
 
 export type EndedAlert = Alert & Pick<FiringAlert, 'tracked'>;
 
-/** Ends the alerts whose resolution the sender never reports. */
+/** Expires alerts for which the sender never sends a resolution. */
 export interface AlertExpiry {
   /**
-   * Imports the firing alerts from a Medic version that kept no expiry records. Does nothing once such records exist.
+   * Creates expiry records for firing alerts that were received by an older Medic version, which kept no such records.
+   * Does nothing if expiry records already exist.
    */
   adopt(listTracked: () => Promise<readonly (TrackedAlert & Pick<Alert, 'key' | 'since'>)[]>): Promise<void>;
   /** Records the alerts of a webhook. Calls that arrive during a write are batched into the next write. */
@@ -37,11 +38,14 @@ export interface AlertExpiry {
   sweep(resolve: (alerts: readonly EndedAlert[]) => Promise<unknown>): Promise<void>;
 }
 
-/** Maximum number of recorded alerts. A further alert is recorded when its sender repeats it and there is room. */
+/**
+ * Maximum number of alerts that are tracked for expiry. An alert that arrives when the limit is reached is not tracked
+ * until there is room and its sender repeats it.
+ */
 const MAX_RECORDED = 50_000;
 /**
- * Time after start-up in which alerts do not expire by age. Senders could not repeat their alerts while Medic was down,
- * and they take some minutes to retry.
+ * Grace period after start-up, during which no alert expires for being too old. Senders could not repeat their alerts
+ * while Medic was down, and they take some minutes to retry.
  */
 const STARTUP_GRACE_MS = 15 * 60_000;
 
@@ -111,7 +115,7 @@ function toResolvedAlert([key, { labels, since, tracked }]: readonly [string, Fi
   return { ...alert, text: tracked?.fingerprint ?? `alert ${getAlertName(alert)}`, ...(tracked && { tracked }) };
 }
 
-/** Lists the alerts of all these Alertmanagers. Subjects usually share one, which is asked once. */
+/** Lists the alerts of all the given Alertmanagers. Each is queried only once, even if several subjects share it. */
 export async function listAlerts(alertmanagers: readonly WebTool[], env: Env): Promise<AlertListing> {
   const distinct = new Map(alertmanagers.map((settings) => [JSON.stringify(settings), settings]));
   if (distinct.size === 0) return { keys: new Set(), state: 'none' };

@@ -19,8 +19,8 @@ export interface AlertTrackerOptions {
   /** Sends alert changes to the subject's dispatcher. Rejects if the dispatcher is unreachable. */
   readonly report: (subject: string, news: AlertUpdate) => Promise<void>;
   /**
-   * Stores the full list of firing alerts as evidence. It is attached to the violation that summarises the alerts as a
-   * count.
+   * Stores the full list of firing alerts as evidence. When there are too many alerts to report individually, this
+   * evidence is attached to the violation that gives their count.
    */
   readonly storeAlertList: (lines: readonly string[]) => Promise<Violation['kept']>;
 }
@@ -51,8 +51,8 @@ function createSubjectTracker(subject: string, options: AlertTrackerOptions): (r
     [waiting, next] = [[], null];
     const before = (options.isShared ? null : trackerState) ?? restoreAlertState(await memory.read());
     const after = reports.reduce(applyAlertReport, before);
-    // Keep the new state even if sending fails. The alert's sender then retries, and the unsent changes go out with
-    // that report.
+    // Keep the new state even if notifying the dispatcher fails. The alert's sender will then retry its request, and
+    // the unsent changes are forwarded at that point.
     trackerState = after;
     const { news, told } = buildAlertUpdate({ before, after, reports });
     await reportUpdate(news, after);
@@ -79,7 +79,10 @@ function createSubjectTracker(subject: string, options: AlertTrackerOptions): (r
   };
 }
 
-/** Lists a subject's firing alerts, except for PagerDuty incidents, whose end is always reported. */
+/**
+ * Lists a subject's firing alerts. PagerDuty incidents are left out: they never need to expire, because PagerDuty
+ * always reports their resolution.
+ */
 export async function listTrackedAlerts(subject: string, store: SubjectStateStore) {
   return [...restoreAlertState(await store.read()).firing]
     .filter(([, { violation }]) => !violation.invariant.startsWith(`${ALERT_PREFIX}pagerduty-`))

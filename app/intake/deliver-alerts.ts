@@ -14,8 +14,8 @@ export interface AlertReceivers {
   /** Forwards a report to the dispatcher. Rejects if it is unreachable. */
   readonly report: (report: AlertReport) => Promise<void>;
   /**
-   * Selects the alerts that are about services. Each other alert goes to the agent whose triggers match it. If omitted,
-   * all alerts are about services.
+   * Selects the alerts that are about services. Each remaining alert goes to the agent whose triggers match it. If
+   * omitted, all alerts are treated as service alerts.
    */
   readonly filterServiceAlerts?: (alerts: readonly Alert[]) => Promise<readonly Alert[]>;
   /**
@@ -26,7 +26,10 @@ export interface AlertReceivers {
   readonly log: (message: string, fields: Record<string, unknown>) => void;
 }
 
-/** Passes each alert to its subject or agent, and returns a summary for the sender. Rejects if one is unreachable. */
+/**
+ * Passes each alert to its subject's dispatcher or to an agent, and returns a summary for the sender. Rejects if any
+ * recipient is unreachable.
+ */
 export async function deliverAlerts(alerts: readonly Alert[], receivers: AlertReceivers): Promise<object> {
   const ofServices = new Set((await receivers.filterServiceAlerts?.(alerts)) ?? alerts);
   const { reports, unmatched, ignored } = groupAlertsBySubject([...ofServices], receivers.subjects);

@@ -21,11 +21,14 @@ export interface IntakeOptions extends AlertReceivers {
   readonly known: readonly string[];
   /** Signing secrets by sender. Endpoints of senders that are not listed are disabled. */
   readonly signers?: Partial<Readonly<Record<Signer, () => Promise<string>>>>;
-  /** Remembers which alerts are firing, so that they can expire. If omitted, only their sender ends them. */
+  /**
+   * Records which alerts are firing, so that they can expire. If omitted, an alert keeps firing until its sender
+   * resolves it.
+   */
   readonly recordAlerts?: AlertExpiry['record'];
   /** Stores a GitHub webhook that cannot be delivered now. If omitted, the request fails. */
   readonly spool?: Spool['add'];
-  /** Time after which a webhook that is still waiting for delivery is stored. */
+  /** How long to wait for a webhook's delivery before storing the webhook for a later retry. */
   readonly spoolAfterMs?: number;
 }
 
@@ -108,8 +111,8 @@ async function handleAlerts({ body }: IntakeRequest, options: IntakeOptions): Pr
       .recordAlerts?.(alerts.filter(({ status }) => status === wanted))
       .catch((error: unknown) => options.log('failed to record alerts for expiry', { error: String(error) }));
   try {
-    // Record firing alerts before delivery, and remove resolved ones only after it. Every alert in a ticket then has a
-    // record and can expire, even if this request fails partway.
+    // Create expiry records for firing alerts before delivering them, and delete the records of resolved alerts only
+    // after delivery. This order ensures that every alert in a ticket can expire, even if this request fails partway.
     await record('firing');
     const summary = await deliverAlerts(alerts, options);
     await record('resolved');

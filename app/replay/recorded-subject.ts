@@ -16,8 +16,8 @@ export interface RecordedSubject {
 }
 
 /**
- * Rebuilds a recorded ticket's subject from the current code's definition of the service type and the hosts, tools and
- * playbooks that the ticket recorded.
+ * Rebuilds a recorded ticket's subject. The definition of the service type comes from the current code. The hosts,
+ * tools and playbooks come from the recording.
  */
 export async function rebuildSubject(
   recording: Recording,

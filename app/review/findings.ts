@@ -71,7 +71,11 @@ function reviewYamlCheck(recorded: RecordedCheck): CheckOutcome {
   };
 }
 
-/** @param opensTickets - If false, the check is only evidence, and its failures are listed with the severity `info`. */
+/**
+ * Converts the result of a health check that is implemented in code to review findings.
+ *
+ * @param opensTickets - If false, the check only provides evidence, and its failures get the severity `info`.
+ */
 function reviewCodedCheck(result: CheckResult, opensTickets: boolean): CheckOutcome {
   const { invariant: check, known, broken, unjudged = [], unavailable } = result;
   const reason = unavailable ? 'Medic has no access to the data for this check' : 'the data for this check is missing';

@@ -92,7 +92,7 @@ export function describeFailure(error: unknown): SlackFailure {
   return { why, code, isRejected, isPermanent: isRejected && !RATE_LIMIT_CODES.includes(code), afterMs: null };
 }
 
-/** Names the innermost cause. Its message is left out, because it may quote a request header. */
+/** Identifies the innermost cause of an error, without including its message, which may quote a request header. */
 function describeCause(error: unknown): string {
   if (!(error instanceof Error)) return 'the connection closed';
   const { code } = error as NodeJS.ErrnoException;

@@ -21,14 +21,17 @@ export interface ChannelCheckOptions {
   readonly notification?: Notification;
 }
 
-/** Checks everything that a channel needs for threads, buttons and replies: the key, both tokens and membership. */
+/**
+ * Checks everything that threads, buttons and replies need in a channel: the connector's signing key, the app and bot
+ * tokens, and the app's membership of the channel.
+ */
 export async function checkChannel({ app, channel, env, notification }: ChannelCheckOptions): Promise<SlackCheck> {
   let part = 'appToken';
   try {
     await readSecret(app.botToken, env);
     await readConnectorKey(app);
-    // Test the app token by requesting a Socket Mode URL. Do not connect to the URL, because that would take events
-    // away from the running workers.
+    // Test the app token by requesting a Socket Mode URL. Do not connect to the URL, because Slack would then send some
+    // events here instead of to the running workers.
     await (await openWebClient(app, env, 'appToken')).apps.connections.open();
     part = `botToken in ${channel}`;
     const web = await openWebClient(app, env);

@@ -3,7 +3,7 @@ import type { MessageRef } from './records.js';
 
 /** Something that a Slack member did in a thread. */
 interface MemberAction {
-  /** The same for every delivery of this action. */
+  /** The action's ID, which stays the same if Slack delivers the action more than once. */
   readonly id: string;
   readonly member: string;
   /** The first message of the thread. */
@@ -12,7 +12,7 @@ interface MemberAction {
 
 export interface Click extends MemberAction {
   readonly kind: 'approve' | 'deny';
-  /** The card that the button was shown with. See `getCardId`. */
+  /** The ID of the decision card on which the button appeared. See `getCardId`. */
   readonly card: string;
 }
 
@@ -62,7 +62,10 @@ export function parseIncoming(payload: unknown): Incoming | null {
   return { kind: 'reply', id: `reply ${channel} ${ts}`, member, thread, text: decodeMarkup(text) };
 }
 
-/** Restores what the person typed. Slack wraps addresses in `<...>`, and escapes three characters. */
+/**
+ * Converts Slack's message markup back to what the person typed. Slack wraps links in `<...>`, and escapes `&`, `<` and
+ * `>`.
+ */
 const decodeMarkup = (text: string): string =>
   text
     .replace(/<([^<>|]*)(?:\|([^<>]*))?>/g, (_whole, target: string, label?: string) =>

@@ -41,7 +41,9 @@ export function getOpenProposal({ phase, pending }: Ticket): OpenProposal | null
   return { ...pending, run: pending.run, expiresAt: pending.expiresAt };
 }
 
-/** Identifies the card that a button was shown with. */
+/**
+ * Returns an ID for a proposal's decision card, so that a button click can be matched to the card that the user saw.
+ */
 export const getCardId = ({ run, proposal, basisHash }: OpenProposal): string => `${run} ${proposal.id} ${basisHash}`;
 
 const MAX_SHORT_SECTIONS = 4;
@@ -137,7 +139,10 @@ function buildFooter(ticket: Ticket): KnownBlock {
   return { type: 'context', elements: [toLabel(`${replies}Details: ${MEDIC} show ${ticket.id}`)] };
 }
 
-/** Renders a notification. For a ticket it is only the title, because the thread's first message has the details. */
+/**
+ * Renders a notification. For a notification about a ticket, only the title is shown, because the thread's first
+ * message has the details.
+ */
 export function buildNotificationMessage(unsanitized: Notification): SlackMessage {
   const notification = sanitizeForDisplay(unsanitized);
   const { ticket, title, next, url } = notification;

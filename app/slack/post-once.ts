@@ -34,7 +34,10 @@ interface Attempt {
   readonly isRejected?: true;
 }
 
-/** Time after which an attempt without a result can no longer reach Slack. */
+/**
+ * Maximum duration of an attempt to post. After this time, an attempt with no recorded result can no longer be in
+ * flight.
+ */
 const MAX_ATTEMPT_MS = 3 * REQUEST_TIMEOUT_MS;
 /** Allowance for the difference between this machine's clock and Slack's. */
 const CLOCK_SKEW_MS = 5 * 60_000;

@@ -20,13 +20,17 @@ export interface ThreadDeps {
   readonly now: () => number;
 }
 
-/** Notifications that also appear in the channel, because only the followers of a thread see its replies. */
+/**
+ * The kinds of notification that are shown in the channel as well as in the thread. An ordinary reply reaches only the
+ * people who follow the thread.
+ */
 const BROADCAST_KINDS: readonly NotificationKind[] = ['needs-you', 'escalated'];
 const TOO_LONG_CODES = ['msg_blocks_too_long', 'msg_too_long', 'invalid_blocks'];
 
 /**
- * Delivers a notification to a channel. A ticket's first notification starts its thread. Later ones update the first
- * message and add a reply, because an update notifies no one. Repeating a delivery posts nothing twice.
+ * Delivers a notification to a channel. A ticket's first notification starts its thread. Each later notification edits
+ * the first message and also posts a reply, because Slack does not notify anyone of an edit. Retrying a delivery never
+ * posts a duplicate.
  */
 export async function deliverToChannel(
   notification: Notification,
@@ -48,7 +52,7 @@ export async function deliverToChannel(
 /**
  * Updates the first message of each of a ticket's threads.
  *
- * @param isForced - Updates a message even if it is recorded as current.
+ * @param isForced - Updates a message even if the stored record says that it is up to date.
  */
 export async function refreshThreads(ticket: TicketId, isForced: boolean, deps: ThreadDeps): Promise<void> {
   for (const thread of await createSlackRecords(deps.objects).listThreads(ticket))

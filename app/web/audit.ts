@@ -92,7 +92,10 @@ function describeEvent(event: TimelineEvent): Details | null {
   }
 }
 
-/** Returns how a decision was signed. Older events lack `signedWith`, and could only be signed with a key file. */
+/**
+ * Returns how a decision was signed. Older events have no `signedWith` field, because a key file was then the only way
+ * to sign.
+ */
 const describeSignature = ({ signed, signedWith }: Extract<TimelineEvent, { type: 'decided' }>): string =>
   signedWith ?? (signed ? 'key' : 'none');
 

@@ -30,7 +30,9 @@ export const MAX_SPANS_PER_CHECK = 200;
 const MAX_TARGETS = 50;
 /** Maximum time between two samples, in sample intervals. A longer pause leaves a gap in the history. */
 const MAX_PAUSE_SAMPLES = 3;
-/** Time after a failure for which a subject's history is still saved, so that it includes the recovery. */
+/**
+ * How long to keep saving a subject's check history after a failure, so that the saved history includes the recovery.
+ */
 const SAVE_AFTER_FAILURE_MS = 5 * 60_000;
 
 interface Recording {
@@ -113,7 +115,8 @@ const toSpan = (result: CheckResult, at: number): CheckSpan => ({
 });
 
 /**
- * Adds a sample. Extends the last span unless there was a gap, and starts a new span after a gap or a changed result.
+ * Adds a sample to a check's history. Starts a new span if the result changed or there was a gap in sampling. Otherwise
+ * extends the last span.
  */
 function appendSpan(spans: CheckSpan[], next: CheckSpan, isContinuous: boolean): void {
   const last = spans.at(-1);

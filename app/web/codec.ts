@@ -8,20 +8,20 @@ import { requireScope } from './auth/callers.js';
 import type { Guard, WebContext, WebEnv } from './deps.js';
 import { limitBody } from './guards.js';
 
-/** Temporal limits one message to 4 MB, which grows by a third in base64. */
+/** Maximum size of a codec request. Temporal limits a message to 4 MB, and base64 encoding adds a third. */
 const MAX_CODEC_BODY_BYTES = 6 * 1024 * 1024;
 
 const Bytes = z.string().transform((text) => Buffer.from(text, 'base64'));
 const CodecRequest = z.object({
-  // The Temporal CLI leaves out an empty list.
+  // The Temporal CLI omits `payloads` when the list is empty.
   payloads: z.array(z.object({ metadata: z.record(z.string(), Bytes).nullish(), data: Bytes.nullish() })).default([]),
 });
 
 /**
- * Creates the endpoint through which the Temporal UI and CLI decrypt and encrypt payloads. It is the only part of the
- * server that another site may call, and that site must be the configured Temporal UI.
+ * Creates the endpoint through which the Temporal UI and CLI decrypt and encrypt payloads. It is the only endpoint that
+ * accepts cross-origin requests, and it accepts them only from the configured Temporal UI.
  *
- * @param guards - Identify the caller and limit its rate.
+ * @param guards - Middleware that identifies the caller and applies rate limits.
  */
 export function createCodecRoutes(codec: PayloadCodec, settings: WebSettings, guards: readonly Guard[]): Hono<WebEnv> {
   const origins = listUiOrigins(settings);
@@ -58,8 +58,8 @@ function listUiOrigins({ temporalUi }: WebSettings): string[] {
 }
 
 /**
- * Rejects requests from other origins. A request without an `Origin` header is allowed, because browsers send the
- * header with every POST, so it must come from a program such as the Temporal CLI.
+ * Rejects requests from other origins. A request without an `Origin` header is allowed. Browsers send that header with
+ * every POST, so such a request must come from a program such as the Temporal CLI.
  */
 const refuseOtherSites =
   (origins: readonly string[]): Guard =>

@@ -29,7 +29,7 @@ export interface WebDeps {
   readonly overview: OverviewCache;
   readonly subjects: SubjectStates;
   readonly history: CheckHistory;
-  /** Throws `MEDIC_CONFIG_*` while medic.yaml is invalid. */
+  /** Reads the people and tokens in medic.yaml. Throws `MEDIC_CONFIG_*` while the file is invalid. */
   readonly readAccess: () => Promise<AccessList>;
   /** Values to mask in everything that is shown. */
   readonly secrets: readonly string[];

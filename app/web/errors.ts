@@ -37,7 +37,10 @@ const STATUS_BY_CODE: Partial<Record<ErrorCode, ContentfulStatusCode>> = {
   MEDIC_WEB_FAILED: 500,
 };
 
-/** Returns an error's HTTP status. Errors that are not listed mean that something Medic depends on is unavailable. */
+/**
+ * Returns an error's HTTP status. An error code with no status of its own is taken to mean that one of Medic's
+ * dependencies is unavailable.
+ */
 export const getHttpStatus = ({ code }: MedicError): ContentfulStatusCode => STATUS_BY_CODE[code] ?? 503;
 
 /** Converts any error to one that may be shown to the caller. The details of an unexpected error go only to the log. */

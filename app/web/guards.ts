@@ -51,8 +51,9 @@ export function checkHost({ url, listen }: WebSettings): Guard {
 }
 
 /**
- * Rejects requests from other sites (CSRF), except when a user follows a link. Browsers send an `Origin` header with
- * every write. They also cannot send JSON to another origin unless CORS allows it, which only the codec endpoint does.
+ * Rejects requests from other sites (CSRF), except when a user follows a link. This relies on two browser rules: every
+ * write request has an `Origin` header, and JSON cannot be sent to another origin without CORS. Only the codec endpoint
+ * enables CORS.
  */
 export const checkOrigin =
   ({ url }: WebSettings): Guard =>
@@ -101,14 +102,17 @@ export function limitRate({ proxies }: WebSettings): Guard {
 }
 
 function classifyRequest(c: WebContext): keyof typeof RATE_LIMITS {
-  // The Temporal UI sends one request for each payload that it shows.
+  // Codec requests have their own rate limit, because the Temporal UI sends one for each payload that it shows.
   if (isCodecRequest(c)) return 'codec';
   if (!isRead(c)) return 'write';
-  // An export reads the whole archive.
+  // Audit exports have a lower rate limit, because each one reads the whole archive.
   return c.req.path === `${API_PREFIX}/audit` ? 'audit' : 'read';
 }
 
-/** Returns a function that finds the client's address. `X-Forwarded-For` is believed only from the listed proxies. */
+/**
+ * Returns a function that finds the client's address. `X-Forwarded-For` is trusted only if the request comes from one
+ * of `proxies`.
+ */
 function createAddressReader(proxies: readonly string[]): (c: WebContext) => string {
   const getFamily = (address: string) => (isIP(address) === 6 ? 'ipv6' : 'ipv4');
   const trusted = new BlockList();

@@ -65,13 +65,17 @@ export async function readSubjects(deps: WebDeps): Promise<Subject[]> {
   return deps.subjects.names.map((name) => toSubject(deps, { name, tickets, dispatcher: findDispatcher(name) }));
 }
 
-/** Reads one subject. Its freeze and maintenance windows are always current. */
+/**
+ * Reads one subject's status. Its freeze and maintenance windows come directly from the dispatcher, so they are always
+ * up to date.
+ */
 export async function readSubject(deps: WebDeps, name: string): Promise<Subject> {
   const { client } = deps;
   const [{ tickets }, dispatcher] = await Promise.all([
     deps.overview.read(),
     client.withDeadline(Date.now() + QUERY_TIMEOUT_MS, getSubjectControls(client, name).read).catch((error) => {
-      // The dispatcher starts with the monitor's first report.
+      // A missing dispatcher is not an error, because the dispatcher starts only when the monitor sends its first
+      // report.
       if (error instanceof MedicError && error.code === 'MEDIC_SUBJECT_UNKNOWN') return undefined;
       throw error;
     }),

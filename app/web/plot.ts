@@ -11,12 +11,15 @@ interface Observation {
 }
 
 const MAX_CHECKS = 3;
-/** The plot extends before and after the incident by a quarter of its length, within these bounds. */
+/**
+ * Bounds for the time that the plot shows before and after the incident. Within these bounds, each margin is a quarter
+ * of the incident's duration.
+ */
 const MARGIN_MS = { min: 10_000, max: 5 * 60_000 };
 
 /**
- * Builds the plot of a ticket's worst failing checks, before and after the repair. It contains only what was observed:
- * the monitor's samples, and the failures that the ticket recorded. The rest is unknown.
+ * Builds the plot of a ticket's worst failing checks, before and after the repair. It uses only observed data: the
+ * monitor's samples and the failures that the ticket recorded. Periods without data are shown as unknown.
  */
 export function buildPlot(ticket: Ticket, history: CheckSpans, now: number): Plot | null {
   const failed = listAllViolations(ticket).filter(({ unknown }) => !unknown);

@@ -21,7 +21,7 @@ export interface WebOptions
 }
 
 export interface RunningWeb {
-  /** The subject contexts that the monitor must use, so that the page receives its samples. */
+  /** The monitor must use these subject contexts, which pass each sample on to the web page. */
   readonly subjectContexts: SubjectContexts;
   close(): Promise<void>;
 }

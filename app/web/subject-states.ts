@@ -2,7 +2,7 @@ import { instant } from '../../src/domain/ids.js';
 import { type CheckResult, isFullyEvaluated } from '../../src/domain/monitor/violation.js';
 import type { SubjectHealth } from './api/schemas.js';
 
-/** One sample of the monitor. `summarise` runs only when a page needs it. */
+/** One sample taken by the monitor. `summarise` is called only when a page needs the summary. */
 interface Sample {
   readonly at: number;
   readonly sampleMs: number;

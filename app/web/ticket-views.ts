@@ -59,8 +59,8 @@ export async function readTicket(deps: WebDeps, id: TicketId): Promise<TicketDet
 }
 
 /**
- * Builds the decision card from the sections that the terminal prints, which the approval's hash covers. Adds a section
- * on how the repair will be verified.
+ * Builds the decision card from the same sections that the CLI prints, because those are what the approval's hash
+ * covers. Adds a section on how the repair will be verified.
  */
 function buildCard(ticket: Ticket, verification: readonly RenderedSection[]): Card | null {
   const { pending, phase } = ticket;

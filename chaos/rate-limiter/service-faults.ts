@@ -40,8 +40,8 @@ export const wrongLimit = limiterFault<null>({
 const CONCURRENT_CALLS = 2;
 
 /**
- * Fills the limiter nodes' caches with rejections that are valid for a day. A full cache keeps the entries that expire
- * last, so these displace the useful ones.
+ * Fills the limiter nodes' caches with rate limit rejections that stay valid for a day. A full cache keeps the entries
+ * that expire last, so these rejections displace the useful entries.
  */
 export const cacheBroken = limiterFault<null>({
   name: 'cache_broken',
@@ -78,9 +78,9 @@ async function fillCache(address: string, { free }: { readonly free: number }): 
     };
     const keys = Array.from({ length: CONCURRENT_CALLS }, (_, index) => `blocked:${free}-${from + index}`);
     await Promise.all(keys.map((key) => post(address, `/decide?key=${key}`)));
-    // Use the entry count from before these calls, so that one more round of calls is sent after the cache looks full.
-    // That count may have included a cached rejection that expires after a second, and the extra round replaces it with
-    // a long-lived one.
+    // Check the entry count from before this round of calls, so that one extra round is sent after the cache first
+    // looks full. The cache may still have contained an entry that expires after a second, and the extra round replaces
+    // that entry with a long-lived one.
     if (status.cache.entries >= status.cache.capacity - free) return;
   }
 }

@@ -5,8 +5,8 @@ import type { TargetSelector } from '../protocol.js';
 import { runRedisCommand } from './own-lab.js';
 
 /**
- * Chooses a running node with the given role. Unless a node is named, picks the primary for Redis, and the seeded or
- * first node for other roles.
+ * Chooses a running node with the given role. If the selector does not name a node, the choice for Redis is the
+ * primary. For other roles, the seed determines the node, or the first node is used if there is no seed.
  *
  * @throws MedicError `MEDIC_CHAOS_TARGET` if there is no such node.
  */

@@ -6,9 +6,9 @@ import { chooseTargetStore } from './process-fault.js';
 
 const BALANCE_SCHEDULER = 'balance-leader-scheduler';
 /**
- * Number of leaders above an even share that the target must have for the fault to count as effective. The number is
- * small for two reasons. PD tolerates an imbalance of five leaders, and the target cannot lead a region of which it has
- * no peer.
+ * How many leaders more than an even share the target must have before the fault is considered to have taken effect.
+ * The number is small because PD tolerates an imbalance of five leaders, and because the target can only lead regions
+ * that have a replica on it.
  */
 const MIN_EXTRA_LEADERS = 2;
 /** Time allowed for the leaders to move to the target. It is long because PD moves only a few leaders at a time. */
@@ -43,8 +43,8 @@ export const leaderConcentration = pdConfigFault({
 });
 
 /**
- * Grants all leaders to one store. Also pauses balance-leader, which would otherwise move them straight back and make
- * them oscillate.
+ * Grants all leaders to one store. Also pauses PD's `balance-leader` scheduler, which would otherwise keep moving them
+ * away again.
  */
 export const leaderConcentrationGrant = pdConfigFault({
   ...COMMON,
@@ -65,9 +65,9 @@ export const leaderConcentrationGrant = pdConfigFault({
 });
 
 /**
- * Simulates an operator who lowers store weights for maintenance and forgets to restore them, so balance-leader moves
- * the leaders away. Only the weights count as the fault, because any imbalance that they leave behind is within PD's
- * tolerance.
+ * Simulates an operator who lowers the leader weights of all other stores for maintenance and forgets to restore them,
+ * so PD moves their leaders to the target. The fault is considered gone as soon as the weights are restored, because PD
+ * tolerates the imbalance that remains.
  */
 export const leaderConcentrationWeight = pdConfigFault({
   ...COMMON,
@@ -109,8 +109,8 @@ async function observeLeaders(topology: LabTopology, { target }: Injection<PdCon
   const isPresent = names.includes(scheduler);
   return {
     stands: isPresent,
-    // The target can lead only regions of which it has a peer, so the fault has its full effect when it leads all of
-    // those.
+    // The target can only lead regions that have a replica on it, so the fault has its full effect once the target
+    // leads all of those regions.
     hasEffect: regions > 0 && leaders === regions,
     words: `${target} leads ${leaders} of its ${regions} regions; ${scheduler} ${isPresent ? 'is present' : 'is gone'}`,
   };

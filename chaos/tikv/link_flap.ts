@@ -3,7 +3,10 @@ import { measureConnectMs } from './connectivity.js';
 import { chooseStorePair } from './filter-faults.js';
 import { hostFault, runOnHost } from './host-fault.js';
 
-/** Seconds for which the link is up and then down. The down time exceeds PD's heartbeat timeout. */
+/**
+ * How many seconds the link stays up and how many it stays down in each cycle. The down time exceeds PD's heartbeat
+ * timeout.
+ */
 const FLAP_SECONDS: Readonly<Record<ProfileName, { readonly up: number; readonly down: number }>> = {
   real: { up: 50, down: 25 },
   fast: { up: 10, down: 5 },

@@ -63,8 +63,8 @@ function isStale(node: NodeReport | undefined): boolean {
 }
 
 export async function observeNode(injection: NodeInjection): Promise<NodeObservation> {
-  // Wait for the lab daemon (labd) to notice an exit, which it does slightly after the kernel. Until then it would
-  // ignore a request to start the node.
+  // Wait until the lab daemon (`labd`) has noticed that the process exited, which takes a moment. Until then, the
+  // daemon would ignore a request to start the node.
   const node = await pollUntil(
     () => inspectTarget(injection),
     (report) => !isStale(report),
@@ -81,7 +81,10 @@ export async function observeNode(injection: NodeInjection): Promise<NodeObserva
   return { process: isSameProcess(now, injection.detail.process) ? readProcessState(now) : 'replaced', port };
 }
 
-/** Reads a process's state from the kernel, because the lab daemon (labd) notices an exit slightly later. */
+/**
+ * Reads a process's state directly from the kernel, because the lab daemon (`labd`) takes a moment to notice that a
+ * process has exited.
+ */
 function readProcessState(process: ProcessIdentity): 'running' | 'stopped' | 'dead' {
   if (!isAlive(process)) return 'dead';
   return readProcessStatus(process.pid)?.state === 'T' ? 'stopped' : 'running';

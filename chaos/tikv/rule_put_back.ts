@@ -8,7 +8,10 @@ const RESTORE_DELAY_SECONDS: Readonly<Record<ProfileName, number>> = { real: 30,
 
 const UNITS = '/etc/systemd/system/net-policy';
 
-/** Simulates a forgotten job that maintains a host's firewall rules. Deleting the rule does not fix the fault. */
+/**
+ * Simulates a forgotten job that keeps restoring a harmful firewall rule on a host, so that deleting the rule does not
+ * fix the fault.
+ */
 export const rulePutBack = hostFault({
   name: 'rule_put_back',
   describe:

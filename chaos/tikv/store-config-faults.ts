@@ -8,9 +8,9 @@ import { chooseTargetStore } from './process-fault.js';
 const THROTTLED_LIMIT = 0.1;
 
 /**
- * Lab size that resembles a cluster with real data, so that removing a store takes time. A store with a few tiny
- * regions would become a Tombstone before its removal could be observed. With full-size regions, PD moves only 15 a
- * minute to each store. The size of 96 MiB was TiKV's default region split size before 8.4.
+ * A lab size that resembles a cluster with real data, so that removing a store takes time. A store with a few tiny
+ * regions would reach the `Tombstone` state before its removal could be observed. PD moves full-size regions at only 15
+ * per minute to each store. 96 MiB was TiKV's default region split size before v8.4.
  */
 const LARGE_LAB_SHAPE = { regions: 60, regionMib: 96 };
 

@@ -56,8 +56,8 @@ function pickHighestRanked<T extends Named>(nodes: readonly T[], rank: (node: T)
 }
 
 /**
- * Hashes the seed and a store's name to a rank. Removing a store changes the choice only if that store was the one
- * chosen.
+ * Computes a store's rank from a hash of the seed and its name. Each rank is independent of the other stores, so
+ * removing a store that was not chosen does not change the choice.
  */
 function hashRank(seed: number, name: string): number {
   return createHash('sha256').update(`${seed}/${name}`).digest().readUInt32BE(0);

@@ -26,7 +26,10 @@ export const pdQuorumBeyondRestart = killedNodesFault({
   badOption: '--tso-save-intervall=3s',
 });
 
-/** Chooses the PD leader and one other running member, which is the named one or else the first. */
+/**
+ * Chooses the PD leader and one running follower. The follower is the member that the selector names or, by default,
+ * the first one.
+ */
 async function chooseLeaderAndFollower({ lab }: TikvLab, selector: TargetSelector): Promise<readonly NodeReport[]> {
   const leader = await pdLeader(lab.topology());
   const others = (await lab.ps()).filter(

@@ -18,7 +18,8 @@ const MAX_HOPS = 3;
 /** Number of requests sent in one batch. Waking every store for each request would double the CPU usage. */
 const BATCH_SIZE = 8;
 /**
- * Minimum interval between route refreshes from PD after failures. `IDLE_ROUTE_REFRESH_MS` applies when nothing fails.
+ * Minimum interval between reloads of the region routes from PD while requests are failing. If nothing fails,
+ * `IDLE_ROUTE_REFRESH_MS` is used instead.
  */
 const MIN_ROUTE_REFRESH_MS = 500;
 const IDLE_ROUTE_REFRESH_MS = 30_000;

@@ -17,7 +17,7 @@ export interface Route {
   leader: string | null;
 }
 
-/** Maximum number of regions to send load to. The first regions serve as a sample of the rest. */
+/** Maximum number of regions to send load to. In a larger cluster, only the first regions get load, as a sample. */
 const MAX_REGIONS = 64;
 
 interface PdListResponse {

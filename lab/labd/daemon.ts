@@ -22,7 +22,7 @@ export interface DaemonOptions<L> {
   readonly connect: (dir: string) => L;
 }
 
-/** A launched labd, which may still be starting. */
+/** A lab daemon (labd) that has been launched and may still be starting. */
 export interface LaunchedDaemon<L> {
   readonly process: ChildProcess;
   /**
@@ -65,7 +65,8 @@ function spawnLabd({ dir, script, args, leash }: DaemonOptions<unknown>): ChildP
     [resolveCompiledScript(script), ...args, ...(leash === 'none' ? ['--detach'] : [])],
     {
       stdio: [leash === 'pipe' ? 'pipe' : 'ignore', 'ignore', stderr],
-      // In its own session, the daemon does not receive the terminal's signals and can outlive the command.
+      // Start the daemon in its own session, so that it does not receive the terminal's signals and can outlive the
+      // command.
       detached: true,
       env: { PATH, HOME, TMPDIR, TZ: 'UTC' },
     },

@@ -7,8 +7,8 @@ const STOP_TIMEOUT_MS = 5_000;
 const POLL_MS = 25;
 
 /**
- * Stops the lab in a directory, whichever process started it, and keeps its data. Sends SIGTERM to the exact labd named
- * in `lab.json`, then SIGKILL after 5 s.
+ * Stops the lab in a directory, whichever process started it, and keeps its data. Sends SIGTERM to the lab daemon
+ * process recorded in `lab.json`, then SIGKILL after 5 s.
  */
 export async function stopLab(dir: string): Promise<'ended' | 'not-running'> {
   const labd = readLabFile(resolve(dir))?.labd;

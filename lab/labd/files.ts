@@ -7,8 +7,8 @@ import type { ProcessIdentity } from './process-status.js';
 import type { LabShape } from './topology.js';
 
 /**
- * Contents of `<lab>/lab.json`, which marks a directory as a Medic lab and says how to reach its labd. The file has
- * mode 0600 because it contains the token.
+ * Contents of `<lab>/lab.json`, which marks a directory as a Medic lab and says how to reach the lab daemon (labd). The
+ * file has mode 0600 because it contains the daemon's API token.
  */
 export interface LabFile<Shape extends object = LabShape> {
   /** Marks the directory as a Medic lab. Fault injection refuses to touch a directory without this marker. */

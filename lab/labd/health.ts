@@ -5,9 +5,9 @@ import type { LabTopology } from './topology.js';
 export interface HealthWaitOptions {
   readonly deadlineMs: number;
   /**
-   * Required distribution of region leaders. `spread` requires every store to lead some regions and none to lead half
-   * of all regions, as in the initial layout. Use `anywhere` after a store was lost, because the initial layout is not
-   * restored when the store returns.
+   * Required distribution of region leaders. With `spread`, every store must lead at least one region but fewer than
+   * half of all regions, as in the initial layout. Use `anywhere` after a store was lost, because the initial layout is
+   * not restored when the store returns.
    *
    * @default 'spread'
    */

@@ -14,7 +14,7 @@ import { createSupervisor, killLeftovers } from './supervisor.js';
 import { writeTool } from './tool.js';
 import { startWatchdog } from './watchdog.js';
 
-/** A running labd. */
+/** A running lab daemon (labd), which manages the processes of a lab's nodes. */
 export interface Labd {
   readonly lab: LabFile<object>;
   /** Stops every node and then labd itself, within about 1.5 s. */
@@ -27,14 +27,14 @@ export interface LabdConfig<Shape extends object> {
   readonly profile: ProfileName;
   /** Requested lab size, such as the number of stores. Omitted values come from the existing lab or the defaults. */
   readonly wished: Partial<Shape>;
-  /** The lab's first port. If `undefined`, the next free block is used. */
+  /** The lab's first port. If `undefined`, the next free block of ports is used. */
   readonly basePort: number | undefined;
 }
 
 /** Time between SIGTERM and SIGKILL at shutdown. labd guarantees that it and all its nodes exit within 2 s. */
 const SHUTDOWN_GRACE_MS = 1_200;
 
-/** Maximum wait for a killed node from an earlier labd to exit. */
+/** How long to wait for a node process to exit after it was killed as a leftover from an earlier run of labd. */
 const LEFTOVER_TIMEOUT_MS = 5_000;
 
 /**

@@ -25,7 +25,7 @@ export interface LaunchOptions {
 
 export type LaunchedLab = LaunchedDaemon<Lab>;
 
-/** Starts the labd of a TiKV lab. */
+/** Starts the daemon (labd) that runs a TiKV lab. */
 export function launchLab({ leash = 'pipe', ...options }: LaunchOptions): LaunchedLab {
   const dir = resolve(options.dir);
   return launchDaemon({

@@ -12,13 +12,13 @@ export interface NodeRecord {
   readonly exitCode: number | null;
   readonly signal: string | null;
   readonly stoppedByRequest: boolean;
-  /** True if the node stopped only because labd shut down. The next labd starts it again. */
+  /** True if the node stopped only because labd shut down. Such a node is started again when labd next starts. */
   readonly endedWithLabd: boolean;
 }
 
 /**
- * Checks whether a new labd should start a node, which it does if the node is new or ran until the previous labd
- * exited.
+ * Checks whether labd should start a node at start-up. It should if the node is new, or was still running when labd
+ * last exited.
  */
 export function shouldStartWithLabd(record: NodeRecord | undefined): boolean {
   if (record === undefined) return true;

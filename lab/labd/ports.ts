@@ -20,8 +20,9 @@ export interface PortPreferences {
 }
 
 /**
- * Returns candidate base ports in order of preference. The previous block comes first, then one derived from the
- * directory's path so that labs rarely collide, then all others.
+ * Returns the first port of each candidate port block, in order of preference. The block that this lab used before
+ * comes first. Next is a block derived from the directory's path, so that different labs rarely collide. All other
+ * blocks follow.
  */
 export function listPortCandidates({ dir, explicit, kept }: PortPreferences): number[] {
   if (explicit !== undefined) return [explicit];
@@ -34,8 +35,8 @@ export function listPortCandidates({ dir, explicit, kept }: PortPreferences): nu
 }
 
 /**
- * Binds `server` to the first port of the first block that is entirely free. Holding the first port claims the block,
- * so two labds never share one.
+ * Finds the first block of ports that is entirely free, and binds `server` to its lowest port. Listening on that port
+ * reserves the whole block, so two labs never share a block.
  *
  * @returns The block's base port.
  * @throws MedicError `MEDIC_PORT_TAKEN` if no block is free.

@@ -34,7 +34,10 @@ export interface NodeReport<Role extends string = NodeRole> {
   readonly clientUrl?: string;
   readonly statusAddress?: string;
   readonly dataDir: string;
-  /** True if the data directory is not empty. A node started without data is a new node. */
+  /**
+   * True if the data directory is not empty. A node that starts without data has no previous identity, and acts as a
+   * new node.
+   */
   readonly hasData: boolean;
   readonly argv: readonly string[];
 }

@@ -42,7 +42,8 @@ export interface SupervisorDeps<Role extends string> {
 export function createSupervisor<Role extends string>(deps: SupervisorDeps<Role>): Supervisor {
   const { dir, saved, now, onStarted, command, nodes: plans } = deps;
   const persist = () => writeStateFile(dir, Object.fromEntries(nodes.map((node) => [node.name, node.record()])));
-  // Like a real node's configuration file, the options file exists from the first start.
+  // Create any missing options files, so that each node has one from its first start, as a real node has a
+  // configuration file.
   for (const { name } of plans) if (!existsSync(getLabPaths(dir).options(name))) writeNodeOptions(dir, name, []);
   const nodes: LabNode[] = plans.map((plan) =>
     createLabNode({

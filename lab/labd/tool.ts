@@ -9,7 +9,10 @@ export interface Tool {
   readonly command: readonly string[];
 }
 
-/** Writes a wrapper script with this run's paths to the lab's `bin` directory. Nothing is written to the project. */
+/**
+ * Writes a wrapper script for a tool to the lab's `bin` directory. The script contains the paths that are in use for
+ * this run. Nothing is written to the project directory.
+ */
 export function writeTool({ dir, name, command }: Tool): void {
   const text = `#!/bin/sh\nexec ${command.map(shellQuote).join(' ')} "$@"\n`;
   writeFileAtomically({ file: join(dir, 'bin', name), text, mode: 0o755 });

@@ -54,7 +54,10 @@ export interface LabTopology {
   readonly host: 'lab';
 }
 
-/** Plans all nodes of a lab, first `pd-0..` and then `tikv-0..`. The same shape and base port produce the same plan. */
+/**
+ * Determines the names and addresses of all of a lab's nodes: first the PD members (`pd-0`, ...), then the stores
+ * (`tikv-0`, ...). The same size (`shape`) and base port always give the same result.
+ */
 export function planNodes({ dir, basePort, shape }: { dir: string; basePort: number; shape: LabShape }): NodePlan[] {
   const storePort = basePort + 1 + 2 * shape.pds;
   return [

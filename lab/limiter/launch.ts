@@ -19,7 +19,7 @@ export interface LimiterLaunchOptions {
   readonly leash?: 'pipe' | 'none';
 }
 
-/** Starts the labd of a rate limiter lab. */
+/** Starts the daemon (labd) that runs a rate limiter lab. */
 export function launchLimiter({
   dir: folder,
   profile,

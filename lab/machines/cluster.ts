@@ -69,7 +69,7 @@ export function planCluster({ prefix, shape }: { readonly prefix: string; readon
   ];
 }
 
-/** Plans a cluster's machines, plus one for its clients. */
+/** Returns the specification of a machine for each cluster node, plus a machine for the cluster's clients. */
 export const planMachines = (
   nodes: readonly NodePlan[],
   prefix: string,

@@ -13,7 +13,8 @@ const SYSTEMD_HIERARCHIES = ['/sys/fs/cgroup/systemd', '/sys/fs/cgroup/unified',
 const PREFIX = 'medic-';
 
 /**
- * Checks whether the underlying machine runs systemd, which automatically gives each lab machine its own cgroup scope.
+ * Checks whether the machine that hosts the lab runs systemd. If so, systemd automatically gives each lab machine its
+ * own cgroup scope.
  */
 const isBootedBySystemd = (): boolean => existsSync('/run/systemd/system');
 

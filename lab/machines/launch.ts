@@ -70,8 +70,8 @@ const ALREADY_RUNNING_HINT = 'Use the running machines, or stop them with `./med
 const STOP_TIMEOUT_MS = 40_000;
 
 /**
- * Stops a directory's machines, whichever process started them, and removes any leftovers from a killed process.
- * `atOnce` skips the clean shutdown, for when their data is no longer needed.
+ * Stops the machines of the lab in a directory, whichever process started them. Also cleans up anything left behind if
+ * that process was killed. `atOnce` skips the clean shutdown, and is for machines whose data is no longer needed.
  */
 export async function stopMachines(folder: string, { atOnce = false } = {}): Promise<'ended' | 'not-running'> {
   const dir = resolve(folder);
@@ -84,7 +84,7 @@ export async function stopMachines(folder: string, { atOnce = false } = {}): Pro
   return (await removeLeftovers(dir)) || wasSignalled ? 'ended' : 'not-running';
 }
 
-/** Checks whether a directory's machines are running, whichever process started them. */
+/** Checks whether the machines of the lab in a directory are running, whichever process started them. */
 export function areMachinesRunning(folder: string): boolean {
   const keeper = readMachinesRecord(resolve(folder))?.keeper;
   return keeper !== undefined && isAlive(keeper);

@@ -86,7 +86,7 @@ export interface Machine {
   readonly name: string;
   /** Resolves when the machine's sshd responds. */
   readonly ready: Promise<void>;
-  /** Shuts the machine down cleanly. If that takes too long, the rest is left to `removeLeftovers`. */
+  /** Shuts the machine down cleanly. If that takes too long, `removeLeftovers` kills the remaining processes later. */
   stop(): Promise<void>;
 }
 

@@ -20,10 +20,11 @@ export interface MachinesOptions {
 }
 
 /**
- * Starts machines after removing leftovers from earlier ones in the directory.
+ * Starts a lab's machines, after cleaning up anything that an earlier lab in the same directory left behind.
  *
- * @returns A function that stops the machines and removes everything but their files.
- * @throws MedicError `MEDIC_LAB_NO_MACHINES` or `MEDIC_LAB_FAILED`, after the same clean-up.
+ * @returns A function that stops the machines and cleans up everything except their files.
+ * @throws MedicError `MEDIC_LAB_NO_MACHINES` or `MEDIC_LAB_FAILED`. The machines are stopped and cleaned up before the
+ *   error is thrown.
  */
 export async function startMachines({
   dir,

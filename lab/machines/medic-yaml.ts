@@ -22,8 +22,8 @@ export function writeMedicYaml(dir: string, nodes: readonly NodePlan[], prefix: 
     pd: { endpoints: nodes.flatMap(({ clientUrl }) => clientUrl ?? []) },
     clients: getClientsUrl(prefix),
     sharesMachine: true,
-    // Disable the restart check. Lab faults kill the same store repeatedly, which would keep this check failing, and
-    // the cluster must be healthy again after each fault.
+    // Disable the `store-restarts` health check. Lab faults kill the same store repeatedly, so the check would keep
+    // failing and the cluster would not return to healthy between faults.
     checks: [{ id: 'store-restarts', enabled: false }],
     hosts: nodes.map((node) => ({
       name: node.name,

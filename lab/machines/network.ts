@@ -45,8 +45,9 @@ export function planNetwork(dir: string, wanted?: string): LabNetwork {
 const ROUTE_TABLE_FILE = '/proc/net/route';
 
 /**
- * Returns the route destinations of all interfaces except `bridge`. Reads the kernel's routing table, because Node.js
- * does not list the bridge of a lab whose machines were killed, even though packets are still routed to that bridge.
+ * Returns the route destinations of all network interfaces except `bridge`. Reads the kernel's routing table instead of
+ * asking Node.js for the interfaces. Node.js omits the bridge of a lab whose machines were killed, even though packets
+ * are still routed to that bridge.
  */
 function listOtherRoutes(bridge: string): readonly string[] {
   const table = existsSync(ROUTE_TABLE_FILE) ? readFileSync(ROUTE_TABLE_FILE, 'utf8') : '';
@@ -78,8 +79,8 @@ export async function removeBridge(dir: string): Promise<void> {
   while (await succeeds('iptables', ['--wait', '-C', ...buildForwardRule(bridge)]))
     await runSystemCommand('iptables', ['--wait', '-D', ...buildForwardRule(bridge)]);
   if (!existsSync(`/sys/class/net/${bridge}`)) return;
-  // Delete the bridge's interfaces explicitly. The kernel is slow to remove those of killed machines, and the next
-  // machines need the same names.
+  // Delete the bridge's interfaces explicitly. The kernel is slow to remove the interfaces of killed machines, and new
+  // machines need to reuse their names.
   for (const link of readdirSync(`/sys/class/net/${bridge}/brif`)) await succeeds('ip', ['link', 'delete', link]);
   await runSystemCommand('ip', ['link', 'delete', bridge]);
 }

@@ -10,7 +10,10 @@ export function findInitPid(dir: string, name: string): number | undefined {
   });
 }
 
-/** Translates a PID inside a machine, identified by its init, to the PID on the underlying machine. */
+/**
+ * Translates a PID inside a lab machine to the same process's PID outside it. `init` is the PID of the machine's init
+ * process.
+ */
 export function toHostPid(init: number, inner: number): number | undefined {
   const space = readPidNamespace(init);
   return listPids().find((pid) => readInnerPid(pid) === inner && readPidNamespace(pid) === space);

@@ -10,8 +10,8 @@ export const GROUP = 'pd';
 /** Number of entries after which the log is compacted. PD's state is small, so snapshots are cheap. */
 const ENTRIES_PER_SNAPSHOT = 256;
 /**
- * Number of log entries retained after a snapshot. A member that is further behind receives the snapshot, which is
- * barely larger than these entries.
+ * Number of log entries retained after a snapshot. A member that needs older entries receives the snapshot instead,
+ * which is barely larger than the retained entries.
  */
 const RETAINED_ENTRIES = 8;
 
@@ -76,9 +76,9 @@ export class Group {
   /**
    * Advances Raft by the time elapsed since the last call.
    *
-   * A leader replays every missed tick, so that it does not trust its lease after a pause. A stalled follower counts
-   * only one tick, because the leader may be healthy and its messages merely queued. The follower then honours the
-   * leader's lease for longer, which is safe.
+   * After the process stalls, a leader replays every missed tick, so that it does not rely on a lease that has expired.
+   * A follower counts only one tick, because the leader may be healthy and its messages may simply be waiting to be
+   * read. As a result, the follower honours the leader's lease for longer, which is safe.
    */
   tick(): void {
     const { tickMs, nowMs } = this.#options;

@@ -1,13 +1,13 @@
 import type { ApplyResult, Command } from './state.js';
 
 /**
- * Number of IDs per block. PD reserves IDs in blocks so that allocation needs no disk write. A leader change discards
- * the rest of the block.
+ * Number of IDs per block. PD reserves IDs in blocks to avoid a disk write for each ID. When the leader changes, the
+ * unused IDs in the block are discarded.
  */
 const ID_BLOCK_SIZE = 1000;
 
 export interface IdAllocatorOptions {
-  /** Returns the end of the last reserved block, as applied on this member. */
+  /** Returns the end of the last reserved block of IDs, according to this member's copy of the replicated state. */
   readonly getReservedEnd: () => number;
   readonly propose: (command: Command) => Promise<ApplyResult>;
 }

@@ -146,8 +146,8 @@ export class LeadershipController {
   }
 
   /**
-   * Proposes a command unless an earlier one is still pending, because every tick repeats the same command until it is
-   * applied. A lost proposal is retried on the next tick.
+   * Proposes a command unless an earlier proposal is still pending. This avoids duplicates, because the same command is
+   * requested on every tick until it is applied. A lost proposal is retried on the next tick.
    */
   #attempt(command: Command, done: () => void = () => undefined): void {
     if (this.#busy) return;

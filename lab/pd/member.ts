@@ -69,8 +69,8 @@ export class PdMember implements PdNode {
   readonly #reign: LeadershipController;
   readonly #timers: NodeJS.Timeout[] = [];
   /**
-   * Unreachable peers, reported to Raft only once per tick. Each report triggers a new probe, so reporting failures
-   * immediately would cause a busy loop.
+   * Unreachable peers that will be reported to Raft on the next tick. Each report makes Raft contact the peer again, so
+   * reporting failures immediately would cause a busy loop.
    */
   readonly #unreachable = new Set<string>();
   #peers: Peers | null = null;

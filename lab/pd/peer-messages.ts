@@ -7,7 +7,7 @@ export type PeerMessage = { readonly from: string } & PeerBody;
 
 export type PeerBody =
   | { readonly kind: 'raft'; readonly message: Message }
-  /** Asks the Raft leader to append the release of this leader key to the log. */
+  /** Asks the Raft leader to append a log entry that releases this leader key. */
   | { readonly kind: 'leave-lead'; readonly key: LeaderKey }
   /**
    * The Raft leader's request to all members to confirm its leadership, and the reply from members in the same term.

@@ -5,8 +5,8 @@ import type { ProcessView } from './view.js';
 export const wallMs = (): number => Date.now();
 
 /**
- * Maximum drift between the wall and monotonic clocks. More drift means that the wall clock was set, or that the
- * machine slept, which stops the monotonic clock.
+ * Maximum expected drift between the wall clock and the monotonic clock. A larger drift means that the wall clock was
+ * adjusted or the machine was suspended. The monotonic clock stops during a suspend.
  */
 const MAX_DRIFT_MS = 10;
 let originMs = performance.timeOrigin;

@@ -2,7 +2,7 @@ import type { Stage } from './forwarding.js';
 import type { Group } from './group.js';
 import type { Log } from './log.js';
 
-/** Tracks a member's start-up progress in its group, and changes of Raft leader. */
+/** Tracks a member's progress in joining the Raft group at start-up. Also tracks changes of Raft leader. */
 export class RaftWatch {
   /** Resolves once a Raft leader is known. Until then, etcd responds to no requests. */
   readonly joined: Promise<void>;

@@ -67,7 +67,7 @@ export class LinearizableReads {
         done,
       });
       for (const name of listOtherMembers()) send(name, { kind: 'confirm', round, term: raft.term });
-      // A single-member group already has its majority.
+      // In a single-member group, this member alone is a majority, so the round can complete immediately.
       this.#close(round);
     });
   }
@@ -117,9 +117,10 @@ export class LinearizableReads {
   }
 
   /**
-   * Checks whether this member can confirm reads. A leader knows the commit index only after committing an entry in its
-   * own term. That has happened once `raft.readIndex()` returns an index, so the term is remembered. For the rest of
-   * the term, reads rely on the responses in each confirmation round, not on the Raft core's lease.
+   * Checks whether this member can confirm reads. A new leader knows the commit index only after it has committed an
+   * entry in its own term. The first non-null result of `raft.readIndex()` proves that it has, and this is remembered
+   * for the rest of the term. Later reads rely on the responses in each confirmation round, not on the Raft core's
+   * lease.
    */
   #mayConfirm(): boolean {
     const { raft } = this.#options;

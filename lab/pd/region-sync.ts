@@ -13,9 +13,9 @@ export interface RegionSyncOptions {
 }
 
 /**
- * Keeps the followers' region caches warm outside Raft (PD: `syncer`), so that a new leader knows the regions
- * immediately. Lost messages are harmless, because a region is resent on its next heartbeat and a new connection
- * triggers a full sync.
+ * Copies region reports to the followers' caches without using Raft (PD: `syncer`), so that a new leader knows the
+ * regions immediately. Lost messages are harmless, because a region is resent on its next heartbeat and a new
+ * connection triggers a full sync.
  */
 export class RegionSync {
   readonly #options: RegionSyncOptions;

@@ -1,8 +1,8 @@
 import type { ApplyResult, Command } from './state.js';
 
 /**
- * Length of the time window reserved in advance. A new leader starts after the reserved window (PD:
- * `tso-save-interval`, 5 s).
+ * Length of the window of timestamps that the leader reserves in advance (PD: `tso-save-interval`, 5 s). A new leader
+ * issues only timestamps that come after the last reserved window.
  */
 const WINDOW_MS = 5_000;
 /**
@@ -12,7 +12,10 @@ const WINDOW_MS = 5_000;
 const MAX_LOGICAL = 1 << 18;
 
 export interface TimestampAllocatorOptions {
-  /** Returns the end of the reserved window in Unix milliseconds, as applied on this member. */
+  /**
+   * Returns the end of the reserved window of timestamps in Unix milliseconds, according to this member's copy of the
+   * replicated state.
+   */
   readonly getReservedEndMs: () => number;
   readonly propose: (command: Command) => Promise<ApplyResult>;
   /** Returns the wall-clock time in Unix milliseconds. */

@@ -27,8 +27,8 @@ export interface ProcessView {
 }
 
 /**
- * A snapshot of everything that a PD response may depend on. Responses are pure functions of this view, so they can be
- * computed without a real clock, for example at the time when a real PD's response was recorded.
+ * A snapshot of everything that a PD response may depend on, including the time. Responses are pure functions of this
+ * view, so they need no real clock. For example, the time can be set to match a recording of a real PD's response.
  */
 export interface PdView {
   readonly nowNs: bigint;

@@ -17,8 +17,8 @@ export interface Transfer {
 }
 
 /**
- * A Ready (batch of work) that the caller is processing, with the log indexes that the disk and state machine will have
- * reached when it is done.
+ * A batch of work (`Ready`) that the caller is processing, with the log indexes that the disk and state machine will
+ * have reached when the batch is done.
  */
 export interface InFlight {
   durable: number;
@@ -63,8 +63,8 @@ export class Core {
   timeout = 0;
   /**
    * Ticks since this member last responded to a leader. While this is below `electionTicks`, the member refuses to vote
-   * in any term, because that leader's lease may rely on the refusal. The value is not persisted, so after a restart it
-   * counts from start-up.
+   * in any term, because the leader's lease assumes that no other leader can be elected during that time. The value is
+   * not persisted, so after a restart it counts from start-up.
    */
   sinceLeader: number;
   /** Votes received in the election or pre-vote that this member is currently running. */
@@ -84,7 +84,7 @@ export class Core {
   changesFrom = 0;
   transfer: Transfer | null = null;
   outbox: Message[] = [];
-  /** Snapshot to include in the next Ready. */
+  /** Snapshot to pass to the caller in the next batch of work (`Ready`). */
   pending: { kind: 'install' | 'own'; snapshot: Snapshot } | null = null;
   inFlight: InFlight | null = null;
   lastHardState: HardState;

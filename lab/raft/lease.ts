@@ -11,7 +11,10 @@ export function hasActiveQuorum(core: Core): boolean {
   return core.now - quorumAckAt < core.electionTicks;
 }
 
-/** Checks whether this member must refuse to vote, because a leader's lease may rely on that refusal. */
+/**
+ * Checks whether this member must refuse to vote. While a leader's lease may still be valid, no other leader must be
+ * elected.
+ */
 export function isInLeaderLease(core: Core): boolean {
   return core.role === 'leader' ? hasActiveQuorum(core) : core.sinceLeader < core.electionTicks;
 }

@@ -2,8 +2,7 @@ import type { CommitPoint, LogEnd } from './messages.js';
 import type { Entry, RaftRestored, Snapshot } from './types.js';
 
 /**
- * Local references to the `Math` functions, because global lookups are slow in the module context in which the
- * simulation tests run.
+ * Local references to the `Math` functions. Looking up a global is slow in the sandbox that runs the simulation tests.
  */
 const { max, min } = Math;
 
@@ -22,15 +21,15 @@ export type MergeResult = { ok: true; lastIndex: number } | { ok: false; hint: L
  * retained for slow followers.
  */
 export class RaftLog {
-  /** The entry just before the first retained one. */
+  /** Position of the entry just before the first entry that is still in memory. */
   base: LogPoint;
   snapshot: Snapshot | null;
   commit: number;
-  /** Highest index returned in a Ready for writing. */
+  /** Index of the last entry that has been passed to the caller to write to disk. */
   handed: number;
   /** Highest index known to be on disk. A leader's own log counts towards a majority only up to this index. */
   durable: number;
-  /** Highest index returned in a Ready for applying. */
+  /** Index of the last entry that has been passed to the caller to apply to the state machine. */
   delivered: number;
   applied: number;
   private entries: Entry[];
@@ -93,8 +92,8 @@ export class RaftLog {
    * that would drop committed entries.
    */
   merge({ prevIndex, prevTerm, entries }: { prevIndex: number; prevTerm: number; entries: Entry[] }): MergeResult {
-    // Entries up to the commit index match any later leader's log, so an append that starts before `base` is safe to
-    // acknowledge.
+    // An append that starts before `base` refers to entries that are already committed. It is safe to acknowledge
+    // everything up to the commit index, because committed entries match the log of any later leader.
     if (prevIndex < this.base.index) return { ok: true, lastIndex: this.commit };
     if (this.termAt(prevIndex) !== prevTerm) {
       this.assertNotCommitted(prevIndex);
@@ -122,7 +121,10 @@ export class RaftLog {
     this.commit = max(this.commit, index);
   }
 
-  /** Commits up to an entry that another member knows is committed, if this log contains it. */
+  /**
+   * Advances the commit index to an entry that another member reports as committed, provided that this log contains the
+   * entry.
+   */
   learnCommit({ commit, commitTerm }: CommitPoint): void {
     if (commit > this.commit && this.termAt(commit) === commitTerm) this.commit = commit;
   }

@@ -153,7 +153,7 @@ export interface RaftMember {
   readonly leader: NodeId | null;
   readonly term: number;
   readonly commitIndex: number;
-  /** Highest index covered by a Ready for which `advance()` was called. */
+  /** Index of the last entry that the caller has applied and then confirmed by calling `advance()`. */
   readonly appliedIndex: number;
   readonly lastIndex: number;
   /** Index of the latest snapshot, or 0 if there is none. */
@@ -176,9 +176,10 @@ export interface RaftMember {
    */
   propose(data: string): ProposeResult;
   /**
-   * Proposes a membership change. The change is complete when it appears in `committed` with the returned index and
-   * term. That Ready's `changes` contains the new configuration. Further changes are refused until this member has
-   * applied this one. A leader that is no longer a voter notifies the others and steps down when it applies the change.
+   * Proposes a membership change. The change is complete when it appears in `Ready.committed` with the returned index
+   * and term. `Ready.changes` then contains the new configuration. Further changes are refused until this member has
+   * applied the change. If the change removes the leader from the voters, the leader notifies the other members and
+   * steps down when it applies the change.
    *
    * Members that have not yet learned of a removal may still need the removed member's vote. Keep that member running
    * until `progress()` shows that all remaining members have applied the removal, and never reuse its name.
@@ -189,12 +190,15 @@ export interface RaftMember {
    * joint configuration.
    */
   transferLeader(to: NodeId): TransferResult;
-  /** Returns the pending work, or `null` if there is none or the previous Ready has not been advanced. */
+  /**
+   * Returns the next batch of work, or `null` if there is no work or `advance()` has not been called for the previous
+   * batch.
+   */
   ready(): Ready | null;
   advance(): void;
   /**
    * Truncates the log up to `upTo`, which must already be applied. `data` is the applied state at that index. The next
-   * Ready contains the snapshot in `compacted`.
+   * call to `ready()` returns the resulting snapshot in `compacted`.
    */
   compact(upTo: number, data: string): void;
   /** Reports that the transport lost messages to `peer`. */

@@ -11,7 +11,7 @@ interface Envelope {
   term: number;
 }
 
-/** The end of a candidate's log. Voters reject a log that ends before their own. */
+/** The position of the last entry in a candidate's log. A voter rejects a candidate whose log is behind its own. */
 export interface LogEnd {
   lastIndex: number;
   lastTerm: number;
@@ -50,7 +50,10 @@ export interface VoteReply extends Envelope, CommitPoint {
   granted: boolean;
 }
 
-/** Entries that follow (`prevIndex`, `prevTerm`), and the leader's commit index. */
+/**
+ * A leader's request to append entries after the entry at (`prevIndex`, `prevTerm`). It also carries the leader's
+ * commit index.
+ */
 export interface Append extends Envelope {
   type: 'append';
   prevIndex: number;
@@ -95,7 +98,10 @@ export interface HeartbeatReply extends Envelope {
   applied: number;
 }
 
-/** A snapshot for a follower whose next entry the leader no longer has. */
+/**
+ * A message that carries a snapshot. The leader sends it when a follower needs entries that are no longer in the
+ * leader's log.
+ */
 export interface InstallSnapshot extends Envelope {
   type: 'snapshot';
   snapshot: Snapshot;

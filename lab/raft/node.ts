@@ -166,7 +166,10 @@ function tickLeader(core: Core): void {
   if (core.elapsed % core.heartbeatTicks === 0) sendHeartbeats(core);
 }
 
-/** Checks whether a message only asks about a future term, in which case it must not advance the current term. */
+/**
+ * Checks whether a message's term is only a proposed future term, as in a pre-vote. Such a message must not advance the
+ * receiver's term.
+ */
 function isFutureTermProbe(message: Message): boolean {
   return message.type === 'pre-vote' || (message.type === 'pre-vote-reply' && message.granted);
 }

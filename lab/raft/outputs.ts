@@ -4,12 +4,14 @@ import { applyMembership, listMembershipChanges } from './reconfigure.js';
 import { advanceCommit, sendAppends } from './replication.js';
 
 /**
- * Local references to the `Math` functions, because global lookups are slow in the module context in which the
- * simulation tests run.
+ * Local references to the `Math` functions. Looking up a global is slow in the sandbox that runs the simulation tests.
  */
 const { max, min } = Math;
 
-/** Collects all work since the last Ready. Returns `null` if there is none or the last Ready is not finished. */
+/**
+ * Collects all new work into a batch (`Ready`). Returns `null` if there is no work or the caller has not finished the
+ * previous batch.
+ */
 export function takeReady(core: Core): Ready | null {
   if (core.inFlight) return null;
   sendAppends(core);
@@ -19,11 +21,14 @@ export function takeReady(core: Core): Ready | null {
   return ready;
 }
 
-/** Records that the current Ready has been persisted, sent and applied. */
+/**
+ * Records that the caller has finished the current batch of work (`Ready`): its state is persisted, its messages are
+ * sent and its committed entries are applied.
+ */
 export function finishReady(core: Core): void {
   if (!core.inFlight) throw new Error('advance() without a Ready');
   const { log } = core;
-  // A new leader may have overwritten entries while this Ready was being written to disk. The replacement entries have
+  // A new leader may have overwritten entries while this batch was being written to disk. The replacement entries have
   // not been written yet, so do not mark their indexes as durable.
   log.durable = max(log.durable, min(core.inFlight.durable, log.handed));
   const { applied, changes } = core.inFlight;

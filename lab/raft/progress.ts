@@ -2,8 +2,7 @@ import type { PeerProgress, ReplicationState } from './member.js';
 import type { NodeId } from './types.js';
 
 /**
- * Local references to the `Math` functions, because global lookups are slow in the module context in which the
- * simulation tests run.
+ * Local references to the `Math` functions. Looking up a global is slow in the sandbox that runs the simulation tests.
  */
 const { max } = Math;
 
@@ -19,7 +18,7 @@ export class Progress {
   state: ReplicationState = 'probe';
   /** Time of the last response of any kind. */
   heardAt: number;
-  /** Send time of the latest acknowledged heartbeat, from which the lease counts. */
+  /** Time at which the latest acknowledged heartbeat was sent. The leader's lease is measured from this time. */
   leaseAt = Number.NEGATIVE_INFINITY;
   /** True while a probe is in flight. The next probe waits for a response. */
   probing = false;

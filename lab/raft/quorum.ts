@@ -4,7 +4,10 @@ import type { Membership, NodeId } from './types.js';
 /** Status of an election. `lost` means that the candidate cannot win, even with all the outstanding votes. */
 export type VoteResult = 'won' | 'lost' | 'open';
 
-/** Lower than any real value. Stands for a value that no voter has reached. */
+/**
+ * Sentinel for quorum calculations, meaning that no log index or time has been reached. It compares lower than any real
+ * value.
+ */
 const NOT_REACHED = Number.NEGATIVE_INFINITY;
 
 /**

@@ -38,8 +38,8 @@ export function listMembershipChanges(core: Core, committed: readonly Entry[]): 
 }
 
 /**
- * Puts an applied membership change into effect, unless a snapshot received since the Ready was built already includes
- * it.
+ * Puts an applied membership change into effect. Does nothing if a snapshot that already includes the change arrived
+ * while the caller was processing the batch of work.
  */
 export function applyMembership(core: Core, change: IndexedMembership): void {
   const last = core.memberships.at(-1) ?? core.memberships[0];

@@ -6,8 +6,7 @@ import { QuorumConfig } from './quorum.js';
 import { onLeaderContact } from './roles.js';
 
 /**
- * Local references to the `Math` functions, because global lookups are slow in the module context in which the
- * simulation tests run.
+ * Local references to the `Math` functions. Looking up a global is slow in the sandbox that runs the simulation tests.
  */
 const { max, min } = Math;
 
@@ -19,8 +18,8 @@ export function sendHeartbeats(core: Core): void {
 }
 
 /**
- * Queues the entries that each follower still needs. Called once per Ready, so that all proposals since the previous
- * Ready are batched.
+ * Queues the entries that each follower still needs. Called once per batch of work (`Ready`), so that all proposals
+ * since the previous batch are sent together.
  */
 export function sendAppends(core: Core): void {
   for (const peer of core.peers.values()) {

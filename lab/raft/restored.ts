@@ -2,8 +2,8 @@ import type { Ready } from './member.js';
 import type { RaftRestored } from './types.js';
 
 /**
- * The part of a Ready that is written to disk. The code that creates a new cluster's initial regions may construct one
- * directly.
+ * The part of a batch of work (`Ready`) that is written to disk. The code that creates a new cluster's initial regions
+ * may construct this value directly.
  */
 export type Persistable = Pick<Ready, 'hardState' | 'entries' | 'snapshot' | 'compacted'>;
 

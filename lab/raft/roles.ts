@@ -6,7 +6,8 @@ import type { ChangeStep, NodeId } from './types.js';
  * Becomes a follower in `term`, which must be the current term or a later one. `leader` is `null` if none is known yet.
  */
 export function becomeFollower(core: Core, { term, leader }: { term: number; leader: NodeId | null }): void {
-  // A leader that steps down may vote immediately, because the only lease that depended on it was its own.
+  // A leader that steps down may vote immediately. Members delay voting only to protect the leader's lease, and this
+  // member has just given up that lease.
   if (core.role === 'leader') core.sinceLeader = core.electionTicks;
   if (core.role === 'leader' || term > core.term) core.resetTimer();
   if (term > core.term) core.vote = null;
@@ -79,7 +80,10 @@ export function appendNoOp(core: Core): void {
   core.readsFrom = appendLeaderEntry(core, '');
 }
 
-/** Appends an entry to the leader's log and returns its index. The next Ready writes and sends it. */
+/**
+ * Appends an entry to the leader's log and returns its index. The entry is written to disk and sent to followers with
+ * the next batch of work.
+ */
 export function appendLeaderEntry(core: Core, data: string, change?: ChangeStep[]): number {
   const index = core.log.lastIndex + 1;
   core.log.push({ term: core.term, index, data, ...(change && { change }) });

@@ -113,8 +113,8 @@ export class RaftStorage {
   }
 
   /**
-   * Continues with the existing file. Syncs it first, because a killed process may have left writes that are not yet
-   * durable.
+   * Prepares to append to the existing log file. Syncs the file first, because a killed process may have left writes
+   * that are not yet durable.
    */
   async resume(): Promise<void> {
     this.file = await open(this.path, 'a');

@@ -17,8 +17,8 @@ export interface Addresses {
   readonly storeIds: readonly number[];
   update(book: AddressBook): void;
   /**
-   * Fetches a store's address from PD, at most a few times per second per store. Does nothing if PD is unreachable or
-   * the address is unchanged.
+   * Fetches a store's address from PD, at most a few times per second per store. The saved address stays as it is if PD
+   * is unreachable or returns the same address.
    */
   refresh(storeId: number): Promise<void>;
 }

@@ -8,7 +8,7 @@ import type { PeerMessage } from './store-frames.js';
 export interface Contacts {
   /** Records an incoming message. */
   recordMessage(message: PeerMessage, fromStore: number): void;
-  /** Records the store of a peer that has not sent this peer a message. */
+  /** Records which store another peer is on, even though no message has arrived from that peer. */
   recordPeerStore(peerId: string, storeId: number): void;
   /** Marks the given peers as just heard from, unless they already have a recorded time. */
   markActiveIfNew(peers: readonly PeerLocation[]): void;
@@ -57,8 +57,8 @@ export function createContacts(monotonicMs: () => number): Contacts {
 }
 
 /**
- * Checks whether this is a message type that only a leader sends. A leader sends these only to members of a
- * configuration that it has applied.
+ * Checks whether the message is of a type that only a leader sends. A leader sends such messages only to peers that
+ * belong to a membership configuration that the leader has applied.
  */
 export function isLeaderMessage({ type }: PeerMessage): boolean {
   return type === 'append' || type === 'heartbeat' || type === 'snapshot';

@@ -18,8 +18,8 @@ export interface Inspector {
   /** Returns this store's own slow score, from 1 to 100. */
   slowScore(): number;
   /**
-   * Returns the slow scores of other stores as measured from this one. Scores of 1 are omitted, because PD does not
-   * show them.
+   * Returns the slow scores of the other stores, as measured by this store. Healthy scores (1) are omitted, because PD
+   * does not show them.
    */
   networkSlowScores(): Record<string, number>;
   onPong(storeId: number, seq: number): void;
@@ -45,15 +45,15 @@ const MAX_STALL_MS = 1_000;
 /** Timer delay above which a sample counts as slow in the store's own slow score. */
 const SLOW_TIMER_THRESHOLD_MS = 500;
 /**
- * Minimum probe latency that is recorded in the histogram. TiKV does not record faster responses, so the number of
- * samples itself indicates a slow network.
+ * Minimum probe latency that is recorded in the histogram. TiKV does not record faster responses, so a rising sample
+ * count is itself a sign of a slow network.
  */
 const MIN_RECORDED_LATENCY_MS = 100;
 const MAX_PROBES_IN_FLIGHT = 60;
 /**
- * Maximum delay of this process's own timer, as a fraction of the latency at which a probe counts as slow. After a
- * longer delay, the process cannot know whether the other stores responded in time, so it discards the in-flight
- * probes.
+ * Threshold for deciding that this process has stalled: how late its timer may fire, as a fraction of the latency at
+ * which a probe counts as slow. After a stall, the process cannot know whether the other stores responded in time, so
+ * it discards the in-flight probes.
  */
 const STALL_THRESHOLD_RATIO = 0.5;
 
@@ -63,8 +63,8 @@ interface Probe {
 }
 
 /**
- * Creates an inspector, which measures slow scores and has no timer of its own. Probes are sent with the Raft
- * heartbeats, which saves every store an extra wake-up per probe.
+ * Creates an inspector, which measures slow scores. It has no timer of its own. Instead, its probes are sent together
+ * with the Raft heartbeats, so that stores do not have to wake up separately for each probe.
  */
 export function createInspector(options: InspectorOptions): Inspector {
   const { metrics, monotonicMs, times } = options;

@@ -92,7 +92,10 @@ export function startLoad({ client, opsPerSecond, regions }: LoadOptions): Load 
   };
 }
 
-/** Sends one request. A round of writes to all regions alternates with a round that reads the same keys. */
+/**
+ * Sends one request of the generated load. The load alternates between writing a key in every region and reading those
+ * keys back.
+ */
 function sendRequest(client: StoreClient, number: number, regions: number): Promise<RequestResult<unknown>> {
   const round = Math.floor(number / regions);
   const key = regionKey(number % regions, `-load-${Math.floor(round / 2) % KEYS_PER_REGION}`);

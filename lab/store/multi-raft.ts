@@ -59,7 +59,7 @@ export interface MultiRaft {
    * transfers leadership to the intended peer. The preference is not enforced after that.
    */
   runInitialElections(firstLeaders: ReadonlyMap<number, number>): void;
-  /** Executes one step of a PD operator. A step that does not apply is logged and dropped. */
+  /** Executes one step of a PD operator. A step that cannot be executed is logged and dropped. */
   executeOperatorStep(order: PdCommand): void;
   /** Destroys this store's peer of the region, if it still has the given ID. The region continues without it. */
   destroyPeer(regionId: number, peerId: number): void;
@@ -112,8 +112,9 @@ export function createMultiRaft(options: MultiRaftOptions): MultiRaft {
   }
 
   /**
-   * Moves each region's leadership towards its intended first leader. A peer that is already a candidate is left alone,
-   * because it retries its vote requests by itself and a new election would discard the votes received.
+   * Tries to make each region's intended first leader its actual leader, by starting an election or transferring
+   * leadership. A peer that is already a candidate is left alone, because it retries its vote requests by itself and a
+   * new election would discard the votes received.
    */
   function settle(): void {
     for (const [region, peerId] of unsettled) {
@@ -229,8 +230,9 @@ export function createMultiRaft(options: MultiRaftOptions): MultiRaft {
     reportUnreachable(storeId) {
       for (const region of table.all) {
         const peer = String(region.meta.peers.find((candidate) => candidate.storeId === storeId)?.id);
-        // Report only peers to which the leader is streaming entries. A lost Raft probe is retried after the next
-        // heartbeat response anyway, and reporting a peer that is being probed would resend the probe endlessly.
+        // Report a peer as unreachable only if the leader is streaming entries to it. If the leader is still probing
+        // the peer's log, each report would resend the probe, causing an endless loop. A lost probe is retried after
+        // the next heartbeat response anyway.
         if (region.node.progress().get(peer)?.state === 'replicate') region.node.reportUnreachable(peer);
       }
     },

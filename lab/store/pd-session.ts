@@ -69,8 +69,8 @@ export function startPdSession(options: PdSessionOptions): PdSession {
     const reply = await link.call('StoreHeartbeat', { stats: options.stats() }).catch((error: Error) => {
       const isTombstone = error instanceof PdRefused && error.type === 'STORE_TOMBSTONE';
       log.warn('pd.rs', 'store heartbeat failed', { err: isTombstone ? 'StoreTombstone' : error.message });
-      // Stop reporting, because PD would still accept a tombstone's region heartbeats. The process keeps running, as
-      // TiKV's does.
+      // A tombstone store must stop its own heartbeats, because PD would otherwise keep accepting its region
+      // heartbeats. The process keeps running, as a real TiKV does.
       if (isTombstone) close();
       return null;
     });

@@ -10,7 +10,7 @@ export interface PeerHealthInput {
   readonly progress: ReadonlyMap<string, Pick<PeerProgress, 'match'>>;
   /** Index up to which the leader's log is truncated. */
   readonly truncatedIndex: number;
-  /** Returns the milliseconds since the given peer last sent this leader a message. */
+  /** Returns the milliseconds since this leader last received a message from the given peer. */
   readonly silentMs: (peerId: number) => number;
   readonly peerDownMs: number;
 }
@@ -30,9 +30,9 @@ export interface PeerHealth {
  * Returns the peers that a region leader reports to PD as pending or down. A peer is pending if it is too far behind to
  * catch up from the leader's log (TiKV: `matched` below the truncated index).
  *
- * A *new* leader does not know how far its followers have replicated, so a dead peer becomes pending after each
- * election, but not while the leader is unchanged. When a store dies, PD therefore counts one pending peer for each
- * region that the store led, not for each replica that it held.
+ * A newly elected leader treats every follower as pending until that follower responds. A dead peer therefore becomes
+ * pending after an election, but not while the leader stays the same. When a store dies, only the regions that it led
+ * hold elections, so PD counts a pending peer for those regions only.
  */
 export function getPeerHealth(question: PeerHealthInput): PeerHealth {
   const { region, selfPeerId, progress, truncatedIndex, silentMs, peerDownMs } = question;

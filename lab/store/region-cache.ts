@@ -11,11 +11,14 @@ export interface CachedRegion {
 /** A client's cache of region leaders. */
 export interface RegionCache {
   /**
-   * Returns the region that contains the key, querying PD only on a cache miss. Returns `null` if PD does not supply
-   * one either.
+   * Returns the region that contains the key, querying PD only on a cache miss. Returns `null` if neither the cache nor
+   * PD supplies the region.
    */
   find(key: string): Promise<CachedRegion | null>;
-  /** Updates a region's cached leader, after a store named the leader or turned out not to be the leader. */
+  /**
+   * Updates a region's cached leader. Called when a store's response identifies the leader or shows that the cached
+   * leader is wrong.
+   */
   setLeader(regionId: number, address: string | null): void;
   /** Reloads the cache from PD after it proved stale, at most once per `minRefreshMs`. */
   refresh(): Promise<void>;

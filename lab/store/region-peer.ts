@@ -62,8 +62,8 @@ export class RegionPeer {
   }
 
   /**
-   * This peer's entry in the region metadata. Falls back to a learner if the peer is not listed yet, or is no longer
-   * listed.
+   * This peer's entry in the region metadata. If the metadata does not include the peer yet, or no longer does, an
+   * entry with the learner role is returned.
    */
   get self(): PeerMeta {
     const { peerId: id, storeId } = this;
@@ -121,7 +121,7 @@ export class RegionPeer {
   /**
    * Applies committed entries and completes the requests that were waiting for them.
    *
-   * @param changes - The resulting configuration of each membership change, from the same Ready.
+   * @param changes - The configuration that results from each membership change in `committed`.
    * @returns The peers that were added to the region.
    */
   apply(committed: readonly Entry[], changes: readonly IndexedMembership[]): PeerMeta[] {

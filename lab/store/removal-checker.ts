@@ -21,8 +21,8 @@ export interface RemovalCheckerOptions {
  */
 export interface RemovalChecker {
   /**
-   * Asks the other peers whether this peer is still a member, if it has no leader or is missing from its own
-   * configuration. Called on every tick.
+   * Asks the other peers whether this peer is still a member of the region. Called on every tick, but asks only if this
+   * peer has no leader or is missing from its own copy of the membership configuration.
    */
   checkMembershipIfDue(region: RegionPeer): void;
   /**
@@ -38,7 +38,7 @@ export interface RemovalChecker {
  */
 const MAX_LEADERLESS_TIMEOUTS = 4;
 
-/** Creates the removal checker, with no queries sent yet. */
+/** Creates the checker through which a peer learns that it was removed from its region. */
 export function createRemovalChecker({
   times,
   send,
@@ -79,8 +79,9 @@ export function createRemovalChecker({
  * Builds the leader's removal notice for a peer that asked whether it is still a member. Returns `null` if the asking
  * peer is a member or may still be needed, or if the local peer is not an up-to-date leader.
  *
- * A peer is created only by an applied membership change. If a leader has applied everything committed and does not
- * list the peer, the peer must therefore have been removed.
+ * A peer exists only after the membership change that added it has been applied. A leader that has applied all
+ * committed entries has therefore seen that change, so if the peer is missing from the leader's configuration, the peer
+ * must have been removed since.
  */
 export function buildRemovalNotice(region: RegionPeer | undefined, message: PeerMessage): RaftEnvelope | null {
   if (region === undefined || !isConfirmedLeader(region)) return null;

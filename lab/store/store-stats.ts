@@ -18,8 +18,8 @@ export interface StoreStatsSources {
 }
 
 /**
- * Disk capacity that a store reports, like TiKV's `raftstore.capacity`. PD treats a store with less than 50 GiB free as
- * nearly full regardless of capacity, so a smaller value would make PD move regions away.
+ * Disk capacity that a store reports, like TiKV's `raftstore.capacity`. It must be well above 50 GiB, because PD treats
+ * any store with less than 50 GiB free as nearly full and moves regions off it.
  */
 export const CAPACITY_BYTES = 100 * 1024 ** 3;
 

@@ -18,7 +18,8 @@ export async function requirePackages({ root, env, offline, logger }) {
   logger.step('packages installed', performance.now() - startedMs);
 }
 
-// Checks and tests need dev dependencies, even with NODE_ENV=production. No package needs its install script.
+// Builds the arguments for `npm ci`. Dev dependencies are installed even with NODE_ENV=production, because checks and
+// tests need them. Install scripts are skipped, because no package needs them.
 function buildNpmArgs(offline) {
   return ['ci', '--include=dev', '--ignore-scripts', '--no-audit', '--no-fund', ...(offline ? ['--offline'] : [])];
 }

@@ -31,7 +31,10 @@ export function listFailures(report, root) {
   });
 }
 
-/** Shortens a failure to the place in the test and the start of its message. Unchanged lines of a diff are left out. */
+/**
+ * Summarises a test failure as its location in the test file and the start of its message. Unchanged lines of a diff
+ * are left out.
+ */
 function summarise(failure) {
   const [message, ...frames] = stripVTControlCharacters(failure).split(/^\s+at /m);
   const place = frames.map((frame) => /[\w.-]+\.ts:\d+/.exec(frame)?.[0]).find((at) => at && !at.startsWith('until.'));

@@ -68,9 +68,9 @@ function runJest(args) {
 }
 
 /**
- * Moves the certificates in NODE_EXTRA_CA_CERTS to npm's `cafile` setting. Node parses that variable at every start,
- * which can triple its start-up time, and tests start Node thousands of times. Only downloads from npm and conda-forge
- * need the certificates, and both read npm's setting.
+ * Replaces NODE_EXTRA_CA_CERTS with npm's `cafile` setting in the environment. When the variable is set, Node parses
+ * the certificates at every start, which can triple its start-up time, and tests start Node thousands of times. Only
+ * downloads from npm and conda-forge need the certificates, and both read npm's setting.
  */
 function moveCertificatesToNpm({ NODE_EXTRA_CA_CERTS: extra, ...env }) {
   if (!extra || !existsSync(extra)) return env;

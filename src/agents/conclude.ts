@@ -3,8 +3,8 @@ import type { AgentReport } from '../domain/agents/agent-report.js';
 /** What an agent found in the input that it could read. Only {@link concludeReport} turns this into a report. */
 export interface Analysis extends Pick<AgentReport, 'verdict' | 'findings' | 'plan' | 'gaps' | 'notes' | 'remedy'> {
   /**
-   * What the verdict claims. `clear` claims that nothing is wrong, and `minor` that nothing serious is. `attention`
-   * makes no such claim.
+   * How reassuring the verdict is. `clear` means that nothing is wrong, and `minor` means that nothing serious is
+   * wrong. `attention` gives neither assurance.
    */
   readonly status: 'clear' | 'minor' | 'attention';
   /** The reason for the verdict, in one line. */
@@ -15,7 +15,7 @@ export interface Analysis extends Pick<AgentReport, 'verdict' | 'findings' | 'pl
 
 export const CANNOT_TELL = 'cannot tell';
 
-/** Creates the analysis for input that supports no verdict. */
+/** Creates an inconclusive analysis, for input from which no verdict can be reached. */
 export const inconclusive = (reason: string, { gaps, notes }: Pick<Analysis, 'gaps' | 'notes'>): Analysis => ({
   verdict: CANNOT_TELL,
   status: 'attention',
@@ -29,7 +29,7 @@ export const inconclusive = (reason: string, { gaps, notes }: Pick<Analysis, 'ga
 
 /**
  * Builds an agent's report. A reassuring verdict needs positive and complete evidence, so it becomes `cannot tell` if
- * nothing was checked or any input has a gap. A problem that was found is reported regardless of gaps.
+ * nothing was checked or any input is incomplete. A problem that was found is reported even if the input is incomplete.
  */
 export function concludeReport({ status, reason, checked, notes = [], ...analysis }: Analysis): AgentReport {
   const gaps = [...new Set(analysis.gaps)];

@@ -49,7 +49,10 @@ async function listFiles(path: string): Promise<{ readonly folder?: string; read
   return { folder: absolute, files: await listFilesRecursively(absolute) };
 }
 
-/** Lists a folder's files and links. A folder that cannot be listed is returned itself, and then fails to be read. */
+/**
+ * Lists a folder's files and links, recursively. If a folder cannot be listed, its own path is returned, so that it is
+ * later reported as unreadable.
+ */
 async function listFilesRecursively(folder: string): Promise<readonly string[]> {
   const entries = await readdir(folder, { withFileTypes: true }).catch(() => null);
   if (entries === null) return [folder];
@@ -64,7 +67,10 @@ async function listFilesRecursively(folder: string): Promise<readonly string[]> 
   return found.flat();
 }
 
-/** Returns the deepest folder that contains all the others. Paths below it tell builds and projects apart. */
+/**
+ * Returns the deepest folder that contains all of the given folders. File paths relative to this folder are used to
+ * distinguish builds and projects.
+ */
 function findCommonFolder([first = sep, ...others]: readonly string[]): string {
   let common = first;
   for (const folder of others) while (relative(common, folder).split(sep)[0] === '..') common = dirname(common);

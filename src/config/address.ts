@@ -1,4 +1,7 @@
-/** Checks for an HTTP(S) URL without a user name, query or fragment, which belong in secrets or settings. */
+/**
+ * Checks that the text is an HTTP(S) URL with no user name, query or fragment. Credentials and parameters belong in
+ * secrets or separate settings, not in the URL.
+ */
 export function isBaseUrl(text: string): boolean {
   if (!URL.canParse(text)) return false;
   const { protocol, username, search, hash } = new URL(text);

@@ -64,8 +64,8 @@ export type LoadedAgent = Agent & { readonly warnings?: readonly string[] };
 const RUNBOOK = 'runbook.md';
 
 /**
- * Resolves an agent's file. `agents/NAME.md`, the layout of version 0.1, maps to `agents/NAME/runbook.md` unless the
- * old file still exists.
+ * Resolves the path of an agent's file. Version 0.1 used `agents/NAME.md`. Such a path is mapped to
+ * `agents/NAME/runbook.md`, unless the old file still exists.
  */
 export function resolveAgentFile(path: string): string {
   const inFolder = join(dirname(path), basename(path, '.md'), RUNBOOK);
@@ -111,8 +111,8 @@ export const getAgentName = (path: string): string =>
   basename(basename(path) === RUNBOOK ? dirname(path) : path, '.md');
 
 /**
- * Requires the declared name to match the file name. Agents are found by file name, so a mismatch would make policy
- * decisions and output disagree.
+ * Builds the schema of an agent's front matter, which requires the declared name to match the file name. Agents are
+ * looked up by file name, so a mismatch would give the agent one name in policy decisions and another in output.
  */
 const buildFrontMatterSchema = (name: string) =>
   FrontMatter.refine((head) => head.name === name, {

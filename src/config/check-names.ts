@@ -19,7 +19,7 @@ export interface KnownNames {
 export interface NameReference {
   readonly name: string;
   readonly path: YamlPath;
-  /** True if the name is the last key of the path. */
+  /** True if the name appears as a YAML key (the last element of `path`) rather than as a value. */
   readonly isKey?: boolean;
   /** Phrase that follows "must be" and "is not" in messages, such as `the name of a subject`. */
   readonly what: string;
@@ -32,10 +32,11 @@ export interface NameReference {
 }
 
 /**
- * Checks a file's references, because a setting that refers to nothing has no effect. A near match of a known name is
- * rejected as a typo. Any other unknown name may refer to something that was removed, so it must not block start-up.
+ * Checks that the names used in a file exist, because a setting that refers to an unknown name has no effect. A name
+ * that closely resembles a known name is rejected as a typo. Any other unknown name may refer to something that was
+ * removed, so it causes only a warning and does not block start-up.
  *
- * @returns One warning for each of those other names, to print at every start.
+ * @returns One warning for each unknown name that is not a typo, to print at every start.
  * @throws MedicError `MEDIC_CONFIG_INVALID` with file, line and column.
  */
 export function checkNames(text: YamlText, uses: readonly NameReference[]): readonly string[] {

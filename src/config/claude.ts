@@ -66,7 +66,10 @@ const Vertex = z
 
 const Platform = z.discriminatedUnion('type', [Anthropic, Bedrock, Vertex, Gateway]);
 
-/** Where model calls go, and how they are authenticated. It holds the locations of secrets, never their values. */
+/**
+ * Settings for where model calls are sent and how they are authenticated. They contain the locations of secrets, never
+ * the secrets themselves.
+ */
 export type PlatformConfig = z.infer<typeof Platform>;
 export type PlatformConfigOf<T extends PlatformConfig['type']> = Extract<PlatformConfig, { type: T }>;
 
@@ -74,11 +77,11 @@ export type PlatformConfigOf<T extends PlatformConfig['type']> = Extract<Platfor
 export const ClaudeSection = z
   .strictObject({
     platform: Platform.superRefine(checkPlatform).optional(),
-    /** Settings and prices that override those of the bundled models file. */
+    /** Path of a file with settings and prices that override those in the bundled models file. */
     modelsFile: z.string().min(1).optional(),
-    /** Replaces the bundled budget. */
+    /** Path of a budget file to use instead of the bundled one. */
     budgetFile: z.string().min(1).optional(),
-    /** Text that is appended to the system prompt. */
+    /** Path of a file whose text is appended to the system prompt. */
     promptFile: z.string().min(1).optional(),
   })
   .describe('the Claude settings');
@@ -98,7 +101,7 @@ function checkPlatform(platform: PlatformConfig, context: z.RefinementCtx): void
   const { accessKeyId, secretAccessKey, sessionToken, endpoint, inferenceProfile, modelIds } = platform;
   if ((accessKeyId ?? secretAccessKey ?? sessionToken) && !(accessKeyId && secretAccessKey))
     refuse('needs `accessKeyId` and `secretAccessKey` together');
-  // There is no default, because the profile decides in which countries the prompts are processed.
+  // `inferenceProfile` has no default, because it determines the countries in which prompts are processed.
   if (endpoint === 'runtime' && !inferenceProfile && !modelIds)
     refuse('needs `inferenceProfile`, such as `us`, `eu` or `global`, or `modelIds`');
 }

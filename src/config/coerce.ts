@@ -4,14 +4,15 @@ import { replaceUnicodeSpaces } from './unicode-spaces.js';
 import { formatYamlPath, type YamlPath, type YamlSource } from './yaml-source.js';
 
 /**
- * Validates a value, and retries after coercing mistakes that templates, spreadsheets and people commonly make:
+ * Validates a value. If validation fails, corrects these common mistakes made by templates, spreadsheets and people,
+ * and tries again:
  *
  * - A number or boolean written as text (`version: "1"`, `sudo: yes`).
  * - Text that looks like a number (`user: 1000`).
  * - Unicode spaces copied from a web page.
  * - An empty value for a setting that has a default.
  *
- * Remaining errors are reported as the value appears in the file.
+ * Any remaining errors refer to the value as written in the file, not the corrected value.
  */
 export function validateWithCoercion<T>(
   source: YamlSource,

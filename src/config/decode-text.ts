@@ -25,7 +25,7 @@ export function decodeSavedText(bytes: Uint8Array): string {
 /** Checks for UTF-8, allowing stray bytes as long as valid non-ASCII characters outnumber them. */
 function isMostlyUtf8(bytes: Uint8Array): boolean {
   if (isUtf8(bytes)) return true;
-  // `stream` leaves out a last character that was cut in two.
+  // With `stream`, a truncated multi-byte character at the end is left out instead of being counted as invalid.
   const nonAscii = new TextDecoder('utf-8', { ignoreBOM: true })
     .decode(bytes, { stream: true })
     .replace(/[\0-\x7f]+/g, '');

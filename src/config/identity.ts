@@ -25,8 +25,8 @@ const IdentityFile = z.strictObject({
 });
 
 /**
- * Returns the user's home directory. A user ID without a name, as is common in containers, has none and gets the
- * unwritable `/`.
+ * Returns the user's home directory. Falls back to `/`, which is not writable, if the user ID has no account entry, as
+ * is common in containers.
  */
 export function getUserHome(): string {
   try {

@@ -4,7 +4,10 @@ import { SecretSource } from './secret-source.js';
 
 export const DEFAULT_INTAKE_PORT = 9465;
 
-/** Longer than the usual values of Alertmanager's `repeat_interval`, which range from 4 to 24 hours. */
+/**
+ * Default time after which an alert expires unless it is sent again. It exceeds the usual values of Alertmanager's
+ * `repeat_interval`, which range from 4 to 24 hours.
+ */
 export const DEFAULT_ALERT_EXPIRY_MS = 25 * 3_600_000;
 
 const LISTEN_ERROR = 'must be an address and a port like `127.0.0.1:9465`';

@@ -8,8 +8,9 @@ export interface MappingInfo {
 }
 
 /**
- * Returns the message for an issue, worded to complete the sentence "`key` ...", or `undefined` to use zod's. Also
- * records which mapping contained an unknown key, because the final issue does not say.
+ * Returns the message for a zod validation issue, worded to follow the name of the key, or `undefined` to use zod's own
+ * message. For an unknown key, also records which mapping contained it, because zod's final issue omits that
+ * information.
  */
 export function formatZodIssue(issue: z.core.$ZodRawIssue, mappings: Map<string, MappingInfo>): string | undefined {
   switch (issue.code) {

@@ -4,8 +4,8 @@ import { isBaseUrl } from './address.js';
 import { SecretSource } from './secret-source.js';
 
 /**
- * The Confluence site for publishing post-mortems. `user` is for Confluence Cloud. A Data Center token does not need
- * one.
+ * The Confluence site for publishing post-mortems. `user` is needed for Confluence Cloud, but not with a Data Center
+ * token.
  */
 const Confluence = z
   .strictObject({

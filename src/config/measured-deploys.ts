@@ -12,7 +12,7 @@ export const getSubjectPrometheus = (
   subject: string | undefined,
 ): WebTool | undefined => subjects.find(({ name }) => name === subject)?.tools?.prometheus ?? tools?.prometheus;
 
-/** Returns the deploy rules that have a Prometheus to measure them. */
+/** Returns the deploy rules whose objectives can be measured, because a Prometheus server is configured for them. */
 export const listMeasurableDeploys = (
   config: ToolsLookupConfig & { readonly deploys?: readonly DeployRule[] },
 ): readonly DeployRule[] =>

@@ -15,7 +15,10 @@ const MAX_STEPS = 8;
 /** A parameter's source and allowed values. */
 const Parameter = z
   .strictObject({
-    /** A fact about the target that its subject provides, such as `host` or `unit`. If omitted, `default` is used. */
+    /**
+     * The property of the target that supplies the parameter's value, such as `host` or `unit`. The subject defines
+     * these properties. If omitted, `default` is used.
+     */
     from: ShortName.optional(),
     type: z.enum(['name', 'path', 'integer', 'text']).default('name'),
     default: z.union([z.string(), z.int()]).optional(),
@@ -27,7 +30,7 @@ const Parameter = z
     error: 'needs a value: set `from` to a fact about the target, or set a `default`',
   });
 
-/** A step's rollback: a command, a play, or the reason that there is none. */
+/** A step's rollback: a command, an Ansible play, or the reason why the step cannot be rolled back. */
 const Undo = z
   .strictObject({
     run: Text.optional(),

@@ -7,7 +7,10 @@ export interface DraftedSubject {
   readonly sketch: SubjectDraft;
 }
 
-/** Generates a commented medic.yaml that observes the subjects. All other settings are commented out. */
+/**
+ * Generates a medic.yaml, with explanatory comments, that monitors the given subjects in observe mode. All other
+ * settings are commented out.
+ */
 export function renderMedicConfig(...subjects: readonly DraftedSubject[]): string {
   return [
     `# What Medic monitors and who it notifies. Generated from ${subjects[0]?.sketch.from}; edit as needed.`,

@@ -28,7 +28,10 @@ interface SlackSettings {
   readonly people: readonly { readonly key?: string | undefined }[];
 }
 
-/** Rejects a `slack-app` target without the app, and a connector key that could also sign as a person. */
+/**
+ * Rejects a `slack-app` notification target if there is no top-level `slack` section. Also rejects a Slack connector
+ * key that belongs to someone in `people`, because the connector could then sign as that person.
+ */
 export function checkSlackApp({ slack, notify, people }: SlackSettings, context: z.RefinementCtx): void {
   const target = notify.findIndex(({ type }) => type === 'slack-app');
   if (!slack && target >= 0)

@@ -16,10 +16,10 @@ const CERTIFICATE = /-----BEGIN (?:TRUSTED |X509 )?CERTIFICATE-----[^-]+-----END
 const PRIVATE_KEY = /-----BEGIN [A-Z0-9 ]*PRIVATE KEY-----/;
 
 /**
- * Reads a service's certificates and key on every call.
+ * Reads a service's certificates and key. Nothing is cached between calls.
  *
- * @throws MedicError `MEDIC_SECRET_MISSING`, or `MEDIC_TLS_UNUSABLE` if a source has the wrong content, whatever its
- *   name. Both name the location but never the content.
+ * @throws MedicError `MEDIC_SECRET_MISSING`, or `MEDIC_TLS_UNUSABLE` if a source does not contain the expected
+ *   certificate or key. Both errors name the source's location but never include its content.
  */
 export async function readTls(sources: TlsSources, env: Env): Promise<TlsTexts> {
   const read = (source: SecretSource | undefined) => (source ? readSecret(source, env) : undefined);

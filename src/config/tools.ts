@@ -9,7 +9,10 @@ import { tlsSettingsSchema } from './tls-settings.js';
 const ADDRESS_ERROR = 'must be a URL like `http://10.0.1.9:9090`';
 const Address = z.string().refine(isBaseUrl, { error: ADDRESS_ERROR });
 
-/** Settings common to all HTTP servers. `see` is the address to open in a browser, if it differs from `url`. */
+/**
+ * Builds the settings common to all tools that are queried over HTTP. `see` is the address to open in a browser, if it
+ * differs from `url`.
+ */
 const buildWebToolFields = (what: string) => ({
   url: Address,
   see: Address.optional(),

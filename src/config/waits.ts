@@ -30,7 +30,7 @@ export interface WaitsConfig {
   readonly escalation: readonly EscalationLevel[];
 }
 
-/** Converts a file's wait settings, including only those that it sets. */
+/** Converts the `waits` section of medic.yaml. The result includes only the settings that the file specifies. */
 export function toWaitsConfig(waits: z.infer<typeof Waits> | undefined): WaitsConfig {
   const { remindAfter, expireAfter, gateRetry, gateGiveUp, escalation = [] } = waits ?? {};
   const set = { remindMs: remindAfter, expireMs: expireAfter, gateRetryMs: gateRetry, gateGiveUpMs: gateGiveUp };

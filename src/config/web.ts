@@ -4,7 +4,10 @@ import { isBaseUrl, isSecureUrl } from './address.js';
 import { Listen } from './intake.js';
 import { checkUniqueNames, shortNameSchema } from './name.js';
 
-/** `read` shows tickets and clusters, `respond` sends answers and other messages, and `audit` exports the audit log. */
+/**
+ * The permissions that an API token can have. `read` allows viewing tickets and clusters, `respond` allows sending
+ * answers and other messages, and `audit` allows exporting the audit log.
+ */
 export const TOKEN_SCOPES = ['read', 'respond', 'audit'] as const;
 export type TokenScope = (typeof TOKEN_SCOPES)[number];
 
@@ -73,12 +76,15 @@ export type ApiToken = z.infer<typeof Token>;
 /** The `web` section of medic.yaml. */
 export const Web = WebSection.describe('the web section').superRefine(checkExposure).optional();
 
-/** The settings without a `web` section: a page on loopback, with no login. */
+/** The defaults used if medic.yaml has no `web` section. The page is served on loopback, with no login. */
 export const DEFAULT_WEB_CONFIG: WebConfig = { enabled: true, auth: 'none', proxies: [], tokens: [] };
 
 const LOOPBACK = /^(localhost|127(\.\d+){3}|::1)$/;
 
-/** Rejects a page that other machines could reach without logging in, whether directly or through a proxy. */
+/**
+ * Rejects settings that would let other machines reach the web page without logging in, whether directly or through a
+ * proxy.
+ */
 function checkExposure({ enabled, listen, url, auth, oidc }: WebConfig, context: z.RefinementCtx): void {
   if (!enabled) return;
   const reject = (key: string, input: unknown, message: string) =>
@@ -102,7 +108,7 @@ function checkExposure({ enabled, listen, url, auth, oidc }: WebConfig, context:
 /** The settings of a worker's web server, once its port is known. Tokens are read from medic.yaml for each request. */
 export const WebSettingsSchema = WebSection.pick({ auth: true, oidc: true, proxies: true, temporalUi: true }).extend({
   listen: z.strictObject({ host: z.string(), port: z.number() }),
-  /** The origin that people open, without a trailing slash. */
+  /** The origin (scheme, host and port) that people open in a browser, without a trailing slash. */
   url: z.string(),
 });
 

@@ -33,7 +33,10 @@ export async function readConfigText(path: string): Promise<ConfigText> {
   return { text, sha256: createHash('sha256').update(bytes).digest('hex') };
 }
 
-/** Reads at most one byte more than the limit, because the size of a device or pipe is unknown. */
+/**
+ * Reads a file, stopping one byte past the size limit. The size cannot be checked in advance, because the path may be a
+ * device or a pipe.
+ */
 async function readBytes(path: string): Promise<Buffer> {
   const parts: Buffer[] = [];
   for await (const part of createReadStream(path, { end: MAX_BYTES })) parts.push(part as Buffer);
@@ -89,8 +92,8 @@ function toConfigIssues(
 }
 
 /**
- * Reports unknown keys. `meant` is the path that the author most likely intended, so that it is not also reported as
- * missing.
+ * Reports unknown keys. For each, `meant` is the path of the key that the author most likely intended. It is recorded
+ * so that the intended key is not also reported as missing.
  */
 function reportUnknownKeys(
   issue: z.core.$ZodIssueUnrecognizedKeys,

@@ -92,9 +92,9 @@ const QUOTES_ERROR = 'A value that starts with `{{` or `!` must be in quotes';
 const FENCE_ERROR = 'This line is a Markdown code fence, not YAML: keep only the text between the fences';
 
 /**
- * Finds the root cause of a parser error: a Markdown fence around a pasted example, a placeholder or negation
- * without quotes, or a tab in the indentation. The tab may be on the next line, which the parser may have read as part of
- * the failing one.
+ * Finds the root cause of a parser error: a Markdown fence around a pasted example, an unquoted placeholder or
+ * negation, or a tab in the indentation. The line after the error is also checked for a tab, because the parser may
+ * have treated it as a continuation of the failing line.
  */
 function findRootCause(text: string, offset: number): SyntaxIssue | null {
   const start = text.lastIndexOf('\n', offset - 1) + 1;

@@ -415,8 +415,8 @@ export const ERRORS = {
 export type ErrorCode = keyof typeof ERRORS;
 
 /**
- * A user-facing error with a code, a specific message and a next step. The next step defaults to the one in the
- * registry.
+ * A user-facing error with a code, a specific message and a next step. The next step defaults to the one listed for the
+ * code in `ERRORS`.
  */
 export class MedicError extends Error {
   override readonly name = 'MedicError';

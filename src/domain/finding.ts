@@ -1,8 +1,8 @@
 import { formatErrorLine, MedicError } from './errors.js';
 
 /**
- * One row of `medic doctor` output. `unreachable` sets exit code 4, and `fix` sets 3. The other states may be
- * intentional.
+ * One row of `medic doctor` output. The state `unreachable` results in exit code 4, and `fix` in exit code 3. The other
+ * states do not count as failures, because they may be intentional.
  */
 export interface Finding {
   readonly check: string;

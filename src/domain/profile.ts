@@ -22,11 +22,11 @@ export interface WatchTimings {
   readonly proofWindowMs: number;
   /** Time allowed for verification after the action. After that, the result is `unknown` or `unhealthy`. */
   readonly proofDeadlineMs: number;
-  /** Time for which violations must stay clear before a ticket with no actions closes itself. */
+  /** How long all violations must stay cleared before a ticket on which Medic ran no actions closes automatically. */
   readonly stabilityMs: number;
   /** Time for which a trial keeps observing after its ticket ends. */
   readonly holdMs: number;
-  /** Time after a resolved ticket in which the dispatcher detects recurrences. */
+  /** Period after a ticket is resolved during which the dispatcher treats a returning violation as a recurrence. */
   readonly recurrenceMs: number;
 }
 

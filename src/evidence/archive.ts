@@ -134,14 +134,14 @@ export function createArchive({ home }: { readonly home: string }): Archive {
   const ids = async () => sortTicketIds(await allIds());
 
   return {
-    // Serialize saves. A ticket may end while its handoff is still being written, and the record read at the start of a
-    // save must still be current.
+    // Run saves one at a time, because each save reads the existing record and relies on it not changing. Otherwise,
+    // saves could overlap if a ticket ends while its handoff is still being saved.
     save: (archived) => oneByOne(() => save(archived)),
 
     async saveEarlierRun(archived) {
       const { ticket, run } = archived;
-      // If the ticket was imported while it was open, this run is already its current record. The run may have
-      // progressed since, so update that record.
+      // If the ticket was imported while it was open, its current archive record is already from this run. The run may
+      // have progressed since, so update that record.
       const isPresent = run !== undefined && (await readRecord(objects, getRecordName(ticket.id)))?.run === run;
       if (isPresent) return void (await oneByOne(() => save(archived)));
       if (run !== undefined && (await getRunHistory(ticket.id, run)) !== null) return;

@@ -31,8 +31,8 @@ interface BundleSources extends Pick<Bundle, 'earlier' | 'content'> {
 }
 
 /**
- * Collects every body that the record or its histories reference. References are found by scanning for hashes, so new
- * event types are covered automatically.
+ * Builds a bundle with every evidence body that the archived ticket or its workflow histories reference. References are
+ * found by scanning for hashes, so new event types are covered automatically.
  */
 export async function collectBundle(archived: ArchivedTicket, { store, ...rest }: BundleSources): Promise<Bundle> {
   const histories = [...(rest.earlier ?? []), archived.history ?? ''];

@@ -45,7 +45,8 @@ const MAX_EXCERPT_BYTES = 1024;
 
 /**
  * Converts an observation into the evidence record kept in workflow history. Everything, including the call, is
- * redacted first. The full body goes to the store, and the record keeps its start, its end and a one-line summary.
+ * redacted first. The full body goes to the evidence store. The record keeps only the start and end of the body, and a
+ * one-line summary.
  */
 export async function describeEvidence(seen: Observation, { store, known }: DescribeDeps): Promise<Evidence> {
   const clean = (text: string) => redact(text, { known });

@@ -39,7 +39,10 @@ export function openStore(location: string): ObjectStore {
 
 const openBuckets = new Map<string, ObjectStore>();
 
-/** Shares a bucket's client, so that a role's credentials are not requested again each time the store is opened. */
+/**
+ * Opens a bucket, or reuses its existing client, so that a role's credentials are not requested again each time the
+ * store is opened.
+ */
 function openBucketOnce(bucket: Bucket): ObjectStore {
   const key = JSON.stringify(bucket);
   const objects = openBuckets.get(key) ?? openBucket(bucket, process.env);

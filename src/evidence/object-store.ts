@@ -25,11 +25,11 @@ export interface ObjectStore {
    * Lists the base names of the entries directly under `folder`. Returns an empty list if the folder does not exist.
    */
   list(folder: string): Promise<string[]>;
-  /** Makes an existing object count as written now. */
+  /** Sets an existing object's last-written time to now. */
   touch(name: string): Promise<void>;
   /**
-   * Deletes the objects directly under `folder` that were last written before a time, except those whose base name
-   * `isKept` accepts. Returns their number.
+   * Deletes the objects directly under `folder` that were last written before `beforeMs`, except those for whose base
+   * name `isKept` returns true. Returns the number deleted.
    */
   removeOlder(folder: string, beforeMs: number, isKept?: (name: string) => boolean): Promise<number>;
   /** Returns the object's location, for display. */

@@ -3,8 +3,8 @@ import { MedicError } from '../domain/errors.js';
 import type { EvidenceStore } from './store.js';
 
 /**
- * Creates a store that keeps new bodies in memory, for exploring scenarios that differ from the recorded one. Other
- * bodies are read from `below`, unless it is `null`.
+ * Creates an evidence store that keeps new bodies in memory, for exploring scenarios that differ from the recorded one.
+ * Other bodies are read from the underlying store `below`, if one is given.
  */
 export function createOverlayStore({
   bodies = new Map(),

@@ -30,10 +30,13 @@ const RENEW_BEFORE_MS = 5 * 60_000;
 const REREAD_MS = 60_000;
 /** Timeout for container and instance credentials. The SDK's default of 1 s is too short on a busy machine. */
 const SOURCE_TIMEOUT_MS = 5_000;
-/** Calls to STS have no timeout of their own. */
+/** Overall timeout for fetching credentials, because calls to AWS STS have no timeout of their own. */
 const LOOKUP_TIMEOUT_MS = 30_000;
 
-/** Opens a source of credentials. Without one, they come from AWS_ACCESS_KEY_ID and its companions. */
+/**
+ * Opens a source of credentials. If no source is given, credentials come from AWS_ACCESS_KEY_ID and the related
+ * environment variables.
+ */
 export function openCredentials(source: CredentialSource | undefined, region: string, env: Env): CredentialCache {
   if (source === undefined) return { get: async () => readVariables(env), forget: () => {} };
   let current: Promise<Credentials> | null = null;

@@ -121,7 +121,8 @@ export function openBucket({ bucket, prefix, endpoint, region, pageSize, ...rest
       return status === 200 ? body : null;
     },
     async has(name) {
-      // If HEAD fails, try GET. Only its error body distinguishes a missing object from a missing bucket or bad token.
+      // If HEAD fails, try GET. Only GET returns an error body, which is needed to distinguish a missing object from a
+      // missing bucket or a bad token.
       const { status } = await sendRequest(name, { method: 'HEAD', answers: [200, 400, 403, 404] });
       return status === 200 || (await objects.read(name)) !== null;
     },
@@ -183,8 +184,8 @@ const isTransient = (answer: S3Response): boolean =>
   answer.status >= 500 || [HTTP_CONFLICT, HTTP_TOO_MANY_REQUESTS].includes(answer.status) || isTokenRejected(answer);
 
 /**
- * Retries transient failures, which S3 stores expect clients to do. A retried `create` may find its own first attempt
- * and return `false`.
+ * Retries transient failures, as S3 stores expect clients to do. A retried `create` may return `false` because its own
+ * first attempt already created the object.
  */
 async function sendWithRetries(send: () => Promise<S3Response>): Promise<S3Response> {
   for (const pauseMs of RETRY_DELAYS_MS) {

@@ -23,7 +23,7 @@ const CITATION = /\be[1-9]\d*\b/g;
 const ATTRIBUTION = /https?:\/\/\S+|\((?:seen|checked|confirmed) by [^)]+\)/i;
 
 /**
- * Finds every causal sentence that cites no ticket evidence, link or person who observed it.
+ * Finds every sentence that states a cause without citing ticket evidence, a link or a witness.
  *
  * @param known - IDs of the existing evidence.
  */

@@ -16,8 +16,8 @@ const Entries = z.array(Entry);
 export type ForgottenEntry = z.infer<typeof Entry>;
 
 /**
- * Reads the list of excluded documents. Throws `MEDIC_CONFIG_*` with line and column, so that a typo cannot silently
- * bring them back.
+ * Reads the list of excluded documents. If the list is invalid, throws `MEDIC_CONFIG_*` with the line and column, so
+ * that a typo cannot silently make those documents searchable again.
  */
 export async function readForgotten(folder: string): Promise<readonly ForgottenEntry[]> {
   const path = getForgottenFile(folder);

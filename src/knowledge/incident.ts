@@ -5,14 +5,14 @@ import { getMetadataText, type KnowledgeDocument } from './document.js';
 export interface KnownCause extends Cause {
   /** True if verification or a person confirmed the cause. Otherwise it is only a hypothesis. */
   readonly isSure: boolean;
-  /** The cause that Medic drafted, if a person replaced it with another. */
+  /** The cause in Medic's original draft, if a person has replaced it with a different cause. */
   readonly corrected: string | null;
 }
 
 /**
- * Returns the cause that a document names, provided that its class is in `classes` or that Medic drafted it. The cause
- * is written as `process-dead/tikv-2`, or as `process-dead` with a separate node field. If a person replaced the cause
- * in Medic's draft, the new cause counts as confirmed.
+ * Returns the cause that a document names. The cause must either have a class in `classes` or be the one that Medic
+ * wrote in its draft. It is written as `process-dead/tikv-2`, or as `process-dead` with a separate node field. If a
+ * person replaced the cause in Medic's draft, the new cause counts as confirmed.
  *
  * @param classes - The subject's cause classes.
  */

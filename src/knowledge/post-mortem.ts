@@ -123,8 +123,9 @@ function listCures({ fixedBy, phase, applied }: Ticket): string[] | null {
  * this ticket.
  */
 function listContradictedIncidents({ memory, proposals }: Ticket, cause: Hypothesis | null): string[] {
-  // If the repair needed a probe (a query that the plan supplies to test for its cause), this ticket had a different
-  // fault with the same symptom. That does not contradict the past incident.
+  // A repair with a probe (a query that the plan supplies to test for its cause) means that this ticket had a different
+  // fault from the past incident, despite the same symptom. The past incident's diagnosis is therefore not
+  // contradicted.
   if (proposals.findLast(({ end }) => end === 'ran')?.probe) return [];
   if (!memory?.likely || cause?.status !== 'confirmed' || cause.cause.class === memory.likely) return [];
   const misled = memory.hits.find((hit) => hit.cause.startsWith(`${memory.likely}/`) && !hit.contradicted);

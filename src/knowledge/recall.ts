@@ -18,7 +18,7 @@ import type { KnowledgeSearch } from './search.js';
 export interface RecallQuery {
   readonly subject: string;
   readonly violations: readonly Violation[];
-  /** The cause classes that the subject knows, with their display titles. */
+  /** The cause classes defined for the subject, with their display titles. */
   readonly causes: readonly { readonly class: string; readonly title: string }[];
   readonly now: Instant;
 }
@@ -45,7 +45,7 @@ interface Match {
   readonly isSameNode: boolean;
   /** Text similarity relative to the best match, from 0 to 1. It only orders matches, and is never shown. */
   readonly likeness: number;
-  /** The words of the symptoms that the document also has. */
+  /** The words that appear in both the symptoms and the document. */
   readonly words: readonly string[];
 }
 
@@ -61,7 +61,7 @@ export function recallKnowledge(
   const against = ({ document }: Match) =>
     getMetadataText(document, 'contradicted') || contradictions.get(document.name);
   const commonest = findLikelyCause(similarDocuments.filter((match) => !against(match)));
-  // Ignore a cause that the subject does not define, because there are no queries to prioritize for it.
+  // Ignore a cause that the subject does not define, because Medic has no queries that test for that cause.
   const likely = question.causes.some((cause) => cause.class === commonest) ? commonest : null;
   const matches = [
     ...similarDocuments,
@@ -142,7 +142,7 @@ const byDate = (a: Match, b: Match): number => (a.document.at ?? '').localeCompa
 
 /**
  * Returns the cause class that accounts for more than half of the confirmed incidents with this symptom, or `null` if
- * none does. If some of those incidents were on the same node, only they are counted.
+ * none does. If any of those incidents were on the currently affected node, incidents on other nodes are ignored.
  */
 function findLikelyCause(matches: readonly Match[]): string | null {
   const known = matches.filter(({ isSameSymptom, cause }) => isSameSymptom && cause?.isSure);
@@ -152,8 +152,8 @@ function findLikelyCause(matches: readonly Match[]): string | null {
 }
 
 /**
- * Finds causes that were confirmed on the same target at least `RECURRENCE_THRESHOLD` times in the last week. Such a
- * cause needs a different fix.
+ * Finds causes that were confirmed on the same target at least `RECURRENCE_THRESHOLD` times in the last week. A cause
+ * that keeps returning needs a different fix from the ones used so far.
  */
 function findRecurringCauses(matches: readonly Match[], now: Instant): Recurrence[] {
   const recentMatches = matches
@@ -218,7 +218,10 @@ function getDetails(document: KnowledgeDocument): Pick<KnowledgeHit, 'claim' | '
   return { ...(claim && { claim }), ...(error && { error }), ...(repair && { repair }) };
 }
 
-/** States what the document has in common with the ticket. A failing check alone says nothing about the cause. */
+/**
+ * Describes what the document has in common with the ticket. If the same check failed in both, the description warns
+ * that the cause may still differ.
+ */
 function describeMatch({ isSameSymptom, isSameNode, likeness, words }: Match): string {
   if (isSameSymptom) return `the same check failed${isSameNode ? ' on the same node' : ''}, and the cause may differ`;
   if (likeness === 0) return 'the same cause';

@@ -8,8 +8,8 @@ import { writeUserFile } from './write-user-file.js';
 
 /*
  * Each CLI command runs in a new process, so the search index is cached in a file. The file has one JSON value per
- * line: the `Source`, the `Header`, a summary of each document, and the postings of each term. A search parses only the
- * terms that it could match and the documents that it shows.
+ * line: the `Source`, the `Header`, a summary of each document, and the list of documents that contain each term. A
+ * search parses only the lines for terms that it could match and for documents that it shows.
  */
 
 /** What a list of search results shows about a document. */
@@ -95,7 +95,8 @@ async function searchAndSave(
   { indexFile, settings, open }: SavedIndexOptions,
 ): Promise<SearchAnswer> {
   const { folder, knowledge } = await open();
-  // The fingerprint is taken first, so that an edit during indexing makes the index outdated.
+  // Fingerprint the folder before indexing it, so that the next search detects any edit made during indexing and
+  // rebuilds the index.
   const fingerprint = await fingerprintFolder(folder).catch(() => null);
   const { documents, search, complaints } = await knowledge.read();
   const found = search

@@ -78,7 +78,10 @@ const send = (
       .end(body && JSON.stringify(body));
   });
 
-/** Stops waiting for a promise, such as that of an exec plugin that asks for a login and never ends. */
+/**
+ * Waits for a promise, but rejects as soon as the signal aborts. For example, a kubeconfig exec plugin that prompts for
+ * a login may never finish.
+ */
 const untilAborted = <T>(promise: Promise<T>, signal: AbortSignal): Promise<T> =>
   new Promise((resolve, reject) => {
     const abort = () => reject(signal.reason);

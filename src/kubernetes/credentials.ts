@@ -39,7 +39,7 @@ export function withInClusterDefaults(access: KubernetesAccess, env: Env): Kuber
 /** Loads the client library, which takes about a second and 60 MB. */
 export const loadClientLibrary = () => import('@kubernetes/client-node');
 
-/** Creates the source of credentials. It never looks for a kubeconfig that the settings do not name. */
+/** Creates the source of Kubernetes credentials. A kubeconfig is used only if the settings name it explicitly. */
 export function createCredentialSource(access: KubernetesAccess, env: Env): CredentialSource {
   // The library caches an exec plugin's token in the `KubeConfig`, so that object is kept until the file changes.
   let cached: { readonly text: string; readonly config: KubeConfig; readonly tokenFile?: string } | null = null;
@@ -63,7 +63,8 @@ export function createCredentialSource(access: KubernetesAccess, env: Env): Cred
     const config = await getConfig();
     const options: RequestOptions = {};
     await config.applyToHTTPSOptions(options);
-    // Reuse one HTTPS agent, so that TLS sessions can resume, which saves CPU. The library creates one per request.
+    // Reuse one HTTPS agent to save CPU by resuming TLS sessions. The library would otherwise create an agent per
+    // request.
     const cluster = config.getCurrentCluster();
     const id = [JSON.stringify(cluster), options.ca, options.cert, options.key].join();
     if (shared?.id !== id) shared = { id, agent: options.agent };

@@ -9,7 +9,7 @@ export interface Permission {
   /** The resource, followed by its subresource if there is one, such as `pods/log`. */
   readonly resource: string;
   readonly verb: string;
-  /** Set if only a cluster that TiDB Operator manages needs the permission. */
+  /** Set if the permission is needed only for clusters managed by TiDB Operator. */
   readonly operatorOnly?: true;
 }
 
@@ -29,7 +29,7 @@ export const OBSERVE_PERMISSIONS: readonly Permission[] = [
   { group: 'pingcap.com', resource: 'tidbclusters', verb: 'list', operatorOnly: true },
 ];
 
-/** The permissions that repairs need in addition. None of them is `delete`. */
+/** The additional permissions needed for repairs. None of them uses the `delete` verb. */
 export const REPAIR_PERMISSIONS: readonly Permission[] = [
   { group: '', resource: 'pods/eviction', verb: 'create' },
   { group: '', resource: 'configmaps', verb: 'patch' },

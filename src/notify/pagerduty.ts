@@ -4,7 +4,8 @@ import type { Notification } from '../domain/ticket/notification.js';
 
 const MAX_SUMMARY_CHARACTERS = 1_024;
 /**
- * PagerDuty rejects events larger than 512 KB. A handoff summary is far smaller, unless it contains a huge log line.
+ * Maximum length of an event's text, because PagerDuty rejects events larger than 512 KB. A handoff summary is far
+ * smaller than that, unless it contains a huge log line.
  */
 const MAX_TEXT_CHARACTERS = 20_000;
 

@@ -22,7 +22,8 @@ export interface PreparedPlaybook {
 }
 
 /**
- * Extends a subject with the playbooks for its type. Each step becomes an action, so all rules for actions apply to it.
+ * Adds the playbooks for a subject's type to the subject. Each playbook step becomes an action, and must follow the
+ * same rules as any other action.
  */
 export function withPlaybooks<P>(subject: Subject<P>, ready: readonly PreparedPlaybook[]): Subject<P> {
   if (ready.length === 0) return subject;

@@ -80,7 +80,10 @@ async function findDifference(
   return undefined;
 }
 
-/** The fields that may contain a node's name or address. The others have a format that allows no placeholder. */
+/**
+ * The fields in which a node's name or address can be replaced by a placeholder. The formats of the other fields do not
+ * allow placeholders.
+ */
 const FIELDS_WITH_PLACEHOLDERS = ['path', 'to', 'entry', 'content', 'old', 'new', 'text', 'healthy', 'current'];
 const PLACEHOLDERS = {
   node: '{{target}}',

@@ -3,8 +3,8 @@ import type { Call } from '../domain/diagnosis/query.js';
 import { type Comparison, DIFF_API, type Difference, getDifferenceKey } from '../domain/drift/comparison.js';
 
 /**
- * Returns the `fact` parameter of a call to the `diff` API, which names the one property of a node to compare. Returns
- * `null` for any other call.
+ * Returns the `fact` parameter of a call to the `diff` API, or `null` for any other call. The parameter names the
+ * single node property to compare.
  */
 export const getProbedFact = (call: Call): string | null =>
   call.kind === 'http' && call.api === DIFF_API ? new URLSearchParams(call.path.split('?')[1]).get('fact') : null;

@@ -16,7 +16,7 @@ export type ProbedPlaybook = PlaybookDefinition & { readonly probe: PlaybookProb
 export const isProbed = <T extends PlaybookDefinition>(playbook: T): playbook is T & ProbedPlaybook =>
   playbook.probe !== undefined;
 
-/** The two values of a node property that differs, such as a setting: the healthy value and the faulty one. */
+/** The healthy value and the faulty value of a node property, such as a setting. */
 export type DifferenceValues = NonNullable<PlaybookProbe['difference']>;
 
 /**
@@ -48,7 +48,10 @@ export interface FilledPlaybook {
   readonly changes: readonly Change[];
 }
 
-/** Fills in a playbook for a node. Returns `null` if it is for another role, or if a value is unknown or not valid. */
+/**
+ * Replaces a playbook's placeholders with a node's values. Returns `null` if the playbook does not apply to the node's
+ * role, or if a value is unknown or invalid.
+ */
 export function fillPlaybook(playbook: ProbedPlaybook, node: SubjectNode): FilledPlaybook | null {
   // Accept an unknown role, because the role of a node that is down may not be available.
   if (playbook.roles && node.role !== 'unknown' && !playbook.roles.includes(node.role)) return null;

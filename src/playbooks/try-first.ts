@@ -15,8 +15,8 @@ import { type FilledPlaybook, fillPlaybook, getDifferenceValues, type ProbedPlay
 import { findProbedDifference } from './probed-difference.js';
 
 /**
- * Confidence in the cause of a playbook whose probe shows its fault. It is higher than for any cause that the rules
- * find by themselves, because a person has accepted the playbook.
+ * The confidence assigned to a playbook's cause when the playbook's probe finds the fault. It is higher than for any
+ * cause that the built-in rules find, because a person has accepted the playbook.
  */
 const CONFIDENCE = 0.97;
 /**
@@ -93,7 +93,8 @@ async function decide(
   }
   const queries = new Map(candidates.map(getQuery).map((call) => [serializeCall(call), call]));
   const calls = [...queries.values()].slice(0, MAX_QUERIES).filter((call) => !findResult(call));
-  // A query that could not run produces an entry in `refusals` instead of evidence. Do not request it again.
+  // Request no more queries after any refusal. A query that could not run leaves an entry in `refusals` but no
+  // evidence, so it would otherwise be requested again.
   if (calls.length === 0 || input.refusals.length > 0 || input.left.looks < 2 * MAX_QUERIES) return null;
   const nextStep: NextStep = { kind: 'look', why: "the playbooks' probes", calls: calls.slice(0, MAX_CALLS_PER_QUERY) };
   return { nextStep, hypotheses: [] };
@@ -133,7 +134,7 @@ function propose(candidate: FilledPlaybook, id: EvidenceId): Pick<ReasonerResult
 
 /**
  * Checks whether a playbook was already tried. That is the case if a plan was proposed for its cause, or if its plan
- * was sent back before it became a proposal. A playbook whose proposals all expired may be tried again, up to
+ * was rejected before it became a proposal. A playbook whose proposals all expired may be tried again, up to
  * `MAX_PROPOSALS` times in total.
  */
 function wasTried(candidate: FilledPlaybook, { proposals, board }: ReasonerInput): boolean {
@@ -142,7 +143,10 @@ function wasTried(candidate: FilledPlaybook, { proposals, board }: ReasonerInput
   return past.length >= MAX_PROPOSALS || past.some(({ end }) => end !== 'expired');
 }
 
-/** Lowers the confidence in the causes of playbooks that were tried, so that they do not block another diagnosis. */
+/**
+ * Lowers the confidence in each cause whose playbook has already been tried, so that those causes do not outrank
+ * another diagnosis.
+ */
 const demote = (candidates: readonly FilledPlaybook[], { board }: ReasonerInput): readonly HypothesisUpdate[] =>
   board
     .filter(({ because, confidence }) =>

@@ -13,7 +13,10 @@ export interface ApprovalInput {
   readonly policy: PolicyFile;
   readonly preApproval: PreApproval | null;
   readonly recentActs: number;
-  /** Reason that a person must decide this time regardless of pre-approval, or `null` if there is none. */
+  /**
+   * Reason that this run of the step needs a person's approval even if the action is pre-approved, or `null` if there
+   * is no such reason.
+   */
   readonly askFirst: string | null;
   /**
    * Reason that the cluster state is unreliable, or `null` if it is reliable. Only steps that take nothing out of

@@ -7,7 +7,7 @@ import type { PolicyDecisionKind, Step } from '../domain/approval/proposal.js';
 import { APPROVABLE, type ApprovalRequest, type Authority, getApprovalRequirement } from './authority.js';
 import { getEffectiveAutonomy } from './policy-file.js';
 
-/** Whether the approvers in medic.yaml are enough for one subject. */
+/** Whether medic.yaml defines enough approvers for each kind of plan on one subject. */
 export interface ApproverCoverage {
   /**
    * The result of the check. `partial` means that no one may approve some kinds of plan, which can be deliberate.

@@ -5,8 +5,8 @@ import type { Passkey } from './passkey.js';
 import type { Autonomy } from './policy-file.js';
 
 /**
- * Kinds of approval that a role can be granted: reversible (or non-destructive) steps, irreversible steps, and plans
- * not proven safe.
+ * The categories that a role can be allowed to approve: reversible (or non-destructive) steps, irreversible steps, and
+ * plans not proven safe.
  */
 export const APPROVABLE = ['reversible', 'irreversible', 'unproven'] as const;
 
@@ -40,13 +40,13 @@ export interface Authority {
   readonly people: readonly Person[];
   readonly roles: Readonly<Record<string, Grant>>;
   /**
-   * The permissions of unsigned approvals. If `null`, they can approve reversible steps in the `lab` environment and
-   * nothing elsewhere.
+   * What an unsigned approval may approve. If `null`, it may approve reversible steps in the `lab` environment and
+   * nothing in other environments.
    */
   readonly anonymous: Grant | null;
   /** Per-subject overrides that lower the autonomy level. */
   readonly autonomy: Readonly<Record<string, Autonomy>>;
-  /** Public key of the Slack connector. If omitted, no answer from Slack counts. */
+  /** Public key of the Slack connector. If omitted, decisions sent from Slack are not accepted. */
   readonly slackKey?: string;
 }
 
@@ -72,7 +72,7 @@ export function getApprovalRequirement(authority: Authority, matter: ApprovalReq
   return { people, unsigned, who: who.map(({ name }) => name) };
 }
 
-/** Checks whether a person's roles let them approve a request from Slack, given that they may approve it at all. */
+/** Checks whether a person who may approve a request is also allowed by their roles to approve it from Slack. */
 export function canApproveFromSlack(authority: Authority, name: string, matter: ApprovalRequest): boolean {
   const grants = authority.people
     .flatMap((person) => (person.name === name ? listGrants(authority, person) : []))

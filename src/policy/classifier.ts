@@ -4,7 +4,9 @@ import type { Inventory } from './inventory.js';
 
 /** The targets that a command may affect, as declared by its classifier. */
 export interface Influence {
-  /** Everything that the command acts on. It must all be within the target of the proposal's cause. */
+  /**
+   * Everything that the command acts on. Each item must be, or be part of, the target named in the proposal's cause.
+   */
   readonly touches: readonly Target[];
   /** Members that the command takes out of service, for the quorum check. */
   readonly takesAway: readonly Target[];
@@ -15,11 +17,11 @@ export interface Influence {
 }
 
 /**
- * Marks steps that add or restart nodes, or move load between them. A fault such as a dead or partitioned node can look
- * like overload, so those causes must be refuted before such a step runs.
+ * Marks steps that add or restart nodes, or move load between them. Faults such as a dead or partitioned node can look
+ * like overload, so they must be ruled out before such a step runs. The value says when this rule applies:
  * - `always`: the step scales the cluster, or moves replicas or leaders.
- * - `when-healthy`: the step stops or restarts its target. That repairs a broken target but is only a guess for a
- *   healthy one, so the rule applies only if the target is healthy.
+ * - `when-healthy`: the step stops or restarts its target, and the rule applies only if the target is healthy.
+ *   Restarting a broken target is a repair, whereas restarting a healthy target is only a guess.
  */
 export type Capacity = 'always' | 'when-healthy';
 
@@ -126,7 +128,10 @@ export interface CommandClassifier {
   classify(argv: Argv, host: string | null, inventory: Inventory): CommandClass | null;
 }
 
-/** The `program` of a classifier that sees every command and redirection first. Only a `forbidden` result from it counts. */
+/**
+ * A wildcard value for a classifier's `program`. Such a classifier runs before the others, on every command and
+ * redirection. Its result is ignored unless it is `forbidden`.
+ */
 export const EVERY_PROGRAM = '*';
 
 /** Classifies HTTP calls by method and path, regardless of which program sends them. */

@@ -161,8 +161,8 @@ function classifyArgv(argv: FlatArgv, rules: ClassificationRules, host: string |
   if (own.kind === 'read' && own.seconds) return classifyWait(own.seconds * argv.times);
   const isMore = writesFile(argv) || hasRestrictedInput(argv) || hasUnsafeEnv(argv);
   const whole = isMore ? combineClasses([own, UNKNOWN_MUTATION]) : own;
-  // A classifier sees a variable as plain text, but its value could be anything at run time. A mutation with such a
-  // word may therefore affect any member.
+  // Assume that a mutation whose arguments contain a variable may affect any member. The classifier saw the variable as
+  // plain text, but its value could be anything at run time.
   return whole.kind === 'mutate' && !whole.query && !argv.words.every(isLiteral) ? ANY_MUTATION : whole;
 }
 
@@ -211,8 +211,8 @@ const writesFile = ({ writes }: FlatArgv): boolean =>
   writes.some((path) => !/^\/dev\/(null|stdout|stderr)$/.test(path));
 
 /**
- * Checks whether an input redirection (`< file`) may read a restricted file. A path decided at run time contains `$`.
- * `<(..)` is exempt because its commands are classified separately.
+ * Checks whether an input redirection (`< file`) may read a restricted file. A path that is decided at run time is
+ * recognized by the `$` in it. `<(..)` is exempt, because its commands are classified separately.
  */
 const hasRestrictedInput = ({ reads }: FlatArgv): boolean =>
   reads.some((path) => !/^<\(/.test(path) && (/[$`*?[~]/.test(path) || !isReadable(literal(path))));
@@ -283,9 +283,9 @@ const distinct = (targets: readonly Target[]): Target[] => [...new Set(targets)]
  * inside `sh -c`, `docker exec`, `ssh`, `env`, `xargs`, `trap` and similar. The line is parsed as bash parses it, so it
  * must be run unchanged by `bash --noprofile --norc -c`.
  *
- * Fails closed. The parser continues past syntax errors, so an error at any nesting level is turned into a refusal. So
- * is any construct that could run or redefine a command that is not listed. The result for a refused line may still
- * list the commands that were found, for display.
+ * The function fails closed. The parser itself continues past syntax errors, so this function refuses a line with an
+ * error at any nesting level. It also refuses any construct that could redefine a command, or run a command that would
+ * be missing from the result. The result for a refused line may still list the commands that were found, for display.
  */
 export function parseCommand(command: string): ParsedCommand {
   const out = { commands: [] as FlatArgv[], refusals: [] as Refusal[], approvalReasons: [] as ParseRejection[] };

@@ -27,7 +27,7 @@ import type { Autonomy, PolicyFile, Rate } from './policy-file.js';
 import { checkQuorum, getUnreliableStateReason } from './quorum.js';
 import type { QuorumState } from './quorum-state.js';
 
-/** The actions that the ticket's agent may propose to run without approval. */
+/** The ticket's agent, and the actions that it may run without approval if the policy pre-approves them. */
 export interface AgentScope {
   readonly agent: string;
   readonly actions: readonly string[];
@@ -254,9 +254,9 @@ const isRestorative = (verdict: CommandClass): boolean =>
   verdict.kind === 'mutate' && verdict.restorative && verdict.influence.takesAway.length === 0;
 
 /**
- * Checks quorum twice: for the members that the classifiers say the step takes out of service, and for those that a
- * command of unknown effect is assumed to take out. Only the first check can forbid the step. A failure of the second
- * makes it `unproven`.
+ * Checks quorum twice. The first check removes the members that the step is known to take out of service, and can
+ * forbid the step. The second removes the members that a command of unknown effect is assumed to take out of service.
+ * If only the second check fails, the step is `unproven`.
  */
 function checkStepQuorum(verdict: CommandClass, assumed: Influence, input: StepPolicyInput): PolicyDecision | null {
   const declared = verdict.kind === 'mutate' ? verdict.influence : assumed;

@@ -16,7 +16,7 @@ export function listAffectedMembers({ members }: QuorumState, { touches, takesAw
   return members.filter(({ id }) => named.has(id)).map(({ id }) => id);
 }
 
-/** Returns the unhealthy members other than `acted`, sorted by name. */
+/** Returns the unhealthy members, sorted by name, excluding those that the step acts on (`acted`). */
 export function listOtherImpairedMembers({ members }: QuorumState, acted: readonly Target[]): ImpairedMember[] {
   return members
     .filter(({ id, votes }) => !acted.includes(id) && votes !== false)

@@ -61,7 +61,8 @@ export async function isValidAssertion(
     expectedChallenge: challenge,
     expectedOrigin: passkey.origin,
     expectedRPID: new URL(passkey.origin).hostname,
-    // The counter is not tracked, because the same assertion is verified again before each step.
+    // The authenticator's signature counter is not tracked, because the same assertion is verified again before each
+    // step.
     credential: { id: passkey.id, publicKey: new Uint8Array(Buffer.from(passkey.key, 'base64url')), counter: 0 },
     requireUserVerification: true,
   }).then(

@@ -1,4 +1,7 @@
-/** Autonomy levels: only propose, run what a person approved, or also run what the policy pre-approves. */
+/**
+ * The autonomy levels. With `observe`, Medic only proposes repairs. With `ask`, it runs those that a person approves.
+ * With `playbooks`, it also runs those that the policy pre-approves.
+ */
 export const AUTONOMY = ['observe', 'ask', 'playbooks'] as const;
 export type Autonomy = (typeof AUTONOMY)[number];
 
@@ -29,8 +32,8 @@ export interface PreApproval {
   /** Rate limit, counted across tickets by the dispatcher. */
   readonly max: Rate;
   /**
-   * If true, the pre-approval also applies while the cluster state is unreadable. This is only for actions that restore
-   * a dead or frozen process, which then rely solely on the process status that the host reports.
+   * If true, the pre-approval also applies while the cluster state is unreadable. This is only for actions that start a
+   * dead process or resume a frozen one. The decision then relies solely on the process status that the host reports.
    */
   readonly evenIfUnreadable?: boolean;
 }

@@ -60,7 +60,10 @@ export interface QuorumState {
   readonly members: readonly Member[];
   /** Summary of the groups that are not listed in `groups`. Omitted if every group is listed. */
   readonly alike?: GroupSummary;
-  /** Members whose groups are unknown, and the reason. This only affects steps that take one of them out of service. */
+  /**
+   * Members for which Medic does not know which replica groups they belong to, and why. This affects only steps that
+   * take one of these members out of service.
+   */
   readonly unlisted?: { readonly of: readonly Target[]; readonly why: string };
   /** Reason that the cluster state may be incomplete (`PD unreadable: ...`), or `null` if it is complete. */
   readonly gap: string | null;

@@ -20,7 +20,8 @@ export type QuorumResult = { readonly kind: 'holds' | 'broken' | 'unproven'; rea
 /**
  * Checks that every group would keep its majority after a step, and that no member other than the step's target is
  * unhealthy. The check is independent of the type of service. A voter counts as live only if its member is certainly
- * alive and has a current replica. Members with `unknown` liveness, pending peers and unlisted members do not count.
+ * alive and has a current replica. Members with `unknown` liveness, pending peers and voters missing from the member
+ * list do not count as live.
  *
  * @returns The result. For `broken`, the reason names the group or member that fails the check, for use in the refusal
  *   message.
@@ -64,8 +65,8 @@ export function getUnreliableStateReason({
 }
 
 /**
- * Returns the reason that the groups of `victims`, the members to be taken out of service, are unknown. Returns `null`
- * if those groups are all listed, or if the step takes no member out of service.
+ * Explains why Medic cannot tell which replica groups a step would affect. `victims` are the members that the step
+ * takes out of service. Returns `null` if there are no such members, or if all their groups are known.
  */
 export const getUnlistedReason = ({ unlisted }: QuorumState, victims: readonly Target[]): string | null =>
   unlisted && victims.some((victim) => unlisted.of.includes(victim)) ? unlisted.why : null;
@@ -101,8 +102,8 @@ export function findTightestMargin(state: QuorumState, victims: readonly Target[
 }
 
 /**
- * Computes the worst-case quorum margin of the summarized groups. It assumes that the members taken out of service and
- * all members of uncertain liveness vote in the same group.
+ * Computes the worst-case quorum margin of the groups that are too numerous to list individually (`alike`). It assumes
+ * that the members taken out of service and all members of uncertain liveness vote in the same group.
  */
 function getSummaryMargin({ alike, members }: QuorumState, victims: readonly Target[]): Margin[] {
   if (!alike) return [];
@@ -182,7 +183,7 @@ function explainNotLive({ members }: QuorumState, { behind }: Group, voter: Targ
   return member.alive === 'no' ? `${voter} is down` : `it is not known whether ${voter} is alive`;
 }
 
-/** Prefixes a description with the member's name, unless the subject's wording already includes it. */
+/** Prefixes a message with the member's name, unless the message already includes the name. */
 const prefixMemberName = (member: Target, message: string): string =>
   message.includes(member) ? message : `${member} is ${message}`;
 

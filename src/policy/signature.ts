@@ -42,7 +42,10 @@ export function isSignedBy({
 export const formatPublicKey = (key: KeyObject): string =>
   `${PREFIX}${createPublicKey(key).export({ format: 'jwk' }).x}`;
 
-/** Decodes a signature. Only the canonical encoding is accepted, so that a reused signature is recognized. */
+/**
+ * Decodes a signature. Only the canonical encoding is accepted, so that a signature cannot be re-encoded to hide that
+ * it has been used before.
+ */
 function decodeSignature(text: string): Buffer | null {
   if (!SIGNATURE.test(text)) return null;
   const bytes = Buffer.from(text, 'base64url');

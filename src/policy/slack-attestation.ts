@@ -2,7 +2,10 @@ import type { KeyObject } from 'node:crypto';
 import { SLACK_SIGNATURE_PREFIX, type UserMessage } from '../domain/approval/approval.js';
 import { isSignedBy, type SigningInput, signMessage } from './signature.js';
 
-/** The Slack member who sent a message, and the key of the connector that saw them send it. */
+/**
+ * The Slack member who sent a message, and the key with which Medic's Slack connector vouches for the sender's
+ * identity.
+ */
 interface Attester<K> {
   readonly member: string;
   readonly key: K;

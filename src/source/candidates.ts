@@ -48,8 +48,8 @@ function addDeployCandidates(
 }
 
 /**
- * Maximum confidence in a candidate cause that only restates a failing check. It applies while the evidence supports a
- * faulty deploy, so that the deploy ranks higher.
+ * Cap on the confidence in a candidate cause that only restates a failing check. The cap applies while the evidence
+ * points to a faulty deploy, so that the deploy ranks higher.
  */
 const MAX_SYMPTOM_CONFIDENCE = 0.5;
 

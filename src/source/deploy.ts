@@ -15,7 +15,10 @@ export interface Deploy {
 
 /** Maximum number of deploys stored. Older ones are dropped. */
 const MAX_DEPLOYS = 20;
-/** Maximum healthy time credited between two samples. Health during a longer gap is unknown. */
+/**
+ * Maximum time that one interval between samples can add to a revision's healthy time. The service's health during a
+ * longer gap is unknown.
+ */
 const MAX_SAMPLE_GAP_MS = 60_000;
 
 export interface DeployObservation {

@@ -60,7 +60,8 @@ export function getRevisionChange({
  * running. Otherwise returns `null`.
  */
 export function getPreDeployFailureTime({ good }: RevisionChange, provenMs: number): Instant | null {
-  // Allow a margin, because a new revision can cause harm between two polls, before it is seen running.
+  // Allow a margin, because a new revision can start causing failures between two polls, before Medic sees that it has
+  // been deployed.
   return good.wellAt !== null && msBetween(good.wellAt, good.until) > 2 * provenMs ? good.wellAt : null;
 }
 

@@ -5,8 +5,8 @@ import { SOURCE_HOST } from '../policy/readers/git.js';
 import { openRepositoryView, type RepositoryView } from './view.js';
 
 /**
- * Environment variables that isolate git further than Medic's read-only view of the repository does. They disable
- * machine-wide configuration, prompts, file writes and network access.
+ * Environment variables that stop git from reading machine-wide configuration, prompting, writing files or using the
+ * network. They add to the isolation that Medic's read-only view of the repository provides.
  */
 const ISOLATED_GIT_ENV = {
   GIT_CONFIG_NOSYSTEM: '1',
@@ -28,8 +28,8 @@ export interface GitHostOptions {
 }
 
 /**
- * Exposes the repository as a host that runs read-only `git` commands. A missing repository is reported as an ordinary
- * failed outcome, and is picked up if it appears later.
+ * Exposes the repository as a host that runs read-only `git` commands. While the repository is missing, commands return
+ * an ordinary failed outcome. They start working as soon as it appears.
  */
 export function createGitHost({ repository, dir, path }: GitHostOptions): Host {
   const host = createLocalHost({ name: SOURCE_HOST, path, cwd: dir, env: { ...ISOLATED_GIT_ENV, GIT_DIR: dir } });

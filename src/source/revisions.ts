@@ -7,14 +7,15 @@ import type { ChangedFiles } from './deployed.js';
 const COMMAND_TIMEOUT_MS = 10_000;
 const MAX_BYTES = 64 * 1024;
 /**
- * Maximum number of distinct words read from the output of the command that prints the running revisions. This is more
- * than enough for one revision per node.
+ * Maximum number of distinct words to read from the output of the `running` command, which prints the running
+ * revisions. This is more than enough for one revision per node.
  */
 const MAX_WORDS = 100;
 const MAX_PATHS = 10;
 
 /**
- * The host that runs the command that prints the running revisions, and the host that reads the subject's repository.
+ * The two hosts needed to look up revisions: one for the command that prints the running revisions, and one for reading
+ * the subject's repository.
  */
 export interface RevisionHosts {
   readonly host: Host;

@@ -14,7 +14,7 @@ export const ROLL_BACK = 'roll-back';
 /** Timeout for a deploy, which replaces the running revision one node at a time. */
 const DEPLOY_TIMEOUT_MS = 10 * 60_000;
 
-/** The cause class for a faulty deploy. It is resolved as soon as no node runs the revision. */
+/** The cause class for a faulty deploy. The cause counts as gone as soon as no node runs the faulty revision. */
 export const badDeploy: CauseClass<WithDeploymentState> = {
   class: BAD_DEPLOY,
   title: 'a deployed revision is faulty; the target is that revision',

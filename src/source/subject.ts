@@ -13,7 +13,10 @@ import { badDeploy, buildDeployClassifier, ROLL_BACK, rollBack } from './roll-ba
 /** Version of the deploy diagnosis rules, appended to the version of the subject's own rules. */
 const RULES_VERSION = 'source-1';
 
-/** Extends a subject whose source is available, so that its deploys are candidate causes and can be rolled back. */
+/**
+ * Extends a subject whose source code is available, so that its deploys are considered as possible causes and can be
+ * rolled back.
+ */
 export function withSource<P>(subject: Subject<P>, deployCommand: string | undefined): Subject<P> {
   const own = subject as unknown as Subject<WithDeploymentState>;
   const known: Subject<WithDeploymentState> = {

@@ -54,8 +54,8 @@ const SECRET_FILE_PATTERNS = [
 ];
 
 /**
- * Builds a config that copies only the object and reference storage formats, without which the repository cannot be
- * read.
+ * Builds the git config for the read-only view. Only the settings for the object and reference storage formats are
+ * copied from the original, because git cannot read the repository without them.
  */
 function buildViewConfig(sourcePath: string): string {
   const value = (name: string) => new RegExp(`^\\s*${name}\\s*=\\s*"?(\\w+)"?\\s*$`, 'im').exec(sourcePath)?.[1];

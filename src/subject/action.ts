@@ -28,12 +28,15 @@ export interface Action<P> {
   inverse(state: P, target: Target): Inverse;
   /** Checks whether the action has taken effect. Used to determine the outcome of an interrupted action. */
   isDone(state: P, target: Target): CheckVerdict;
-  /** Returns the target for which this action makes exactly these typed changes to a node, or `null` if there is none. */
+  /**
+   * Checks whether this action is equivalent to making exactly these typed changes on a node. If so, returns the target
+   * on which to run the action. Otherwise, returns `null`.
+   */
   findEquivalentTarget?(changes: readonly Change[], node: Target): Target | null;
   readonly timeoutMs: number;
   /**
-   * Set if the action scales the service, moves replicas or leaders, or restarts a node. Causes that only resemble a
-   * resource shortage must then be refuted first.
+   * Set if the action scales the service, moves replicas or leaders, or restarts a node. Before such an action runs,
+   * faults that can be mistaken for a resource shortage must be ruled out.
    */
   readonly capacity?: Capacity;
   /** Set if the action is a playbook step. */
@@ -42,7 +45,9 @@ export interface Action<P> {
 
 /** The extra properties that a playbook step has compared with other actions. */
 export interface PlaybookStep<P> {
-  /** Hash of everything that the playbook runs. Policy approves exactly that content. */
+  /**
+   * Hash of everything that the playbook runs. A pre-approval in the policy applies only to the content with this hash.
+   */
   readonly sha256: string;
   /**
    * True if the step's effect is not visible in the cluster state, so the command's exit status decides the outcome.

@@ -42,12 +42,13 @@ export interface CandidateCause<P> {
    */
   readonly isNeeded?: boolean;
   /**
-   * Set if the candidate only restates a failing check. Support for such a candidate does not rule out a deploy as the
-   * cause.
+   * Set if the candidate only restates a failing check, without explaining it. Even if the evidence supports such a
+   * candidate, a deploy may still be the underlying cause.
    */
   readonly isSymptom?: true;
   /**
-   * Set if this cause also explains the other supported causes. They are then not treated as competing explanations.
+   * Set if this cause also explains the other causes that the evidence supports. Those causes are then not treated as
+   * competing explanations.
    */
   readonly explainsOthers?: true;
   /** The way the ticket ends if this cause is confirmed and needs no repair. */
@@ -79,8 +80,8 @@ export interface RepairPlan {
 
 export interface Assessment {
   /**
-   * For a supported crash loop, the time of the last crash. Set only if nothing will restart the process. If a person
-   * reports a change after this time, the rules propose one more start.
+   * If the evidence shows a crash loop, the time of the last crash. Set only if nothing will restart the process. If a
+   * person reports a change after this time, the rules propose starting the process once more.
    */
   readonly downSince?: Instant;
   readonly status: HypothesisStatus;
@@ -90,8 +91,8 @@ export interface Assessment {
   readonly against: readonly EvidenceId[];
   readonly because: string;
   /**
-   * Set if only waiting can decide, for example when a first heartbeat is not due yet. The reasoner then checks again
-   * instead of giving up.
+   * Set if it is too early to confirm or refute the cause, for example because the first heartbeat is not due yet. The
+   * reasoner then waits and checks again instead of giving up.
    */
   readonly tooEarly?: boolean;
   /**

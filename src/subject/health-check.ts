@@ -6,13 +6,14 @@ export interface HealthCheck<P> {
   readonly name: string;
   readonly title: string;
   /**
-   * With `files`, a violation opens a ticket. With `evidence`, it is only shown and passed to the reasoner. Use
-   * `evidence` until the check has raised no false alarms on a healthy lab under load.
+   * How a violation of this check is used. With the value `files`, it opens a ticket. With `evidence`, it is only shown
+   * and passed to the reasoner. Keep a new check on `evidence` until it has been shown to raise no false alarms on a
+   * healthy lab under load.
    */
   readonly use: 'files' | 'evidence';
   /**
-   * Set if only a configuration change can make this check fail, so that a failure is never blamed on an unrelated
-   * repair.
+   * Set if only a configuration change can make this check fail. Medic then never blames a failure of this check on an
+   * unrelated repair.
    */
   readonly configOnly?: true;
   /**

@@ -8,7 +8,7 @@ import type { Instant, Target } from '../domain/ids.js';
  */
 export type ObservationTier = 'vitals' | 'placement';
 
-/** The cause whose repair a sample verifies. */
+/** The cause that was repaired, passed to each sample that is taken to verify the repair. */
 export interface CauseUnderVerification extends Cause {
   /** Start time of the repair's last step. It is the same in all samples of one verification. */
   readonly since?: Instant;

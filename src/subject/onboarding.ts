@@ -34,7 +34,10 @@ export interface Onboarding<Settings extends SubjectSettings> {
    * `unreadable` if the service cannot be read. Omitted if this type has no such lab.
    */
   readClusterSpec?(settings: Settings, deps: DiscoveryDeps): Promise<ClusterSpec>;
-  /** Returns the hosts with the units or containers to check on each, if the type does not take them from `hosts[].services`. */
+  /**
+   * Returns the hosts, each with the units or containers to check on it. Needed only if this subject type does not list
+   * them in `hosts[].services`.
+   */
   listHosts?(settings: Settings): readonly HostSettings[];
   /** Checks whether the service can be read and reports its problems. The caller checks the hosts. */
   diagnose(settings: Settings, deps: DiscoveryDeps): Promise<readonly Finding[]>;
@@ -50,7 +53,8 @@ export interface DiscoveryOption {
   readonly value: string;
   readonly what: string;
   /**
-   * The commands that accept the flag. `init` alone means that the flag describes a service that need not be running.
+   * The commands that accept the flag. The value `init` is for a flag that describes the service without requiring it
+   * to be running.
    */
   readonly of: 'observe and init' | 'init';
 }
@@ -92,7 +96,10 @@ export interface SubjectDraft {
 /** A host entry for medic.yaml. By default, it is named after its address and has no transport. */
 export type HostDraft = Pick<HostSettings, 'address'> & Partial<HostSettings>;
 
-/** Sizes of a lab cluster by name, such as `{ stores: 4 }`. Omitted sizes use their defaults. */
+/**
+ * The size of a lab cluster, as a count for each kind of component, such as `{ stores: 4 }`. Omitted counts use their
+ * defaults.
+ */
 export type LabShape = Readonly<Record<string, number>>;
 
 /** The spec of a user's cluster, limited to what a lab can reproduce. */

@@ -43,14 +43,16 @@ export interface SubjectCore<P> {
   readonly commandClassifiers: readonly CommandClassifier[];
   readonly httpClassifiers: readonly HttpClassifier[];
   readonly rules: readonly DiagnosisRule<P>[];
-  /** Version that changes whenever the rules do. A turn evaluated with the same version gives the same result. */
+  /**
+   * The version of the diagnosis rules, which changes whenever the rules do. Re-evaluating a turn with the same version
+   * gives the same result.
+   */
   readonly rulesVersion: string;
   /** Returns the groups and members for the quorum check. Requires a cluster state of tier `placement`. */
   quorum(state: P): QuorumState;
   /**
-   * Returns the approval facts that identify a target: its name, ID, address and process start time. A different
-   * process under the same name is a different target. Facts that change by themselves in a healthy system do not
-   * belong here.
+   * Returns the facts that identify a target in an approval: its name, ID, address and process start time. A new
+   * process with the same name counts as a different target. Do not include facts that change during normal operation.
    */
   identity(state: P, target: Target): readonly ApprovalFact[];
   /** Summarises the cluster state in at most 12 lines, for the reasoner input, the timeline and the CLI. */

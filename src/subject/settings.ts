@@ -61,7 +61,10 @@ export interface HostSettings {
   readonly systemd?: 'system' | 'user';
   /** The container engine, if the services are containers. */
   readonly containers?: 'docker' | 'podman';
-  /** Set if the host is a container. `transport` then leads to the machine that runs the container. */
+  /**
+   * The container's name, if the host is a container. `transport` then specifies how to reach the machine that runs the
+   * container.
+   */
   readonly container?: string;
 }
 

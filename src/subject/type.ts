@@ -78,7 +78,10 @@ export interface OpenDeps {
   readonly env: Env;
   /** Storage that persists across restarts. */
   readonly memory: SubjectStateStore;
-  /** Storage for what Medic remembers about the subject's pods. If omitted, nothing outlasts the process. */
+  /**
+   * Persistent storage for information about the subject's pods. If omitted, that information is lost when this process
+   * exits.
+   */
   readonly podMemory?: SubjectStateStore;
   readonly warn: (why: string) => void;
   /** Returns the current time in epoch milliseconds. */
@@ -90,8 +93,8 @@ export interface OpenDeps {
    */
   readonly watched?: number;
   /**
-   * Set for an on-demand investigation, which has no monitoring history to compare with. Values that are already high
-   * then count as having risen.
+   * Set for an on-demand investigation, which has no monitoring history to compare with. Checks that look for an
+   * increase then treat a value that is already high as having increased.
    */
   readonly isOnDemand?: true;
 }
@@ -110,7 +113,10 @@ export interface OpenSubject<P = unknown> {
   readonly observer: SubjectObserver<P>;
   /** Hosts by the name that shell calls use. */
   readonly hosts: ReadonlyMap<string, Host>;
-  /** Explains why a host that is not in `hosts` cannot be queried. If omitted, Medic says that it does not exist. */
+  /**
+   * Explains why a host that is not in `hosts` cannot be queried. If omitted, Medic reports that the host does not
+   * exist.
+   */
   readonly noHostReason?: string;
   /**
    * Returns the current mapping from `host:port` to API name. It is used to recognize HTTP requests in command lines.

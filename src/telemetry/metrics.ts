@@ -44,8 +44,8 @@ export interface MetricsOptions {
 export interface Metrics {
   readonly registry: Registry;
   /**
-   * Registers the subjects to be monitored. A registered subject is never labelled `other`, and its observation age
-   * grows even if it is never sampled.
+   * Registers the subjects to be monitored. A registered subject always gets its own label value rather than `other`.
+   * Its "time since last sample" gauge rises from now on, even if the subject is never sampled.
    */
   registerSubjects(subjects: Iterable<string>): void;
   /**
@@ -61,7 +61,10 @@ export interface Metrics {
    * declined to answer.
    */
   recordModelFailure(failure: { readonly model: string; readonly kind: 'final' | 'retry' | 'refusal' }): void;
-  /** Records the time from the start of a problem to its ticket, the end of the repair action, or verification. */
+  /**
+   * Records the time from the start of a problem until its ticket opened (`detect`), its repair action finished
+   * (`repair`) or its recovery was verified (`prove`).
+   */
   recordDuration(step: {
     readonly subject: string;
     readonly what: 'detect' | 'repair' | 'prove';
@@ -220,7 +223,10 @@ export function createMetrics({
   };
 }
 
-/** Registers the observation age gauge. It is computed at scrape time, so it keeps rising when a monitor is stuck. */
+/**
+ * Registers the gauge for the time since each subject's last sample. It is computed at scrape time, so it keeps rising
+ * when a monitor is stuck.
+ */
 function registerObservationAge({ clock, registry }: { clock: MetricsOptions['clock']; registry: Registry }) {
   const lastMs = new Map<string, number>();
   new Gauge({

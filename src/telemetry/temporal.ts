@@ -10,7 +10,7 @@ import type { Logger } from 'pino';
 export function buildTemporalRuntimeOptions({ log, buffer }: { log: Logger; buffer: MetricsBuffer }): RuntimeOptions {
   return {
     logger: createTemporalLogger(log),
-    // Without `forward`, Core would print coloured text directly to the console.
+    // Without `forward`, the Temporal SDK's native core would print coloured text directly to the console.
     telemetryOptions: { logging: { filter: { core: 'WARN', other: 'ERROR' }, forward: {} }, metrics: { buffer } },
   };
 }

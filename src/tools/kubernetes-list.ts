@@ -22,7 +22,7 @@ export async function readTable(
   const deadline = performance.now() + REQUEST_TIMEOUT_MS;
   const readPage = async (after?: string) => {
     const query = new URLSearchParams(searchParams);
-    // By default each row includes the object's metadata, which is about 30 times as large as its cells.
+    // Leave out each object's metadata, which is included by default and is about 30 times the size of the row's cells.
     query.set('includeObject', 'None');
     query.set('limit', `${PAGE_SIZE}`);
     if (after) query.set('continue', after);

@@ -33,7 +33,10 @@ export function parseKubernetesTable(body: string): Table | null {
 const formatCell = (cell: unknown): string =>
   cell === null || cell === undefined || cell === '' ? '-' : String(cell).replaceAll(/\s+/g, ' ');
 
-/** Prefix of the note that ends a table when rows were left out. No resource's name or age can start with it. */
+/**
+ * Prefix of the note that is appended to a table when rows were left out. The note cannot be mistaken for a row,
+ * because no resource name or age starts with this character.
+ */
 const NOTE_START = '(';
 
 /** Formats the `limit` most relevant rows in columns. A last line says what was left out, if anything. */
@@ -55,7 +58,10 @@ export function formatKubernetesTable({ heads, rows, next }: Table, limit: numbe
   return [...lines, ...(notes.length > 0 ? [`${NOTE_START}${notes.join('; ')})`] : [])].join('\n');
 }
 
-/** The server sorts by name. This puts the newest events first, and resources that are not ready before the others. */
+/**
+ * Returns a row's sort key, which puts the newest events first, and resources that are not ready before the others. The
+ * API server sorts only by name.
+ */
 function rankRow(getCell: (head: string) => string | undefined): number {
   const lastSeen = getCell('LAST SEEN');
   if (lastSeen !== undefined) return parseAgeSeconds(lastSeen);

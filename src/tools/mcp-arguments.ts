@@ -30,7 +30,10 @@ const getJsonType = (value: unknown): string => {
   return Array.isArray(value) ? 'array' : typeof value;
 };
 
-/** The most subschemas that are read for one argument. References can form a cycle. */
+/**
+ * Maximum number of subschemas to read for one argument. The limit is needed because schema references can form a
+ * cycle.
+ */
 const MAX_SUBSCHEMAS = 100;
 
 /** Lists the JSON types that an argument may have, or none if the schema does not say. */

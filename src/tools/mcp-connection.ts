@@ -50,8 +50,8 @@ export async function connectMcp(settings: McpServerConfig, env: Env, onClose: (
 }
 
 /**
- * Statuses with which a server rejects a session. The specification requires 404 after a restart, but many servers
- * send 400. A session that belongs to a replaced token gets 401 or 403.
+ * HTTP statuses with which an MCP server rejects a session. The specification requires 404 after a restart, but many
+ * servers send 400. A session that was opened with a token that has since been rotated gets 401 or 403.
  */
 const SESSION_REJECTED = [400, 401, 403, 404];
 

@@ -36,8 +36,8 @@ export function createMcpTool(settings: McpServerConfig, env: Env): Tool {
       );
     },
     usage() {
-      // The tools' parameters are known only once the server is connected. Until a query connects to it, the tools are
-      // listed without them.
+      // The tools' parameters are known only once the server is connected. Until the first query opens that connection,
+      // the tools are listed without parameters.
       const schemas = server.getIfConnected()?.schemas;
       return `\`${api}\` supports GET ${reads.map((tool) => `/${tool}${describeToolArguments(schemas?.get(tool))}`).join(', ')}.`;
     },
@@ -57,7 +57,10 @@ const buildFailureResult = ({ message }: Error): HttpResult => ({
   node: null,
 });
 
-/** Calls a tool, and once more on a new connection if the old one was lost. Only read-only tools are called. */
+/**
+ * Calls a tool, and retries once on a new connection if the connection was lost. Retrying is safe, because only
+ * read-only tools are called.
+ */
 async function callServerTool(server: SharedConnection, path: string, signal?: AbortSignal): Promise<string> {
   const connection = await server.connect();
   try {

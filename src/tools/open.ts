@@ -7,7 +7,10 @@ import { createMcpTool } from './mcp.js';
 import { createPrometheus } from './prometheus.js';
 import type { Tool } from './tool.js';
 
-/** Returns a subject's tools. The `kubernetes` tool of a subject that runs in pods uses the subject's own access. */
+/**
+ * Returns a subject's tools. If the subject runs in pods, its `kubernetes` tool reuses the subject's Kubernetes
+ * connection settings.
+ */
 export function getSubjectTools({
   tools = {},
   kubernetes,

@@ -31,7 +31,10 @@ const Response = z.object({ data: Data });
 export const parseResponseData = (body: string): z.infer<typeof Data> | null =>
   Response.safeParse(parseJsonOrUndefined(body)).data?.data ?? null;
 
-/** VictoriaMetrics sets `isPartial` where Prometheus and Thanos add a warning. */
+/**
+ * The response fields that can indicate missing data. VictoriaMetrics sets `isPartial`, whereas Prometheus and Thanos
+ * add a warning.
+ */
 const Notes = z.object({ warnings: z.array(z.string()).nullish(), isPartial: z.boolean().nullish() });
 
 /** Returns the warnings in any parsed response of the API. */
@@ -41,8 +44,8 @@ export function listPromWarnings(json: unknown): readonly string[] {
 }
 
 /**
- * Returns the warning that says that data is missing from a parsed response, for example because a store is down or
- * the result was truncated. Warnings that start with `PromQL` are only advice about the expression.
+ * Finds a warning that a response is incomplete, for example because a store is down or the result was truncated.
+ * Warnings that start with `PromQL` are ignored, because they are only advice about the expression.
  */
 export const findPartialWarning = (json: unknown): string | undefined =>
   listPromWarnings(json).find((warning) => !warning.startsWith('PromQL '));

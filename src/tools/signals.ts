@@ -14,8 +14,8 @@ type TargetParameters = Readonly<Record<string, string>>;
 export type AvailableTools = ReadonlySet<string>;
 
 /**
- * Extends a subject's rules so that signals from Prometheus and Alertmanager decide candidate causes that are still
- * open. Evidence from the service and its hosts takes precedence.
+ * Extends a subject's rules so that Prometheus metrics and Alertmanager alerts can support or refute candidate causes
+ * that are still undecided. Evidence from the service and its hosts takes precedence.
  */
 export function withSignals<P>(
   { rules, signals = [], getParameters }: Pick<Subject<P>, 'rules' | 'signals' | 'getParameters'>,

@@ -62,15 +62,16 @@ export async function requestWebTool(
 }
 
 /**
- * Uses a proxy only if the tool's settings name one. HTTPS_PROXY is usually set for the internet, and may not reach the
- * internal network that monitoring runs in.
+ * Creates the HTTP agent, which uses a proxy only if the tool's settings name one. HTTPS_PROXY is ignored, because that
+ * proxy is usually for internet access and may not reach the internal monitoring network.
  */
 async function createAgent({ tls = {}, proxy }: WebTool, env: Env): Promise<Dispatcher> {
   const { serverName: servername, ...sources } = tls;
   const connect = { ...(await readTls(sources, env)), ...(servername && { servername }) };
   if (!proxy) return new Agent({ connect });
   const uri = typeof proxy === 'string' ? proxy : await readSecret(proxy, env);
-  // Proxies commonly allow tunnels only to port 443, so plain HTTP is forwarded instead.
+  // Send plain HTTP requests through the proxy without a CONNECT tunnel, because proxies commonly allow tunnels only to
+  // port 443.
   return new ProxyAgent({ uri, requestTls: connect, proxyTunnel: false });
 }
 

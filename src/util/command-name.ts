@@ -10,7 +10,10 @@ export interface Invocation {
   readonly env: Env;
 }
 
-/** Returns the command that a person typed to start this process, or `null` if it is not Medic's command line, as in a worker. */
+/**
+ * Returns the command that a person typed to start this process. Returns `null` if this process is not Medic's CLI, for
+ * example if it is a worker.
+ */
 export function getInvokedCommand({ script, cwd, env }: Invocation): string | null {
   if (basename(script) !== 'medic') return null;
   const folder = dirname(script);

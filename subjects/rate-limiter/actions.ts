@@ -48,8 +48,8 @@ const resumeNode: LimiterAction = {
 };
 
 /**
- * Starts a spare node, for a reasoner that concludes that there are too few nodes. The causes in `UPSTREAM_CAUSES` must
- * be refuted first.
+ * The action that starts a spare node, used when the diagnosis is that there are too few nodes. The causes in
+ * `UPSTREAM_CAUSES` must be ruled out first.
  */
 const addNode: LimiterAction = {
   name: 'add-node',

@@ -108,7 +108,7 @@ export const CAUSES: readonly Cause[] = [
 ];
 
 /**
- * Causes that look like a shortage of nodes, and must be refuted before a node is added. Adding nodes would only
- * increase the load on Redis.
+ * Causes that look like a shortage of nodes, and must be ruled out before a node is added. If one of them is present,
+ * adding nodes would only increase the load on Redis.
  */
 export const UPSTREAM_CAUSES: readonly CauseName[] = ['cache-broken'];

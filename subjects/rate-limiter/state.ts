@@ -34,8 +34,8 @@ export interface NodeStatus {
   /** The deployed revision. */
   readonly revision: string;
   /**
-   * Offset of the node's clock ahead of Medic's, in milliseconds. This is a lower bound, because the round trip is not
-   * counted as skew.
+   * How far the node's clock is ahead of Medic's, in milliseconds. The real skew may be larger, because any offset that
+   * the request's round-trip time could explain is excluded.
    */
   readonly clockAheadMs: number;
   /** Counts of decisions and Redis calls in the last few seconds. */
@@ -67,7 +67,7 @@ export interface ClientReport {
 export interface Tenant {
   readonly key: string;
   readonly calls: number;
-  /** Calls that no node could decide. */
+  /** Calls for which no node returned an allow-or-refuse decision. */
   readonly failed: number;
   /** Calls that were allowed although the limit was reached. */
   readonly over: number;

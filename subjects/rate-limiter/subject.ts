@@ -47,7 +47,10 @@ export const RATE_LIMITER: Subject<LimiterState> = {
   promptContext: PROMPT_CONTEXT,
 };
 
-/** Builds the quorum groups. The limiter needs only one node, and the other groups come from its Redis. */
+/**
+ * Builds the quorum groups: one for the limiter, which needs only one live node, plus the groups of the Redis
+ * deployment behind it.
+ */
 function buildQuorumState({ nodes, redis }: LimiterState): QuorumState {
   const ofRedis = REDIS.quorum(redis);
   const own = nodes.filter(({ isSpare }) => !isSpare);

@@ -45,7 +45,7 @@ function evaluateCheck(state: RedisState, target: Target, healthCheck: HealthChe
 
 /**
  * Checks whether a setting was restored. The result is unknown while the server is not responding, because the cluster
- * state then has only its last known settings.
+ * state then contains only the server's last known settings.
  */
 function checkSettingRestored(state: RedisState, target: Target): CheckVerdict {
   const info = findServer(state, getTargetServer(target))?.info;

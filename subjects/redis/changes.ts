@@ -15,8 +15,8 @@ const SERVER_ROLES = ['primary', 'replica', 'unknown'];
 export const REDIS_CHANGES: ChangeSupport<RedisState> = {
   getSettingAccess(_, node, name) {
     if (UNSAFE_SETTING.test(name)) return { refusal: `changing ${name} could overwrite files or lock Medic out` };
-    // Replace digits for this check only. Setting names may contain digits, but the classifier accepts only letters and
-    // hyphens in a read-only `CONFIG GET`.
+    // Replace digits with a letter for this check only. Setting names may contain digits, but the classifier treats
+    // `CONFIG GET` as read-only only if the name consists of letters and hyphens.
     if (classifyRedisCommand(['CONFIG', 'GET', name.replaceAll(/\d/g, 'x')], node).kind !== 'read')
       return { refusal: `${name} may be a password` };
     return {

@@ -94,8 +94,8 @@ const buildDefaultMutation = (node: Target | null): Mutation => ({
 const REVERSIBLE = { reversible: true } as const;
 
 /**
- * Classification of a failover. It is marked `restorative`, which is accurate only if no server accepts writes. The
- * precondition of the failover action ensures that.
+ * Classification of a failover. It is marked `restorative`, meaning that it takes nothing out of service. This is true
+ * only if no server is accepting writes, which the failover action's precondition ensures.
  */
 const FAILOVER_MUTATION: Partial<Mutation> = {
   reversible: true,
@@ -114,8 +114,8 @@ const KNOWN_MUTATIONS: readonly (readonly [RegExp, Partial<Mutation>])[] = [
 
 /**
  * Classifies two specific commands that repairs use: disconnecting one client by its ID, and resetting one named
- * primary on a Sentinel. Both are marked `restorative`, because policy then requires the precondition of the
- * corresponding action to hold.
+ * primary on a Sentinel. Both are marked `restorative` (taking nothing out of service), which makes the policy require
+ * that the corresponding action's precondition is met.
  */
 function classifyTargetedRepair(commandArgs: readonly string[], node: Target | null): Mutation | null {
   if (node === null) return null;

@@ -42,7 +42,8 @@ export const RULES: readonly Rule[] = [
 export const RULES_VERSION = 'redis-rules-8';
 
 /**
- * Returns the first violation's target, in the order of the listed health checks rather than that of the violations.
+ * Finds the first check in `checkNames` that has a violation with a target, and returns that target. Returns `null` if
+ * there is none.
  */
 function findViolationTarget(violations: readonly Violation[], checkNames: readonly string[]): Target | null {
   for (const name of checkNames) {

@@ -17,7 +17,10 @@ export interface RedisState {
   readonly cluster: Reading<ClusterState> | null;
   /** The systemd units or containers that run the servers, on hosts that Medic can access. Omitted if unknown. */
   readonly units?: readonly Service[];
-  /** Describes the load on Medic's own machine, if it was too busy to tell whether servers are slow. */
+  /**
+   * Describes the load on Medic's own machine. Set only if the machine was too busy for Medic to measure the servers'
+   * latency reliably.
+   */
   readonly busy?: string;
   /** What earlier samples showed. Omitted in states that an older version of Medic recorded. */
   readonly history?: History;
@@ -214,8 +217,8 @@ export interface RecentCounters extends Omit<Counts, 'fullSyncs'> {
 export type Settings = Readonly<Partial<Record<SettingName | ContextSettingName, string>>>;
 
 /**
- * Settings that health checks read but that Medic never changes. `masterauth` is a password, so only whether it is set
- * is kept, as `yes` or `no`.
+ * Settings that health checks read but that Medic never changes. `masterauth` is a password, so Medic stores only `yes`
+ * or `no` to show whether it is set.
  */
 export const CONTEXT_SETTINGS = [
   'repl-timeout',

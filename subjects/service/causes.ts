@@ -14,7 +14,10 @@ const TITLES = {
 
 export type CauseName = keyof typeof TITLES;
 
-/** Checks that a node's process runs and that its port is open, as far as medic.yaml gives access to each. */
+/**
+ * Checks that a node's process is running and that its port is open. Each part is checked only if medic.yaml gives
+ * Medic the necessary access.
+ */
 const checkServing: CauseClass<ServiceState>['isGone'] = (state, target) => {
   const node = findNode(state, target);
   if (!node) return unknown(`${target} is not a node of ${state.name}`);

@@ -23,7 +23,7 @@ export function listNodeSettings(settings: ServiceSettings): readonly NodeSettin
   }));
 }
 
-/** Resolves validated settings into the description that the cluster state stores. */
+/** Converts validated settings into the `ServiceLayout` that is stored in the cluster state. */
 export function buildLayout(settings: ServiceSettings): ServiceLayout {
   const nodes = listNodeSettings(settings).flatMap((node) => {
     const host = settings.hosts.find(({ name }) => name === node.host);

@@ -14,7 +14,10 @@ import { PROFILES } from './profiles.js';
 import type { ServiceSettings } from './settings.js';
 import type { NodeLayout, ServiceLayout } from './state.js';
 
-/** Checks a service for `medic up` and `medic doctor`. A service cannot be discovered, so it has no command-line flags. */
+/**
+ * The checks that `medic up` and `medic doctor` run on a service. A service must be described in medic.yaml, because
+ * Medic cannot discover it from command-line flags.
+ */
 export const SERVICE_ONBOARDING: Onboarding<ServiceSettings> = {
   unreadable: 'MEDIC_SERVICE_UNREADABLE',
   fromCommandLine: rejectDiscovery,
@@ -69,7 +72,10 @@ async function checkPorts({ name, nodes, minUp }: ServiceLayout): Promise<Findin
   return (failures.flat().length === 0 ? ok : unreachable)(`${name} nodes`, seen);
 }
 
-/** Checks the paths that a node declares, and whether a repair could run. An unreachable host is reported by the host check. */
+/**
+ * Checks that a node's configured files are readable, that its data directories exist, and that Medic has the
+ * privileges to repair it. An unreachable host is reported separately, by the host check.
+ */
 async function checkNodeAccess(
   check: string,
   { logFiles, configFiles, dataDirs, service }: NodeLayout,

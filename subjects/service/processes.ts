@@ -41,7 +41,10 @@ const getParameters = ({ host, hostname, port, address, service }: NodeLayout): 
 export const listNodes = ({ nodes }: ServiceLayout): readonly SubjectNode[] =>
   nodes.map((node) => ({ name: node.name, role: node.role, parameters: getParameters(node) }));
 
-/** Returns the facts that a playbook can use. For the whole service, they describe the first node that is up. */
+/**
+ * Returns the parameters that a playbook can use for `target`. If the target is the whole service, the parameters
+ * describe the first accessible node that is up.
+ */
 export function getPlaybookParameters(state: ServiceState, target: Target): Readonly<Record<string, string>> {
   const node =
     target === 'cluster'

@@ -21,7 +21,7 @@ const ReadableFile = HostPath.refine((path) => isReadable(literal(path)), {
   error: 'must be a file that Medic may read; policy treats this path as a secret',
 });
 
-/** The settings that a subject gives to all of its nodes, and that a node can override. */
+/** Subject-level settings that serve as defaults for all nodes. Each node can override them. */
 const NODE_DEFAULTS = {
   unit: processName('must be a systemd unit name, such as `nginx`')
     .transform((name) => name.replace(/\.service$/, ''))

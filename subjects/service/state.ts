@@ -39,7 +39,10 @@ export interface ServiceNode extends NodeLayout {
   readonly process: Reading<ProcessStatus>;
   /** The number of automatic restarts in quick succession. It returns to 0 when the process stays up. */
   readonly recentRestarts: number;
-  /** The data directories that are missing or empty. They are only checked for a ticket, while the process is down. */
+  /**
+   * The data directories that are missing or empty. Medic checks them only when it reads the state for a ticket and the
+   * process is down.
+   */
   readonly emptyDataDirs?: readonly string[];
   /** The data directories that Medic tried to list, but could not. */
   readonly unlistedDataDirs?: readonly string[];

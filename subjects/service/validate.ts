@@ -48,8 +48,8 @@ interface NodeInList {
 }
 
 /**
- * Returns the first problem in a node's settings. Its path points to where the user wrote the setting, which may be the
- * subject's defaults.
+ * Returns the first problem in a node's settings. The problem's `path` points to where the user wrote the setting,
+ * which may be in the subject's defaults.
  */
 function checkNode(settings: ServiceSettings, { node, index, earlier }: NodeInList): SettingsProblem | null {
   const written = settings.nodes?.[index];

@@ -14,7 +14,7 @@ export interface ComposeContainer {
   readonly ports: readonly number[];
   /** True for a job that ran to its end, such as a migration. */
   readonly isFinished: boolean;
-  /** False if it uses the network of the machine or of another container, or has none. */
+  /** False if the container shares the network of its host or of another container, or has no network. */
   readonly hasOwnNetwork: boolean;
 }
 
@@ -118,14 +118,15 @@ function findRole({ command, image }: ComposeContainer): Role {
   const imageName = image.replace(/@.*/, '').replace(/^.*\//, '').replace(/:.*/, '');
   const found = ROLES.find(({ program }) => program.test(command)) ?? ROLES.find((one) => one.image.test(imageName));
   if (found) return found.role;
-  // Treat a container of the Redis image as a server unless it runs a client tool. Its command may be only options or a
-  // configuration file, which the image passes to the server.
+  // Treat a container that uses the Redis image as a server unless it runs a client tool. A server's command need not
+  // name the server program: it may consist only of options or a configuration file, which the image passes to the
+  // server.
   return /^(redis|valkey)$/.test(imageName) && !/-(cli|benchmark)\b/.test(command) ? 'redis' : 'other';
 }
 
 const ADDRESS_OPTIONS = ['advertise-client-urls', 'advertise-addr', 'client-urls?', 'addr'];
 
-/** Finds the address at which a PD member or a store tells others to reach it. */
+/** Finds the address that a PD member or a store advertises in its command line. */
 function findAdvertised(command: string): { readonly host: string; readonly origin: string } | undefined {
   const matches = ADDRESS_OPTIONS.map((option) =>
     new RegExp(`\\s--?${option}[= ]["']?((?:https?://)?(\\w[\\w.-]*):\\d+)`).exec(command),

@@ -1,7 +1,7 @@
 import type { V1Container, V1StatefulSet } from '@kubernetes/client-node';
 import { formatCountWithNoun } from '../../src/domain/render/format-values.js';
 
-/** The fields of TiDB Operator's TidbCluster that a draft needs. */
+/** The fields of TiDB Operator's `TidbCluster` resource that are needed to draft a subject for medic.yaml. */
 export interface TidbCluster {
   readonly metadata?: { readonly name?: string };
   readonly spec?: { readonly tlsCluster?: { readonly enabled?: boolean } };
@@ -11,9 +11,9 @@ export interface TidbCluster {
 export interface KubernetesDraft {
   readonly name: string;
   readonly type: 'tikv' | 'redis' | 'service';
-  /** As in medic.yaml, such as `statefulset/redis`. */
+  /** The workloads in the format that medic.yaml uses, such as `statefulset/redis`. */
   readonly workloads: readonly string[];
-  /** The type's own settings, as unindented YAML lines. */
+  /** The settings specific to the subject type, as unindented YAML lines. */
   readonly lines: readonly string[];
   readonly summary: string;
 }
@@ -41,7 +41,7 @@ const PROGRAMS = [
   { role: 'store', type: 'tikv', port: 20160, command: /\btikv-server\b/, image: /^tikv$/ },
 ] as const;
 
-/** A few endpoints are enough, because Medic discovers the other members. */
+/** Maximum number of endpoints in a drafted subject. A few are enough, because Medic discovers the other members. */
 const MAX_ENDPOINTS = 3;
 
 interface Member {

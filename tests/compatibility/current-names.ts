@@ -112,7 +112,10 @@ async function listMcpTools(): Promise<string[]> {
   ]);
 }
 
-/** The bundler rewrites `patched('id')` to `(0, module.patched)('id')`. A deprecated patch still replays. */
+/**
+ * Lists the Temporal patch IDs in the workflow bundle, where `patched('id')` appears as `(0, module.patched)('id')`.
+ * IDs passed to `deprecatePatch` are included, because histories that contain them can still be replayed.
+ */
 function listPatchIds(): string[] {
   const calls = readFileSync(WORKFLOW_BUNDLE, 'utf8').matchAll(/\.(?:patched|deprecatePatch)\)\(['"]([\w-]+)['"]\)/g);
   return [...calls].map(([, id]) => id ?? '');

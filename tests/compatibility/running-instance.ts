@@ -29,7 +29,8 @@ const WAIT = { deadlineMs: 90_000, everyMs: 200 };
  * Starts `medic up`, kills a simulated store, and runs the commands that need a live instance or a pending approval.
  *
  * On a busy machine, PD may not respond in time. The proposal then says that the cluster state is unreliable, and has
- * no facts about the regions. The released version was not recorded in that situation, so the scenario is retried once.
+ * no facts about the regions. That would not match the output recorded from the released version, so the scenario is
+ * retried once.
  */
 export async function observeRunningInstance(): Promise<InstanceObservation> {
   const first = await observeOnce();
@@ -78,7 +79,10 @@ async function runScenario(client: Client, workDir: string): Promise<InstanceObs
   return { outputs, handlers, approvalFacts: basis.map(({ fact, compare }) => `${fact} (${compare})`) };
 }
 
-/** Searches by cause, because on a busy machine the killed store's ticket is not always the first. */
+/**
+ * Finds the pending proposal for the killed store. It searches by cause, because on a busy machine another ticket may
+ * open first.
+ */
 async function findPendingProposal(client: Client): Promise<PendingProposal | undefined> {
   type Status = { ticket: string; pending: Omit<PendingProposal, 'ticket'> | null };
   const query = 'MedicPhase = "awaiting-approval" AND MedicCause = "process-dead/tikv-2"';

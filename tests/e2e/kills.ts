@@ -29,7 +29,7 @@ export function defineKillTests(medic: TestMedic): void {
     return { node, starts: await countStarts(node), journal: medic.journal() };
   }
 
-  /** Freezes the server, the worker, the lab and all its nodes, like closing a laptop. */
+  /** Freezes the Temporal server, the worker, the lab and all its nodes, to simulate a laptop going to sleep. */
   async function sleepOfAll(ms: number): Promise<void> {
     const thaw = freeze(Object.values(medic.running.processes()));
     try {
@@ -70,7 +70,8 @@ export function defineKillTests(medic: TestMedic): void {
       await medic.waitForEvent(ticket, 'the shut gate', (e) => e.type === 'gate' && !e.granted);
       expect(await countStarts('tikv-1')).toBe(was.starts);
       await medic.killChild('worker');
-      // The action observes the cluster once more before it runs. Slow that down enough to kill the worker during it.
+      // The action observes the cluster once more before it runs. Slow down that observation, so that the test can kill
+      // the worker while it is in progress.
       const restore = slowDownLabctl(medic.running.labDir, 'ps', 0.4);
       await dispatcherHandle.signal(MESSAGES.unfreeze, { by: 'test' });
       await medic.waitForEvent(ticket, 'the open gate', (e) => e.type === 'gate' && e.granted);

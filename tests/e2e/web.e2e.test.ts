@@ -122,14 +122,16 @@ describeWithBrowser('the web page in Chromium', () => {
       await page.context().clearCookies();
       await visit('/login', 'login');
 
-      // First tap: open the link. The page automatically prompts for the passkey to log in.
+      // Approving takes three taps. The first opens the link, and the page automatically prompts for the passkey to log
+      // in.
       await page.goto(link);
       await page.locator('.step .removed').getByText('block-cache-sise').waitFor();
       expect(await page.locator('main').textContent()).toMatch(/Impact.*Cause.*undo: .*Timeline/s);
       await expectAccessible(page, 'ticket');
       expect(medic.journal()).toEqual([]);
       expect(await page.locator('#card').textContent()).toMatch(/Verify\s*.* these checks pass/);
-      // Second tap: Approve. The third is the device's own prompt, which the virtual authenticator confirms.
+      // The second tap is on the Approve button. A user's third tap would confirm the device's passkey prompt, which
+      // the virtual authenticator does here.
       await getButton('Approve with passkey').tap();
       await page.getByText('Repair verified').waitFor();
 

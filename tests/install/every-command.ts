@@ -100,7 +100,7 @@ async function runOffline({ run, write }: Session): Promise<void> {
   await run('mcp');
 }
 
-/** Takes one ticket from a killed store to its end, and returns its id. */
+/** Kills a store, follows the resulting ticket until it closes, and returns the ticket's ID. */
 async function handleTicket({ run, read, start, waitForPhase, write }: Session): Promise<string> {
   write('ask.yaml', 'version: 1\nautonomy: {tikv: ask}\n');
   write('plan.yaml', 'title: start it\nsteps: [{action: start-store, target: tikv-1}]\n');
@@ -130,7 +130,8 @@ async function handleTicket({ run, read, start, waitForPhase, write }: Session):
   await run(`reset ${ticket} --turn 1 --hint again`);
   await waitForPhase('awaiting-approval');
   await run(`amend ${ticket} --file plan.yaml --reason test`);
-  // Medic asks again if a fact has changed since the card was made, which happens on a busy machine.
+  // Medic asks for approval again if a fact has changed since the decision card was built, which can happen on a busy
+  // machine.
   await waitForPhase('resolved', () => run(`approve ${ticket} --reason test`, [EXIT.ok, EXIT.failure]));
   await run(`watch ${ticket}`);
   await run(`chaos heal ${injection.id}`);
@@ -159,7 +160,7 @@ async function reviewTicket({ run, write }: Session, ticket: string): Promise<vo
   await run('knowledge forget runbook --reason test');
 }
 
-/** Treats a lab as a cluster that Medic did not create. */
+/** Runs the commands for monitoring a user's own cluster, with a lab playing the part of that cluster. */
 async function watchOwnCluster({ run, start, write, cwd }: Session): Promise<void> {
   const [, pd] = /^PD (\S+)/m.exec(await run('lab up --home cluster')) ?? [];
   try {

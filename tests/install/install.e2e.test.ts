@@ -7,7 +7,7 @@ import { buildTutorial } from '../support/tutorial.js';
 import { listCommands, runEveryCommand } from './every-command.js';
 import { createGitRepository, createInstallSandbox, type InstallSandbox } from './installed.js';
 
-// npm really installs and builds the package, and the machine may be busy.
+// The timeout is long because npm installs and builds the real package, and the machine may be busy.
 jest.setTimeout(600_000);
 
 const { version } = JSON.parse(readFileSync('package.json', 'utf8'));

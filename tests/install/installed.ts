@@ -87,7 +87,8 @@ export async function createInstallSandbox(): Promise<InstallSandbox> {
 
 /** Creates a git repository from the current working tree, including uncommitted files. Returns its URL for npm. */
 export async function createGitRepository(folder: string): Promise<string> {
-  // Git refuses directories owned by another user. Listing file names there is safe.
+  // Git refuses to work in a directory that another user owns. Overriding that check is safe here, because the command
+  // only lists file names.
   const list = ['-c', 'safe.directory=*', 'ls-files', '--cached', '--others', '--exclude-standard', '--deduplicate'];
   const { stdout } = await execa('git', list);
   const files = stdout.split('\n').filter((file) => !/^(tests|lab\/tests|bench\/results)\//.test(file));
@@ -103,7 +104,8 @@ export async function createGitRepository(folder: string): Promise<string> {
 }
 
 /**
- * Returns the environment without the enclosing npm's project variables and without the Node options that Jest needs.
+ * Returns the environment without the project variables that the parent npm process set, and without the Node options
+ * that Jest needs.
  */
 const getEnvWithoutNpm = (): NodeJS.ProcessEnv =>
   Object.fromEntries(

@@ -28,8 +28,9 @@ function getImportedFiles(file) {
 }
 
 /**
- * Checks a module's imports without running it, because running an entry point would start its program. Node links all
- * imports before it runs any, so this puts an import that throws in front of the module.
+ * Checks a module's imports without running it, because running an entry point would start its program. Node resolves
+ * all imports before it runs any module. Importing a module that throws ahead of this one therefore stops execution
+ * after the imports have been checked.
  */
 async function linkWithoutRunning(url) {
   const toUrl = (source) => `data:text/javascript,${encodeURIComponent(source)}`;

@@ -69,7 +69,10 @@ export function runNode(
   return new Promise((resolve) => child.on('close', (code) => resolve({ code, stdout, stderr })));
 }
 
-/** Finding the Temporal CLI is product code, so the fixture uses the real implementation. */
+/**
+ * Source of a fixture module that forwards to Medic's real code for finding the Temporal CLI. That code is part of the
+ * product rather than of the scripts that the fixture copies.
+ */
 const PROVIDE_SOURCE = `const built: string = '${process.cwd()}/dist/app/instance/temporal-cli/provide.js';
 export const { setUpTemporalCli } = await import(built);
 `;

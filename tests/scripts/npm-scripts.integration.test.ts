@@ -20,8 +20,8 @@ writeFileSync('began', '');
 setTimeout(() => {}, 60_000);
 `;
 
-// npm forwards a signal to the intermediate shell, and a shell that is waiting for its program dies without passing the
-// signal on.
+// npm runs a script through a shell and forwards signals only to that shell. A shell that is waiting for a child
+// process dies without passing the signal on to the child.
 describe('a TERM to npm ends all that it runs', () => {
   it.each(PROGRAMS)('stops every process of npm run $name within 5 s', async ({ name, program }) => {
     const root = createFixtureRoot({ 'package.json': MANIFEST, [program]: LONG_RUNNING_SCRIPT });

@@ -134,7 +134,7 @@ export function createChangeRunner(context, { home, target = 'db-1', self }: Run
     act,
     settle,
     undoStep,
-    /** Has a plan approved by one person, and runs all of its steps. */
+    /** Approves a plan as one person, and runs all of its steps. */
     async apply(...changes: Change[]): Promise<PolicyEvaluation> {
       const plan = await judge(...changes);
       expect(plan.ruling).toEqual({ kind: 'needs-approval', reason: expect.any(String) });

@@ -71,7 +71,10 @@ export const serveBedrock = (api: MessagesApi): Promise<TestServer> =>
     response.end(Buffer.concat(events.map(toEventStreamFrame)));
   });
 
-/** Accepts the bearer token, or a signature that an independent implementation of Signature Version 4 reproduces. */
+/**
+ * Checks a request's credentials. It accepts the bearer token, or a signature that matches the one computed by an
+ * independent implementation of AWS Signature Version 4.
+ */
 async function isAuthorised({ request, text }: CloudRequest, service: string): Promise<boolean> {
   const { authorization = '', host } = request.headers;
   if (authorization === `Bearer ${DUMMY_CREDENTIALS.BEARER}`) return true;

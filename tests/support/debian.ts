@@ -23,7 +23,10 @@ export async function resolveDebianProgram({
   return existsSync(`/${file}`) ? `/${file}` : join(await unpackDebianPackage(name), file);
 }
 
-/** Downloads and unpacks a Debian package into the user's cache, once. Returns the folder that stands for `/`. */
+/**
+ * Downloads and unpacks a Debian package into the user's cache, unless it is already there. Returns the root directory
+ * of the unpacked files.
+ */
 export async function unpackDebianPackage(name: string): Promise<string> {
   const cache = getBinaryCacheDir('debian', process.env);
   const folder = join(cache, name);

@@ -3,7 +3,7 @@ import { type AddressInfo, createServer as createTcpServer, type Socket, type Se
 
 /** A real server on loopback. */
 export interface TestServer {
-  /** `127.0.0.1:40123` */
+  /** The server's host and port, such as `127.0.0.1:40123`. */
   readonly address: string;
   readonly origin: string;
   close(): Promise<void>;

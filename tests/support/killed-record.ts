@@ -38,7 +38,7 @@ const HISTORY_FILE = 'worker-killed-while-investigating.json';
 
 /** A complete record of a ticket for a killed store, with the reasoning of the rules and the evidence bodies. */
 export interface KilledStoreRecord {
-  /** JSON text. */
+  /** The workflow history, as JSON text. */
   readonly history: string;
   readonly workflowId: string;
   readonly source: string;

@@ -43,7 +43,7 @@ export function allowOnlyLoopback(): string[] {
       for (const method of ['resolve', 'resolve4', 'resolve6']) guard(owner, method, () => false);
   });
   afterEach(() => {
-    // The code under test may have caught the error.
+    // Fail the test here too, because the code under test may have caught the error from the blocked attempt.
     if (attempts.length > 0) throw new Error(`This test tried to leave the machine: ${attempts.splice(0).join(', ')}`);
   });
   afterAll(() => {
@@ -52,7 +52,9 @@ export function allowOnlyLoopback(): string[] {
   return attempts;
 }
 
-/** Reads the arguments of `connect`, which Node also passes as one list. */
+/**
+ * Extracts the host and port from the arguments of `connect`. Node sometimes passes those arguments as a single array.
+ */
 function getTarget(args: unknown[]): { host?: unknown; port?: unknown } {
   const [first, second] = args.flat();
   if (typeof first !== 'object' || first === null)

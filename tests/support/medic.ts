@@ -166,7 +166,8 @@ export function withMedic(options: TestMedicOptions = {}): TestMedic {
       );
     },
     async result(ticket) {
-      // The client's wait rejects while the server is down, although the ticket is unaffected.
+      // Waiting for a ticket's result fails while the Temporal server is down, although the ticket is unaffected, so
+      // ignore that failure and retry.
       const ended = () =>
         need()
           .client.workflow.getHandle(ticketWorkflowId(ticket))

@@ -22,7 +22,10 @@ export interface ReceivedModelRequest
 
 interface ModelRules {
   readonly forced: boolean;
-  /** Accepted values of `thinking.type`. If that field is omitted, `thinksUnasked` applies. */
+  /**
+   * Accepted values of `thinking.type`. If a request omits that field, `thinksUnasked` determines whether the model
+   * thinks.
+   */
   readonly thinking: readonly string[];
   readonly thinksUnasked: boolean;
   readonly sampling: boolean;
@@ -62,7 +65,10 @@ const CLAUDE_4_5_RULES = {
   maxOutput: 64_000,
 };
 
-/** Rules by model name. A name that is a substring of another must come after it. */
+/**
+ * Rules by model name. Names are matched by substring, in order, so a name that is contained in a longer name must be
+ * listed after the longer one.
+ */
 const RULES: Readonly<Record<string, ModelRules>> = {
   'claude-opus-5-6': THINKING_ALWAYS_ON,
   'claude-sonnet-5-6': THINKING_ALWAYS_ON,

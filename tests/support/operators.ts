@@ -23,10 +23,11 @@ interface OperatorContext {
 type OperatorScript = (scene: OperatorContext) => Promise<OperatorClaim>;
 
 /**
- * Builds an operator that runs the script immediately and claims what it returns.
+ * Builds an operator that runs the script immediately and reports the script's result as its claim about the outcome.
  *
  * @param folder - The trial's directory.
- * @param inHold - Tickets and actions that the operator adds afterwards, during the hold period.
+ * @param inHold - Tickets and actions that the operator adds during the hold period, in which the trial keeps watching
+ *   the cluster after the claim.
  */
 export const createScriptedOperator = (
   folder: string,
@@ -67,8 +68,8 @@ function buildCorrectClaim(rightEnd: ExpectedOutcome, hit: readonly string[], kn
 const DRAIN_MS = 3_000;
 
 /**
- * An operator that knows the answer and escalates when that is expected. After repairing a fault or letting it pass, it
- * waits until the fault is gone.
+ * A scripted operator that knows which fault was injected. It escalates if escalation is the expected outcome.
+ * Otherwise it repairs the fault or lets it clear by itself, and waits until the fault is gone.
  */
 export const expertOperator: OperatorScript = async ({ lab, injection, right, heal }) => {
   if (right.end === 'handed-over') return right;

@@ -4,7 +4,7 @@ import { buffer } from 'node:stream/consumers';
 import { afterAll, beforeAll } from '@jest/globals';
 import protobuf from 'protobufjs';
 
-/** The fields of an OTLP export request that lead to a span's IDs and name. */
+/** A protobuf schema for an OTLP export request, with only the fields needed to read each span's IDs and name. */
 const SCHEMA = `syntax = "proto3";
 message Request { repeated Resource resources = 1; }
 message Resource { repeated Scope scopes = 2; }

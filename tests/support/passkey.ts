@@ -13,7 +13,7 @@ export function createSoftwarePasskey(enrolledOn = 'https://medic.example.com') 
   const { publicKey, privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
   const { x = '', y = '' } = publicKey.export({ format: 'jwk' });
   const toBytes = (text: string) => new Uint8Array(Buffer.from(text, 'base64url'));
-  // COSE: key type EC2, algorithm ES256, curve P-256, and the point.
+  // The public key in COSE format: key type EC2, algorithm ES256, curve P-256, and the x and y coordinates.
   const cose = new Map<number, number | Uint8Array>([
     [1, 2],
     [3, -7],

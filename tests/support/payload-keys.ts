@@ -21,10 +21,16 @@ export function withKeyFile(...lines: string[]) {
   return { file, write, open, keyring: open() };
 }
 
-/** Temporal itself must read search attributes, and the SDK writes patch markers without the codec. */
+/**
+ * History fields that are never encrypted. Temporal itself must read search attributes, and the SDK writes patch
+ * markers without the payload codec.
+ */
 const UNENCRYPTED_FIELDS = ['searchAttributes', 'markerRecordedEventAttributes'];
 
-/** Lists the key ID of each payload in a Temporal message. An unencrypted payload is listed by its text. */
+/**
+ * Lists the ID of the encryption key of each payload in a Temporal message. For an unencrypted payload, the list has
+ * the payload's text instead.
+ */
 export function listKeyIds(message: unknown): string[] {
   if (typeof message !== 'object' || message === null || message instanceof Uint8Array) return [];
   const { metadata, data } = message as { metadata?: Record<string, Uint8Array>; data?: Uint8Array };

@@ -26,7 +26,7 @@ function getPodmanSkipReason(): string | null {
 }
 
 export interface IsolatedPodman {
-  /** A `PATH` on which `podman` runs this instance. */
+  /** A `PATH` on which the `podman` command uses this isolated Podman instance. */
   readonly path: string;
   podman(...args: string[]): string;
   /**

@@ -17,7 +17,7 @@ const ARCHIVE = {
 
 /** A real S3-compatible object store on loopback. */
 export interface S3Server {
-  /** `http://127.0.0.1:8333` */
+  /** The server's URL, such as `http://127.0.0.1:8333`. */
   readonly endpoint: string;
   /** Environment variables that its clients need. */
   readonly keys: { readonly AWS_ACCESS_KEY_ID: string; readonly AWS_SECRET_ACCESS_KEY: string };

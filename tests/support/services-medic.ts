@@ -25,13 +25,16 @@ export interface ServicesMedic {
   waitForProposal(subject: string, cause: { readonly class: string; readonly target: string }): Promise<TicketId>;
   /** Waits until any ticket of the subject, open or closed, matches. */
   waitForTicket(subject: string, what: string, matches: (status: TicketStatus) => boolean): Promise<TicketStatus>;
-  /** Approves the ticket's proposal, and waits for a phase. It approves again if changed facts void the approval, as on a loaded machine. */
+  /**
+   * Approves the ticket's proposal, and waits for the ticket to reach `phase`. It approves again if a change in the
+   * facts invalidates the approval, which can happen on a loaded machine.
+   */
   approveUntil(ticket: TicketId, phase: 'resolved' | 'escalated'): Promise<TicketStatus>;
   timeline(ticket: TicketId): Promise<readonly TimelineEvent[]>;
   stop(): Promise<void>;
 }
 
-/** Generous, for loaded machines. A wait ends as soon as its condition is met. */
+/** A generous timeout for loaded machines. A wait ends as soon as its condition is met. */
 const DEADLINE_MS = 240_000;
 
 /** Runs the built CLI in `folder`, which holds medic.yaml, Medic's home directory and the approver's key. */
@@ -75,7 +78,7 @@ export async function startServicesMedic(
   return { cli, ...createTicketHelpers(tickets, cli), stop: running.stop };
 }
 
-/** Creates the key of an approver, and returns the lines that add her to medic.yaml. */
+/** Creates an approver's key, and returns the lines that add the approver to medic.yaml. */
 export async function createApprover(cli: ServicesMedic['cli']): Promise<string> {
   const { stdout } = await cli('identity', 'create', '--name', 'ana');
   const [key] = /ed25519:[\w-]+/.exec(stdout) ?? [];

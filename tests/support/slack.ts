@@ -29,7 +29,10 @@ export interface MockMessage {
   blocks: readonly MockElement[];
 }
 
-/** `lost` carries out the call and then drops the connection. `down` does not carry it out. */
+/**
+ * A simulated failure of an API call. With `lost`, the mock carries out the call but drops the connection instead of
+ * responding. With `down`, it does not carry out the call.
+ */
 type Fault = 'rate-limit' | 'lost' | 'down' | { readonly error: string };
 type Args = Readonly<Record<string, string | undefined>>;
 

@@ -19,7 +19,8 @@ const SIZE = '256k';
 const CHUNK = Buffer.alloc(4096);
 
 /**
- * Root in a container may not be allowed to mount. It can in its own user namespace, unless the kernel forbids those.
+ * In a container, even root may not be allowed to mount a file system. Fall back to a new user namespace, where
+ * mounting is allowed, unless the kernel forbids user namespaces.
  */
 const UNSHARE_FLAGS = ['-m', '-Urm'].find(
   (flags) => spawnSync('unshare', [flags, 'mount', '-t', 'tmpfs', 'tmpfs', tmpdir()]).status === 0,

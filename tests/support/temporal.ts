@@ -115,7 +115,8 @@ async function connectToNewNamespace(address: string): Promise<TestWorkflowEnvir
   const env = await TestWorkflowEnvironment.createFromExistingServer({ address, namespace });
   const { connection } = env;
   await connection.workflowService.registerNamespace({ namespace, workflowExecutionRetentionPeriod: msToTs('1 day') });
-  // A query succeeds only after the change has reached the server's namespace cache.
+  // A visibility query succeeds only once the server's namespace cache has picked up the new namespace or search
+  // attributes, so it serves as a readiness check.
   const accepts = (query: string) =>
     connection.workflowService.countWorkflowExecutions({ namespace, query }).catch(() => undefined);
   await until('the namespace to exist', () => accepts(''));
@@ -123,8 +124,8 @@ async function connectToNewNamespace(address: string): Promise<TestWorkflowEnvir
   await until('the search attributes to exist', () =>
     accepts(SEARCH_ATTRIBUTES.map((name) => `${name} = 'x'`).join(' AND ')),
   );
-  // Each Temporal service has its own namespace cache, and no API shows the history service's cache. That cache is at
-  // most two refreshes behind, so wait for two.
+  // Each Temporal service has its own namespace cache, and no API shows whether the history service's cache is up to
+  // date. It lags by at most two refresh intervals, so wait that long.
   await setTimeout(2 * NAMESPACE_REFRESH_MS);
   return env;
 }

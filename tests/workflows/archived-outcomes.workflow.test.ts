@@ -174,7 +174,8 @@ describe('the archive without a server', () => {
     it('follows the recorded path in a what-if that changes nothing', async () => {
       const { code, out, err } = await medic('whatif', id(), '--at', '2');
       expect(err).toContain('the service was not queried, and no commands were run');
-      // The record of a ticket that is still waiting ends at the wait.
+      // The expected end of each archived ticket. For the ticket that is still waiting for an operator, the record
+      // stops where the wait began.
       const expectedEnding = {
         escalated: [0, 'the replay stops here: the recording ends here'],
         aborted: [0, 'the ticket ends as aborted'],

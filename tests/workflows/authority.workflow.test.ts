@@ -465,7 +465,7 @@ describe('an answer at the wrong time', () => {
           args,
         })) as TicketHandle;
         const pending = await waitForApprovalRequest(started);
-        // The workflow starts the timer only after it has asked and notified.
+        // The workflow starts the timer only after it has requested approval and sent the notification.
         await eventually('the time to run', () => hasHistoryEvent(started, (e) => e.timerStartedEventAttributes));
         return { ticket: started, question: pending };
       },
@@ -516,8 +516,8 @@ describe('an answer at the wrong time', () => {
           }
           expect(await decide(ticket, signedBy(ANA, question))).toBe('#1 approve: accepted');
           expect(await ticket.result()).toMatchObject({ phase: 'resolved' });
-          // Querying a closed ticket replays it, which can exceed the server's timeout on busy cores. The replay
-          // continues in the meantime.
+          // Querying a closed ticket replays its workflow, which can exceed the server's query timeout on a busy
+          // machine. The replay continues after the timeout, so retry the query.
           const events = await until('its trail', () => queryTimeline(ticket).catch(ignoreQueryTimeout), {
             deadlineMs: 60_000,
           });

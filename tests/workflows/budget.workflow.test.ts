@@ -17,7 +17,7 @@ import { createTemporaryFolder } from '../app/instance/process/temporary.js';
 import { withTemporal } from '../support/temporal.js';
 import { until } from '../support/until.js';
 
-/** Suggests continue-as-new after 100 events instead of 4,000. */
+/** Configure the server to suggest continue-as-new after 100 history events instead of 4,000. */
 const temporal = withTemporal({ config: { 'limit.historyCount.suggestContinueAsNew': '100' } });
 
 const USD = 1_000_000;
@@ -35,7 +35,7 @@ const thisMonth = () => new Date().toISOString().slice(0, 7);
 interface Budget {
   readonly notices: BudgetNotice[];
   readonly queue: string;
-  /** Creates another client with its own ceilings. */
+  /** Creates another budget client with its own spending limits. */
   client(options?: Partial<Omit<BudgetClientOptions, 'ceilings'>> & { ceilings?: () => Ceilings }): BudgetPort;
   ledger(): Promise<Ledger>;
   /** Returns the amounts spent and reserved this month. */
@@ -76,7 +76,7 @@ const listRunIds = async () => {
   return seen.length;
 };
 
-/** An instance has a single budget workflow, so each test terminates its own. */
+/** Only one budget workflow can run at a time, so each test must terminate the one that it started. */
 afterEach(async () => {
   await temporal.client.workflow.getHandle(BUDGET_ID).terminate('end of a test');
 });

@@ -18,7 +18,7 @@ it.each([
     now += 1;
     maxSeen = Math.max(maxSeen, now);
     await until(`${atOnce} trials to run at once`, () => maxSeen >= atOnce || undefined);
-    // Gives the workflow time to start too many trials.
+    // Wait briefly, so that the test would catch a workflow that starts too many trials.
     await sleep(200);
     now -= 1;
     return number === 2 ? 'lost' : 'won';

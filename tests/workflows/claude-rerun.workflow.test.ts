@@ -31,8 +31,8 @@ import { type AllActivities, createActivityCalls, createMockActivities, ticketIn
 import { startTicket, waitForPhase } from './ticket-run.js';
 
 /*
- * Tests a ticket that Claude reasoned about through a mock API. CLI commands rerun its turns, charged to the budget of
- * an instance with a real ledger.
+ * Tests rerunning a ticket that Claude investigated through a mock API. CLI commands rerun the ticket's turns, and
+ * their cost is charged to an instance's real budget ledger.
  */
 
 const temporal = withTemporal();

@@ -20,7 +20,10 @@ import {
 import { queryStatus, type TicketHandle, waitForPhase } from './ticket-run.js';
 
 const temporal = withTemporal();
-/** Shared by all workers in this file, because `tickets` queries every ticket and every dispatcher. */
+/**
+ * The task queue that all workers in this file share. `medic tickets` queries every ticket and dispatcher, including
+ * those of earlier tests, so the current worker must be able to answer for all of them.
+ */
 const QUEUE = 'verbs';
 const withWorker = (activities: AllActivities, work: () => Promise<void>) =>
   temporal.withWorker(activities, work, { queue: QUEUE });
@@ -138,7 +141,8 @@ it('starts, lists and ends a maintenance window, and mentions it in the ticket l
     const begun = await medic(home, 'maintenance', '--target', 'tikv-2', ...hour, ...at);
     expect(begun).toMatchObject({ code: 0, out: [expect.stringMatching(`^${subject} m1 on tikv-2 until 20`)] });
     await report(2, [violation('store-up')]);
-    // The server lists a workflow only a moment after it starts.
+    // A new workflow takes a moment to appear in Temporal's workflow list, so repeat the command until its output has
+    // the expected text.
     const shown = (expectedText: string, ...commandArgs: readonly string[]) =>
       until(expectedText, async () => {
         const { out, err } = await medic(home, ...commandArgs);

@@ -9,7 +9,10 @@ import { type AllActivities, buildReasonerResult, createActivityCalls, createMoc
 /** A running dispatcher and a mock monitor that reports to it. */
 export interface DispatcherRun {
   readonly subject: string;
-  /** The dispatcher's workflow handle. It has no run ID, so it follows continue-as-new. */
+  /**
+   * The dispatcher's workflow handle. It has no run ID, so it always refers to the latest run, even after a Temporal
+   * continue-as-new.
+   */
   readonly handle: WorkflowHandle;
   /** Sends the next report. `part` overrides its default fields. */
   report(active: readonly Violation[], part?: Partial<Report>): Promise<void>;

@@ -59,7 +59,7 @@ const AGENT = {
 
 const NO_ROLLBACK: Inverse = { kind: 'none', why: 'light harms nobody' };
 
-/** Creates the test subject. `self` returns the resources in it that belong to Medic. */
+/** Creates the test subject. `self` returns Medic's own resources, which the policy must protect. */
 export function createLampHarness(
   playbooks: readonly PreparedPlaybook[] = [],
   self: (folder: string) => SelfScope = () => EMPTY_SELF_SCOPE,

@@ -7,7 +7,7 @@ import { until } from '../support/until.js';
 import { type DispatcherRun, withDispatcher as runDesk } from './dispatcher-run.js';
 import { violation } from './ticket-double.js';
 
-/** Suggests continue-as-new after 40 events instead of 4,000. */
+/** Configure the server to suggest continue-as-new after 40 history events instead of 4,000. */
 const temporal = withTemporal({ config: { 'limit.historyCount.suggestContinueAsNew': '40' } });
 let subjectCount = 0;
 

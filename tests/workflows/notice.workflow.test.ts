@@ -21,7 +21,7 @@ const buildNotice = (event: string, kind: Notification['kind'] = 'filed'): Omit<
   text: 'tikv-2 is not responding',
 });
 
-/** Runs a worker that delivers to one receiver, with an outbox that feeds it. */
+/** Runs a worker that delivers notifications to one test receiver, and provides an outbox in which to queue them. */
 async function withReceiver(
   answer: (response: ServerResponse, nth: number) => void,
   work: (room: { outbox: ReturnType<typeof createOutbox>; server: Receiver }) => Promise<void>,

@@ -44,9 +44,9 @@ const waitForTimer = (ticket: TicketHandle) =>
 const waitUntilTime = (what: string, at: number) => eventually(what, () => Date.now() > at || undefined);
 
 /**
- * Runs a ticket through `before`, stops its worker, waits for `down` with no worker, and continues with a new worker.
- * The worker must have stopped before the ticket's timers fire. Stopping it takes seconds on a busy machine, so the
- * tests use long timers.
+ * Simulates a worker outage. It runs `before` on a ticket, stops the worker, waits for `down` to finish, and then
+ * starts a new worker. The first worker must have stopped before the ticket's timers fire. Stopping it takes seconds on
+ * a busy machine, so the tests use long timers.
  */
 async function runAcrossOutage(
   { activities, input }: { activities: AllActivities; input: TicketInput },
@@ -133,7 +133,7 @@ describe('a worker outage during an approval request', () => {
       { activities, input: { ...input, times } },
       {
         before: waitForApprovalRequest,
-        // Reminders repeat, but all the missed ones are sent as one.
+        // Several reminders become due during the outage, but only one must be sent afterwards.
         down: async () => waitUntilTime('three reminders', Math.max(since, Date.now()) + 3 * times.remindMs),
         after: async (ticket) => {
           await eventually(

@@ -36,7 +36,7 @@ import { queryStatus, queryTimeline, type TicketHandle, waitForPhase } from './t
 const temporal = withTemporal();
 const HINT = { by: 'ana', text: 'it is the store, look at its host' };
 
-/** Starts a ticket with a handle that follows it across runs, as an operator's handle would. */
+/** Starts a ticket. Its workflow handle always refers to the latest run, as an operator's commands do. */
 async function withTicket(
   activities: AllActivities,
   work: (room: { ticket: TicketHandle; queue: string; input: TicketInput }) => Promise<void>,
@@ -60,7 +60,7 @@ const buildDecision = (now: TicketStatus, answer: Decision['answer']): Decision 
   answer,
 });
 
-/** Runs a what-if from the ticket's last turn, reusing the recorded reasoner results. */
+/** Runs a what-if replay from the ticket's last turn, reusing the recorded reasoner results. */
 async function rerunLastTurn(history: string, answer: Decision['answer'] | null) {
   const sandboxes = await createSandboxFactory({ bundlePath: workflowBundlePath() });
   try {

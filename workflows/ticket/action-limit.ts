@@ -3,10 +3,11 @@ import { getPolicyActionName, type Step } from '../../src/domain/approval/propos
 import type { TicketRun } from './run.js';
 
 /**
- * Checks whether a step counts towards the ticket's action limit. A catalogued action or a playbook counts once,
- * however many plan steps it takes, and so do all of a plan's typed changes. Each free-form command counts separately.
+ * Checks whether a step counts towards the ticket's action limit. A named action or a playbook counts as one action,
+ * however many plan steps it takes. All of a plan's typed changes together also count as one. Each free-form command
+ * counts separately.
  *
- * @param earlier - The steps that precede it in the pending plan.
+ * @param earlier - The steps that precede `step` in the pending plan.
  */
 export function isNewAction({ ticket }: TicketRun, step: Step, earlier: readonly Step[]): boolean {
   if (step.isCheck) return false;

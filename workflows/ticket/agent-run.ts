@@ -97,7 +97,7 @@ async function requestExplanation(run: TicketRun): Promise<boolean> {
       { digest: buildReasonerInput(run), pictureSha: getInputEvidence(run).sha256 },
     ]),
   );
-  // The report is valid without an explanation.
+  // A string means that the reasoner failed. Stop trying, because the report is valid without an explanation.
   if (typeof reasonerResult === 'string') return true;
   applyReasonerResult(run, reasonerResult);
   const stepText = getStepText(reasonerResult.nextStep);
@@ -124,8 +124,9 @@ function getStepText(step: NextStep): string | null {
 }
 
 /**
- * Delivers the agent's report. A report that needs attention goes to the requester, or to on-call if there is none, and
- * any other report closes the ticket. The model's output does not affect whether a report needs attention.
+ * Delivers the agent's report. A report that needs attention goes to the person who requested the run, or to the
+ * on-call engineer if no person did. If the report needs no attention, the ticket closes. The model's output does not
+ * affect whether a report needs attention.
  */
 async function handOver(run: TicketRun): Promise<void> {
   const { report, errand: { askedBy } = { askedBy: null } } = run.ticket;
@@ -153,7 +154,8 @@ function buildReasonerInput(run: TicketRun): ReasonerInput {
     at: run.now(),
     agent,
     transcript,
-    // Names in the agent's input are untrusted, so the reasoner gets them only as evidence.
+    // Pass no violations, because they could contain untrusted names from the agent's input. The reasoner must see that
+    // input only as evidence.
     violations: [],
     cleared: [],
     expected: [],

@@ -44,10 +44,10 @@ const clearApprovalRequest = (pending: PendingProposal): PendingProposal => ({
 });
 
 /**
- * Reports the policy decision on an amendment to the operator. An amendment that is forbidden or cannot be decided is
- * refused. The original plan then becomes pending again and is re-evaluated, with the refusal shown next to it. An
- * accepted amendment replaces the original plan. If a person's plan for an escalated ticket is refused, the ticket
- * stays with that person.
+ * Reports the policy decision on an amendment to the operator. An accepted amendment replaces the original plan. An
+ * amendment is refused if the policy forbids it or cannot reach a decision. The original plan then becomes pending
+ * again and is re-evaluated, with the refusal shown next to it. If the refused plan was one that a person submitted to
+ * an escalated ticket, the ticket stays with that person.
  *
  * @returns Whether the amendment was refused.
  */

@@ -99,7 +99,10 @@ const hasResponse = ({ decision, amendment }: Inbox): boolean => decision !== nu
 
 const getPendingChanges = ({ changes }: PendingProposal) => (changes && changes.length > 0 ? { changes } : {});
 
-/** Formats the approval request. A repeated request lists the changes that caused it. */
+/**
+ * Formats the approval request. If approval is being requested again, the text lists the changes that made that
+ * necessary.
+ */
 function formatApprovalRequest({ proposal, changes = [] }: PendingProposal): string {
   const question = `#${proposal.number} ${proposal.title}`;
   if (changes.length === 0) return question;

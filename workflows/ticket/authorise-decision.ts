@@ -138,7 +138,10 @@ function requestApprovalAgain(run: TicketRun, answers: DecisionState, reason: st
 const describeSignature = ({ signature }: Decision) =>
   signature === undefined ? { signed: false } : { signed: true, signedWith: getSignatureKind(signature) };
 
-/** Returns the timeline fields for a decision: whether it was signed, and the approval count including it. */
+/**
+ * Returns the timeline fields for a decision: whether it was signed, and the number of approvals so far, including this
+ * decision.
+ */
 export function getDecisionDetails(run: TicketRun, decision: Decision) {
   const { approvals = [], need } = run.ticket.pending ?? {};
   const count = need && decision.answer === 'approve' ? { have: approvals.length, need: need.people } : undefined;

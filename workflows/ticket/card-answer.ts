@@ -17,10 +17,10 @@ import type { TicketRun } from './run.js';
 const WHERE_TO_LOOK = 'read the Current Details on the User Metadata tab';
 
 /**
- * Registers `approve` and `deny`, which are short forms of an unsigned `decide` for the Temporal UI. The updates have
- * no validator, because a validator cannot show its refusal in the workflow's details.
+ * Registers the `approve` and `deny` messages. They are shorthand for an unsigned `decide`, for use in the Temporal UI.
+ * The updates have no Temporal validator, because a validator cannot show its refusal in the workflow's details.
  *
- * @param toIncoming - Adds the staleness check that every decision gets.
+ * @param toIncoming - Wraps a decision with the standard check that it still matches the pending proposal.
  */
 export function registerCardAnswers(
   run: TicketRun,
@@ -37,7 +37,7 @@ export function registerCardAnswers(
     };
     const handleSignal = (data: CardAnswer) => {
       const decision = read(data);
-      // Earlier versions ignored a signal with this name.
+      // Earlier versions ignored this signal, so it must also be ignored when their histories are replayed.
       if (!('code' in decision) && patched('card-codes')) handleDecisionSignal(run, answers, toIncoming(decision));
     };
     const handleUpdate = async (data: CardAnswer) => {
@@ -78,7 +78,7 @@ function toDecision({ ticket }: TicketRun, answer: Decision['answer'], data: unk
 
 const isShortText = (value: unknown): value is string => typeof value === 'string' && value.length <= MAX_NOTE_LENGTH;
 
-/** The Temporal UI shows only a failure's message, so the message must say what to do. */
+/** Adds advice on what to do next to a failure's message, because the Temporal UI shows only the message. */
 function addAdvice(error: unknown): unknown {
   if (!(error instanceof ApplicationFailure)) return error;
   const advice =

@@ -15,8 +15,8 @@ export interface TurnObservation {
 }
 
 /**
- * Ends a ticket without a repair if Medic's own checks confirm the reasoner's conclusion. Otherwise returns the
- * conclusion to the reasoner with the reason.
+ * Ends a ticket without a repair if Medic's own checks confirm the reasoner's conclusion. Otherwise rejects the
+ * conclusion and tells the reasoner why.
  */
 export function conclude(
   run: TicketRun,

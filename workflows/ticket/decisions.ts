@@ -34,8 +34,8 @@ export interface IncomingDecision {
 }
 
 /**
- * Handles a decision sent as an update. Waits until no other decision is being validated and then for this one's
- * result, so that the caller learns whether it was accepted.
+ * Handles a decision sent as an update. It first waits until no other decision is being validated. It then waits for
+ * this decision to be validated, so that the reply tells the caller whether it was accepted.
  *
  * @throws ApplicationFailure with a code from the error registry if the decision is not accepted.
  */

@@ -102,8 +102,9 @@ const getProposalForRun = (pending: PendingProposal, { proposal, run }: PolicyEv
 const MAX_RETRIES = 3;
 
 /**
- * Gets the policy decision, retrying an `unproven` one for up to one verification window before involving an operator.
- * Returns `null` if a stop request arrives in the meantime.
+ * Gets the policy decision. If the policy cannot yet prove that the plan is safe (`unproven`), this retries for up to
+ * the length of the verification window before an operator is involved. Returns `null` if a stop request arrives in the
+ * meantime.
  */
 async function evaluateWithRetries(
   run: TicketRun,
@@ -181,7 +182,8 @@ function listChanges(
 
 /**
  * Returns an objection for each underlying cause that could also explain the symptoms and has not been refuted yet. The
- * plan may not run until there are none. Empty for a forbidden plan, which is refused for that reason instead.
+ * plan may not run until all such causes are refuted. Returns an empty list if the policy forbids the plan, because the
+ * plan is then refused anyway.
  */
 export function listUpstreamObjections(
   run: TicketRun,

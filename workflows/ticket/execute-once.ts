@@ -11,7 +11,10 @@ import { catchActivityFailure, createActionActivities, queryActivities } from '.
 import type { TicketRun } from './run.js';
 
 interface UnusedStep {
-  /** The step, if it held the lease but definitely did not run. It then does not count as an action. */
+  /**
+   * Set to the step if the lease was acquired for it but it definitely did not run. The step then does not count
+   * towards action limits.
+   */
   readonly unused?: StepRef;
 }
 
@@ -44,15 +47,15 @@ export async function executeStepOnce(run: TicketRun, at: StepContext, lease: Le
 }
 
 /**
- * Checks whether Medic must find out if a failed step took effect. That is the case for a typed change that can be
- * rolled back, because a rollback must include it even if it was only partly applied.
+ * Checks whether Medic must find out if a failed step took effect. It must do so for a reversible typed change, because
+ * even a partly applied change has to be included in a later rollback.
  */
 const mustKnowEffect = ({ step, undoes }: StepContext): boolean =>
   step.change !== undefined && !undoes && step.inverse.kind === 'restore' && patched('uncertain-change-is-escalated');
 
 /**
- * Checks whether a failed change is still partly or wholly in effect. It may be if it timed out or could not restore
- * the previous state.
+ * Checks whether a failed change is still partly or wholly in effect. That can happen if the step timed out or could
+ * not restore the previous state.
  */
 async function checkFailedChange(run: TicketRun, { ref, step }: StepContext, failure: string): Promise<StepResult> {
   const settled = await CancellationScope.nonCancellable(() =>

@@ -13,7 +13,7 @@ export interface PendingAmendment {
   signed?: boolean;
   /** True for a plan that was sent to an escalated ticket, where there is no proposal to amend. */
   readonly isOwnPlan: boolean;
-  /** Set once such a plan has become a proposal. */
+  /** Set once a plan that was sent to an escalated ticket has been turned into a proposal. */
   isProposed?: true;
   /** The policy engine's decision, or the reason why the amendment was not accepted. */
   answer: AmendmentResult | Refusal | null;

@@ -16,8 +16,8 @@ export function requestMerge(run: TicketRun, into: TicketId): void {
 }
 
 /**
- * Closes the ticket as a duplicate. The merge is dropped if a repair was proposed or started, or an operator took over
- * the ticket, since the merge was requested.
+ * Closes the ticket as a duplicate. The merge is cancelled if, after it was requested, a repair was proposed or started
+ * or an operator took over the ticket.
  */
 export function merge(run: TicketRun, { into, reason }: StopRequest): void {
   if (canMerge(run.ticket)) {

@@ -172,7 +172,10 @@ function handleAbort(run: TicketRun, stopSignal: StopSignal): void {
   setStopRequest(run, { ...stopSignal, kind: 'abort', kill: kills, ...(kills ? {} : { stopsPlan: true }) });
 }
 
-/** Records a takeover. An earlier hint or retry must not count as handing the ticket back. */
+/**
+ * Records that an operator has taken over the ticket. A hint or retry that was sent before the takeover must not count
+ * as handing the ticket back to Medic.
+ */
 function handleTakeOver(run: TicketRun, inbox: Inbox, { by, reason }: StopSignal): void {
   inbox.hinted = false;
   run.updateState({ retryRequest: undefined });

@@ -4,19 +4,22 @@ import type { Inbox } from './inbox.js';
 import type { TicketRun } from './run.js';
 
 /**
- * Checks whether the history is long enough that a wait should continue in a new run. The server terminates a workflow
- * whose history keeps growing, and a ticket may wait a year for an operator. In Medic 0.1, tickets continued as new
- * only between turns.
+ * Checks whether the workflow history is so long that a waiting ticket should move to a new run with Temporal's
+ * continue-as-new. The server terminates a workflow whose history keeps growing, and a ticket may wait a year for an
+ * operator. Medic 0.1 started new runs only between turns, never during a wait.
  */
 export const isHistoryTooLong = (): boolean =>
   workflowInfo().continueAsNewSuggested && patched('waits-go-on-in-a-new-run');
 
-/** Phases in which no step is running, so the state holds everything needed to continue. */
+/**
+ * Phases in which no step is running, so the ticket's state has everything that a new workflow run needs in order to
+ * resume.
+ */
 const RESUMABLE_PHASES: readonly string[] = ['investigating', 'proposing', 'escalated'];
 
 /**
- * Checks whether the ticket may continue as new now. It may not while an operator's message is unhandled, because the
- * message would be lost with this workflow run.
+ * Checks whether the ticket may move to a new workflow run now, with Temporal's continue-as-new. It must not do so
+ * while an operator's message is unhandled, because the message would be lost when this run ends.
  */
 export function canContinueAsNew(run: TicketRun, inbox: Inbox): boolean {
   if (!workflowInfo().continueAsNewSuggested || !RESUMABLE_PHASES.includes(run.ticket.phase)) return false;
@@ -27,14 +30,15 @@ const hasUnhandledMessage = (run: TicketRun, inbox: Inbox): boolean =>
   run.wish !== null || inbox.decision !== null || inbox.amendment !== null || (inbox.hinted && isEscalated(run));
 
 /**
- * Checks whether the ticket is escalated. An escalated ticket must handle a pending hint before continue-as-new. A
- * ticket that is investigating need not, because it reads hints from the state that is carried over to the next run.
+ * Checks whether the ticket is escalated. An escalated ticket must handle a pending hint before it moves to a new
+ * workflow run. A ticket that is investigating does not have to, because it reads hints from the state that is passed
+ * to the next run.
  */
 const isEscalated = ({ ticket }: TicketRun): boolean => ticket.phase === 'escalated';
 
 /**
- * Archives this workflow run before continue-as-new, so that the next run can find it. An incoming message interrupts
- * archiving, so a full disk does not block operators.
+ * Archives this workflow run before continue-as-new ends it, so that the next run can find its history. An incoming
+ * message interrupts archiving, so that operators are not blocked if archiving is stuck on a full disk.
  *
  * @returns Whether the next run may start.
  */

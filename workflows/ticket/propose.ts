@@ -14,8 +14,8 @@ import { createPendingProposal } from './pending.js';
 import type { TicketRun } from './run.js';
 
 /**
- * Turns a well-supported draft into a proposal with a number and a new ID. Any other draft goes back to the reasoner
- * with all the objections.
+ * Turns a draft that has enough supporting evidence into a proposal with a number and a new ID. Otherwise returns the
+ * draft to the reasoner with all the objections to it.
  */
 export async function draftProposal(run: TicketRun, draft: ProposalDraft): Promise<void> {
   run.transition('proposed', draft.title);

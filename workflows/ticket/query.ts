@@ -8,7 +8,10 @@ import { getRemainingLimits } from '../../src/domain/ticket/limits.js';
 import { catchActivityFailure, queryActivities } from '../activity-options.js';
 import type { TicketRun } from './run.js';
 
-/** Runs up to eight queries in parallel. Queries over the ticket's limit are reported back to the reasoner. */
+/**
+ * Runs up to eight queries in parallel. Queries that exceed the ticket's limit are not run, and the reasoner is told
+ * so.
+ */
 export async function runQueries(run: TicketRun, calls: readonly Call[], why: string): Promise<void> {
   const left = getRemainingLimits(run.ticket.limits, run.ticket.spent).looks;
   const allowedCalls = calls.slice(0, Math.min(MAX_CALLS_PER_QUERY, left));

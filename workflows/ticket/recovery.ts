@@ -18,7 +18,7 @@ import { collectSamples, type SampledVerification } from './sampling.js';
 export const looksFixedByHand = (run: TicketRun): boolean =>
   run.ticket.violations.length === 0 && mayBeFixedByHand(run.ticket, run.now());
 
-/** Starts the verification of a recovery that no repair by Medic explains. */
+/** Starts to verify a recovery that did not result from a repair by Medic. */
 export function startRecoveryCheck(run: TicketRun): void {
   const work = getManualWork(run.ticket, run.now());
   run.transition(
@@ -27,7 +27,10 @@ export function startRecoveryCheck(run: TicketRun): void {
   );
 }
 
-/** Returns the phase from which the current verification started, or `null` if it verifies a repair by Medic. */
+/**
+ * Returns the phase that the ticket was in before it began to verify a recovery. Returns `null` if the current
+ * verification is for a repair by Medic.
+ */
 export function getRecoveryCheckOrigin({ ticket }: TicketRun): string | null {
   const moved = ticket.trail.events.findLast(({ type }) => type === 'moved');
   return moved?.type === 'moved' && moved.why === 'recoveredWithoutRepair' ? moved.from : null;

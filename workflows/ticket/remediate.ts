@@ -46,7 +46,10 @@ export async function remediate(run: TicketRun): Promise<void> {
   run.transition('acted', `${pending.proposal.steps.length} of ${pending.proposal.steps.length} steps ran`);
 }
 
-/** Hands the ticket to a person. The step counts as applied, so a later rollback covers it. */
+/**
+ * Escalates the ticket because it is unknown whether a step took effect. The step is treated as applied, so that a
+ * later rollback includes it.
+ */
 async function escalateUncertainStep(run: TicketRun, reason: string): Promise<void> {
   await releaseTicketLease(run);
   dropProposal(run, { end: 'not-run', note: reason });

@@ -45,7 +45,10 @@ interface CauseWithEvidence {
   readonly grounds: readonly EvidenceId[];
 }
 
-/** The alternative cause that the problem existed before the deploy. The agent's tools have already ruled it out. */
+/**
+ * The alternative hypothesis, which is that the problem already existed before the deploy. The agent's tools have ruled
+ * it out by this point.
+ */
 const PREEXISTING_CAUSE: Cause = { class: 'other', target: 'before' };
 
 function recordSupportedCause(

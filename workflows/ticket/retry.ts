@@ -13,7 +13,7 @@ import type { TicketRun } from './run.js';
 
 /** Records a retry for the main loop. Retries that arrive before the loop acts on them count as one. */
 export function requestRetry(run: TicketRun, answers: DecisionState, data: unknown): void {
-  // Earlier versions ignored a signal with this name.
+  // Earlier versions ignored this signal, so it must also be ignored when their histories are replayed.
   if (!patched('retry-starts-over')) return;
   const reject = (reason: string) => recordIgnoredMessage(run, answers, { type: 'stale', message: 'retry', reason });
   const fields: Partial<Record<keyof Retry, unknown>> = typeof data === 'object' ? { ...data } : { text: data };
@@ -25,8 +25,8 @@ export function requestRetry(run: TicketRun, answers: DecisionState, data: unkno
   if (refusal) return reject(refusal.message);
   const { retryRequest, phase } = run.ticket;
   const note = text || (retryRequest?.note ?? '');
-  // A retry without a note does not claim a manual fix. If the samples of Medic's repair are passing, such a retry
-  // waits for the verification to finish, so that the repair can still resolve the ticket.
+  // A retry without a note does not mean that a person fixed the fault. So if Medic's repair is passing verification so
+  // far, postpone such a retry until verification ends. The repair can then still resolve the ticket.
   const awaitsVerification =
     retryRequest?.awaitsVerification === true || phase === 'remediating' || (note === '' && isPassing(run));
   run.updateState({ retryRequest: { by, note, awaitsVerification } });
@@ -39,7 +39,7 @@ function isPassing({ ticket }: TicketRun): boolean {
 
 /**
  * Withdraws the pending proposal, discards the evidence and the diagnosis, and starts a new investigation. If part of
- * the plan has run, this only starts its rollback, and is called again afterwards.
+ * the plan has already run, this function only starts rolling that part back, and is called again after the rollback.
  */
 export function applyRetry(run: TicketRun, allowance: Limits): void {
   const { retryRequest, pending } = run.ticket;

@@ -35,7 +35,10 @@ export interface StopRequest extends StopSignal {
 export class TicketRun {
   /** An abort, close or takeover request that has not been handled yet. */
   wish: StopRequest | null = null;
-  /** True if the ticket was escalated before continue-as-new, so the escalation chain has already been notified. */
+  /**
+   * True if the ticket was already escalated in its previous workflow run, so the escalation chain has already been
+   * notified.
+   */
   waitsOn: boolean;
   /** Counts the messages that added or cleared violations. */
   symptomChanges = 0;
@@ -56,8 +59,8 @@ export class TicketRun {
     private readonly ui: TicketSettings['temporalUi'],
   ) {
     this.waitsOn = state.phase === 'escalated';
-    // Continue from the highest evidence ID rather than the count, because the ID of a query that failed permanently is
-    // never reused.
+    // Continue numbering from the highest evidence ID rather than from the number of evidence records. The IDs can have
+    // gaps, because the ID of a query that failed permanently is never reused.
     this.allotted = Math.max(0, ...state.evidence.map(({ id }) => Number(id.slice(1))));
   }
 
@@ -71,7 +74,10 @@ export class TicketRun {
     return actsOn ? { ...this.given, proof: actsOn.proof } : this.given;
   }
 
-  /** The subject that an agent acts on. Empty unless this is an agent run, so activities use the ticket's subject. */
+  /**
+   * The subject that an agent acts on. For a ticket that is not an agent run, the object is empty, and activities then
+   * use the ticket's own subject.
+   */
   get place(): Pick<StepRef, 'subject'> {
     const { actsOn } = this.state.errand ?? {};
     return actsOn ? { subject: actsOn.subject } : {};
@@ -122,8 +128,8 @@ export class TicketRun {
     ]);
     this.publishDetails();
     const row = buildTicketRow(this.state);
-    // Write these fields only if the workflow history supports them. Each change to a field writes the memo again,
-    // which would break the replay of histories recorded without that field.
+    // Leave these newer fields out of the memo when replaying a history that was recorded without them. A change to one
+    // of them would write the memo again, and that extra write would not match the history.
     const isCurrentListed = row.current !== undefined && patched('current-symptom-in-memo');
     const isSeverityListed = patched('severity-in-memo');
     this.list({

@@ -25,7 +25,10 @@ export interface SampledVerification {
 /** Maximum duration of one sample while a worker is running. */
 const MAX_SAMPLE_MS = 20_000;
 
-/** Takes samples until they decide the verification. Returns `null` if a stop request or a retry interrupts it. */
+/**
+ * Takes samples until there are enough to decide whether verification passes. Returns `null` if a stop request or a
+ * retry interrupts sampling.
+ */
 export async function collectSamples(
   run: TicketRun,
   { takeSample, ...options }: SamplingOptions,

@@ -6,7 +6,9 @@ interface SignalDefinition<T> {
   readonly name: string;
   /** The Temporal UI shows this text, followed by the example, in its list of signals. */
   readonly description: string;
-  /** Valid data. Each of its fields is required, and must be a string. */
+  /**
+   * An example of a valid payload, which also serves as the schema: every field in it is required and must be a string.
+   */
   readonly example: T;
   readonly handle: (data: T) => void;
 }
@@ -32,7 +34,10 @@ export function registerSignal<T extends object>(
 
 const MAX_NAME_LENGTH = 60;
 
-/** Reports signals with an unknown name. Call it last, because it receives every signal that has no handler yet. */
+/**
+ * Registers a default handler that reports signals with an unknown name. Call this after registering all other
+ * handlers, because the default handler receives every signal that has no handler yet.
+ */
 export function rejectUnknownSignals(run: TicketRun, answers: DecisionState): void {
   setDefaultSignalHandler((name) =>
     recordIgnoredMessage(run, answers, {

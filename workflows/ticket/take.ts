@@ -19,7 +19,7 @@ import type { StopRequest, TicketRun } from './run.js';
 export async function assignToPerson(run: TicketRun, { by, reason }: StopRequest): Promise<void> {
   if (run.ticket.firstActAt) await releaseTicketLease(run);
   if (run.ticket.pending) dropProposal(run, { end: 'not-run', note: `taken over by ${by}` });
-  // Keep an abort that arrived in the meantime.
+  // Clear only the takeover request, so that an abort request that arrived in the meantime is not lost.
   if (run.wish?.kind === 'take') run.wish = null;
   const takeOverText = [`taken over by ${by}: ${reason}`, ...describeAppliedSteps(run)].join('; steps run so far: ');
   run.updateState({ taken: { by, reason, at: run.now() }, brief: renderHandoffSummary(run.ticket, takeOverText) });

@@ -188,7 +188,9 @@ async function sendReminder(run: TicketRun): Promise<void> {
   ]);
 }
 
-/** Continues as new between steps, carrying over the full ticket state. */
+/**
+ * Starts a new workflow run between steps, using Temporal's continue-as-new, and passes the full ticket state to it.
+ */
 async function continueInNewRun(run: TicketRun, inbox: Inbox, input: TicketInput): Promise<void> {
   if (!(await archiveBeforeNextRun(run, inbox))) return;
   await condition(allHandlersFinished);

@@ -32,9 +32,9 @@ import type { TicketRun } from './run.js';
 import { runWaitStep } from './wait.js';
 
 /**
- * Runs one turn: observe, reason, act. A turn starts with a cheap activity and then always collects a fresh cluster
- * state, so a Temporal reset or replay never acts on stale facts. The cheap activity exists to give Temporal a reset
- * point. Resetting to it repeats this turn but keeps the previous turn's decision.
+ * Runs one turn: observe, reason, act. A turn starts with the cheap `openTurn` activity, which gives Temporal a point
+ * to reset the workflow to. Resetting to that point repeats this turn but keeps the previous turn's decision. The
+ * cluster state is always collected after that point, so a reset or replay never acts on stale facts.
  */
 export async function runTurn(run: TicketRun, inbox: Inbox): Promise<void> {
   updateSpentWallTime(run);
@@ -53,8 +53,8 @@ export async function runTurn(run: TicketRun, inbox: Inbox): Promise<void> {
   if (observation.broken.length === 0 && canVerifyAgain(run)) return verifyAgain(run);
   if (patched('first-looks')) await runInitialQueries(run, observation.firstLooks ?? []);
   const seen: TurnObservation = { picture: observation, others };
-  // The reasoner is about to read any pending hint, so mark the hint as handled. Otherwise it would withdraw the
-  // proposal that the reasoner makes in response.
+  // The reasoner is about to read any pending hint, so mark the hint as handled. Otherwise the hint would still look
+  // new, and would cause the proposal made in response to it to be withdrawn.
   if (patched('hint-read-by-the-turn')) inbox.hinted = false;
   if (run.ticket.board.length === 0)
     run.updateState({ symptomLog: markHandled(run.ticket, [...run.ticket.violations, ...observation.broken]) });
@@ -67,7 +67,7 @@ export async function runTurn(run: TicketRun, inbox: Inbox): Promise<void> {
 }
 
 /**
- * The list of other open tickets for a turn that an older version started, since those versions did not report them.
+ * Used for turns that an older version started, because those versions did not report the subject's other open tickets.
  */
 const NO_OTHER_TICKETS: readonly OtherTicket[] = [];
 

@@ -43,8 +43,8 @@ export async function undo(run: TicketRun): Promise<void> {
 }
 
 /**
- * Checks whether a stop request interrupts a rollback. A takeover or abort does, unless the abort requested the
- * rollback. A close request waits for the rollback to finish.
+ * Checks whether a stop request interrupts a rollback. A takeover interrupts it, and so does an abort that did not
+ * itself request the rollback. A close request waits for the rollback to finish.
  */
 export const shouldStopUndo = (stopRequest: StopRequest | null): boolean =>
   stopRequest !== null && stopRequest.kind !== 'close' && !stopRequest.undo;

@@ -13,8 +13,8 @@ export interface VerificationClock {
 }
 
 /**
- * Creates a clock that counts only time in which samples could be taken. A worker or server outage, or a sleeping
- * machine, must not leave a repair unverified.
+ * Creates a clock that counts only the time during which samples could be taken. Otherwise a worker or server outage,
+ * or a sleeping machine, could use up the verification deadline and leave a repair unverified.
  */
 export const createVerificationClock = (run: TicketRun): VerificationClock =>
   patched('proof-waits-out-an-outage') ? createSamplingClock(run) : createWallClock(run);

@@ -21,7 +21,8 @@ export async function verify(run: TicketRun): Promise<void> {
   const probe = getProbeBeingVerified(run);
   let lastProbed: Evidence | undefined;
   const verification = await collectSamples(run, {
-    // Do not require a check of the cause for a plan that a person wrote, because Medic may have no check for it.
+    // For a plan that a person wrote, do not require proof that the cause is gone, because Medic may have no way to
+    // check that cause.
     isCauseOptional: getLastRepair(run)?.isOwnPlan,
     async takeSample(number) {
       const { probed, ...sample } = await takeSample(run, number, probe);

@@ -48,7 +48,8 @@ async function waitWithReminders(run: TicketRun, awaited: WaitForPersonOptions):
     if (!next || hasExpired(next, run.now())) return;
     const waitMs = Math.max(1, msBetween(run.now(), next.at));
     const woke = await condition(isWoken, waitMs, { summary: `awaiting ${what}: see the User Metadata tab` });
-    // After a worker outage, a decision and the expiry may arrive together. The decision is then validated as usual.
+    // After a worker outage, an operator's decision and the expiry timer may be delivered together. The decision takes
+    // precedence and is validated as usual.
     if (woke || isWoken()) continue;
     if (expiresAt && msBetween(run.now(), expiresAt) <= 0) return;
     if (next.what === 'tell') {

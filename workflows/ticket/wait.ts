@@ -16,7 +16,8 @@ export async function runWaitStep(run: TicketRun, inbox: Inbox, wait: Wait): Pro
 }
 
 /**
- * Waits within the ticket's remaining time. An operator's message or a change in the violations ends the wait early.
+ * Waits for `forMs`, but no longer than the ticket's time limit allows. An operator's message or a change in the
+ * violations ends the wait early.
  */
 export async function waitWithinLimits(run: TicketRun, inbox: Inbox, { why, forMs }: Wait): Promise<void> {
   const { limits, spent } = run.ticket;

@@ -30,7 +30,8 @@ export async function listChecks(options: CheckOptions, screen: Screen): Promise
 function describeChecks({ name: subject, set }: SubjectChecks) {
   const coded = set.codedChecks.map(({ name: id, title, use }) => {
     const { enabled = true, severity, forMs = 0 } = set.tunings.find((tuning) => tuning.id === id) ?? {};
-    // A check that is implemented in code, rather than YAML, chooses the severity of each failure itself.
+    // A check that is implemented in code, rather than YAML, may have no fixed severity to show, because it chooses a
+    // severity for each failure.
     const shownSeverity = severity ?? (use === 'evidence' ? 'info' : null);
     return {
       subject,

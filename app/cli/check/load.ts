@@ -63,7 +63,7 @@ export async function loadChosenChecks(options: CheckOptions, screen: Screen): P
 export const listMistakes = (loaded: readonly SubjectChecks[]) =>
   loaded.flatMap(({ name: subject, set }) => set.mistakes.map((mistake) => ({ subject, ...mistake })));
 
-/** An open subject whose data sources a `medic check` command reads. */
+/** A connected subject, from whose data sources the `medic check` commands read. */
 export interface LiveSubject {
   readonly sampler: Sampler;
   readonly redactor: Redactor;

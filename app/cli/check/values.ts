@@ -21,8 +21,8 @@ interface ValuesOptions extends CheckOptions {
 }
 
 /**
- * Implements `medic check values`. Exits with 4 if none of the data sources can be read. Also exits with 4 if an
- * unreadable source is one that the team defined or uses in its own checks.
+ * Implements `medic check values`. Exits with 4 if no data source can be read, or if reading fails for any source that
+ * the team defined or uses in its own checks.
  */
 export async function showValues(text: string | undefined, options: ValuesOptions, screen: Screen): Promise<number> {
   const loaded = await loadChosenChecks(options, screen);

@@ -10,8 +10,8 @@ import {
 import { reasonerOption } from './reasoner-option.js';
 
 /**
- * Registers `tickets`, `show`, `watch`, `timeline`, `evidence`, `replay`, `export` and `import`, which also work on the archive,
- * plus `budget`, `ask`, `review`, `diff` and `mcp`.
+ * Registers `budget`, `ask`, `review`, `diff` and `mcp`, and the ticket commands `tickets`, `show`, `watch`,
+ * `timeline`, `evidence`, `replay`, `export` and `import`. The ticket commands also work on archived tickets.
  */
 export function addReadOnlyCommands(parent: ParentCommand, { screen, done }: CommandDeps): void {
   parent

@@ -12,8 +12,8 @@ export const reasonerOption = () =>
   ).argParser(parseReasoner);
 
 /**
- * Creates `--reasoner` for `medic whatif`. It has no default and rejects `recorded:`, because that command uses the
- * ticket's recorded decisions anyway.
+ * Creates the `--reasoner` option for `medic whatif`. The option has no default and rejects `recorded:` values, because
+ * `medic whatif` already uses the ticket's recorded decisions.
  */
 export const whatIfReasonerOption = () =>
   new Option(

@@ -15,7 +15,10 @@ interface ClaudeCheckDeps {
   readonly reach: CheckScope;
 }
 
-/** Checks the model files, and that the platform's secrets are readable. It contacts nothing. */
+/**
+ * Checks the model configuration files, and checks that the secrets for the Claude platform are readable. Makes no
+ * network requests.
+ */
 export async function claudeFindings(
   { platform, modelsFile, promptFile }: ClaudeConfig,
   { files, env, reach }: ClaudeCheckDeps,

@@ -27,7 +27,7 @@ async function checkMonitors(client: Client, taskQueue: string): Promise<Finding
   return ok('watched', workers.length > 1 ? `${many}: ${workers.join(', ')}` : many);
 }
 
-/** Counts the subjects per worker, sorted by worker name, such as `12 by 4711@east-1`. */
+/** Describes how many subjects each worker monitors, such as `12 by 4711@east-1`. The list is sorted by worker name. */
 function countPerWorker(watchers: readonly Watcher[]): string[] {
   const names = watchers.map(({ by }) => by ?? '').sort();
   return [...new Set(names)].map((name) => `${names.filter((each) => each === name).length} by ${name}`);

@@ -35,8 +35,8 @@ export interface Campaign {
   /** Fraction of all trials that have no fault. */
   readonly withoutFault: number;
   /**
-   * Fractions of trials that use decoy faults. A decoy either clears on its own or only resembles one of the listed
-   * faults.
+   * The groups of decoy faults, each with the fraction of trials that use it. A decoy either clears on its own or only
+   * resembles one of the faults under test.
    */
   readonly decoys?: readonly { readonly share: number; readonly faults: readonly string[] }[];
   readonly demand: LoadPattern;
@@ -92,6 +92,6 @@ const cycleFaults = (count: number, faults: readonly string[]): string[] =>
   Array.from({ length: count }, (_, at) => faults[at % faults.length] ?? NO_FAULT);
 const repeatFault = (count: number, fault: string): string[] => cycleFaults(count, [fault]);
 
-/** Derives a seed below 2^31, the range of fault seeds. */
+/** Derives a seed from `parts`. The result is below 2^31, as a fault's seed must be. */
 const deriveSeed = (...parts: readonly (string | number)[]): number =>
   createHash('sha256').update(parts.join('/')).digest().readUInt32BE(0) >>> 1;

@@ -59,7 +59,10 @@ export interface ScoredTrial {
    * and the stability period has passed, but before the injector removes the fault.
    */
   readonly left?: readonly string[];
-  /** Client statistics from before the fault, from the fault until the operator finished, and afterwards. */
+  /**
+   * Client request statistics for three periods: before the fault, between the fault and the end of the operator's
+   * work, and afterwards.
+   */
   readonly clients: {
     readonly before: RequestStats;
     readonly during: RequestStats;

@@ -38,8 +38,8 @@ export interface ArmScore {
   /** Tickets opened in control trials, and how long those trials were monitored. `null` if no time was recorded. */
   readonly falseTickets: FalseTickets | null;
   /**
-   * The 95% confidence interval for this operator's rate of fixed faults minus the rate without an operator. `null` if
-   * the campaign has no trials without an operator to compare with.
+   * The 95% confidence interval for how much this operator raises the share of faults that get fixed, compared with
+   * having no operator. `null` if the campaign has no trials without an operator.
    */
   readonly lift: Interval | null;
   readonly usd: number;

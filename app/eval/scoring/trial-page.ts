@@ -65,7 +65,10 @@ const renderList = (title: string, lines: readonly string[]): Html | null =>
 const formatRequestStats = ({ asked, failed, p99Ms }: RequestStats): string =>
   `${asked} requests, ${failed} failed, ${p99Ms === null ? 'none were served' : `p99 ${p99Ms} ms`}`;
 
-/** Renders the time to each stage as a bar, measured from when the effect was observed. */
+/**
+ * Renders bars that show the time taken to detect the fault, repair it and verify the repair. Times are measured from
+ * when the fault's effect was observed.
+ */
 function renderTimings({ work: { detectMs, repairMs, provenMs } }: ScoredTrial): Html | null {
   const all = [
     { name: 'detected', ms: detectMs },

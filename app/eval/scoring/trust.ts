@@ -8,7 +8,10 @@ export interface PastTicket {
   readonly trail: readonly TimelineEvent[];
 }
 
-/** The track record of one action on one subject, counted since the action last failed to help. */
+/**
+ * The track record of one action on one subject. The record starts again whenever the action runs without fixing the
+ * problem.
+ */
 export interface ActionTrackRecord {
   readonly subject: string;
   readonly agent: string;

@@ -16,7 +16,10 @@ export interface OperatorClaim {
    * they were not recorded.
    */
   readonly symptoms?: readonly string[];
-  /** Number of actions in the trial, including the stability period after the operator finished. */
+  /**
+   * Number of actions taken in the trial, including those taken during the stability period after the operator
+   * finished.
+   */
   readonly acts: number;
   /**
    * Tickets opened and actions taken during the stability period, after the operator had finished. Omitted if there

@@ -83,8 +83,8 @@ class Playback {
   private isHandedOver = false;
   private isHintSent = false;
   /**
-   * True once the ticket has closed. Only bookkeeping activities run after that. One of them writes the history to the
-   * archive, so the recorded history ends before they have all finished.
+   * True once the ticket has closed, after which only bookkeeping activities run. The recording does not cover all of
+   * these activities, because it was saved to the archive by one of them.
    */
   private isClosed = false;
 

@@ -13,8 +13,8 @@ export interface RecordedActivity {
   /** Number of the turn during which the activity was scheduled. */
   readonly turn: number;
   /**
-   * The actions applied to the subject before this activity. The results of two activities are comparable only if they
-   * followed the same actions.
+   * The actions that had run on the subject before this activity. Two activities' results are comparable only if the
+   * same actions had run before each.
    */
   readonly world: ExecutedCalls;
   /** Time of the workflow task that scheduled the activity, in milliseconds since the epoch. */
@@ -29,8 +29,8 @@ export type ExecutedCalls = string;
 export const NO_EXECUTED_CALLS: ExecutedCalls = '';
 
 /**
- * Appends an action's call to the calls executed so far. An action with an unknown outcome counts, because it may have
- * run.
+ * Appends an action's call to the calls executed so far. Actions with an unknown outcome are included too, because they
+ * may have run.
  */
 export const appendExecutedCall = (world: ExecutedCalls, { plan }: Pick<ActionInput, 'plan'>): ExecutedCalls =>
   `${world}\n${serializeCall(plan.call)}`;

@@ -62,11 +62,10 @@ export interface ResponderDeps {
 }
 
 /**
- * Creates a responder that supplies activity results from a ticket's recording, without executing anything.
- * Query results and cluster states come from points in the recording where the same actions had
- * been applied to the subject. Actions are described but not executed. Verification samples are the ones that followed
- * the same actions. If the recording has no match, a query goes to `answerUnrecorded`, and any other result is reported
- * as missing.
+ * Creates a responder that supplies activity results from a ticket's recording. Actions are described but never
+ * executed. Query results, cluster states and verification samples are taken from points in the recording at which the
+ * same actions had run as in the what-if run. A query with no match in the recording is passed to `answerUnrecorded`.
+ * Any other result with no match is reported as missing.
  */
 export function createRecordedResponder(deps: ResponderDeps): ActivityResponder {
   const answers = new RecordedResponder(deps);
@@ -82,8 +81,8 @@ type LookupResult = { readonly value: unknown; readonly divergence?: Divergence 
 class RecordedResponder {
   private world: ExecutedCalls = NO_EXECUTED_CALLS;
   /**
-   * Run ID from the most recent `openTurn` result. It is copied into reused cluster states, because the workflow would
-   * take a different ID to mean that the ticket was reset.
+   * Run ID from the most recent `openTurn` result. It is copied into each cluster state that is reused from the
+   * recording. If the ID changed, the workflow would conclude that the ticket had been reset.
    */
   private run = '';
   private readonly sampled = new Map<ExecutedCalls, number>();
@@ -92,7 +91,7 @@ class RecordedResponder {
 
   constructor(private readonly deps: ResponderDeps) {}
 
-  /** Returns the recorded result, unless its evidence was replaced. */
+  /** Returns the recorded result or, if the user replaced its evidence, the replacement. */
   resolveRecorded(request: ActivityRequest) {
     const { recorded } = request;
     if (!recorded)
@@ -154,7 +153,8 @@ class RecordedResponder {
         return { value: recorded ?? { kind: 'counts', approvals: (request.input as AuthoriseInput).approvals } };
       case 'authoriseRequest':
         return { value: recorded ?? { kind: 'counts', signed: false } };
-      // Use the knowledge recalled at the time. A what-if run stores nothing for other tickets.
+      // Reuse what the original ticket retrieved from the knowledge base. A what-if run never writes to the knowledge
+      // base.
       case 'recall':
         return { value: recorded ?? EMPTY_KNOWLEDGE };
       case 'learn':
@@ -236,7 +236,7 @@ class RecordedResponder {
     return { value: judgement, ...(recorded ? { divergence } : {}) };
   }
 
-  /** Finds the recorded policy decision for the same steps, proposed after the same actions. */
+  /** Finds a recorded policy decision on the same steps, at a point where the same actions had already run. */
   private findRecordedEvaluation({ drafts }: PolicyEvaluationInput): PolicyEvaluation | undefined {
     const then = this.deps.facts.find(
       (fact) =>
@@ -249,8 +249,8 @@ class RecordedResponder {
   }
 
   /**
-   * Returns the recorded query result or cluster state from the nearest turn that followed the same actions, with the
-   * newly allocated evidence ID.
+   * Returns a recorded query result or cluster state, relabelled with the newly allocated evidence ID. It is taken from
+   * the nearest turn at which the same actions had already run.
    */
   private findNearestResult({ name, input, turn }: ActivityRequest): LookupResult {
     const { id, call } = input as { id: EvidenceId; call?: Call };
@@ -272,8 +272,8 @@ class RecordedResponder {
   }
 
   /**
-   * A cluster state comes with a list of initial queries to run. Removes the queries that have no recorded result from
-   * that list, because running one would make the run diverge from the recording.
+   * Filters the list of initial queries that comes with a cluster state, keeping only those that have a recorded
+   * result. Any other query would make the what-if run diverge from the recording.
    */
   private keepRecordedQueries(state: unknown): unknown {
     const { firstLooks = [] } = state as StateObservation;
@@ -383,7 +383,9 @@ function withId(value: unknown, id: EvidenceId): Evidence | StateObservation {
   return 'evidence' in seen ? { ...seen, evidence: { ...seen.evidence, id } } : { ...seen, id };
 }
 
-/** Picks the activity from the same turn, otherwise the last one before it, otherwise the first one after it. */
+/**
+ * Returns the last activity in or before the given turn. If there is none, returns the first activity after that turn.
+ */
 function findNearestActivity(facts: readonly RecordedActivity[], turn: number): RecordedActivity | undefined {
   return facts.findLast((fact) => fact.turn <= turn) ?? facts[0];
 }

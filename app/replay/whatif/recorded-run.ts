@@ -19,12 +19,15 @@ export interface RecordedRun {
   readonly tasks: readonly Task[];
 }
 
-/** One completed workflow task. Tasks that failed or timed out had no effect and are merged into the next one. */
+/**
+ * One completed workflow task. A task that failed or timed out had no effect, so its events are merged into the next
+ * completed task.
+ */
 export interface Task {
   /** The current time as the workflow saw it, in milliseconds since the epoch. */
   readonly at: number;
   readonly historyLength: number;
-  /** Whether Temporal suggested continue-as-new because the history had grown long. */
+  /** Whether Temporal suggested starting a new workflow run (Continue-As-New) because the history had grown long. */
   readonly continueAsNewSuggested: boolean;
   /** Events that woke the workflow, in history order. */
   readonly wokenBy: readonly HistoryEvent[];

@@ -12,7 +12,10 @@ import { decodePayload, parseRecordedRun, type RecordedRun } from './recorded-ru
 
 /** A recorded ticket, parsed into runs and activities. */
 export interface Recording {
-  /** The ticket's runs, oldest first. A ticket that waits for a long time continues as a new run. */
+  /**
+   * The ticket's workflow runs, oldest first. A ticket that waits for a long time has several, because it uses
+   * Temporal's Continue-As-New.
+   */
   readonly scripts: readonly RecordedRun[];
   readonly facts: readonly RecordedActivity[];
   readonly input: TicketInput;

@@ -48,17 +48,17 @@ export type ReevaluateResult =
   | { readonly kind: 'cannot-tell'; readonly why: string };
 
 /**
- * Evaluates a recorded proposal under another policy. Uses the same activity and policy engine as live proposals, with
- * the cluster state from the proposal's turn. The original decision used a later cluster state, of which only the facts
- * relevant to approval were stored. The result is therefore conclusive only if the turn's cluster state yields the same
- * facts.
+ * Evaluates a recorded proposal under another policy, using the same activity and policy engine as for live proposals.
+ * The evaluation uses the cluster state recorded in the proposal's turn. The original decision used a later state, from
+ * which only the facts relevant to approval were stored. The result is therefore conclusive only if the two states
+ * agree on those facts.
  */
 export async function reevaluateProposal(request: ReevaluateRequest, deps: ReevaluateDeps): Promise<ReevaluateResult> {
   const { recorded } = request;
   if (recorded?.ruling.code === SELF_POLICY_CODE) return { kind: 'judged', judgement: recorded, caveat: null };
   if (request.input.drafts.some(({ kind }) => kind === 'change') && !recorded?.proposal.steps.length)
-    // If the typed change could not be turned into steps at the time, every policy would refuse it, so the recorded
-    // decision still applies.
+    // If Medic could not build steps for the typed change when the ticket ran, any policy would refuse it, so reuse the
+    // recorded decision.
     return recorded
       ? { kind: 'judged', judgement: recorded, caveat: null }
       : { kind: 'cannot-tell', why: 'the archive does not record the state that the change would replace' };
@@ -96,8 +96,8 @@ const diffApprovalFacts = (a: ApprovalFacts, b: ApprovalFacts): string[] => [
 ];
 
 /**
- * Error code of a command that is forbidden, under every policy, because it affects Medic itself. Such a decision is
- * kept as recorded, because Medic's files, ports and processes at that time are unknown.
+ * The error code for a command that affects Medic itself, which every policy forbids. A decision with this code is not
+ * re-evaluated, because the recording does not say which files, ports and processes belonged to Medic at the time.
  */
 const SELF_POLICY_CODE = 'MEDIC_POLICY_SELF';
 

@@ -34,12 +34,12 @@ export interface ActivityRequest {
 
 export type ActivityReply =
   | { readonly kind: 'resolved'; readonly resolution: Resolution; readonly divergence?: Divergence }
-  /** The recording contains nothing that could answer the activity. */
+  /** The recording has no usable result for the activity. */
   | { readonly kind: 'missing'; readonly what: string };
 
 /**
- * Supplies the activity results for a what-if run. Results come from the recording before the turn at which the what-if
- * starts, and from `reply` from then on.
+ * Supplies the activity results for a what-if run. Before the turn at which the what-if starts, results come from the
+ * recording. From that turn on, they come from `reply`.
  */
 export interface ActivityResponder {
   reply(asked: ActivityRequest): Promise<ActivityReply>;

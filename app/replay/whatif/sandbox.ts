@@ -12,14 +12,14 @@ import type { Payload } from './recorded-run.js';
 export type Job = coresdk.workflow_activation.IWorkflowActivationJob;
 export type Command = coresdk.workflow_commands.IWorkflowCommand;
 
-/** Activation data that a workflow receives in addition to its jobs. */
+/** Metadata for an activation, which is Temporal's term for one batch of events (jobs) delivered to a workflow. */
 export interface ActivationInfo {
   /** Time of the activation, in milliseconds since the epoch. */
   readonly at: number;
   readonly historyLength: number;
   readonly isReplaying: boolean;
   /**
-   * Whether the history is long enough to continue as a new run.
+   * Whether the history is long enough that the workflow should start a new run (Continue-As-New).
    *
    * @default false
    */

@@ -36,13 +36,13 @@ export interface TaskResult {
   readonly events: readonly TimelineEvent[];
   /** Whether the task issued exactly the commands in the recording. */
   readonly isAsRecorded: boolean;
-  /** Input for the next run if the workflow continued as new, otherwise `null`. */
+  /** Input for the next workflow run if this run ended with Temporal's Continue-As-New, otherwise `null`. */
   readonly next: readonly Payload[] | null;
 }
 
 /**
- * Plays the role of a Temporal server. Tracks what the workflow is waiting for and converts events into activation
- * jobs. All state is in memory, and none of the workflow's commands are executed here.
+ * Simulates a Temporal server. Tracks what the workflow is waiting for, and converts events into the jobs that the SDK
+ * delivers to a workflow. All state is in memory, and none of the workflow's commands are executed here.
  */
 export class SimulatedServer {
   readonly activities = new Map<number, PendingActivity>();
@@ -94,9 +94,9 @@ export class SimulatedServer {
   }
 
   /**
-   * Resolves activities that were cancelled without waiting for completion, so that the workflow is notified within the
-   * same task. Skips an activity whose result arrived together with the event that caused the cancellation, because it
-   * has already finished.
+   * Handles cancellations for which the workflow does not wait until the activity stops. Each such activity is reported
+   * as cancelled within the same workflow task. An activity is skipped if it has already finished, which happens when
+   * its result arrived together with the event that triggered the cancellation.
    */
   private resolveImmediateCancellations(now: readonly Command[], all: readonly Command[]): Job[] {
     return now.flatMap(({ requestCancelActivity }) => {

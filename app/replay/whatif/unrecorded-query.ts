@@ -16,12 +16,15 @@ export interface UnrecordedQuery {
 
 export interface UnrecordedQueryDeps {
   readonly evidence: EvidenceStore;
-  /** If omitted, the result of every unrecorded query is unknown. */
+  /** Runs a query against the live service. If omitted, the result of every unrecorded query is unknown. */
   readonly queryLive?: LiveQuery;
   readonly note: (text: string) => void;
 }
 
-/** Answers a query that the recording cannot: from the live service if that was requested, and otherwise as unknown. */
+/**
+ * Supplies a result for a query that is not in the recording. The query runs against the live service if the user
+ * requested that. Otherwise its result is unknown.
+ */
 export async function answerUnrecordedQuery(
   { id, call, at }: UnrecordedQuery,
   { evidence: store, queryLive, note }: UnrecordedQueryDeps,

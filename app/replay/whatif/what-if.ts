@@ -113,13 +113,16 @@ async function playAndCollectEvents(
 }
 
 /**
- * Checks whether an event describes the incident itself. Events that only say where files were written do not, and
- * neither does the what-if run's own hint.
+ * Checks whether an event describes the incident itself. This excludes events that only say where files were written,
+ * and the hint that the what-if run added.
  */
 const isNarrativeEvent = (event: TimelineEvent): boolean =>
   event.type === 'hint' ? event.by !== WHAT_IF_AUTHOR : event.type !== 'archived' && event.type !== 'drafted';
 
-/** Serialises an event without its sequence number, which an added hint shifts. */
+/**
+ * Serialises an event for comparison. The sequence number is left out, because adding a hint renumbers all later
+ * events.
+ */
 const toComparable = (event: TimelineEvent | undefined): string => toCanonicalJson({ ...event, seq: 0 });
 
 function splitAtDivergence(was: readonly TimelineEvent[], is: readonly TimelineEvent[], turn: number) {

@@ -49,7 +49,7 @@ export const Challenge = named(
 
 export const Signer = z.string().regex(PERSON_NAME).describe('The signer, as named under `people` in medic.yaml.');
 
-/** The fields that make a message signed. Without them, the message is unsigned and recorded under the caller's name. */
+/** The signature fields of a message. Without them, the message is unsigned and is recorded under the caller's name. */
 export const SIGNATURE_FIELDS = {
   by: Signer.optional(),
   expiresAt: z.string().max(40).optional(),

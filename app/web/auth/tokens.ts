@@ -3,12 +3,12 @@ import type { ApiToken } from '../../../src/config/web.js';
 
 export const TOKEN_PREFIX = 'medic_';
 
-/** A fast hash is enough, because tokens and enrolment codes are 256 random bits. */
+/** Hashes a token or an enrolment code. A fast hash is safe here, because both consist of 256 random bits. */
 export const hashSecret = (secret: string): string => createHash('sha256').update(secret).digest('hex');
 
 export const createSecret = (): string => randomBytes(32).toString('base64url');
 
-/** Returns the listed token with this value, unless it has expired. */
+/** Finds the entry in `tokens` that matches this value and has not expired. */
 export function findToken(tokens: readonly ApiToken[], value: string, now: number): ApiToken | undefined {
   const hash = hashSecret(value);
   return tokens.find(({ sha256, expires }) => sha256 === hash && (expires === undefined || Date.parse(expires) > now));

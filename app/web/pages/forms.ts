@@ -22,7 +22,8 @@ export const renderTextAction = ({ api, name, label, field, isOptional }: TextAc
 </details>`;
 
 /**
- * Renders the field that names the signer. If several are possible, the user picks one and the browser remembers it.
+ * Renders the form field for the signer's name. If there are several possible signers, the user picks one and the
+ * browser remembers the choice.
  */
 export function renderSignerField({ signers }: Viewer): Html {
   if (signers.length <= 1) return html`<input type="hidden" name="by" value="${signers[0]}">`;

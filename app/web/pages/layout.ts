@@ -17,9 +17,9 @@ export interface Viewer {
 
 interface Page {
   readonly title: string;
-  /** Omitted on pages that are shown before login, which have no navigation. */
+  /** The person viewing the page. Omitted on pages that are shown before login, which have no navigation. */
   readonly viewer?: Viewer;
-  /** The API path that the page polls. When the response changes, the regions marked `data-live` are updated. */
+  /** The API path that the page polls. When the response changes, the page elements marked `data-live` are updated. */
   readonly poll?: string;
 }
 

@@ -7,7 +7,7 @@ import type { ArchivePage, OpenTickets, Subject, TicketSummary } from '../api/sc
 import { getSubjectPath, getTicketPath } from '../links.js';
 import { formatTimeSince, type Html, renderBadge, renderPage, type Viewer } from './layout.js';
 
-/** A list that is older than this shows its age. */
+/** If a list was fetched longer ago than this, the page shows how old it is. */
 const CURRENT_FOR_MS = 10_000;
 const DEFAULT_AUDIT_MS = 30 * 86_400_000;
 

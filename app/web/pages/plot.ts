@@ -6,7 +6,7 @@ import type { Html } from './layout.js';
 /** A single sample is drawn this wide, in percent. */
 const MIN_WIDTH = 0.6;
 const MAX_DESCRIBED_SPANS = 6;
-/** Passing is drawn low and failing tall, so that colour is not the only difference. */
+/** Bars are short for passing checks and tall for failing checks, so that they can be told apart without colour. */
 const BARS = { passing: { y: 22, height: 8 }, failing: { y: 4, height: 26 } } as const;
 
 export function renderPlot({ from, to, checks, actions }: Plot): Html {

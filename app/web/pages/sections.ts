@@ -47,7 +47,7 @@ export const renderFullTimeline = (events: readonly TimelineEntry[], links: Evid
     ({ lines, details }) => html`${renderLines(lines, links)}<div class="muted">${renderLines(details, links)}</div>`,
   );
 
-/** Renders the essential events, newest first. Each shows its first line, and the rest on request. */
+/** Renders the key events, newest first. Each event shows its first line and can be expanded to show the rest. */
 export const renderBriefTimeline = (events: readonly TimelineEntry[], links: EvidenceLinks): Html =>
   renderEvents(
     events.filter(({ lines }) => lines.length > 0).reverse(),

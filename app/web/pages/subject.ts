@@ -70,7 +70,10 @@ ${renderResumeForm({ api: `${path}/maintenance/end`, name: `End ${id}`, fields }
 </div>`;
 }
 
-/** Renders a form that lets Medic act again. It is signed if medic.yaml lists people. */
+/**
+ * Renders a form that lets Medic act on a subject again. Submitting it requires a signature if medic.yaml lists any
+ * people.
+ */
 function renderResumeForm({ api, name, fields }: { api: string; name: string; fields: Html }, viewer: Viewer): Html {
   if (!viewer.hasPeople) return html`<form data-api="${api}">${fields}<button>${name}</button></form>`;
   if (viewer.signers.length === 0) return renderEnrolmentHelp();

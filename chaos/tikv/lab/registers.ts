@@ -7,7 +7,7 @@ export interface Registers {
    * `name` gives a different set of keys.
    */
   keys(name: string): readonly string[];
-  /** Returns `false` if the write was not acknowledged. It may still have been applied. */
+  /** Writes a value. Returns `false` if the write was not acknowledged, although it may still have been applied. */
   write(key: string, value: string): Promise<boolean>;
   /** Returns a key's value, or `null` if the key was never written. Throws if there is no response. */
   read(key: string): Promise<string | null>;
@@ -29,7 +29,7 @@ const RATES: Readonly<Record<LoadPattern, (seconds: number) => number>> = {
   growing: (seconds) => 20 + 180 * Math.min(1, seconds / 60),
 };
 
-/** A key with one writer, whose value only increases. */
+/** The state of a test key. The key has a single writer, and its value only increases. */
 interface RegisterState {
   key: string;
   isWriting: boolean;

@@ -9,8 +9,8 @@ export type Demand = (typeof DEMANDS)[number];
 
 const RAMP_UP_S = 60;
 /**
- * Calls per second of the busiest tenant in the `hot-key` pattern. The rate is two calls per second below the tenant's
- * limit. The margin is needed because a busy machine delays calls and then sends two at once.
+ * Calls per second of the busiest tenant in the `hot-key` pattern. This is two below the tenant's limit, as a safety
+ * margin: on a busy machine, a call can be delayed and then sent together with the next one.
  */
 const HOT_PER_SECOND = 8;
 const COLD_PER_SECOND = 3;

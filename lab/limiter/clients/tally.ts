@@ -31,7 +31,7 @@ export function createTenantTally(
   { limit, windowMs }: Tenant,
   { counts, startedAt }: { readonly counts: RecentCounters<TenantCounter>; readonly startedAt: number },
 ): TenantTally {
-  /** Calls that Redis may have counted, ordered by response time. */
+  /** Calls that Redis may have counted against the limit, in the order in which their responses arrived. */
   let counted: readonly Call[] = [];
   let waiting = 0;
 

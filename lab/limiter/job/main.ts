@@ -30,8 +30,8 @@ const redis = createSentinel({
 });
 redis.on('error', () => undefined);
 await redis.connect();
-// Redis freezes its clock during a script, so the script cannot time itself. Scale the row count from the previous
-// run's duration instead.
+// Adjust the row count based on how long the previous run took. The script cannot time itself, because Redis freezes
+// its clock while a script runs.
 for (let rows = 1_000_000; ; ) {
   const began = performance.now();
   const isDone = await redis.eval(REPORT_SCRIPT, { keys: [], arguments: [String(Math.round(rows))] }).then(

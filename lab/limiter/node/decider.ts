@@ -26,8 +26,8 @@ export interface DeciderDeps {
  * Creates a function that allows or refuses a call. It uses a cached refusal if there is one, and otherwise checks the
  * key's sliding window in Redis.
  *
- * When a cached refusal expires, one call queries Redis while the other calls for that key wait. Querying all at once
- * would slow Redis down so much that refusals would expire before they were cached.
+ * When a cached refusal expires, one call queries Redis while the other calls for that key wait. If they all queried at
+ * once, Redis would slow down so much that refusals would expire before they could be cached.
  */
 export function createDecider({ getLiveConfig, store, cache, counts, clock }: DeciderDeps) {
   const renewals = new Map<string, Promise<Decision>>();

@@ -17,8 +17,8 @@ const CANNOT_RECOVER = json('this PD simulator cannot recover regions by force',
 export const NO_METRIC_STORAGE = plainError(500, "metric storage doesn't set");
 
 /**
- * Handles `POST /admin/log`, which takes a JSON string with the receiving member's log level. The level is only
- * validated, because lab logs have a single level.
+ * Handles `POST /admin/log`, whose body is a JSON string that sets this member's log level. The simulator validates the
+ * level but does not apply it, because its logs have only one level.
  */
 export function setLogLevel({ body }: RouteRequest): RouteOutcome {
   const read = parseJsonBody(body);
@@ -73,7 +73,10 @@ export function dropCachedRegion(id: string): RouteOutcome {
   };
 }
 
-/** Handles `DELETE /gc/safepoint/{service}`. No service has a safe point, and PD reports success regardless. */
+/**
+ * Handles `DELETE /gc/safepoint/{service}`. The simulator keeps no service safe points, so it just reports success, as
+ * PD does for a service that has none.
+ */
 export function removeSafePoint(): RouteOutcome {
   return json('Delete service GC safepoint successfully.');
 }

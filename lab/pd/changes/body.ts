@@ -48,8 +48,8 @@ export function buildTypeErrorResponse({ got, goType, offset }: TypeMismatch): P
 }
 
 /**
- * Returns the byte offset that Go reports for a JSON body of the wrong type, which is the first byte of an array or the
- * last byte of a scalar.
+ * Returns the byte offset that Go reports when a JSON body has the wrong type. The offset is that of the first byte for
+ * an array, and of the last byte for a scalar.
  */
 function getTypeErrorOffset(value: unknown, body: string): number {
   return Array.isArray(value) ? 1 : body.trimEnd().length;

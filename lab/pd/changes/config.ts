@@ -32,9 +32,9 @@ type ParsedSetting =
   | { readonly ok: false; readonly fault: string };
 
 /**
- * Handles `POST /config[?ttlSecond=]`. Settings are applied in order, so those before an invalid one persist. With
- * `ttlSecond`, the settings are temporary overrides that last that long and are not shown in the configuration. A TTL
- * of 0 removes the overrides.
+ * Handles `POST /config[?ttlSecond=]`. Settings are applied in order, so if one is invalid, the earlier settings stay
+ * in effect. With `ttlSecond`, the settings are temporary overrides that expire after that many seconds and are not
+ * shown in the configuration. A TTL of 0 removes the overrides.
  */
 export function setConfig(view: PdView, { body, query }: RouteRequest): RouteOutcome {
   const read = parseObjectBody(body);

@@ -8,7 +8,9 @@ import { addStore, removeSchedulerStore } from './schedulers.js';
 /** Maximum number of leaders that a scheduler moves per batch (PD: `evict_leader.go`, `balance_leader.go`). */
 const MAX_BATCH_SIZE = 10;
 
-/** PD's response to a settings update of an evict or grant scheduler, even if no value changed. */
+/**
+ * PD's response when the settings of an evict-leader or grant-leader scheduler are updated, even if no value changed.
+ */
 const APPLIED = json('The scheduler has been applied to the store.');
 
 /**

@@ -55,8 +55,8 @@ export function removeScheduler(view: PdView, name: string): RouteOutcome {
 }
 
 /**
- * Handles `POST /schedulers/{name or all}`, which pauses for the given number of seconds. A delay of 0 resumes. Pauses
- * are stored only in the leader's memory.
+ * Handles `POST /schedulers/{name or all}`, which pauses one or all schedulers for the given number of seconds. A delay
+ * of 0 ends the pause. Pauses are stored only in the leader's memory.
  */
 export function pauseScheduler(view: PdView, name: string, { body }: RouteRequest): RouteOutcome {
   const read = parseDelay(body);
@@ -137,7 +137,10 @@ function buildSchedulersChange(
   return { commands: [{ kind: 'schedule', schedulers }], pauses, answer };
 }
 
-/** Removes a scheduler entry. Default schedulers are disabled instead, because PD would otherwise start them again. */
+/**
+ * Removes a scheduler entry. A default scheduler is marked as disabled instead, because PD would start it again if its
+ * entry were missing.
+ */
 function withoutEntry(entries: readonly SchedulerEntry[], gone: SchedulerEntry): SchedulerEntry[] {
   const isDefault = DEFAULT_SCHEDULERS.some(({ type }) => type === gone.type);
   if (isDefault) return upsertEntry(entries, { type: gone.type, disable: true });

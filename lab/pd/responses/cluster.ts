@@ -43,7 +43,7 @@ export function handleGetMinResolvedTs({ state }: PdView, query: URLSearchParams
   });
 }
 
-/** Handles `GET /gc/safepoint`. No service has a safe point. */
+/** Handles `GET /gc/safepoint`. In the simulator, no service has a garbage collection safe point. */
 export function handleGetGcSafePoint(): PdResponse {
   return json({ service_gc_safe_points: [], gc_safe_point: 0 });
 }

@@ -62,8 +62,9 @@ export function handleGetKeyspaceRegions(view: PdView, id: string): PdResponse {
 }
 
 /**
- * Handles `GET /regions/sibling/{id}`. Returns both neighbours. PD reuses one buffer for them, so the last region,
- * which has no right neighbour, lists its left neighbour twice.
+ * Handles `GET /regions/sibling/{id}`. Returns the region's left and right neighbours. For the last region, which has
+ * no right neighbour, the left neighbour is listed twice. A real PD does this because it reuses one buffer for both
+ * neighbours.
  */
 export function handleGetRegionSiblings(view: PdView, id: string): PdResponse {
   if (!/^\d+$/.test(id)) return json(formatStrconvError('ParseUint', id), 400);

@@ -32,7 +32,10 @@ const HOT_REGION_DEFAULTS = {
   'history-sample-interval': '30s',
 };
 
-/** Builds the configuration response for each scheduler type. Types not listed have no configuration route. */
+/**
+ * Functions that build the configuration response, by scheduler type. A type that is missing from this table has no
+ * configuration route.
+ */
 const CONFIG_BUILDERS: Readonly<Record<string, (entry: SchedulerEntry, view: PdView) => object>> = {
   'balance-leader-scheduler': ({ batch = BALANCE_BATCH }) => ({ ranges: FULL_KEY_RANGE, batch }),
   'balance-hot-region-scheduler': () => HOT_REGION_DEFAULTS,

@@ -7,8 +7,7 @@ import { json, type PdResponse } from './response.js';
 const NANOS_PER_SECOND = 1_000_000_000n;
 
 /**
- * Returns the schedulers that the leader lists, including paused ones. The list is empty until the leader has loaded
- * its regions.
+ * Returns the PD leader's schedulers, including paused ones. The list is empty until the leader has loaded its regions.
  */
 export function listRunningSchedulers(view: PdView): readonly string[] {
   if (!view.schedule.prepared) return [];

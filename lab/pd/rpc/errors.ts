@@ -2,7 +2,7 @@ import { status } from '@grpc/grpc-js';
 import type { PdNode } from '../node.js';
 import type { WireHeader } from './wire.js';
 
-/** Ends a call with a gRPC status other than OK. */
+/** An error that a handler throws to end a call with a gRPC status other than OK. */
 export class RpcFailure extends Error {
   override readonly name = 'RpcFailure';
   readonly code: status;

@@ -120,8 +120,8 @@ export function statsFromWire(stats: WireStoreStats): StoreStats {
 
 /**
  * Decodes a 64-bit map key. protobufjs returns such keys as eight little-endian bytes, regardless of the `longs`
- * option. An ID encoded that way never consists only of digits. A key that has only digits is therefore already
- * decimal, and is returned unchanged.
+ * option. A key made up only of digits is already decimal and is returned unchanged, because the byte form of an ID
+ * always contains a non-digit.
  */
 function decodeMapKey(key: string): string {
   if (/^\d+$/.test(key)) return key;

@@ -99,8 +99,8 @@ export function movePeer(spec: DraftBase, { from, to, newLeader, joint }: MovePe
 }
 
 /**
- * Builds an operator draft that takes a region out of a joint consensus state left by an operator that no longer
- * exists. A leader that is being demoted transfers leadership first.
+ * Builds an operator draft that takes a region out of joint consensus, for use when the operator that began the
+ * membership change no longer exists. A leader that is being demoted transfers leadership first.
  */
 export function leaveJoint(spec: DraftBase, newLeader: number | null): OperatorDraft | null {
   const { report } = spec;

@@ -122,8 +122,8 @@ export function listEvictedStoreIds({ state, heartbeats }: SchedulingInput): rea
 }
 
 /**
- * Returns a region's size in MiB. A region with no reported size counts as empty (1 MiB), so that moving it still has
- * an effect.
+ * Returns a region's size in MiB. A region with no reported size counts as empty (1 MiB), so that moving it still
+ * changes the stores' total sizes.
  */
 export function getRegionSizeMib({ approximateSize }: RegionReport): number {
   return Math.max(1, approximateSize);

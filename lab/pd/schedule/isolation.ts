@@ -1,7 +1,8 @@
 import type { ClusterSnapshot, StoreSnapshot } from './cluster-snapshot.js';
 
 /**
- * Factor by which each location label outweighs the next narrower one in the isolation score (PD: `replicaBaseScore`).
+ * Weight of each location label in the isolation score, relative to the label one level below it, such as zone relative
+ * to rack (PD: `replicaBaseScore`).
  */
 const REPLICA_BASE_SCORE = 100;
 
@@ -14,8 +15,8 @@ export function getLocationLabels({ replication }: ClusterSnapshot): readonly st
 }
 
 /**
- * Scores how isolated `store` is from `others` (PD: `core.DistinctScore`). The broader the first differing label, the
- * higher the score.
+ * Scores how isolated `store` is from `others` (PD: `core.DistinctScore`). A difference in a broad location label, such
+ * as the zone, scores higher than a difference in a narrow label, such as the host.
  */
 export function computeDistinctScore(
   labels: readonly string[],

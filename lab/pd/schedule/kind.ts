@@ -13,7 +13,10 @@ export function normaliseKinds(kinds: readonly OperatorKind[]): readonly Operato
   return (Object.keys(KIND_BITS) as OperatorKind[]).filter((kind) => kinds.includes(kind));
 }
 
-/** Returns the kind whose schedule limit applies, which is the first in PD's order (PD: `Operator.SchedulerKind`). */
+/**
+ * Returns the kind that determines which schedule limit an operator counts against. This is the first of the operator's
+ * kinds in PD's order (PD: `Operator.SchedulerKind`).
+ */
 export function getSchedulerKind(kinds: readonly OperatorKind[]): OperatorKind {
   return normaliseKinds(kinds)[0] ?? 'region';
 }

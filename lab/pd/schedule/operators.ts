@@ -83,8 +83,8 @@ export class OperatorController {
   }
 
   /**
-   * Starts an operator from a draft and sends its first step. Replaces the region's running operator if that has lower
-   * priority.
+   * Starts an operator from a draft and sends its first step. If the region already has a running operator of lower
+   * priority, the new operator replaces it.
    */
   add(draft: OperatorDraft): AddOperatorResult {
     const refusal = this.#refusal(draft);

@@ -49,8 +49,8 @@ export function selectNextLeader(round: SchedulingRound, report: RegionReport, f
 }
 
 /**
- * Selects a region's next leader when its current store is being drained. Picks the store with the fewest leaders, so
- * that no single store receives all the moved leaders (PD: `RuleChecker`).
+ * Selects the store for a region's next leader when the current leader's store is being drained. Picks the store with
+ * the fewest leaders, so that no single store receives all the moved leaders (PD: `RuleChecker`).
  */
 export function selectStoreWithFewestLeaders(
   round: SchedulingRound,

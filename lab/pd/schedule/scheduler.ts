@@ -14,7 +14,9 @@ export interface SchedulingRound {
   readonly previousLeaderCount: (storeId: number) => number;
   /** Checks whether the region has an operator. */
   readonly isBusy: (regionId: number) => boolean;
-  /** Returns an ID for a new peer, or `null` during the few milliseconds when none is reserved. */
+  /**
+   * Returns an ID for a new peer, or `null` during the few milliseconds that it takes to reserve a new block of IDs.
+   */
   readonly allocatePeerId: () => number | null;
   /** Returns a random number in [0, 1). */
   readonly random: () => number;

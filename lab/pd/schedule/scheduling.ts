@@ -20,9 +20,9 @@ import { getScheduleTimings, type ScheduleTimes } from './times.js';
 const TYPE = 'evict-slow-store';
 
 /**
- * Tracks when a slow store's eviction began, in one leader's memory (PD: `lastSlowStoreCaptureTS`). The evicted store
- * is recorded in the Raft log, so the next leader continues the eviction. That leader does not know the start time, so
- * it ends the eviction as soon as the store recovers.
+ * Tracks when a slow store's eviction began (PD: `lastSlowStoreCaptureTS`). The time is stored only in the PD leader's
+ * memory. The evicted store is recorded in the Raft log, so the next PD leader continues the eviction. The new leader
+ * does not know the start time, so it ends the eviction as soon as the store recovers.
  */
 export class SlowStoreWatch {
   #sinceNs = 0n;
@@ -80,7 +80,7 @@ const PREPARED_RATIO = 0.8;
 export interface SchedulingOptions {
   /** Returns the leader's current view of the cluster. */
   readonly getClusterView: () => SchedulingInput;
-  /** Returns an ID for a new peer, or `null` while none is reserved. */
+  /** Returns an ID for a new peer, or `null` while a new block of IDs is being reserved. */
   readonly allocatePeerId: () => number | null;
   /** Returns a random number in [0, 1). */
   readonly random: () => number;

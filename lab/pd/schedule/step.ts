@@ -53,7 +53,7 @@ export function isFinished(step: Step, report: RegionReport): boolean {
   }
 }
 
-/** Returns the increase in the region's `conf_ver` that the step's progress so far accounts for. */
+/** Returns how much the step has increased the region's `conf_ver` (membership version) so far. */
 export function getConfVerIncrease(step: Step, report: RegionReport): number {
   switch (step.kind) {
     case 'transfer-leader':

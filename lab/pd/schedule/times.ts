@@ -2,8 +2,8 @@ import type { ClusterTimes } from '../../../subjects/tikv/profiles.js';
 import { listChangedPeers, type Step } from './step.js';
 
 /**
- * PD's tick interval in the `real` timing profile. To get a timing that a profile does not define, the real value is
- * multiplied by the profile's tick interval and divided by this constant.
+ * PD's tick interval in the `real` timing profile. Durations that a profile does not define are scaled by the ratio of
+ * that profile's tick interval to this value.
  */
 const REAL_TICK_MS = 500;
 

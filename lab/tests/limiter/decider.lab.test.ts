@@ -4,7 +4,10 @@ import { createDecider } from '../../limiter/node/decider.js';
 import { LIMITER_COUNTERS } from '../../limiter/node/status.js';
 import { createRecentCounters } from '../../limiter/recent-counters.js';
 
-/** Makes ten concurrent calls for one key. The given refusals were cached one second earlier. */
+/**
+ * Makes ten concurrent rate limit calls for one key and returns the limiter's counters. The refusals in `kept` are
+ * added to the cache one second before the calls.
+ */
 async function makeTenCalls(kept: readonly (readonly [string, number])[], run: () => Promise<readonly number[]>) {
   let at = 0;
   const now = () => at;

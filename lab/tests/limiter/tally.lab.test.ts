@@ -5,7 +5,10 @@ import { createRecentCounters } from '../../limiter/recent-counters.js';
 
 const TENANT = { key: 'acme', limit: 3, windowMs: 1_000, perSecond: 4 };
 
-/** Simulates the decisions of Redis with the given limit. Each call has a delay before and after its decision. */
+/**
+ * Simulates Redis allowing or refusing each call under the given rate limit. Each call has a network delay on the way
+ * to Redis and on the way back.
+ */
 function simulateCalls(
   limit: number,
   calls: readonly { readonly afterMs: number; readonly wayMs: number; readonly backMs: number }[],

@@ -43,7 +43,7 @@ nft add table inet t; nft add chain inet t c; for port in 1 2 3; do nft add rule
 iptables -P FORWARD DROP; nft add chain inet t f '{ type filter hook forward priority 0; policy drop; }'
 systemd-run --quiet --unit squatter sleep 1000`;
 
-/** Prints everything that the changes below affect. */
+/** Shell script that prints all the host state that the changes in these tests can affect. */
 const STATE = `cat /etc/db.conf /run/systemd/locked.conf /run/db.loaded /mnt/cover/note; lsattr /run/systemd/locked.conf; find /data -printf '%p %U:%G\\n' | sort; ls / /mnt/spare
 findmnt -rn -o TARGET,OPTIONS | grep /mnt/ | sort; ip -4 -o address; ip -4 route show table all; ip rule; ip neigh show nud permanent
 ip -o link show v0; tc qdisc show dev v1 | cut -d ' ' -f 2,4-; iptables -S; nft -s list table inet t; sysctl net.core.somaxconn

@@ -21,7 +21,7 @@ export function readComposeService(
   return { command: String(command), environment: given.map(([key, value]) => `${key}=${value}\n`).join('') };
 }
 
-/** Returns a systemd unit that restarts when it exits, like a container. */
+/** Returns a systemd unit that restarts its service when the process exits, as a container runtime would. */
 export const buildServiceUnit = (start: string, restart: 'always' | 'on-failure' = 'always'): string =>
   `[Unit]\nStartLimitIntervalSec=0\n[Service]\nEnvironmentFile=-/etc/service.env\nExecStart=/usr/local/bin/${start}\nRestart=${restart}\nRestartSec=1\n`;
 

@@ -45,7 +45,9 @@ describeMachines(
       (await medic.runScript('caches', 'cat /var/lib/starts')).split('\n').filter((line) => line === `${port}`).length;
     const repairBegins = (port: number) =>
       until('the repair to begin', async () => (await countStarts(port)) === 2 || undefined, { deadlineMs: 240_000 });
-    /** Returns the worker that is running a command on the cache machine. */
+    /**
+     * Returns the worker that has an SSH connection open to the Redis machine, which is the worker running the repair.
+     */
     async function repairer(): Promise<Worker> {
       const peers = await medic.runScript('caches', "ss -Htn state established '( sport = :22 )'");
       const names = await medic.runScript('caches', 'cat /etc/hosts');
@@ -53,7 +55,7 @@ describeMachines(
       if (!found) throw new Error(`no worker is connected: ${peers}`);
       return found;
     }
-    /** Asserts that the cache was repaired with exactly one restart and that operators were notified. */
+    /** Asserts that the Redis server was repaired with exactly one restart and that operators were notified. */
     async function expectRepairedOnce(port: number): Promise<void> {
       const ticket = `cache-${port}/1`;
       const listTicketNotices = () => medic.listNotifications().filter((notice) => notice.ticket === ticket);

@@ -125,10 +125,13 @@ async function buildStorePlan(): Promise<ServiceMachinePlan> {
   };
 }
 
-/** SSH key that workers use to reach the cache machine. */
+/** SSH key that workers use to reach the machine that runs the Redis servers. */
 const SSH_KEY_PATH = '/etc/medic/id_ed25519';
 
-/** Plans a worker as described in docs/workers.md: the unit from deploy/, with `worker` instead of `up`. */
+/**
+ * Builds the plan for a worker's machine, following docs/workers.md. It uses the systemd unit from deploy/, but runs
+ * `medic worker` instead of `medic up`.
+ */
 function buildWorkerPlan({ dir, medicYaml }: { readonly dir: string; readonly medicYaml: object }): ServiceMachinePlan {
   const { command, environment } = readComposeService('workers', 'worker');
   const unit = readFileSync(join(packageRoot(), 'deploy/medic.service'), 'utf8');
@@ -157,7 +160,7 @@ function buildWorkerPlan({ dir, medicYaml }: { readonly dir: string; readonly me
 const HOOK_SECRET = 'MEDIC_HOOK_SECRET';
 
 interface MedicConfigOptions {
-  /** Address of the cache machine. */
+  /** Address of the machine that runs the Redis servers. */
   readonly host: string;
   readonly caches: readonly number[];
   readonly hook: { readonly host: string; readonly port: number };

@@ -15,5 +15,5 @@ if (skipReason) process.stderr.write(`NOT RUN: the tests on real machines (${ski
 /** Declares tests that need machines. If machines are unavailable, the tests are skipped and the reason is logged. */
 export const describeMachines = skipReason ? describe.skip : describe;
 
-/** Includes the time to build the Debian image. */
+/** Timeout for starting the lab machines, including the time to build the Debian image. */
 export const START_TIMEOUT_MS = 600_000;

@@ -21,7 +21,10 @@ import { describeMachines, START_TIMEOUT_MS } from './describe-machines.js';
 /** Login banner of the host. */
 const LOGIN_BANNER = '\nWelcome\n\nstate=none\n\nNo trespassing\n\n';
 
-/** The unit has an install target, because systemd unloads an unreferenced unit as soon as it stops. */
+/**
+ * Builds the test's systemd unit. It has a `WantedBy` target so that it stays loaded when stopped: systemd unloads a
+ * stopped unit that nothing references.
+ */
 const unitText = (user: string, target: string) => `[Service]
 ${user}ExecStart=/bin/bash /tidb-deploy/tikv-20160/scripts/run_tikv.sh
 [Install]

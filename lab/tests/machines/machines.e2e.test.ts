@@ -23,7 +23,7 @@ describeMachines('machines', () => {
     startMachines({ dir, network, machines, onProgress: (what) => process.stderr.write(`${what}\n`) });
   const on = (name: string, command: string) =>
     execFileSync('ssh', ['-F', getSshConfigPath(dir), name, command], { encoding: 'utf8' }).trim();
-  /** Lists everything on this machine that exists only for the lab. */
+  /** Lists the resources that the lab has created on this machine, such as processes, mounts and the network bridge. */
   const traces = () => ({
     processes: readdirSync('/proc').filter(
       (pid) => /^\d+$/.test(pid) && readEnvironment(pid).includes(getLabMarker(dir)),

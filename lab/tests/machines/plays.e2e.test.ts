@@ -30,7 +30,7 @@ const PLAY = `- hosts: all
     - {name: end, shell: echo ended >> /root/ran}
 `;
 
-/** Reduces SSH round trips. */
+/** Ansible settings that reduce the number of SSH round trips. */
 const CONFIGURATION = '[defaults]\ninterpreter_python = /usr/bin/python3\n[ssh_connection]\npipelining = true\n';
 
 const WORKER = `

@@ -26,7 +26,7 @@ export interface ServiceHostsOptions {
 
 const MACHINES = [1, 2, 3];
 
-/** Small enough for a test to fill. */
+/** etcd's storage quota, set low enough for a test to reach it. */
 const ETCD_QUOTA_BYTES = 4 * 1024 * 1024;
 
 export async function startServiceHosts(dir: string, { sudoers, sql }: ServiceHostsOptions): Promise<ServiceHosts> {
@@ -59,7 +59,10 @@ export async function startServiceHosts(dir: string, { sudoers, sql }: ServiceHo
   }
 }
 
-/** The election timeout is longer than the default, so that a loaded machine causes no elections. */
+/**
+ * Builds the etcd settings for one machine. The election timeout is longer than the default, so that a heavily loaded
+ * machine does not trigger elections.
+ */
 const buildEtcdSettings = (prefix: string, machine: number): string => `ETCD_LISTEN_PEER_URLS=http://0.0.0.0:2380
 ETCD_LISTEN_CLIENT_URLS=http://0.0.0.0:2379
 ETCD_INITIAL_ADVERTISE_PEER_URLS=http://${prefix}.1${machine}:2380

@@ -120,7 +120,8 @@ describeMachines('the service templates, with the real programs', () => {
     await signal(1, 'nginx', 'KILL');
     await expectRepair('nginx', { class: 'process-dead', target: 'web-1' }, ['systemctl start nginx']);
 
-    // A bad configuration goes live, and is then reverted on disk only.
+    // Restart nginx with a bad configuration, then restore the file without reloading, so that nginx keeps using the
+    // bad configuration.
     await hosts.run(
       2,
       `site=/etc/nginx/sites-available/default; sed -i.good 's/try_files .*/return 503;/' $site; systemctl restart nginx; mv $site.good $site`,

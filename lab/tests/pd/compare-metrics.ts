@@ -29,8 +29,8 @@ const DETERMINISTIC_FAMILIES = new Set(
 );
 
 /**
- * Samples that only a PD with real stores has: store traffic, CPU and disk, slow trends, witnesses and sync round
- * trips.
+ * Matches the metric samples that only a PD with real stores exports: store traffic, CPU and disk, slow trends,
+ * witnesses and sync round trips.
  */
 const NOT_SERVED_SAMPLES =
   /type="(store_(cpu|disk|read|write|regions|slow_trend)\w*|witness\w*|global_tso_sync_rtt|keyspace-idAlloc)"/;

@@ -36,7 +36,7 @@ function diffObjects(
   });
 }
 
-/** Integers above 2^53 are parsed as bigint but count as numbers. */
+/** Returns the name of a value's type. Integers above 2^53 are parsed as `bigint`, but are reported as numbers. */
 function getTypeName(value: unknown): string {
   return typeof value === 'bigint' ? 'number' : typeof value;
 }
@@ -45,7 +45,7 @@ function formatKeys(value: unknown): string {
   return isObject(value) ? Object.keys(value).sort().join() : getTypeName(value);
 }
 
-/** PD lists stores, regions and schedulers in no fixed order. */
+/** Compares two lists after sorting them, because PD lists stores, regions and schedulers in no fixed order. */
 function diffLists(recorded: unknown[], actual: unknown[], slack: MatchRules, path: string): string[] {
   if (recorded.length !== actual.length) return [formatDifference(`${path}.length`, recorded.length, actual.length)];
   const [left, right] = [recorded.toSorted(compareBySortKey), actual.toSorted(compareBySortKey)];
@@ -57,7 +57,10 @@ function compareBySortKey(a: unknown, b: unknown): number {
   return left < right ? -1 : left > right ? 1 : 0;
 }
 
-/** Returns the sort key of an item. A store's ID is nested one level deeper. Members keep their list order. */
+/**
+ * Returns the sort key of a list item. For a store, the key comes from the nested `store.id` field. PD members get an
+ * empty key, so they keep their original order.
+ */
 function getSortKey(item: unknown): string {
   if (!isObject(item)) return String(item);
   const { id, key, value } = isObject(item.store) ? item.store : item;

@@ -9,8 +9,8 @@ import { EVENTS, getMembershipAt, SCENARIOS, SETUPS } from './scenarios.js';
 import { getTier } from './tiers.js';
 
 /**
- * Matching rules for values that cannot be equal. Either PD smooths them over time, or the recorded stores reported
- * them through parts of the protocol that the simulator does not implement.
+ * Matching rules for values that the simulator cannot reproduce exactly. Either PD smooths them over time, or the
+ * recorded stores reported them through parts of the protocol that the simulator does not implement.
  */
 const COMMON_MATCH_RULES: MatchRules = {
   slow_trend: 'absent',
@@ -25,7 +25,7 @@ const COMMON_MATCH_RULES: MatchRules = {
   store_query: 'type',
 };
 
-/** Routes with a few fields that depend on the host, the time or scheduling. */
+/** Extra matching rules for routes whose responses have fields that depend on the host, the time or scheduling. */
 const ROUTE_MATCH_RULES: readonly { readonly path: RegExp; readonly slack: MatchRules }[] = [
   { path: /config\.default$/, slack: { name: 'type', job: 'type', 'data-dir': 'type', 'initial-cluster': 'type' } },
   { path: /schedulers\.diagnostic\./, slack: { status: 'type', summary: 'type', timestamp: 'type' } },
@@ -43,7 +43,10 @@ const WITHOUT_FLOWS: MatchRules = {
   'keys-read-rate': 'keys',
 };
 
-/** For scenarios in which no response lists all regions, so sizes are compared only by type. */
+/**
+ * Matching rules that compare sizes only by type. They are used when no recorded response in the scenario lists all
+ * regions, because the sizes then cannot be reproduced.
+ */
 const WITHOUT_SIZES: MatchRules = Object.fromEntries(
   [
     'leader_size region_size region_score approximate_size approximate_keys storage_size storage_keys empty_count',
@@ -55,8 +58,8 @@ const WITHOUT_SIZES: MatchRules = Object.fromEntries(
 );
 
 /**
- * Matching rules for responses recorded after PD replaced the peers of an unresponsive store. These counts would be
- * equal only if the simulator had run scheduling too, which this test does not do.
+ * Matching rules for responses recorded after PD replaced the peers of an unresponsive store. This test does not run
+ * the simulator's scheduling, so the counts that the replacement changed cannot match exactly.
  */
 const AFTER_REPAIR: MatchRules = {
   ...Object.fromEntries(
@@ -163,7 +166,10 @@ function maskOperatorFields(body: unknown): unknown {
     .replaceAll(/(learner peer) 1\d\d/g, '$1 NEW');
 }
 
-/** A panic's stack trace contains addresses, so only the first line, which a user reads, is compared. */
+/**
+ * Returns the part of a response body to compare. For a panic, this is only the first line (the message), because the
+ * stack trace contains memory addresses.
+ */
 function getComparableBody(format: Recording['response']['body_format'], answer: PdResponse): unknown {
   if (isPanic(answer.body)) return firstLine(answer.body);
   return format === 'json' ? parseExact(answer.body) : answer.body;

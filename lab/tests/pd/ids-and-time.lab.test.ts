@@ -4,7 +4,7 @@ import { IdAllocator } from '../../pd/id-allocator.js';
 import { applyCommand, type Command, EMPTY_STATE } from '../../pd/state.js';
 import { TimestampAllocator } from '../../pd/tso.js';
 
-/** Creates a mock group that commits immediately. */
+/** Creates a mock Raft group that commits every proposal immediately. */
 function createMockGroup() {
   let state = EMPTY_STATE;
   const proposals: Command[] = [];

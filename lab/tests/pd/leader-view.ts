@@ -28,7 +28,9 @@ export function buildClusterState(stores: number): PdState {
   return commands.reduce((state, command) => applyCommand(state, command).state, EMPTY_STATE);
 }
 
-/** Returns the leader's view of that cluster, with one region on the first three stores. */
+/**
+ * Returns the PD leader's view of a cluster built by `buildClusterState`, with one region on the first three stores.
+ */
 export function buildLeaderView(known: Partial<PdView> = {}): PdView {
   const [self] = MEMBERS;
   const regions = new RegionCache();
@@ -55,7 +57,7 @@ export function buildLeaderView(known: Partial<PdView> = {}): PdView {
   };
 }
 
-/** Returns the leader's outcome for a request under `/pd/api/v1`. */
+/** Routes a request for a path under `/pd/api/v1` to the PD leader's handler, and returns the outcome. */
 export function routeRequest(view: PdView, request: string, body?: unknown): RouteOutcome {
   const [method = '', path = ''] = request.split(' ');
   const url = new URL(`/pd/api/v1${path}`, 'http://pd');

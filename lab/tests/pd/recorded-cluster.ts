@@ -77,7 +77,10 @@ export class RecordedCluster {
   readonly #pauses = new Pauses();
   readonly #heard = new Map<number, { atNs: bigint; stats: StoreStats }>();
   readonly #slowStore = new SlowStoreWatch();
-  /** Created on first use, at the time being replayed. It receives region reports but never runs a scheduling round. */
+  /**
+   * The scheduling state. It is created on first use, with its clock at the time of the recording being replayed. It
+   * receives region reports but never runs a scheduling round.
+   */
   #scheduling: Scheduling | null = null;
   #nowNs = 0n;
   #lastPeerId = 116;
@@ -233,7 +236,10 @@ export class RecordedCluster {
     return parseExact(answer.body) as LeaderSections;
   }
 
-  /** Applies a change as the leader of a healthy group would. */
+  /**
+   * Applies the change that a route handler returned, as the leader of a healthy PD group would, and returns the
+   * response.
+   */
   #done(outcome: RouteOutcome, nowNs: bigint): PdResponse {
     if (!isChange(outcome)) return outcome;
     for (const command of outcome.commands) this.#state = applyCommand(this.#state, command).state;

@@ -98,7 +98,7 @@ export const EVENTS: Readonly<Record<string, (cluster: RecordedCluster, asked: R
     cluster.addPeer(15, { peer: { id: 117, storeId: 2, role: 'Voter' }, data: 'whole' });
     cluster.removePeer(15, 2);
   },
-  // The peer is gone. The rule checker finds one missing.
+  // The peer has been removed, so the rule checker finds that the region is one peer short.
   'operators/GET_pd.api.v1.operators.19~remove-peer': (cluster, exchange) => {
     cluster.recordStoreHeartbeats(exchange);
     cluster.removePeer(19, 4);

@@ -6,7 +6,10 @@ import type { Entry, NodeId, RaftRestored, Snapshot } from '../../raft/types.js'
 
 export const ELECTION_TICKS = 10;
 
-/** Returns disks for founding members. They start from a snapshot, which the group needs for membership changes. */
+/**
+ * Returns the initial disk state of the group's original members. Each starts with a snapshot, because the Raft core
+ * allows membership changes only if there is one.
+ */
 export function buildInitialDisks(voters: NodeId[]): Record<NodeId, RaftRestored> {
   const snapshot = { index: 5, term: 0, voters, data: 'founded' };
   const disk = () => ({ hardState: { term: 0, vote: null, commit: 5 }, entries: [], snapshot });
@@ -21,7 +24,10 @@ interface ClusterMember {
   installed: Snapshot[];
 }
 
-/** A set of nodes with instant disks, on a network that delivers messages only when the test says so. */
+/**
+ * A test cluster of Raft nodes. Disk writes complete instantly, and the network delivers messages only when the test
+ * tells it to.
+ */
 export class Cluster {
   /** Messages sent but not yet delivered. */
   wire: Message[] = [];
@@ -63,7 +69,10 @@ export class Cluster {
     return this.getMember(id).disk;
   }
 
-  /** Does all of one member's local work: persists, applies and sends its messages. */
+  /**
+   * Processes all of one member's pending work: persists its state, applies its committed entries and sends its
+   * messages.
+   */
   processReady(id: NodeId): void {
     const { node, disk, applied, installed } = this.getMember(id);
     for (let ready = node.ready(); ready; ready = node.ready()) {

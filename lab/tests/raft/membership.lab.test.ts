@@ -20,7 +20,9 @@ const step = fc.record({
 });
 const changes = fc.array(fc.array(step, { maxLength: 4 }), { maxLength: 12 });
 
-/** Returns every intermediate configuration, skipping refused changes. */
+/**
+ * Applies a series of membership changes, skipping any that are refused, and returns every intermediate configuration.
+ */
 function listConfigurations(all: ChangeStep[][]): Membership[] {
   const configurations: Membership[] = [{ voters: ['a', 'b', 'c'] }];
   for (const steps of all) {

@@ -96,7 +96,7 @@ describe('replication', () => {
     const disks = { a: buildRestoredLog([1, 2], { term: 3 }), b: buildRestoredLog([1]), c: buildRestoredLog([1]) };
     const cluster = new Cluster(THREE_VOTERS, { disks, maxEntriesPerMessage: 1 });
     cluster.tick(ELECTION_TICKS, ['b', 'c']);
-    // The entry from term 2 reaches every member. The new leader's no-op after it reaches none.
+    // Deliver the entry from term 2 to every member, but drop the no-op that the new leader appended after it.
     cluster.shouldDrop = (message) =>
       message.type === 'append' &&
       message.entries.some(({ data }) => data === '') &&

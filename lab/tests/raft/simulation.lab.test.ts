@@ -4,7 +4,10 @@ import type { TrialOptions } from '../../../bench/lab/raft/reproduce.js';
 import { buildSchedule } from '../../../bench/lab/raft/schedule.js';
 import { type SimulationResult, simulate } from '../../../bench/lab/raft/simulation.js';
 
-/** To run more seeds, or to replay one step by step, use `npm run raft`. See lab/docs/raft.md. */
+/**
+ * Number of random seeds to simulate. To run more seeds, or to replay one step by step, use `npm run raft`. See
+ * lab/docs/raft.md.
+ */
 const SEEDS = 2000;
 const MUTANT_SEEDS = 1000;
 const MUTANTS_BY_NAME = Object.entries<KnownMutant>(MUTANTS);

@@ -31,7 +31,7 @@ export interface Cluster {
   /** A client of the stores. */
   readonly client: StoreClient;
   get<T>(path: string): Promise<T>;
-  /** Sends a change and returns the response status and text. */
+  /** Sends a POST or DELETE request to PD and returns the response status and text. */
   send(method: 'POST' | 'DELETE', path: string, body?: object): Promise<string>;
   listStores(): Promise<readonly ListedStore[]>;
   /** Waits until the store list satisfies `is`. Throws at the deadline with the last list seen. */
@@ -42,16 +42,16 @@ export interface Cluster {
   ): Promise<readonly ListedStore[]>;
 }
 
-/** Number of seed regions for {@link createStoreProcesses}. */
+/** Number of initial regions in a cluster created by {@link createStoreProcesses}. */
 export const REGIONS = 24;
 
 /**
- * Timing profile of the stores. With a real PD they use `real`, because a real PD cannot be sped up and closes
- * connections that send a keepalive every 2 s, as the `fast` profile does.
+ * Timing profile of the stores. With a real PD they use `real`, because a real PD cannot be sped up. It would also
+ * disconnect stores that use the `fast` profile for sending a keepalive every 2 s.
  */
 const PROFILE = PROFILES[PD_KIND === 'real' ? 'real' : 'fast'];
 
-/** Converts a simulator duration to the time scale of the PD under test. */
+/** Converts a duration in the `fast` timing profile to the profile that these tests are using. */
 export function scaleDuration(ms: number): number {
   return (ms * PROFILE.cluster.storeHeartbeatMs) / PROFILES.fast.cluster.storeHeartbeatMs;
 }

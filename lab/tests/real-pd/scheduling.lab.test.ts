@@ -127,7 +127,7 @@ async function lowerDownTime(): Promise<() => Promise<void>> {
   return () => set(before);
 }
 
-/** Waits until every region has three voters with all their data, none of them on that store. */
+/** Waits until every region has three up-to-date voters, none of which is on the given store. */
 async function waitForRebuildWithout(storeId: number): Promise<void> {
   let seen: readonly ListedRegion[] = [];
   const lacks = ({ peers, down_peers, pending_peers }: ListedRegion) => {

@@ -1,7 +1,7 @@
 import { setImmediate as turn } from 'node:timers/promises';
 import { type GroupWrite, replay, type StoredGroup } from '../../raft/storage.js';
 
-/** A store's disk with a write cache. A crash may lose any suffix of the unsynced writes. */
+/** A simulated disk with a write cache. A crash may lose any number of the most recent unsynced writes. */
 export class CachedDisk {
   #platter = new Map<string, StoredGroup>();
   #cache: GroupWrite[][] = [];
@@ -16,7 +16,9 @@ export class CachedDisk {
     if (batch.some(({ ready }) => ready.mustSync)) this.#sync(this.#cache.length);
   }
 
-  /** Simulates a power cut. A random prefix of the unsynced batches reaches the disk. */
+  /**
+   * Simulates a power cut. The unsynced batches reach the disk in order up to a random point, and the rest are lost.
+   */
   crash(random: () => number): void {
     this.#life += 1;
     this.#sync(Math.floor(random() * (this.#cache.length + 1)));

@@ -1,6 +1,6 @@
 /** One observation of a killed store from all sources, in a format shared by the recording and the simulator. */
 export interface KillRow {
-  /** Seconds since the kill, on the real profile's time scale. */
+  /** Seconds since the store was killed, scaled to the `real` timing profile. */
   readonly s: number;
   /** Store state according to PD. */
   readonly state: string;
@@ -8,17 +8,17 @@ export interface KillRow {
   readonly pending: number;
   readonly slowScore: number;
   readonly isBusy: boolean;
-  /** True if any store reports a network slow score for the target. */
+  /** True if any other store reports a slow network connection to the killed store. */
   readonly networkSlow: boolean;
-  /** The target's `/status`. */
+  /** Result of requesting `/status` from the killed store. */
   readonly status: 'ok' | 'refused' | 'other';
-  /** True if the target refused client connections since the previous row. */
+  /** True if client connections to the killed store were refused since the previous observation. */
   readonly clientRefused: boolean;
-  /** True if peers counted failures to reach the target since the previous row. */
+  /** True if other stores recorded failures to reach the killed store since the previous observation. */
   readonly peersReport: boolean;
 }
 
-/** An event that can be detected in the timeline of rows. */
+/** An event that can be detected in the series of observations of a killed store. */
 export type KillEvent =
   | 'status refused'
   | 'clients refused'

@@ -61,7 +61,7 @@ export interface MiniPd {
 
 export interface MiniPdOptions {
   readonly clusterId?: string;
-  /** Shared by members of one cluster. */
+  /** State shared by all the mock PD members of one cluster. */
   readonly shared?: MiniPdState;
 }
 

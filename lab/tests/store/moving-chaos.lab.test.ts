@@ -59,7 +59,7 @@ class ChaosRun {
     await Promise.all(everybody);
   }
 
-  /** Returns the region's current leader and records its metadata if it is newer. */
+  /** Returns the region's current leader. Also records the leader's region metadata if it is the newest seen so far. */
   look(regionId: number): RegionPeer | undefined {
     const serving = this.stores.running
       .flatMap((id) => this.stores.peer(id, regionId) ?? [])

@@ -8,7 +8,7 @@ import { expandRecordedRows, extractKillTimes, type KillEvent, type KillRow, ord
 import { createSampler, type Sampler } from './kill-sampler.js';
 
 const TARGET = 'tikv-0';
-/** The fast profile runs five times as fast as the recording. */
+/** Speed of the `fast` timing profile relative to the real cluster that was recorded. */
 const SCALE = 5;
 /**
  * The store is killed at most this long after its last heartbeat. PD then still considers the store up while the other

@@ -36,7 +36,7 @@ export interface StoreProcessesOptions {
   readonly count: number;
   readonly regions?: number;
   readonly profile?: ProfileName;
-  /** If omitted, the profile's value is used. */
+  /** Time after which a region leader reports an unresponsive peer as down. Defaults to the timing profile's value. */
   readonly maxPeerDownMs?: number;
 }
 

@@ -25,7 +25,7 @@ beforeAll(async () => {
 });
 
 afterAll(async () => {
-  // Client errors are reported by the test itself.
+  // Ignore client errors during cleanup, because the test itself reports them.
   await busy?.stop().catch(() => undefined);
   client.close();
   await stores.stop();

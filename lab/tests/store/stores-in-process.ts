@@ -36,7 +36,7 @@ export class StoresInProcess {
   readonly layout: readonly SeedRegion[];
   /** Messages from or to these stores are dropped. */
   readonly cutOff = new Set<number>();
-  /** Epochs that leaders reported to PD immediately, as `region:conf_ver`. */
+  /** Membership changes that region leaders asked to report to PD immediately, each as `region:conf_ver`. */
   readonly urged: string[] = [];
   /** Fatal errors, after which a store must not continue. */
   readonly fatal: Error[] = [];

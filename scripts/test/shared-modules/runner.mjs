@@ -1,7 +1,8 @@
 /**
- * A Jest `testRunner` that loads test files with Node's own module loader, so that a worker process loads the product
- * and its packages once. Jest's sandbox loads them again for every file, which takes far longer than the tests do.
- * Files under the test folders are still evaluated afresh for each test file, and `process.env` is restored after it.
+ * A Jest `testRunner` that loads test files with Node's own module loader, so that each Jest worker loads Medic's code
+ * and its dependencies only once. Jest's sandbox reloads them for every test file, which takes far longer than running
+ * the tests. Files under the test folders are still reloaded for each test file, and `process.env` is restored after
+ * each test file.
  */
 import { readFileSync } from 'node:fs';
 import { register } from 'node:module';
@@ -11,7 +12,10 @@ import { getState, resetState, run } from 'jest-circus';
 import sandbox from 'jest-circus/runner';
 import { formatExecError, formatResultsErrors } from 'jest-message-util';
 
-/** A file runs in Jest's sandbox if it uses the `jest` object, or has this tag in a comment. */
+/**
+ * Matches test files that must run in Jest's sandbox, because they use the `jest` object or request the sandbox with a
+ * tag in a comment.
+ */
 const NEEDS_SANDBOX = /\bjest\.\w+\(|@jest-sandbox\b/;
 const UNCAUGHT_EVENTS = ['uncaughtException', 'unhandledRejection'];
 

@@ -11,8 +11,8 @@ export type TestClassification =
   /** The test both passed and failed on one commit, or fails intermittently. */
   | { readonly kind: 'flaky'; readonly failed: readonly ResultWithRun[]; readonly why: string }
   /**
-   * The test failed in its most recent runs (`broken`) or only in the last one (`once`). `good` is the last pass before
-   * those failures, or `null` if there was none. One compile error is enough for `broken`.
+   * The test failed in its last two or more runs (`broken`) or only in the last run (`once`). A compile error counts as
+   * `broken` even after one run. `good` is the last pass before the failures, or `null` if there was none.
    */
   | {
       readonly kind: 'broken' | 'once';
@@ -46,8 +46,8 @@ export function classifyTestHistory(testResults: readonly ResultWithRun[]): Test
 const SAME_COMMIT_REASON = 'the test both passed and failed on the same commit';
 
 /**
- * Returns the reason why a test counts as flaky, or `null` if there is no evidence. A single failure between two passes
- * may have been a real bug that was fixed.
+ * Returns the reason why a test counts as flaky, or `null` if there is no evidence. A single failure followed by a pass
+ * on a later commit is not evidence, because it may have been a real bug that was fixed.
  */
 function getFlakyReason(testResults: readonly ResultWithRun[]): string | null {
   if (testResults.some(({ outcome }) => outcome === 'flaky')) return 'the test both failed and passed within one run';

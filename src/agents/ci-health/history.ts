@@ -41,7 +41,9 @@ export function buildTestHistories(runs: readonly TestRun[], commits: readonly C
 
 const SHORT_HASH_CHARS = 7;
 /**
- * Limits how many runs are compared, because each log adds a result for every test that failed in any log of its job.
+ * Maximum number of inferred test results per CI job. Most logs list only failures, so once a test has failed in one
+ * log, a pass is inferred for it in the job's other logs. The total can reach the number of logs times the number of
+ * failed tests. The oldest runs are dropped to stay within this limit.
  */
 const MAX_IMPLICIT_RESULTS = 1_000_000;
 
@@ -75,15 +77,15 @@ function followJob(unsorted: readonly TestRun[], commitOrder: ReadonlyMap<string
 }
 
 /**
- * Checks whether a log passed less than half as many tests as the log in which a test last failed. The test may not
- * have run at all, so its absence from this log does not count as a pass.
+ * Checks whether this run's log reports fewer than half as many passing tests as the log of the `previous` failure. If
+ * so, the test that failed may not have run this time, so its absence from the log does not count as a pass.
  */
 const ranFarFewerTests = ({ passedInSummary = 0 }: TestRun, previous: ResultWithRun | undefined): boolean =>
   previous?.outcome === 'failed' && passedInSummary < (previous.run.passedInSummary ?? 0) / 2;
 
 /**
- * Infers passes, because most logs list only failures. A test that failed in another log counts as passed in this log
- * if this log is complete and does not mention it.
+ * Infers which tests passed in a run, because most logs list only failures. A test that failed in another run counts as
+ * passed if this run's log is complete and does not mention the test.
  */
 function listImplicitPasses(run: TestRun, failedInLogs: ReadonlySet<string>): (readonly [string, TestResult])[] {
   if (run.source !== 'log') return [];
@@ -94,9 +96,10 @@ function listImplicitPasses(run: TestRun, failedInLogs: ReadonlySet<string>): (r
 }
 
 /**
- * Drops failing tests that were since removed or renamed, and returns a note for each. Absence from the latest run is
- * not enough, because two reports may cover different tests. The latest run must also include either tests from the
- * class that failed to load, or most of the tests that ran alongside the failed test.
+ * Drops failing tests that have since been removed or renamed, and returns a note for each. A test's absence from the
+ * latest run does not prove that it was removed, because two reports may cover different tests. The latest run must
+ * also include most of the tests that ran alongside it. Alternatively, if the failure was a class that could not be
+ * loaded, it is enough that the latest run includes tests from that class.
  */
 function dropReplacedFailures(histories: Map<string, readonly ResultWithRun[]>, last: TestRun): string[] {
   if (last.source !== 'junit' || last.gaps.length > 0) return [];
@@ -127,8 +130,9 @@ function listScopes(test: string): string[] {
 const NATURAL_COLLATOR = new Intl.Collator('en', { numeric: true });
 
 /**
- * Sorts runs by time if every run has one, otherwise by commit order if that is known for every run, and otherwise by
- * file name in natural order. Names that differ only in a commit hash give no order.
+ * Sorts runs by time if every run has a timestamp. Otherwise sorts by commit order if that is known for every run, and
+ * failing that, by file name in natural order. If file names differ only in a commit hash, the order is reported as
+ * unknown.
  */
 function sortRuns(runs: readonly TestRun[], commitOrder: ReadonlyMap<string, number>) {
   const keys = [

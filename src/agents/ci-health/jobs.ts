@@ -9,7 +9,10 @@ import { GIT_HASH, type TestRun } from './run.js';
 
 /** Parts of a path that always identify a build: a commit with an optional attempt, a date, or a build number. */
 const BUILD_ID = `${GIT_HASH.source}(?:-\\d(?![\\d]|\\.\\d))?|\\d{4}-\\d\\d-\\d\\d(?:[T_ -]\\d\\d[:-]?\\d\\d(?:[:-]?\\d\\d)?Z?)?|(?<![a-z])(?:build|run|attempt|retry|pipeline)[-_ #]?\\d+`;
-/** Parts that always identify a job: a version, or a number after the name of a platform or shard. */
+/**
+ * Matches the parts of a report's path that always identify a CI job: a version, or a number after the name of a
+ * platform or shard.
+ */
 const JOB_ID =
   '(?<![a-z])(?:py|pypy|python|node|nodejs|java|jdk|go|ruby|php|net|dotnet|gcc|clang|ubuntu|debian|macos|windows|win|x|arm|amd|pg|postgres|mysql|shard|part|chunk|group|worker)[-_ (]*\\d[\\d.]*(?<!\\.)|\\d+(?:\\.\\d+)+';
 const PATH_PART = new RegExp(`(?<build>${BUILD_ID})|(?<job>${JOB_ID})|(?<number>\\d+)|[^]`, 'gi');
@@ -17,7 +20,7 @@ const PATH_PART = new RegExp(`(?<build>${BUILD_ID})|(?<job>${JOB_ID})|(?<number>
 /** Reports that started at least this far apart come from different builds. */
 const MIN_BUILD_DISTANCE_MS = 60 * 60_000;
 
-/** A report's path, taken apart. */
+/** A test report's path, split into the parts that may identify its build and its job. */
 interface ParsedPath {
   readonly run: TestRun;
   /** The path with `\0` in place of each plain number, and without the parts that always identify a build. */
@@ -31,7 +34,8 @@ interface ParsedPath {
 export function groupRunsByJob(runs: readonly TestRun[]): ReadonlyMap<string, readonly TestRun[]> {
   const paths = runs.filter(({ source }) => source !== 'workflow').map(parsePath);
   const jobs = new Map([...groupBy(paths, ({ template }) => template).values()].flatMap(nameJobs));
-  // Merge jobs that are really separate builds with free-form names, as in `monday/junit.xml` or `monday.xml`.
+  // Builds with free-form names, as in `monday/junit.xml` or `monday.xml`, have so far been mistaken for separate jobs.
+  // Merge them into one job.
   const byFileName = groupBy(jobs.keys(), (run) => posix.basename(jobs.get(run) ?? ''));
   for (const [job, group] of [...byFileName, ['', [...jobs.keys()]] as const]) {
     const haveOwnNames = new Set(group.map((run) => jobs.get(run))).size === group.length;
@@ -71,13 +75,17 @@ function nameJobs(paths: readonly ParsedPath[]): (readonly [TestRun, string])[] 
 
 /** The jobs of one build start within this time of each other. */
 const MAX_JOB_DISTANCE_MS = 60_000;
-/** The lowest plausible runtime version. Consecutive numbers that start below it are read as builds or attempts. */
+/**
+ * The lowest number in a report's path that is plausible as a runtime version, such as the 18 in `junit-18.xml`.
+ * Consecutive numbers that start below this value are treated as build or attempt numbers.
+ */
 const MIN_VERSION = 8;
 
 /**
- * Checks whether the numbers at position `at` are versions in one build's matrix, as in `junit-18.xml` and
- * `junit-20.xml`. Unlike versions, build numbers are consecutive, and builds do not start at the same time. Reports
- * without times or commits are treated as separate jobs, so that a pass in one cannot hide a failure in another.
+ * Checks whether the numbers at position `at` in the paths are runtime versions in one build's matrix, as in
+ * `junit-18.xml` and `junit-20.xml`, rather than build numbers. Gaps between the numbers and matching start times both
+ * suggest versions. Reports without times or commits are assumed to have run concurrently, so that a pass in one job
+ * cannot hide a failure in another.
  */
 function areConcurrentVersions(paths: readonly ParsedPath[], at: number): boolean {
   const versions = paths.map(({ numbers }) => Number(numbers[at])).sort((a, b) => a - b);
@@ -93,8 +101,9 @@ function areConcurrentVersions(paths: readonly ParsedPath[], at: number): boolea
 const trimPunctuation = (text: string): string => text.replace(/^[-_. ]+|[-_. ]+$/g, '');
 
 /**
- * Chooses the part of the paths that identifies the build. Without an explicit build ID, it groups the reports by each
- * number that varies, and picks the number whose groups span the least time. The first number wins a tie.
+ * Chooses the part of the report paths that identifies the build. If the paths have no explicit build ID, each number
+ * that varies between them is a candidate. Reports from one build start close together, so the chosen number is the one
+ * for which reports with the same value are closest in time. In a tie, the earliest number in the path is chosen.
  */
 function chooseBuildKey(paths: readonly ParsedPath[]): (path: ParsedPath) => string {
   const varies = (getKey: (path: ParsedPath) => string) => new Set(paths.map(getKey)).size > 1;

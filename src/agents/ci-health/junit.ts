@@ -58,7 +58,10 @@ export function readJunit({ name, text }: InputFile): TestRun | null {
   };
 }
 
-/** An element that is still open, with the counts from the moment at which it was opened. */
+/**
+ * An XML element whose closing tag has not been read yet, with the number of test cases and failures that had been
+ * counted when it opened.
+ */
 interface OpenElement {
   readonly tag: string;
   readonly given: Attributes;
@@ -70,7 +73,7 @@ interface OpenElement {
 class ReportBuilder {
   readonly results = new Map<string, TestResult>();
   readonly elements: OpenElement[] = [];
-  /** Signs that the report has failures which were not read. */
+  /** Signs that the report contains failures that the parser missed. */
   readonly problems = new Set<string>();
   isJunit = false;
   /** Start time of the earliest suite, in epoch milliseconds. */
@@ -139,7 +142,8 @@ class ReportBuilder {
   private openSuite({ name, timestamp }: Attributes): void {
     this.isJunit = true;
     this.suites.push(name || (this.suites.at(-1) ?? ''));
-    // Many tools omit the time zone. The timestamps all come from one machine, so their order is still correct.
+    // Many tools omit the time zone. That does not affect the order of the timestamps, because they all come from one
+    // machine.
     const at = parseTimestamp(timestamp ?? '');
     if (at < this.begin) this.begin = at;
   }

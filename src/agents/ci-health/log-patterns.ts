@@ -1,20 +1,31 @@
 /** The lines that one test runner prints. Every pattern is matched against one line without its CI prefix. */
 export interface RunnerPatterns {
-  /** Lines that name a failed test in the group `test`, and optionally its message in `says`. */
+  /**
+   * Patterns for lines that report a failed test. The capture group `test` contains the test's name, and the optional
+   * group `says` contains its failure message.
+   */
   readonly failed?: readonly RegExp[];
-  /** Lines that name a passed test in the group `test`. */
+  /** Patterns for lines that report a passed test. The capture group `test` contains the test's name. */
   readonly passed?: readonly RegExp[];
-  /** A line which shows that tests have started. The log is truncated unless a summary follows it. */
+  /**
+   * Matches a line that shows that tests have started. If no summary line follows it, the log is considered truncated.
+   */
   readonly started?: RegExp;
   /** The line that ends a run of tests. */
   readonly summary: RegExp;
   /** Captures the number of tests in a summary. @default the number before `passed` or `passing` */
   readonly count?: RegExp;
-  /** Captures the number of tests in a summary that `count` includes, but that did not run. */
+  /** Captures the number of tests that did not run but are included in the summary's `count`. */
   readonly skipped?: RegExp;
-  /** Captures the number of tests that the summaries must account for. */
+  /**
+   * Captures the total number of tests that the runner announces, as in `collected 12 items`. It is compared with the
+   * summary lines to detect missing results.
+   */
   readonly announced?: RegExp;
-  /** Captures the name of a package or test program, for a runner that prints a summary for each but none for all. */
+  /**
+   * Captures the name of a package or test program. Used for runners that print one summary per package or program, and
+   * no overall summary.
+   */
   readonly part?: RegExp;
 }
 
@@ -119,14 +130,14 @@ export const RUNNERS: Readonly<Record<string, RunnerPatterns>> = {
 export const FAILURE_IN_SUMMARY =
   /\b[1-9]\d* (?:tests )?(?:failed|failing|failures?|errors?|invalid|timed out)\b|\b(?:Failures|Errors|Failed): +[1-9]|^[#ℹ] (?:fail|cancelled) +[1-9]|^FAIL|FAILED|BUILD FAILURE/;
 
-/** Captures each number of tests with a known outcome in a summary. */
+/** Captures each count of tests by outcome in a summary line, such as the number passed and the number failed. */
 export const OUTCOME_COUNT =
   /(\d+) (?:x?passed|x?failed|errors?|skipped|deselected|ignored|measured|todo|expected fail)/g;
 
 /** Matches a summary that counts tests which passed only on a retry. */
 export const RETRY_IN_SUMMARY = /\b[1-9]\d* (?:flaky|reruns?)\b|\bFlakes: [1-9]/;
 
-/** Lines with which a compiler or a static check rejects the code. */
+/** Patterns for error lines from a compiler or a static check. */
 export const COMPILE_ERRORS: readonly RegExp[] = [
   /^\S+\.go:\d+:\d+: |^FAIL\s+\S+ \[build failed\]|^error(?:\[E\d+\]|: could not compile)|^\[ERROR\] COMPILATION ERROR/,
   /^\S+\.\w+[:(][\d:,]+\)?(?::| -) (?:fatal )?error(?: [A-Z]+\d+)?: /,
@@ -142,11 +153,11 @@ export const BUILD_FAILURES: readonly RegExp[] = [
   /^(?:panic: |fatal error: |FATAL ERROR: |Fatal Python error|WARNING: DATA RACE|INTERNALERROR>|Bail out!)/,
   /^Killed$|^\*\*\* Test killed|Segmentation fault|\(core dumped\)|^!+ (?:Interrupted|KeyboardInterrupt|_pytest\.outcomes\.Exit)/,
   /^SUMMARY: \w+Sanitizer: |^==\d+==ERROR: /,
-  // Runners, outside any test
+  // Test runner errors that occur outside any test
   /^ {2}[1-9]\d* (?:interrupted$|did not run$|errors? (?:was|were) not a part of any test)/,
   /^ {2}● Test suite failed to run|^ ?FAIL\s|^ *(?:Test Suites:|Test Files|Errors) +[1-9]\d* (?:failed|error)|^\s*not ok\b(?!.*# (?:SKIP|TODO|skip|todo))/,
   /^(?:FAILURES|ERRORS)!$|^Jest: .* threshold .* not met|^Test Run (?:Failed|Aborted)/,
-  // Runners behind a prefix, such as a monorepo tool's
+  // Test runner output with a prefix on each line, such as one added by a monorepo tool
   /\b[1-9]\d* failed(?:,| \|) .{0,40}\d (?:passed|total)\b|\d passed[,;] [1-9]\d* failed|--- FAIL: |Tests run: \d+, Failures: (?:[1-9]|\d+, Errors: [1-9])/,
   // Build tools and CI services
   /^error: test failed|^\[ERROR\] Failed to execute goal|^rake aborted!|^ninja: build stopped|^nox > .* failed/,
@@ -156,6 +167,9 @@ export const BUILD_FAILURES: readonly RegExp[] = [
   /^(?:exit status|.{0,60}(?:[Ee]xited|failed|completed) with (?:exit )?(?:code|status)(?: exit status)?:?) [1-9]\d*\.?$/,
 ];
 
-/** Matches an error that a passing test may also print. It counts only if no summary follows it. */
+/**
+ * Matches an error that a passing test may also print. The error counts as a failure only if no test summary follows
+ * it.
+ */
 export const POSSIBLE_FAILURE =
   /^(?:(?:fatal|error|ERROR|\w*Error):? \S|\[ERROR\] \S|Traceback \(most recent call last\)|\[error\] \S|\s+ERROR\s|Terminated$)|\bFAIL(?:ED|URE)?\b/;

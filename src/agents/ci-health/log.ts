@@ -79,7 +79,7 @@ class LogReader {
   at: number | null = null;
   commit: string | null = null;
   private readonly tap = { planned: 0, reported: 0 };
-  /** For each runner, the number of announced tests that no summary has accounted for. */
+  /** For each test runner, the number of tests that it announced but has not yet reported in a summary line. */
   private readonly missing = new Map<RunnerPatterns, number>();
   private hasBrokenEvent = false;
   private isEmptyPackage = false;
@@ -109,7 +109,10 @@ class LogReader {
     for (const runner of ALL_RUNNERS) this.readRunnerLine(runner, line);
   }
 
-  /** Returns the reason why a log without failures does not show that its tests passed, or `null` if it does. */
+  /**
+   * Checks whether a log with no failures proves that its tests passed. Returns `null` if it does, or otherwise the
+   * reason why it does not.
+   */
   findGap(): string | null {
     const { planned, reported } = this.tap;
     if (!this.hasSummary || this.unfinished.size > 0 || this.hasBrokenEvent)

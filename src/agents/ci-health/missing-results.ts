@@ -2,11 +2,15 @@ import { toOneLine } from '../../domain/text/plain-text.js';
 import { isProperPrefix } from '../truncation.js';
 import { listFailedTests, type TestRun } from './run.js';
 
-/* Results that the latest build lacks leave no trace in its own reports, so they are found by comparing builds. */
+/*
+ * Finds test results that are missing from the latest build. That build's own reports cannot show what is missing, so
+ * they are compared with the reports of earlier builds.
+ */
 
 /**
- * Detects a log that may have been truncated between two packages, and so still looks complete. Its packages are
- * compared with those of the previous log and of every earlier log with a failure, which would otherwise look fixed.
+ * Detects a log that may have been truncated between two packages, and so still looks complete. Its list of packages is
+ * compared with that of the previous log. The list is also compared with that of every earlier log that had a failure,
+ * because a failure in a package that was cut off would otherwise look fixed.
  */
 export function findMissingParts({ name, parts = [] }: TestRun, earlier: readonly TestRun[]): string[] {
   const compared = earlier.filter((run) => run === earlier.at(-1) || listFailedTests(run).length > 0);
@@ -23,8 +27,9 @@ interface Job {
 }
 
 /**
- * Finds the shards or matrix jobs that reported in the previous build but not in the latest. A job that crashes writes
- * no report. Only numbered jobs count, because a report that is named after a class disappears with that class.
+ * Finds the shards or matrix jobs that wrote a report in the previous build but not in the latest, as happens when a
+ * job crashes. Only jobs with a number in their name are checked. Other reports may be named after a test class, and
+ * disappear simply because the class was deleted.
  */
 export function findMissingJobs(jobs: readonly Job[]): string[] {
   const numbered = jobs.filter(({ job }) => /\d/.test(job));
@@ -52,7 +57,10 @@ function listBuilds({ job, runs }: Job): string[] {
 /** A drop in the number of tests is reported only if the previous report had at least this many. */
 const MIN_COMPARED_TESTS = 10;
 
-/** Notes a JUnit report with less than half the tests of the one before it. A build may run only the affected tests. */
+/**
+ * Returns a note if a JUnit report has fewer than half as many tests as the previous report. This is only a note,
+ * because a build may deliberately run just the tests that a change affects.
+ */
 export function findShrunkReport({ name, source, results }: TestRun, previous: TestRun | undefined): string[] {
   const before = previous?.results.size ?? 0;
   return source === 'junit' && before >= MIN_COMPARED_TESTS && results.size < before / 2

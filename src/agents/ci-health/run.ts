@@ -14,8 +14,8 @@ export interface TestRun {
   /** Reasons why the report may not show every failure, such as being truncated. */
   readonly gaps: readonly string[];
   /**
-   * Number of passed tests according to a log's summary lines. Set only if the log ran its tests to the end and names
-   * every failure, so that a test which it does not mention has passed.
+   * Number of passed tests according to a log's summary lines. Set only if the log covers a complete test run and names
+   * every failure. In that case, any test that the log does not mention is assumed to have passed.
    */
   readonly passedInSummary?: number;
   /** The packages or test programs in a log that has no final summary, in the order in which they ran. */
@@ -30,9 +30,12 @@ export interface TestResult {
   readonly outcome: 'passed' | 'failed' | 'flaky';
   /** First line of the failure message. Empty if the test did not fail. */
   readonly says: string;
-  /** Set if a whole class or file failed to load or start. The names of its tests begin with this text. */
+  /**
+   * Name of the class or file, set if the whole class or file failed to load or start. The names of its tests begin
+   * with this text.
+   */
   readonly scope?: string;
-  /** Set if the code did not compile, which a rerun does not change. */
+  /** Set if the code did not compile. Rerunning the tests cannot fix such a failure. */
   readonly isCompileError?: true;
 }
 

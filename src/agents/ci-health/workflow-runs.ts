@@ -63,8 +63,8 @@ const RunListSchema = z.union([
 ]);
 
 /**
- * Test outcomes for the workflow conclusions that show whether the code works. Cancelled and skipped runs show nothing
- * and are omitted.
+ * Maps GitHub workflow conclusions to test outcomes. Cancelled and skipped runs are omitted, because they do not show
+ * whether the code works.
  */
 const OUTCOMES: Readonly<Record<string, TestResult['outcome']>> = {
   success: 'passed',

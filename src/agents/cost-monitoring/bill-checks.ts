@@ -24,8 +24,8 @@ export const checkBill = (
 ];
 
 /**
- * Detects a table that may have been truncated between two rows. Rows come in blocks, one for each day or service. The
- * table is suspect if its last block lacks the final rows that both preceding blocks have.
+ * Detects a table that may have been truncated at a row boundary. Rows come in blocks, one for each day or service. The
+ * table is suspect if its last block starts like the two blocks before it, but ends sooner.
  */
 function findMissingEnd({ date, service }: BillColumns, { rows, times }: DatedRows): string[] {
   const isOldestFirst = (times[0]?.local ?? 0) < (times.at(-1)?.local ?? 0);
@@ -64,8 +64,9 @@ const WHOLE_NUMBER = /^\d*$/;
 const COUNT_RATIO = 10;
 
 /**
- * Finds columns that their headers may have misclassified, in a table with a column for each service. These are cost
- * columns that contain only large whole numbers, and ignored columns that contain amounts with cents.
+ * Finds columns that may have been misclassified based on their headers, in a table with a column for each service.
+ * There are two kinds: columns read as costs that contain only large whole numbers, and ignored columns that contain
+ * amounts with cents.
  */
 function findDoubtfulColumns(
   { guessed }: BillColumns,
@@ -87,7 +88,10 @@ function findDoubtfulColumns(
   );
 }
 
-/** If the dates jump backwards more often than this, the table is not sorted by date and is not checked for overlap. */
+/**
+ * Maximum number of backward jumps in date that are attributed to concatenated exports. A table with more is assumed
+ * not to be sorted by date, and is not checked for overlapping exports.
+ */
 const MAX_JOINED_DOWNLOADS = 5;
 
 /** Detects overlapping exports that were concatenated: the dates jump backwards, and an earlier row is repeated. */
@@ -141,7 +145,10 @@ function checkTotals(
   ].slice(0, 1);
 }
 
-/** Reports an empty cost in a table with a row for each service. With a column for each service, empty means zero. */
+/**
+ * Reports an empty cost cell in a table that has a row for each service. Tables that have a column for each service are
+ * not checked, because an empty cell there means zero.
+ */
 function findEmptyCost({ service, costs: [cost] }: BillColumns, rows: readonly Row[]): string[] {
   const row = service && cost && rows.find((one) => getCell(one, cost) === '');
   return row ? [`the row ${quoteRow(row)} has no cost`] : [];

@@ -16,14 +16,20 @@ export interface BillColumns {
   readonly currency?: Column;
   /** A column that states the sum of `costs`. */
   readonly total?: Column;
-  /** In a table with a column for each service, the columns that were guessed to be costs or not from their headers. */
+  /**
+   * For a table with a column for each service, the columns whose meaning was guessed from their headers: those assumed
+   * to be costs, and those assumed not to be.
+   */
   readonly guessed?: Readonly<Record<'costs' | 'others', readonly Column[]>>;
 }
 
 /** Header names in order of preference, in lower case and without punctuation. */
 type Names = readonly string[];
 
-/** A provider's export. A table has this format if it has a date, a cost and one of the `marks`. */
+/**
+ * A cloud provider's billing export format. A table has this format if it has the format's date and cost columns, and
+ * at least one of the distinctive headers in `marks`.
+ */
 interface Format extends Readonly<Record<'date' | 'cost' | 'service' | 'marks', Names>> {
   readonly name: string;
   readonly end?: Names;
@@ -76,17 +82,23 @@ const ACCOUNT: Names = [
 const CURRENCY: Names = ['billingcurrency', 'billingcurrencycode', 'lineitemcurrencycode', 'currency', 'currencycode'];
 
 const COST_WORD = /cost|amount|charge|spend|spent|kosten|betrag|coût|montant|importe|custo\b|bedrag/i;
-/** Matches the headers of numbers that are not money spent. */
+/** Matches the headers of numeric columns that do not contain costs. */
 const NOT_A_COST =
   /\b(?:quantity|qty|menge|anzahl|units?|hours|count|requests|rate|ids?|number|year|budget|forecast|cumulative|accumulated|percent|change)\b|%|usage amount|cost cent|kostenstelle|\b(?:to date|[my]td|running total)\b|^(?:day|weekday|week|month|quarter|account|subscription|project|index|row|#|unnamed: 0)$/i;
-/** Matches the words of a header that says how a cost was calculated, but not what it is for. */
+/**
+ * Matches header words that describe how a cost is measured, such as `net` or `amortized`, rather than which service it
+ * is for.
+ */
 const MEASURE_WORD =
   /\b(?:(?:before|after|with|without|incl|excl|pre|post)\w*\W*(?:tax|vat|discount|credit)\w*|cost[seo]?|coût|custo|montant|importe|bedrag|ht|ttc|amount|charges?|spend|spent|price|value|kosten|betrag|(?:un)?blended|amorti[sz]ed|net|gross|netto|brutto|list|effective|billed|actual|daily|unrounded|in|usd|eur|gbp|jpy|chf|cad|aud|inr)\b/gi;
-/** Matches a provider's product, whose name may be any word, as in `Amazon Forecast`. */
+/** Matches a cloud provider's product name, such as `Amazon Forecast`. Any word may follow the provider's name. */
 const PRODUCT_NAME = /^(?:Amazon|AWS|Azure|Cloud|Google) (?!ID$)[A-Z]\w+$/;
 const SERVICE_HEADS = [/service|dienst/i, /product|category/i, /project|team|resource|account|name|sku/i];
 
-/** Chooses the columns to read. Refuses, and says how to settle it, if several columns could be the date or the cost. */
+/**
+ * Chooses the columns to read. If several columns could be the date or the cost, returns a refusal that tells the user
+ * how to select one.
+ */
 export function chooseBillColumns(table: Table, chosen: CostSettings['columns'] = {}): BillColumns | Refusal {
   const find = (names: Names = []) =>
     names.flatMap((name) => table.columns.find(({ head }) => listSpellings(head).includes(name)) ?? [])[0];
@@ -135,7 +147,7 @@ function listDateCandidates({ columns }: Table): readonly Column[] {
   return likely.length > 0 ? likely : dates;
 }
 
-/** Finds the column that names what each row is for. A table with one row for each date rarely has one. */
+/** Finds the column that names each row's service. A table with only one row per date rarely has such a column. */
 function findServiceColumn({ columns, rows }: Table, date: Column, currency?: Column): Column | undefined {
   const countDistinct = ({ index }: Column) => new Set(rows.map((row) => row[index])).size;
   const texts = columns.filter((column) => column.type === 'text' && column !== currency);
@@ -175,7 +187,7 @@ function chooseCostColumns(
   };
   if (hasServiceColumn || parts.length === 0) return pickOne(amounts);
   if (measures.length > 0) return pickOne([...measures, ...totals]);
-  // A stated total confirms or contradicts the choice of columns.
+  // If the table has a total column, it can be used later to check that the right cost columns were chosen.
   if (totals.length === 1) return { costs: parts, total: totals[0] };
   const mayNameService = (column: Column) =>
     /\p{L}/u.test(toWords(column).replaceAll(new RegExp(NOT_A_COST, 'gi'), '').replaceAll(MEASURE_WORD, ''));

@@ -28,7 +28,10 @@ export interface Bill {
 
 export const unreadableBill = (why: string): Bill => ({ items: [], currencies: [], gaps: [why], notes: [] });
 
-/** Converts series to a bill. A day costs the sum of a counter's increases, or the mean of a gauge. */
+/**
+ * Converts metric time series to a bill. A day's cost is the sum of a counter's increases on that day, or the mean
+ * value of a gauge.
+ */
 export function seriesToBill({ series, gaps }: ParsedSeries): Bill {
   const items = series.map(({ name, points, kind }): CostItem => {
     const days = [...groupBy(points, ({ at }) => Math.floor(at / DAY_MS))];
@@ -84,7 +87,8 @@ export function readBill(table: Table, settings: CostSettings): Bill {
 }
 
 /**
- * Assumes month-first dates for Azure exports. Makes no assumption if the first number varies more than the second,
+ * Returns the default order of day and month in a bill's dates, which is month-first for Azure exports. Returns
+ * `undefined` for other formats. Also returns `undefined` if the first number in the dates varies more than the second,
  * because a spreadsheet may have swapped day and month.
  */
 function getDefaultDayOrder({ rows }: Table, { format, date }: BillColumns): DayOrder | undefined {
@@ -94,7 +98,10 @@ function getDefaultDayOrder({ rows }: Table, { format, date }: BillColumns): Day
   return /month/i.test(date.head) || countDistinct(0) <= countDistinct(1) ? 'month-first' : undefined;
 }
 
-/** Reads the cost columns and the total column. If there is one row of totals, its value comes last in each. */
+/**
+ * Reads the cost columns and the total column. If the table has exactly one totals row, that row supplies the last
+ * value of each returned column.
+ */
 const readAmounts = (
   { delimiter }: Table,
   { costs, total }: BillColumns,
@@ -102,7 +109,10 @@ const readAmounts = (
 ): readonly NumberColumn[] | Refusal =>
   readNumberColumns(totals.length === 1 ? [...rows, ...totals] : rows, total ? [...costs, total] : costs, delimiter);
 
-/** Rows that cover more than this are charges for a whole month. */
+/**
+ * Longest period that a row of daily costs can cover. A row that covers a longer period is treated as a charge for a
+ * whole month.
+ */
 const MAX_DAILY_SPAN_MS = 2 * DAY_MS;
 
 function collectItems(
@@ -138,7 +148,10 @@ function collectItems(
   return [...items.values()];
 }
 
-/** Returns a test for the rows that cover a month, such as tax, a reservation fee or any row of a monthly report. */
+/**
+ * Returns a predicate that identifies the rows that cover a whole month, such as tax, a reservation fee or any row of a
+ * monthly report.
+ */
 function findMonthlyRows(
   { rows, times, order }: DatedRows,
   days: readonly number[],

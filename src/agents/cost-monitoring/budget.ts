@@ -33,7 +33,7 @@ export function readOwnSpending(json: unknown): { readonly item: CostItem; reado
 const CostSettingsSchema = z.object({
   /** The monthly budget. */
   month: z.number({ error: 'must be a plain number, such as 1500' }).min(0).optional(),
-  /** Headers of the columns to read, for tables in which they cannot be told from their names. */
+  /** Headers of the columns to read, for tables in which the right columns cannot be detected automatically. */
   columns: z
     .strictObject({ date: z.string(), cost: z.union([z.string(), z.array(z.string())]), service: z.string() })
     .partial()

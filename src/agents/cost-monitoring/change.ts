@@ -23,7 +23,10 @@ export const MIN_BASELINE_DAYS = 7;
  */
 const SPREAD_THRESHOLD = 5;
 const MIN_RELATIVE_RISE = 0.3;
-/** A day that costs more than this multiple of an increase's first day starts a separate increase. */
+/**
+ * During a cost increase, a day is treated as the start of a new increase if its cost exceeds this multiple of the cost
+ * on the first day of the current increase.
+ */
 const JUMP_FACTOR = 3;
 /** Factor that converts a median absolute deviation to a standard deviation. */
 const MAD_TO_SIGMA = 1.4826;
@@ -83,10 +86,16 @@ export function findGradualIncrease({ name, from, days }: DailyCosts): CostIncre
   return { name, per: 'day', ...period, usual: median(earlier), now: median(latest) };
 }
 
-/** Minimum number of days before an early rise. With only two, a cheap weekend could be mistaken for the baseline. */
+/**
+ * Minimum number of baseline days needed to detect a rise in the first week of a bill. With only two, a cheap weekend
+ * could be mistaken for the baseline.
+ */
 const MIN_EARLY_DAYS = 3;
 
-/** Finds a lasting rise within the first week of a recent bill, which would otherwise become the baseline. */
+/**
+ * Finds a lasting rise that began in the first week of a bill with a short history. The daily comparison misses such a
+ * rise, because it uses the first days as its baseline.
+ */
 export function findEarlyIncrease({ name, from, days }: DailyCosts): CostIncrease | null {
   if (days.length > BASELINE_DAYS + MIN_BASELINE_DAYS) return null;
   for (let at = MIN_EARLY_DAYS; at < MIN_BASELINE_DAYS; at += 1) {
@@ -99,7 +108,7 @@ export function findEarlyIncrease({ name, from, days }: DailyCosts): CostIncreas
   return null;
 }
 
-/** Returns how much more a day cost than the days around it, or 0 if it is no spike. */
+/** Returns how much more a day cost than the days around it, or 0 if the day's cost is not a spike. */
 export function measureSpike(days: readonly number[], at: number): number {
   const [value = 0, around] = [days[at], known(days.slice(Math.max(0, at - 3), at + 4))];
   return around.length > 1 && isAboveBaseline(value, around) ? value - median(around) : 0;
@@ -119,7 +128,10 @@ const recursWeekly = (days: readonly number[], at: number): boolean =>
 /** Number of preceding months that form the baseline of a monthly cost. */
 const BASELINE_MONTHS = 6;
 
-/** Returns the median cost of the months before the last of `months`. A month without a row costs 0. */
+/**
+ * Returns the median cost of the months before the last one in `months`. A month that has no row in the bill counts as
+ * 0.
+ */
 export const getUsualMonthlyCost = (costs: CostItem['costs'], months: readonly number[]): number =>
   median(months.slice(-BASELINE_MONTHS - 1, -1).map((month) => costs.get(month) ?? 0));
 

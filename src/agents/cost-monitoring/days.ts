@@ -1,6 +1,6 @@
 export const DAY_MS = 86_400_000;
 
-/** The costs of one service in one account. A day is a number of days since 1970. */
+/** The costs of one service in one account. Dates are represented as the number of days since 1970-01-01. */
 export interface CostItem {
   readonly name: string;
   /** The account, subscription or project. Empty if the bill does not say. */
@@ -36,7 +36,7 @@ export function getMonthStart(day: number, monthsLater = 0): number {
   return Date.UTC(date.getUTCFullYear(), date.getUTCMonth() + monthsLater, 1) / DAY_MS;
 }
 
-/** Day 0 was a Thursday. */
+/** Checks whether a day is a Saturday or Sunday. Day 0, 1970-01-01, was a Thursday. */
 export const isWeekend = (day: number): boolean => day % 7 === 2 || day % 7 === 3;
 
 /** Leaves out the days without data. */

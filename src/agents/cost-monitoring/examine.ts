@@ -58,14 +58,17 @@ export function examineCosts(inputFiles: readonly InputFile[]): Analysis {
   };
 }
 
-/** Adds up all services. The total of a day is unknown if any service's cost is. */
+/** Adds up the daily costs of all services. A day's total is unknown if any service's cost for that day is unknown. */
 const sumServices = (daily: readonly DailyCosts[]): DailyCosts => ({
   name: 'the whole bill',
   from: daily[0]?.from ?? 0,
   days: (daily[0]?.days ?? []).map((_, at) => sum(daily.map(({ days }) => days[at] ?? 0))),
 });
 
-/** Lists the first days of the months for which the input would show a monthly charge. */
+/**
+ * Lists the months whose monthly charges can be compared, each given as its first day. A month is included if it has a
+ * monthly charge, or if the daily costs cover its first day.
+ */
 function listMonths({ monthly }: MergedCosts, { from, days }: DailyCosts): number[] {
   const covered = [...days.keys()].map((at) => from + at).filter((day) => day === getMonthStart(day));
   return [...new Set([...covered, ...monthly.flatMap(({ costs }) => [...costs.keys()])])].sort((a, b) => a - b);
@@ -91,8 +94,8 @@ const findShortBills = (daily: readonly DailyCosts[]): string[] =>
 const MIN_COMPLETE_MONTH_SHARE = 0.85;
 
 /**
- * Reports a last month that costs much less than usual. A monthly report does not say whether that month is complete,
- * and a partial month could hide a rise.
+ * Warns if the last month in a monthly report costs much less than usual. The report does not say whether that month is
+ * complete, and a partial month could hide a rise.
  */
 function findPartialMonth({ daily, monthly }: MergedCosts, months: readonly number[]): string[] {
   const last = months.at(-1) ?? 0;
@@ -104,7 +107,10 @@ function findPartialMonth({ daily, monthly }: MergedCosts, months: readonly numb
 
 const DAYS_PER_MONTH = 30;
 
-/** Finds the rises that exceed 1% of the total cost, largest first. Many small rises may only show in the total. */
+/**
+ * Finds the rises that exceed 1% of the total cost, largest first. If no single service has such a rise, the total is
+ * checked, because many small rises may be noticeable only when added together.
+ */
 function findIncreases({ daily, monthly }: MergedCosts, all: DailyCosts, months: readonly number[]): CostIncrease[] {
   const monthlyTotal =
     DAYS_PER_MONTH * mean(known(all.days).slice(-28)) +

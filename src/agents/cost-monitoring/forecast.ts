@@ -7,7 +7,7 @@ export interface Forecast {
   /** The last day that has costs. */
   readonly last: number;
   readonly spent: number;
-  /** The expected cost of a remaining day. */
+  /** The expected cost of each remaining day of the month. */
   readonly perDay: number;
   /** Projected total for the month. */
   readonly total: number;
@@ -16,8 +16,8 @@ export interface Forecast {
 const RATE_DAYS = 7;
 
 /**
- * Projects the total of the month that contains `last`. Each day without data costs the mean of the last seven days. A
- * charge that recurs monthly counts once.
+ * Projects the total cost of the month that contains `last`. Each remaining day is assumed to cost the mean of the last
+ * seven days. A charge that recurs monthly is counted only once.
  */
 export function forecastMonth({ daily, monthly }: MergedCosts, last: number): Forecast {
   const [start, end] = [getMonthStart(last), getMonthStart(last, 1)];

@@ -26,7 +26,7 @@ const MAX_REPORTING_DELAY_DAYS = 3;
 const listDays = (items: readonly CostItem[]): Set<number> => new Set(items.flatMap(({ costs }) => [...costs.keys()]));
 const getKey = ({ isMonthly, account, name }: CostItem): string => `${isMonthly}\0${account}\0${name}`;
 
-/** Combines bills. Days that several downloads of one bill have in common count once. */
+/** Combines bills. A day that appears in several downloads of the same bill is counted only once. */
 export function mergeBills(bills: readonly NamedBill[], overlap: CostSettings['overlap']): MergedCosts {
   const merged = new Map<string, CostItem & { readonly costs: Map<number, number> }>();
   const [gaps, notes]: [string[], string[]] = [[], []];
@@ -64,8 +64,8 @@ export function mergeBills(bills: readonly NamedBill[], overlap: CostSettings['o
 }
 
 /**
- * Finds the days that a file shares with the files merged so far. They are downloads of the same bill if most shared
- * costs are equal. Not all need to be, because providers revise recent days.
+ * Finds the days that a file shares with the files merged so far. The files are considered downloads of the same bill
+ * if most of the costs on those days are equal. Some costs may differ, because providers revise recent days.
  */
 function findOverlap(items: readonly CostItem[], merged: ReadonlyMap<string, CostItem>) {
   const shared = items.flatMap((item) => {
@@ -86,15 +86,19 @@ function findOverlap(items: readonly CostItem[], merged: ReadonlyMap<string, Cos
 const sumByName = (items: readonly CostItem[]): Pick<CostItem, 'name' | 'costs'>[] =>
   [...groupBy(items, ({ name }) => name)].map(([name, same]) => ({ name, costs: sumByDay(same) }));
 
-/** The files that share services, and so come from one provider, with the days on which they have any cost. */
+/**
+ * A group of billing files that have services in common, and so are assumed to come from one provider. `days` contains
+ * every day for which any of the files has a cost.
+ */
 interface Source {
   readonly file: string;
   readonly days: Set<number>;
 }
 
 /**
- * Lays out all services over the same days. A service without a row costs 0 on a day that its bill covers, so a new
- * service shows as a rise. A day that its bill does not cover is unknown.
+ * Builds each service's daily costs over one common range of days. If a service's bill covers a day but has no row for
+ * the service, the cost is 0, so a new service shows as a rise. If the bill does not cover the day, the cost is
+ * unknown.
  */
 function toDailyCosts(services: MergedCosts['monthly'], bills: readonly NamedBill[]) {
   const sources = new Map<string, Source>();
@@ -115,7 +119,7 @@ function toDailyCosts(services: MergedCosts['monthly'], bills: readonly NamedBil
   return { costs, gaps: distinct.flatMap((source) => describeMissingDays(source, last)) };
 }
 
-/** Only missing days within this period can change the verdict. */
+/** Number of recent days in which missing cost data can change the verdict. */
 const RECENT_DAYS = 31;
 
 function describeMissingDays({ file, days }: Source, last: number): string[] {

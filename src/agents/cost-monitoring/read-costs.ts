@@ -57,10 +57,13 @@ export function readCosts(inputFiles: readonly InputFile[]): MergedCosts & { rea
   };
 }
 
-/** Length of the start of a file that contains its header. */
+/** Number of characters at the start of a file that are searched for column headers. */
 const HEADER_CHARS = 65_536;
 
-/** Reports the columns named in the settings that no file has. A column may be missing from some of the files. */
+/**
+ * Reports the columns that are named in the settings but appear in none of the files. A column that is missing from
+ * only some files is not reported.
+ */
 function listMissingColumns({ columns = {} }: CostSettings, bills: readonly InputFile[]): string[] {
   return Object.entries(columns)
     .flatMap(([role, names]) => [names].flat().map((name) => [role, name] as const))

@@ -7,7 +7,7 @@ interface BillFile {
 
 /**
  * Finds files that may be one bill grouped in two ways, such as by service and by region, or by day and by month. Their
- * rows do not match, so they would be counted twice.
+ * rows are not recognised as duplicates, so the costs would be counted twice.
  */
 export const findRegroupedBills = (bills: readonly BillFile[]): string[] =>
   [...findEqualTotals(bills), ...findMonthsWithDays(bills)]
@@ -19,7 +19,10 @@ export const findRegroupedBills = (bills: readonly BillFile[]): string[] =>
 
 type FilePair = readonly [string, string];
 
-/** Number of different daily totals that two files must share, which rules out chance. */
+/**
+ * Number of distinct daily totals that must match before two files are suspected of being the same bill. Fewer could
+ * match by chance.
+ */
 const MIN_EQUAL_TOTALS = 3;
 
 function findEqualTotals(bills: readonly BillFile[]): FilePair[] {
@@ -51,7 +54,7 @@ function shareAnItem(a: BillFile, b: BillFile): boolean {
   return b.items.some((item) => keys.has(getKey(item)));
 }
 
-/** Finds a monthly report with a service and month that another file lists by day. */
+/** Finds pairs of files that cover the same service and month, one as a monthly total and the other day by day. */
 function findMonthsWithDays(bills: readonly BillFile[]): FilePair[] {
   const listMonths = ({ name, costs }: CostItem) => [...costs.keys()].map((day) => `${getMonthStart(day)} ${name}`);
   const monthly = new Map(

@@ -56,7 +56,10 @@ export const createAdvisory = (
   title: toOneLine(stated.title, 160),
 });
 
-/** Returns a gap if a report's own totals count more vulnerabilities than were read from it. */
+/**
+ * Returns a warning that the input is incomplete if a report's stated total exceeds the number of vulnerabilities that
+ * were parsed from it.
+ */
 export const checkTotal = (stated: number, listed: number): string[] =>
   stated > listed ? [`its totals count ${stated} vulnerabilities, but it lists ${listed}`] : [];
 

@@ -95,7 +95,8 @@ const blockedByDependents = (holding: readonly InstalledPackage[], to: string): 
 function findLowestFixedVersion({ version, ecosystem, advisories }: VulnerablePackage): string | null {
   const needed = advisories.map(({ fixed }) => {
     const newer = fixed.filter((one) => version === null || compareVersions(one, version) > 0);
-    // Outside npm, versions may not sort this way. If the scanner names exactly one fixed version, trust it.
+    // Other ecosystems may order versions differently from npm. If no fixed version appears to be newer but the scanner
+    // names exactly one, use that version.
     return newer.sort(compareVersions)[0] ?? (fixed.length === 1 && ecosystem !== 'npm' ? fixed[0] : undefined);
   });
   return needed.includes(undefined) ? null : ((needed as string[]).sort(compareVersions).at(-1) ?? null);

@@ -18,12 +18,13 @@ const Message = z.strictObject({
     .optional(),
 });
 
-/** Parses govulncheck's stream of messages, also if it was collected into an array. Returns `null` for other JSON. */
+/** Parses govulncheck's messages, given either as a stream or as a JSON array. Returns `null` for other JSON. */
 export function readGovulncheck(values: readonly unknown[]): AuditReport | null {
   const stream = values.flat();
   if (!Message.safeParse(stream[0]).data?.config) return null;
   const messages = stream.flatMap((value) => Message.safeParse(value).data ?? []);
-  // The stream describes every known vulnerability of the modules. Only findings apply to the versions in use.
+  // govulncheck describes every known vulnerability in any version of the modules. Only its `finding` messages refer to
+  // the versions in use.
   const titles = new Map(
     messages.flatMap(({ osv }) => (osv ? [[osv.id, osv.summary ?? osv.details ?? ''] as const] : [])),
   );

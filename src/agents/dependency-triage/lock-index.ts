@@ -4,7 +4,10 @@ import type { InstalledPackage, Lockfile } from './lock.js';
 /** A lock file's dependency graph, built once so that each lookup is cheap. */
 export interface LockIndex extends Pick<Lockfile, 'root'> {
   readonly byName: ReadonlyMap<string, readonly InstalledPackage[]>;
-  /** The packages that depend on each installed copy, as opposed to another copy of the same package. */
+  /**
+   * The packages that depend on each installed package. If a package is installed at several paths, each copy has its
+   * own list.
+   */
   readonly dependents: ReadonlyMap<InstalledPackage, readonly InstalledPackage[]>;
   /** The shortest path from a direct dependency to each package. The middle of a long path is left out. */
   readonly chains: ReadonlyMap<InstalledPackage, readonly string[]>;
@@ -30,7 +33,7 @@ export function indexLockfile({ packages, root }: Lockfile): LockIndex {
       : dependents.get(one)?.length === 0;
   });
   const chains = new Map(direct.map((one) => [one, [one.name]]));
-  // A map also iterates over the entries added on the way, which makes this a breadth-first search.
+  // Iterating over a `Map` also visits the entries added during the loop, which makes this a breadth-first search.
   for (const [user, chain] of chains)
     for (const one of needs.get(user) ?? []) if (!chains.has(one)) chains.set(one, extendChain(chain, one.name));
   return { root, byName: groupBy(packages, ({ name }) => name), dependents, chains };

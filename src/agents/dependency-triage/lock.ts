@@ -45,7 +45,10 @@ interface OlderPackage {
   dependencies?: Record<string, OlderPackage>;
 }
 
-/** Deeper nesting is refused, because parsing it would overflow the stack. */
+/**
+ * Maximum nesting depth of dependencies in a lock file. Deeper nesting is refused, because parsing it could overflow
+ * the stack.
+ */
 const MAX_NESTING = 50;
 
 const createOlderPackageSchema = (depth: number): z.ZodType<OlderPackage> =>
@@ -82,7 +85,8 @@ function parseV2Packages(packages: z.infer<typeof LockfileV2Schema>['packages'])
             name: one.name ?? getPackageName(path),
             version: one.version ?? '',
             path,
-            // Ignore `devOptional`, because such a package is also an optional dependency in production.
+            // Do not treat a `devOptional` package as development-only, because it is also an optional dependency in
+            // production.
             isDev: one.dev,
             needs: { ...one.peerDependencies, ...one.optionalDependencies, ...one.dependencies },
           },

@@ -24,7 +24,10 @@ interface Manifest {
   readonly lock: Lockfile | null;
 }
 
-/** The manifests that need not be parsed, by ecosystem. Reports for them name the installed versions. */
+/**
+ * File name patterns of other dependency manifests, by ecosystem. These files need not be parsed, because their
+ * vulnerability reports already list the installed versions.
+ */
 const OTHER_MANIFESTS: Readonly<Record<string, RegExp>> = {
   npm: /^(?:package\.json|yarn\.lock|pnpm-lock\.yaml)$/,
   'crates.io': /^Cargo\.(?:lock|toml)$/,
@@ -82,8 +85,8 @@ export function readProjects(inputFiles: readonly InputFile[]) {
 const covers = (report: AuditReport, ecosystem: string): boolean => report.ecosystems?.includes(ecosystem) ?? true;
 
 /**
- * Treats audits as scans if several share one lock file. They may come from different projects, so the lock file must
- * not be used to dismiss their findings.
+ * Changes the kind of `audit` reports to `scan` if several of them are paired with one lock file, so that the lock file
+ * is not used to dismiss their findings. The reports may come from different projects.
  */
 const distrustSharedLock = (reports: readonly NamedReport[]): readonly NamedReport[] =>
   reports.filter(({ kind }) => kind === 'audit').length > 1

@@ -31,7 +31,8 @@ function readDocuments(values: readonly unknown[]): AuditReport | null {
   const [first] = reports;
   if (!first || values.length === 1) return first ?? null;
   return {
-    // Concatenated audits come from different projects. Treat them as a scan, so that no lock file dismisses findings.
+    // Concatenated audit reports come from different projects. Give them the kind `scan`, so that one project's lock
+    // file is not used to dismiss another project's findings.
     kind: reports.every(({ kind }) => kind === 'records') ? 'records' : 'scan',
     ecosystems: reports.every(({ ecosystems }) => ecosystems)
       ? reports.flatMap(({ ecosystems = [] }) => ecosystems)

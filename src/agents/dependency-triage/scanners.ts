@@ -36,7 +36,10 @@ const TrivyReport = z.union([
 
 const EndOfLifeScan = z.object({ Metadata: z.object({ OS: z.object({ EOSL: z.literal(true) }) }) });
 
-/** Matches the keys of a Trivy result that list no problem. */
+/**
+ * Matches the keys of a Trivy result that are either parsed or purely informational. Any other key may contain problems
+ * that Medic does not read.
+ */
 const TRIVY_DETAIL_KEY = /^(?:Target|Class|Type|Packages|Vulnerabilities|MisconfSummary|Licenses|CustomResources)$/;
 
 /** The types of Trivy result, for the ecosystems whose manifests Medic knows. */

@@ -59,7 +59,10 @@ const mergeAdvisories = (a: Advisory, b: Advisory): Advisory => ({
   advice: a.advice ?? b.advice,
 });
 
-/** Returns the affected installed versions. A lock file rules out a version only if it is clearly outside the range. */
+/**
+ * Returns the installed versions that a vulnerability affects. A version in the lock file is excluded only if it is
+ * clearly outside the vulnerable range.
+ */
 function listAffectedVersions(
   { package: name, ecosystem, versions, vulnerable }: Advisory,
   kind: AuditReport['kind'],

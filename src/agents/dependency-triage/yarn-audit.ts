@@ -45,7 +45,7 @@ export function readYarnAudit(json: readonly unknown[]): AuditReport | null {
   };
 }
 
-/** Yarn 1 prints the parts of an npm 6 report as separate lines, and its totals last. */
+/** Parses Yarn 1 audit output, which has the parts of an npm 6 report on separate lines, with the totals last. */
 function readClassic(lines: readonly z.infer<typeof ClassicLine>[]): Omit<AuditReport, 'kind'> {
   const listed = lines.flatMap((line) => (line.type === 'auditAdvisory' ? [line.data.advisory] : []));
   const distinct = [...groupBy(listed, ({ id }) => id).values()].map(([first]) => first);

@@ -11,7 +11,7 @@ export interface Comparison extends Pick<Series, 'name' | 'kind' | 'unit'> {
 export interface Judgement {
   readonly says: 'worse' | 'well' | 'unknown';
   readonly because: string;
-  /** True if a `worse` result is too uncertain for a rollback without a person. */
+  /** True if a `worse` result is uncertain enough that a person should review it before the deploy is rolled back. */
   readonly needsReview?: boolean;
 }
 
@@ -24,7 +24,7 @@ export const byOutcome = (a: Judgement, b: Judgement): number =>
 /** Number of consecutive bad values that count as an outage rather than a spike. */
 export const MIN_OUTAGE_POINTS = 3;
 
-/** Counts the values at the end of a list that are all bad. */
+/** Counts the consecutive bad values at the end of a list. */
 export const countTrailing = (values: readonly number[], isBad: (value: number) => boolean): number =>
   values.length - 1 - values.findLastIndex((value) => !isBad(value));
 

@@ -94,7 +94,8 @@ export function getDeployValidationError(written: unknown): string | null {
   const schema = fields.revision ? DeployFileSchema : z.object({ objectives: Objectives });
   const [issue] = schema.safeParse(written).error?.issues ?? [];
   if (issue) return `\`${issue.path.join('.')}\` ${issue.message}`;
-  // Allow a pipeline's own fields, but reject any that contain thresholds, since `objectives` is probably misspelled.
+  // Allow unknown fields, which a pipeline may add for its own use. Reject an unknown field that contains thresholds,
+  // because it is probably a misspelling of `objectives`.
   const stray = Object.keys(fields).find(
     (key) => key !== 'objectives' && /"(?:series|below|above)":/.test(JSON.stringify(fields[key])),
   );

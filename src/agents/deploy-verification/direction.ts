@@ -7,21 +7,31 @@ const GOOD_WORD = /^(?:success\w*|succeeded|avail\w*|up|uptime|throughput|ready|
 /** Words that can reverse the meaning of a name, as in `error_budget_remaining` or `seconds_since_last_success`. */
 const REVERSING_WORD =
   /^(?:no|non|not|without|free|budget|remaining|left|since|last|until|between|timestamp|limit|capacity|processed|consumers|workers|false|unknown)$/;
-/** Words that can make a good-sounding metric a bad one, as in `time_to_ready_seconds` or `throttle_hits`. */
+/**
+ * Words that suggest that higher is worse even though the metric's name contains a positive word, as in
+ * `time_to_ready_seconds` or `throttle_hits`.
+ */
 const DOUBTFUL_WORD =
   /^(?:time|seconds|ms|milliseconds|age|wait\w*|throttl\w*|block\w*|ratelimit\w*|quota|scale|backed|queue)$/;
-/** Words that can make a bad-sounding metric a success rate, as in `latency_sli` or `requests_under_500_ms`. */
+/**
+ * Words that suggest that a metric is a success rate even though its name contains a negative word, as in `latency_sli`
+ * or `requests_under_500_ms`.
+ */
 const COMPLIANCE_WORD = /^(?:sl[aio]|compliance|compliant|within|under|below|good|ok|met|headroom|score|margin)$/;
-/** Matches the labels that give the outcome which a series counts. */
+/** Matches the labels that say which outcome a series counts, such as `status` or `code`. */
 const OUTCOME_LABEL = /\b\w*(?:status|code|result|outcome|condition|state|phase)="([^"]*)"/g;
 
-/** Infers the bad direction from the whole words in a series name. A name with mixed signals gives no direction. */
+/**
+ * Infers from the words in a series name whether higher or lower values are worse. Returns 0 (unknown) if the words
+ * conflict.
+ */
 export function inferBadDirection(name: string): BadDirection {
   const [metric = ''] = name.split('{');
   const outcomes = splitWords([...name.matchAll(OUTCOME_LABEL)].map(([, value]) => value).join(' '));
   const words = splitWords(metric);
   if ([...words, ...outcomes].some((word) => REVERSING_WORD.test(word))) return 0;
-  // A latency histogram's `_count`, `_bucket` and `_sum` grow with traffic, so only their labels give a direction.
+  // A latency histogram's `_count`, `_bucket` and `_sum` grow with traffic, so a rise does not imply higher latency.
+  // For these series, use only the labels to decide whether a rise is bad.
   const isRequestCount = /(?:seconds|duration|latency)_(?:count|bucket|sum)$/.test(metric);
   const telling =
     !isRequestCount && words.some((word) => BAD_WORD.test(word) || GOOD_WORD.test(word)) ? words : outcomes;

@@ -35,7 +35,10 @@ export const evaluateSeries = (series: Series, evaluation: Evaluation): SeriesVe
   return { series: series.name, says, because, needsReview: needsReview || mayBeQuietCounter(series) };
 };
 
-/** Checks whether a series that was judged as a gauge may be a slow counter: it is named like one and never falls. */
+/**
+ * Checks whether a series that was treated as a gauge may really be a counter that rarely increases. Such a series is
+ * named like a counter and never decreases.
+ */
 const mayBeQuietCounter = ({ name, kind, points }: Series): boolean =>
   kind === 'level' &&
   /^[\w:]+_(?:count|sum|bucket)(?:\{|$)/.test(name) &&
@@ -73,7 +76,8 @@ function compare({ points, ...series }: Series, at: number, windowMs: number): C
 function judge(comparison: Comparison, objectives: readonly Objective[]): Judgement {
   const [judgement] = objectives.map((objective) => judgeObjective(comparison, objective)).sort(byOutcome);
   if (!judgement) return judgeChange(comparison);
-  // An objective limits a counter's increase per step, but its author may have meant the whole period.
+  // For a counter, an objective limits the increase per sample interval. Its author may have meant the total increase
+  // after the deploy, so check that too.
   const isTotalAbove =
     comparison.kind === 'sum' && objectives.some(({ below = Infinity }) => sum(comparison.after) >= below);
   const change = judgement.says === 'well' && isTotalAbove ? judgeChange(comparison) : null;
@@ -103,7 +107,10 @@ const describeOutage = ({ name, after }: Comparison): string | null =>
     ? 'every value after the deploy is 0, although higher is better'
     : null;
 
-/** Describes a period after the deploy without values. A service that is down often reports nothing at all. */
+/**
+ * Describes a period after the deploy in which the series has no values. Such a gap matters because a service that is
+ * down often reports nothing at all.
+ */
 function describeSilence({ points }: Series, { at, until }: Evaluation): string | null {
   const end = Math.min(until, at + MAX_WINDOW_MS);
   const times = [...points.map((point) => point.at).filter((time) => time >= at - MAX_WINDOW_MS && time < end), end];

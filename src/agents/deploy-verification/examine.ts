@@ -52,7 +52,7 @@ export function examineDeploy(inputFiles: readonly InputFile[]): Analysis {
 
 /**
  * Evaluates the series in the input files. An objective applies to each series whose name contains the objective's
- * `series`. If there is none, it is matched against the file names instead.
+ * `series` field. If no series name matches, that field is matched against the file names instead.
  */
 function evaluateFiles(
   files: readonly { readonly name: string; readonly series?: readonly Series[] }[],

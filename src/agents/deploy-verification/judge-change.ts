@@ -12,11 +12,11 @@ import {
 import { type BadDirection, inferBadDirection } from './direction.js';
 import { computeShift, hasRegressedBeforeDeploy, isSignificant, Z_THRESHOLD } from './shift.js';
 
-/** A change that one test found. */
+/** A change in a metric, as detected by one of the statistical tests below. */
 interface Change {
   readonly direction: 1 | -1;
   readonly text: string;
-  /** False for a change that has ended or is too small a sample, which a person must judge. */
+  /** False if the change has already ended or is based on too few samples. A person must review such a change. */
   readonly isLasting: boolean;
 }
 
@@ -42,12 +42,16 @@ function judge({ direction, text, isLasting }: Change, bad: BadDirection, { befo
   return { says: isLasting ? 'worse' : 'unknown', because: text };
 }
 
-/** Failure share below which a success ratio counts as perfect, so that rounding noise is no change. */
+/**
+ * Fraction of failures that is considered negligible in a success ratio, so that rounding noise near 100% is not
+ * reported as a change.
+ */
 const NEGLIGIBLE_FAILURE_SHARE = 0.001;
 
 /**
- * Expresses what may be a success ratio as its distance from 1, or from 100 for a percentage. A fall from 99.9% to 95%
- * is a small relative change, but means 50 times as many failures.
+ * If a series looks like a success ratio, converts each value to its distance from 1, or from 100 for a percentage.
+ * This makes regressions visible: a fall from 99.9% to 95% is a small relative change, but means 50 times as many
+ * failures.
  */
 function measureFromFullSuccess(comparison: Comparison): Comparison {
   const { before, after } = comparison;
@@ -72,7 +76,7 @@ const findLevelChange: ChangeTest = ({ before, after }, written) => {
 
 const MIN_RECENT_POINTS = 8;
 
-/** Finds a change that began late, and so has not moved the median of the whole period. */
+/** Finds a change that began near the end of the period after the deploy, too late to move that period's median. */
 const findRecentChange: ChangeTest = ({ before, after }, written) => {
   const count = Math.max(MIN_RECENT_POINTS, Math.floor(after.length / 4));
   const shift = computeShift(before, after.slice(-count));
@@ -81,7 +85,7 @@ const findRecentChange: ChangeTest = ({ before, after }, written) => {
   return { direction: shift.z > 0 ? 1 : -1, isLasting: true, text: `${medians}, in the last ${count} values` };
 };
 
-/** Number of events, such as restarts, that shows a regression if there were none before. */
+/** Minimum number of events, such as restarts, that counts as a regression if there were none before the deploy. */
 const MIN_NEW_EVENTS = 3;
 
 /** Finds a rise in events that are too rare to move the median. */

@@ -76,7 +76,8 @@ function judgeBounds(
   if (trailing >= MIN_OUTAGE_POINTS)
     return {
       says: trailing > 2 * missedBefore.length && !hasRegressedBeforeDeploy(before, badDirection) ? 'worse' : 'unknown',
-      // Ask a person, because one short burst affects several consecutive values of a rate query.
+      // Require a person's review, because in a rate query even one short burst makes several consecutive values miss
+      // the objective.
       needsReview: true,
       because: `${text}, and the last ${trailing} values miss it, ending at ${formatValue(after.at(-1) ?? 0, comparison)}`,
     };

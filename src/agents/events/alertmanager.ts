@@ -58,8 +58,8 @@ export function parseAlertmanagerWebhook(body: string, secrets: KnownSecrets): P
 const ALERTS_PER_BATCH = 200;
 
 /**
- * Does the same as {@link parseAlertmanagerWebhook}, but lets other work run in between. A group of 20,000 alerts takes
- * seconds, during which a worker would miss its heartbeats.
+ * Does the same as {@link parseAlertmanagerWebhook}, but yields to the event loop between batches of alerts. Parsing
+ * 20,000 alerts at once would block the worker for seconds and make it miss its heartbeats.
  */
 export async function parseWebhookInBatches(body: string, secrets: KnownSecrets): Promise<ParseAlertsResult> {
   const read = readWebhook(body);
@@ -81,7 +81,10 @@ function readWebhook(body: string): z.infer<typeof Webhook> | { readonly why: st
 
 type Mask = (name: string, text: string) => string;
 
-/** Masks each distinct value once. Masking is the slowest step, and the alerts of a group share most of their labels. */
+/**
+ * Creates a function that masks secrets and caches the result for each distinct value. Masking is the slowest step, and
+ * the alerts of a group share most of their labels.
+ */
 function createMask(secrets: KnownSecrets): Mask {
   const masked = new Map<string, string>();
   return (name, text) => {
@@ -105,7 +108,10 @@ function toAlert(alert: z.infer<typeof Webhook>['alerts'][number], mask: Mask): 
   return { key, status, labels: clean, text: toOneLine(alertText, MAX_TEXT), since: instant(Date.parse(startsAt)) };
 }
 
-/** Identifies an alert by its original labels. Masking or truncating them could remove the only difference from another. */
+/**
+ * Computes an alert's key from its original labels. Masked or truncated labels could give two different alerts the same
+ * key.
+ */
 export const getAlertKey = (labels: Readonly<Record<string, string>>): string =>
   createHash('sha256').update(toCanonicalJson(labels)).digest('base64url').slice(0, KEY_CHARACTERS);
 

@@ -16,7 +16,7 @@ type Details =
 const OK_CONCLUSIONS = ['success', 'neutral', 'skipped', 'cancelled', 'stale'];
 /** Deployment states that are not a final result. */
 const IN_PROGRESS_STATES = ['pending', 'queued', 'in_progress', 'inactive', 'waiting'];
-/** Actions on a security alert that need attention. */
+/** Values of `action` in a security alert webhook that mean that the alert needs attention. */
 const OPENED = [
   'created',
   'reopened',
@@ -27,7 +27,10 @@ const OPENED = [
   'publicly_leaked',
 ];
 
-/** Deduplicates by workflow and branch, so that repeated failures count as one problem. */
+/**
+ * Schema of a `workflow_run` event. Events are deduplicated by workflow and branch, so that repeated failures count as
+ * one problem.
+ */
 const WorkflowRun = z
   .object({
     workflow_run: z.object({
@@ -43,7 +46,10 @@ const WorkflowRun = z
     return { fields: { workflow, branch, conclusion }, keys: [workflow, branch] };
   });
 
-/** Deduplicates by environment and commit, so that each deployed revision is a separate problem. */
+/**
+ * Schema of a `deployment_status` event. Events are deduplicated by environment and commit, so that each deployed
+ * revision is handled separately.
+ */
 const DeploymentStatus = z
   .object({
     deployment_status: z.object({ state: z.string() }),
@@ -75,8 +81,9 @@ const securityAlert = (fields: z.ZodType<Record<string, string>>) =>
     });
 
 /**
- * The events whose payloads Medic reads. Events share key names, so each payload is read only by its own schema. Without
- * a header, the first match names the event: a deployment made by a workflow also includes `workflow_run`.
+ * Payload schemas by GitHub event type. Different event types use the same key names, so a payload is parsed only with
+ * the schema for its type. If the `X-GitHub-Event` header is missing, the first schema that matches determines the
+ * type. The order therefore matters: the payload of a deployment made by a workflow also includes `workflow_run`.
  */
 const EVENTS = new Map<string, z.ZodType<Details>>([
   ['deployment_status', DeploymentStatus],

@@ -4,8 +4,8 @@ import type { Event } from '../../domain/dispatch/event.js';
 /** Result of parsing an incoming webhook or file, which is either an event to handle or a reason to ignore it. */
 export type ParsedEvent =
   /**
-   * An event to handle. `about` is the deduplication key. Further events with the same key open no new ticket while one
-   * is being handled.
+   * An event to handle. `about` is the deduplication key. While a ticket for that key is being handled, further events
+   * with the same key do not open a new ticket.
    */
   | {
       readonly event: Event;

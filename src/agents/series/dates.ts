@@ -1,7 +1,7 @@
 /** The order of day and month in dates whose format is ambiguous. */
 export type DayOrder = 'day-first' | 'month-first';
 
-/** A date and time as written. */
+/** A parsed date and time, before its time zone offset is applied. */
 export interface WrittenTime {
   /** The date and time in epoch milliseconds, as if they were in UTC. */
   readonly local: number;
@@ -22,7 +22,7 @@ const MONTHS = ['jan', 'feb', 'm[aä]r|mrz', 'apr', 'ma[yi]', 'jun', 'jul', 'aug
 );
 const EPOCH = /^1\d{9}(?:\d{3}|\.\d+)?$/;
 const COMPACT = /^(20\d\d)(\d\d)(\d\d)$/;
-/** Excel counts days from the end of 1899. This matches the years 2009 to 2064. */
+/** Matches an Excel serial date, which is a number of days since the end of 1899, for the years 2009 to 2064. */
 const EXCEL_SERIAL = /^[45]\d{4}(?:[.,]\d+)?$/;
 const EXCEL_EPOCH_DAYS = 25_569;
 const MAX_DATE_CHARS = 48;
@@ -31,14 +31,17 @@ const MAX_DATE_CHARS = 48;
 export const isDate = (cell: string): boolean =>
   (parseDate(cell, 'day-first') ?? parseDate(cell, 'month-first')) !== null;
 
-/** Checks whether a date is written as a plain number, so that only its column's name can show that it is a date. */
+/**
+ * Checks whether a date is written as a plain number. Such a value can be recognised as a date only from its column's
+ * name.
+ */
 export const isNumericDate = (cell: string): boolean => /^\d+(?:[.,]\d+)?$/.test(cell);
 
 /** Infers the order of day and month from all cells. Returns `null` if it is ambiguous. */
 export function inferDayOrder(cells: readonly string[]): DayOrder | null {
   const dates = cells.map((cell) => YEAR_LAST.exec(cell.replace(TIME_OF_DAY, ''))).filter((match) => match !== null);
   const countDistinct = (group: number) => new Set(dates.map((date) => date[group])).size;
-  // In `26-09-01`, `26-09-02` and so on, the last number is not the year.
+  // Give up if the last number varies too much to be a two-digit year, as in `26-09-01`, `26-09-02` and so on.
   if (dates[0]?.[4]?.length === 2 && countDistinct(4) > 2 && countDistinct(4) > countDistinct(1)) return null;
   if (dates.some(([, first]) => Number(first) > 12)) return 'day-first';
   if (dates.some(([, , , second]) => Number(second) > 12)) return 'month-first';

@@ -59,7 +59,7 @@ function guessSeparator(number: string): DecimalSeparator[] {
   const other: DecimalSeparator = last === '.' ? ',' : '.';
   if (separators.includes(other)) return [last];
   if (separators.length > 1) return [other];
-  // `1.234` is ambiguous, but `0.234` and `12.5` are not.
+  // The separator in `1.234` could mark either decimals or thousands. In `0.234` and `12.5`, it can only mark decimals.
   return /^[1-9]\d{0,2}[.,]\d{3}$/.test(number) ? [] : [last];
 }
 
@@ -68,7 +68,10 @@ export function parseLocalizedNumber({ digits, isNegative }: WrittenNumber, deci
   return isNegative ? -value : value;
 }
 
-/** The units between which dashboards switch within one column, by dimension. */
+/**
+ * Conversion factors for the units that a dashboard may mix in one column, such as `ms` and `s`, grouped by what they
+ * measure.
+ */
 const SCALES: Readonly<Record<string, Readonly<Record<string, number>>>> = {
   time: {
     ns: 1e-9,
@@ -89,7 +92,10 @@ const SCALES: Readonly<Record<string, Readonly<Record<string, number>>>> = {
   count: { '': 1, k: 1e3, K: 1e3, M: 1e6, Mil: 1e6, Bil: 1e9 },
 };
 
-/** Looks up a unit. Units convert into each other only within a dimension, and an unknown unit is its own dimension. */
+/**
+ * Looks up a unit's scale and its dimension, such as time. Only units of the same dimension can be converted into each
+ * other. An unknown unit cannot be converted to any other.
+ */
 export function describeUnit(symbol: string): Unit & { readonly dimension: string } {
   const [, amount = symbol, rate = ''] = /^(.+)(\/s)$/.exec(symbol) ?? [];
   for (const [dimension, scales] of Object.entries(SCALES))

@@ -4,7 +4,7 @@ export interface Series {
   readonly points: readonly Point[];
   /** With `sum`, each value is the amount since the previous point. With `level`, each value is a gauge reading. */
   readonly kind: 'sum' | 'level';
-  /** The last time in the source, with or without a value, in epoch milliseconds. */
+  /** The latest timestamp in the source data, in epoch milliseconds, even if the series has no value at that time. */
   readonly until: number;
   /** The unit that the values were written with, such as `ms`. Omitted for plain numbers. */
   readonly unit?: Unit;
@@ -33,7 +33,10 @@ export const sum = (values: Iterable<number>): number => [...values].reduce((tot
 
 export const mean = (values: readonly number[]): number => (values.length === 0 ? 0 : sum(values) / values.length);
 
-/** Like `Math.max` and `Math.min`, which overflow the stack if a long list is spread into them. */
+/**
+ * Replacements for `Math.max` and `Math.min` that are safe for long lists. Spreading a long list into the built-in
+ * functions overflows the stack.
+ */
 export const max = (values: Iterable<number>): number => [...values].reduce((a, b) => Math.max(a, b), -Infinity);
 export const min = (values: Iterable<number>): number => [...values].reduce((a, b) => Math.min(a, b), Infinity);
 
@@ -50,7 +53,10 @@ export function buildSeries(name: string, samples: readonly Point[], metric = na
     : { name, until, kind: 'level', points };
 }
 
-/** Recognises a counter by the Prometheus naming convention. Some gauges are named alike, but they also fall often. */
+/**
+ * Checks whether a series is a counter, based on the Prometheus naming convention. Some gauges have similar names, so a
+ * series whose value often decreases is not treated as a counter.
+ */
 function isCounter(metric: string, points: readonly Point[]): boolean {
   const suffix = /^[\w:]+_(total|count|sum|bucket)(?:\{|$)/.exec(metric)?.[1];
   if (suffix === undefined) return false;

@@ -21,7 +21,7 @@ export function readTableSeries(table: Table, fallbackName: string): ParsedSerie
   if ('refusal' in dated) return refuse(dated.refusal);
   const times = dated.times.map(({ local, offsetMs }) => local - (offsetMs ?? 0));
   const labels = new Set(times).size < times.length ? ofType('text') : [];
-  // A column of text that is not a label, and has digits, may be a metric in a notation that is not known.
+  // A text column that contains digits and is not used as a label may be a metric in an unrecognised number format.
   const unread = ofType('text').filter(
     (column) => labels.length === 0 && dated.rows.some((row) => /^[-<>~]?\s?\d/.test(getCell(row, column))),
   );

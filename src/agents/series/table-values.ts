@@ -59,7 +59,7 @@ export function readDatedRows(table: Table, column: Column, defaultOrder?: DayOr
   return { rows, times, order, totals, gaps };
 }
 
-/** Tells rows of data from units, repeated headers and footnotes. */
+/** Checks whether a row contains data, as opposed to units, a repeated header or a footnote. */
 const looksLikeData = (row: Row): boolean => row.some((cell) => /^\d/.test(cell) || splitNumber(cell) !== null);
 
 /** The numbers in one column. */
@@ -71,7 +71,10 @@ export interface NumberColumn {
   readonly unit?: Unit;
 }
 
-/** Reads columns of numbers, which share one decimal separator. Each column is converted to the first unit in it. */
+/**
+ * Reads numeric columns, assuming that they all use the same decimal separator. If a column mixes units, its values are
+ * converted to the first unit that appears in it.
+ */
 export function readNumberColumns(
   rows: readonly Row[],
   columns: readonly Column[],
@@ -116,7 +119,10 @@ export function readNumberColumns(
 
 const INFINITY = /^[-+]?(?:inf(?:inity)?|∞)$/i;
 
-/** Lists the units by symbol. Zero needs no unit, and a currency sign need not be repeated in every cell. */
+/**
+ * Lists the units used in a column, keyed by symbol. A number without a unit is ignored if it is zero, or if other
+ * cells have a currency sign.
+ */
 function listUnits(numbers: readonly (WrittenNumber | undefined)[]) {
   const symbols = new Set(
     numbers.flatMap((number) => (number && (number.symbol || /[1-9]/.test(number.digits)) ? number.symbol : [])),

@@ -88,7 +88,7 @@ function detectDelimiter(start: string): string | null {
 const isNumber = (cell: string): boolean => splitNumber(cell) !== null;
 const isWrittenDate = (cell: string): boolean => !isNumericDate(cell) && isDate(cell);
 
-/** Turns a table with one column per date, such as a pivot table, into one with one row per date. */
+/** Transposes a table that has a column for each date, such as a pivot table, so that it has a row for each date. */
 function transposeIfDatesRunAcross(rows: readonly Row[]): readonly Row[] {
   const start = rows
     .slice(0, HEAD_ROWS)
@@ -100,8 +100,8 @@ function transposeIfDatesRunAcross(rows: readonly Row[]): readonly Row[] {
 }
 
 /**
- * Finds the header among the rows above the first data row. It has the most distinct cells, which rules out titles and
- * units. Returns -1 if the table has no header.
+ * Finds the header among the rows above the first data row. Picks the row with the most distinct cells, which rules out
+ * rows of titles or units. Returns -1 if the table has no header.
  */
 function findHeader(rows: readonly Row[]): number {
   const isData = (row: Row) =>
@@ -130,7 +130,8 @@ function detectType(rows: readonly Row[], index: number, head: string): Column['
 }
 
 /**
- * Checks whether the last row looks truncated: it has fewer cells, or its last cell ends earlier, than in other rows.
+ * Checks whether the last row looks truncated. It does if it has fewer cells than the other rows, or if its last cell
+ * lacks an ending that they all have, such as two decimal places.
  */
 function isLastRowCut(rows: readonly Row[]): boolean {
   const [last, earlier] = [rows.at(-1) ?? [], rows.slice(-HEAD_ROWS, -1)];

@@ -1,6 +1,8 @@
 import type { Cause } from '../diagnosis/cause.js';
 
-/** The findings of an agent's own tools on its input. A model may explain the report but never changes it. */
+/**
+ * The result of an agent's deterministic analysis of its input. A model may explain the report but never changes it.
+ */
 export interface AgentReport {
   /** An agent-specific verdict, such as `broken`, `roll back` or `cannot tell`. */
   readonly verdict: string;
@@ -56,7 +58,7 @@ export const truncateReport = (report: AgentReport): AgentReport => ({
   ...(report.notes && { notes: truncateLines(report.notes, MAX_GAPS) }),
 });
 
-/** Truncates a list to `limit` lines, the last of which counts the omitted ones. */
+/** Truncates a list to `limit` lines. If any lines are omitted, the last line says how many. */
 export const truncateLines = (lines: readonly string[], limit: number): readonly string[] =>
   lines.length > limit ? [...lines.slice(0, limit - 1), `and ${lines.length - limit + 1} more`] : lines;
 

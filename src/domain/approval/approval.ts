@@ -78,9 +78,9 @@ export function describeRequiredApprovers({ people, unsigned, who }: ApprovalReq
 export type SignaturePurpose = 'decision' | 'amendment' | 'unfreeze' | 'end of maintenance';
 
 /**
- * Returns the text to sign. It includes the whole message and what it applies to, so the signature is valid for nothing
- * else. For a ticket, `run` is the workflow run that requested approval, which differs between tickets and after a
- * reset.
+ * Returns the text to sign. It includes the whole message, its purpose and `run`, so that the signature cannot be
+ * reused for anything else. For a ticket, `run` identifies the workflow run that requested approval. Each ticket has a
+ * different run, and resetting a workflow starts a new one.
  */
 export const buildTextToSign = (purpose: SignaturePurpose, run: string, userMessage: UserMessage): string =>
   `medic ${purpose} v1\n${toCanonicalJson({ ...userMessage, run, signature: undefined })}`;

@@ -10,8 +10,8 @@ export interface ProposalEvidence {
   readonly board: readonly Hypothesis[];
   readonly evidence: readonly Evidence[];
   /**
-   * The cause classes that the subject can verify. An empty list means that they are not known. Every class is then
-   * accepted except the catch-all class `other`.
+   * The cause classes that the subject can verify. If the list is empty, the subject's classes are not known, and every
+   * class is accepted except the catch-all class `other`.
    */
   readonly causes: readonly string[];
 }

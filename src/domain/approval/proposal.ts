@@ -12,9 +12,12 @@ export interface ProposalDraft {
   /** The cause that the plan repairs. It must match an existing hypothesis or one in the same reasoner result. */
   readonly cause: { readonly class: string; readonly target: Target };
   readonly evidence: readonly EvidenceId[];
-  /** Required unless the draft has a `probe`, because a probe is itself a query that could refute the cause. */
+  /**
+   * The query that could have refuted the cause. Required unless the draft has a `probe`, which serves the same
+   * purpose.
+   */
   readonly test?: RefutationTest;
-  /** Required unless there is a probe. */
+  /** Another cause that was considered and rejected. Required unless the draft has a `probe`. */
   readonly alternative?: AlternativeCause;
   readonly effect: string;
   readonly risk: string;
@@ -30,7 +33,10 @@ export interface ProposalDraft {
 
 /** The query that could have refuted the cause. */
 export interface RefutationTest {
-  /** A query of this ticket that got a response and that the hypothesis cites. It cannot be the cluster state. */
+  /**
+   * The evidence ID of the query. The query must belong to this ticket, have received a response, and be cited by the
+   * hypothesis. A snapshot of the cluster state does not qualify.
+   */
   readonly evidence: EvidenceId;
   /** The result that would have refuted the cause. */
   readonly wouldHaveRefuted: string;
@@ -73,7 +79,10 @@ export interface Step {
   readonly inverse: Inverse;
   /** Hard timeout for the command. */
   readonly timeoutMs: number;
-  /** True if the step is a read-only query. A query is a plan step if it guards later steps or needs approval. */
+  /**
+   * True if the step is a read-only query. A query is included in a plan if later steps depend on its success, or if it
+   * needs approval.
+   */
   readonly isCheck?: true;
   /** Set if a person has to change code. `call` is the command for them to type, and Medic runs nothing. */
   readonly patch?: Patch;
@@ -184,8 +193,9 @@ function isFactStillValid(fact: ApprovalFact, value: string | number | undefined
 const parseNameList = (list: string | number): string[] => (list === 'none' ? [] : String(list).split(', '));
 
 /**
- * Returns the text that is hashed for `basisHash`, which approvals refer to. It covers the `equal` facts and the
- * decision card, which displays all other facts. Approval facts stored by Medic 0.1 do not include the card.
+ * Returns the text that is hashed to produce `basisHash`, the hash that an approval refers to. The text contains the
+ * facts that must not change (`equal`) and the decision card, which displays all other facts. Approval facts stored by
+ * Medic 0.1 do not include the card.
  */
 export const serializeApprovalFacts = (approvalFacts: ApprovalFacts): string =>
   toCanonicalJson(

@@ -9,15 +9,19 @@ export interface BudgetNotice {
   readonly text: string;
 }
 
-/** Notices to send, and ledger totals that record them so that each is sent only once. */
+/**
+ * The budget notices to send, and the updated ledger totals. The totals record the notices, so that each is sent only
+ * once.
+ */
 export interface NoticeResult {
   readonly books: LedgerTotals;
   readonly notices: readonly BudgetNotice[];
 }
 
 /**
- * Warns about each account that has reached its warning threshold. A month, agent or ticket account is warned once, and
- * again only if its ceiling is raised. No warning follows a notice that the ceiling was reached.
+ * Adds a warning for each budget account (month, agent or ticket) that has reached its warning threshold. Each account
+ * triggers one warning, and another only if its ceiling is raised. No warning is sent if the account has already been
+ * reported as having reached its ceiling.
  */
 export const addBudgetWarnings = (
   totals: LedgerTotals,
@@ -43,8 +47,9 @@ function addAccountWarning(noticeResult: NoticeResult, scope: AccountScope, ceil
 }
 
 /**
- * Records that a call was refused because of this account's ceiling. A notice is sent once, and again only if the
- * ceiling is raised. There is no notice for an agent without an account, because its tickets show the refusal.
+ * Records that a model call was refused because of this budget account's ceiling. A notice is sent once, and again only
+ * if the ceiling is raised. No notice is sent for an agent that has no account in the ledger yet, because its tickets
+ * already show the refusal.
  */
 export function recordCeilingReached(
   totals: LedgerTotals,

@@ -62,7 +62,7 @@ export type BudgetState =
   | 'open'
   /** Spending has reached the warning threshold. */
   | 'warned'
-  /** Paid calls are being refused, because the last request did not fit or nothing is left. */
+  /** Paid calls are being refused, because the budget is used up or the last request would have exceeded it. */
   | 'reached';
 
 export function getBudgetState(account: Account, ceiling: Micros | null, warnAt: number): BudgetState {

@@ -12,14 +12,17 @@ import {
 import type { CeilingKind, ReserveResult } from './reservation.js';
 
 /**
- * The spending ledger of one instance. It never exceeds 100 KiB as JSON, so it can be carried through continue-as-new
- * indefinitely.
+ * The spending ledger of one Medic instance. It never exceeds 100 KiB as JSON, so it can always be passed to the next
+ * run when Temporal restarts the workflow with a fresh history (continue-as-new).
  */
 export interface Ledger {
   readonly books: LedgerTotals;
   /** Reservations that are granted but whose actual cost is not yet recorded, oldest first. */
   readonly open: readonly GrantedReservation[];
-  /** Calls with an unknown outcome, charged at their worst-case cost. A later settlement still corrects them. */
+  /**
+   * Calls with an unknown outcome, charged at their worst-case cost. The charge is corrected if the actual cost is
+   * reported later.
+   */
   readonly unknown: readonly GrantedReservation[];
   /** IDs of granted reservations whose cost is final. */
   readonly done: readonly string[];
@@ -42,7 +45,10 @@ export interface LedgerCounts {
   readonly lost: number;
   readonly found: number;
   readonly overruns: number;
-  /** Number of settlements that were ignored because their reservation ID was unknown or had been evicted. */
+  /**
+   * Number of reports of a call's actual cost that were ignored, because the ledger had never seen the reservation ID
+   * or had already discarded it.
+   */
   readonly strays: number;
 }
 

@@ -74,17 +74,20 @@ export interface GrantedReservation extends BudgetRequester {
 }
 
 const RETENTION_MONTHS = 12;
-/** Maximum number of agent accounts per month, which bounds the ledger's size. Further agents get no paid calls. */
+/**
+ * Maximum number of agent accounts per month, which bounds the ledger's size. Once the limit is reached, any additional
+ * agent is refused paid model calls.
+ */
 export const MAX_AGENTS = 16;
 /**
- * Maximum number of ticket accounts. Accounts with unsettled reservations cannot be evicted, so this exceeds the
- * maximum number of such reservations.
+ * Maximum number of ticket accounts. It must exceed the maximum number of unsettled reservations, because an account
+ * that has one cannot be evicted.
  */
 export const MAX_TICKETS = 100;
 
 /**
- * Looks up an externally supplied key as an own property, because `constructor` is a valid
- * agent name.
+ * Looks up an externally supplied key, ignoring inherited properties. Otherwise, a valid agent name such as
+ * `constructor` would match a property of `Object.prototype`.
  */
 export const getOwnProperty = <T>(record: Readonly<Record<string, T>>, key: string): T | undefined =>
   Object.hasOwn(record, key) ? record[key] : undefined;

@@ -37,11 +37,12 @@ export const EXPIRY_MS = 20 * 60_000;
 const MAX_ENTRIES = { open: 64, unknown: 32, done: 240, refused: 32 } as const;
 
 /**
- * Grants a reservation if its worst-case cost fits the month's, agent's and ticket's ceilings on top of what is spent
- * and reserved.
+ * Grants a reservation if its worst-case cost, added to what is already spent and reserved, stays within the month's,
+ * agent's and ticket's ceilings.
  *
- * Idempotent for known IDs, even after settlement. An evicted ID is evaluated again, which may count a call twice but
- * never misses one.
+ * Repeating a request with the same ID returns the original response, even after settlement. If the ID has since been
+ * dropped from the ledger, the request is treated as new. A call may therefore be counted twice, but is never left
+ * uncounted.
  */
 export function reserveBudget(
   ledger: Ledger,
@@ -68,8 +69,9 @@ export function reserveBudget(
 }
 
 /**
- * Records a call's outcome in the month of its reservation. A final settlement never changes. An unknown outcome is
- * corrected by the first definite settlement. A cost above the reservation is still recorded, and triggers a notice.
+ * Records a model call's actual cost against the month in which it was reserved. A cost that is already final is never
+ * changed. If the call's outcome was unknown, the first definite report replaces its worst-case charge. A cost above
+ * the reserved amount is still recorded, and triggers a notice.
  */
 export function settleReservation(ledger: Ledger, settlement: Settlement, now: Instant): LedgerUpdate {
   const expired = expireReservations(ledger, now);

@@ -3,7 +3,9 @@ import type { Micros } from './money.js';
 
 /** A reservation of the worst-case cost, requested before every paid call. */
 export interface Reservation {
-  /** The ticket's workflow run, turn, attempt and call number, such as `<run>.3.1.2`. */
+  /**
+   * The reservation's ID, made up of the ticket's workflow run, turn, attempt and call number, such as `<run>.3.1.2`.
+   */
   readonly id: string;
   readonly ticket: TicketId;
   readonly agent: string;

@@ -10,10 +10,10 @@ export interface Cause {
   readonly target: Target;
 }
 
-/** Maximum length of a cause class in the reasoner's own words. */
+/** Maximum length of a cause class name that the reasoner makes up. */
 export const MAX_CAUSE_CLASS_LENGTH = 48;
 
-/** Checks whether a name is short kebab-case, as a cause class in the reasoner's own words must be. */
+/** Checks whether a name is valid for a cause class that the reasoner makes up. It must be short and in kebab-case. */
 export const isCauseClassName = (name: string): boolean =>
   name.length <= MAX_CAUSE_CLASS_LENGTH && /^[a-z][a-z0-9]*(-[a-z0-9]+)*$/.test(name);
 

@@ -34,8 +34,9 @@ export type ConclusionVerdict =
   | { readonly accepted: false; readonly reason: string };
 
 /**
- * Checks whether the ticket may close without a repair. A conclusion is accepted only if code confirms it
- * independently. After an action, only verification can close the ticket. All objections are returned together.
+ * Checks whether the ticket may close without a repair. The reasoner's conclusion is accepted only if Medic's own
+ * checks confirm it independently. Once a repair action has run, only verification can close the ticket. All objections
+ * are returned together.
  */
 export function validateConclusion(step: ConcludeStep, seen: ConclusionContext): ConclusionVerdict {
   // After an action, only verification can close the ticket, so the conclusion is refused regardless of the current
@@ -110,8 +111,8 @@ function validateExpected(
     ...(critical.length > 0
       ? [`cannot close as expected behaviour, because the violation is critical: ${joinMessages(critical)}`]
       : []),
-    // Add an objection that lists the unexplained violations only if the cited condition, such as a planned stop, was
-    // really found in the cluster state.
+    // List the violations that the cited condition (such as a planned stop) does not explain. Skip this objection if
+    // the condition was not found in the cluster state at all.
     ...(own && beyond.length > 0
       ? [`the ${EXPECTATION_NAMES[expectation]} does not explain: ${joinMessages(beyond)}`]
       : []),

@@ -2,8 +2,8 @@ import type { EvidenceId, Instant } from '../ids.js';
 import type { Call } from './query.js';
 
 /**
- * One observation as stored in workflow history. Its body stays in the evidence store under `sha256`. The workflow
- * assigns the ID, which is valid only within the workflow run that the activity ran for.
+ * One observation as stored in workflow history. Its full body is kept in the evidence store, keyed by `sha256`. The
+ * workflow assigns the ID, which is valid only within the workflow run that requested the observation.
  */
 export interface Evidence {
   readonly id: EvidenceId;

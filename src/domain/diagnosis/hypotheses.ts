@@ -4,7 +4,8 @@ import { type Cause, formatCause } from './cause.js';
 import type { Hypothesis, HypothesisStatus, HypothesisUpdate } from './hypothesis.js';
 
 /**
- * Maximum number of hypotheses. More would be an unfocused investigation, and every reasoner input includes them all.
+ * Maximum number of hypotheses per ticket. The limit keeps the investigation focused and the reasoner's input small,
+ * since every turn includes all hypotheses.
  */
 export const MAX_HYPOTHESES = 20;
 
@@ -14,7 +15,7 @@ export interface HypothesesContext {
   readonly known: ReadonlySet<EvidenceId>;
 }
 
-/** The result of applying one reasoner result's hypothesis updates. */
+/** The result of applying the hypothesis updates that the reasoner returned in one turn. */
 export interface HypothesesChange {
   readonly board: readonly Hypothesis[];
   /**
@@ -27,8 +28,8 @@ export interface HypothesesChange {
  * Applies a reasoner's hypothesis updates. Confidence history is append-only.
  *
  * An update is rejected if it cites evidence that the ticket does not have, or gives a verdict without supporting
- * evidence. No hypothesis can therefore rest on something that was never observed. Only verification can set
- * `confirmed` ({@link confirmCause}). From a reasoner, it counts as `supported`.
+ * evidence. This ensures that no hypothesis rests on something that was never observed. Only verification can set the
+ * status `confirmed` ({@link confirmCause}). If the reasoner sets that status, it is recorded as `supported`.
  */
 export function updateHypotheses(
   hypotheses: readonly Hypothesis[],
@@ -46,8 +47,8 @@ export function updateHypotheses(
 }
 
 /**
- * The hypotheses so far while updates are applied. `refused` maps each rejection reason to the names of the rejected
- * causes.
+ * The intermediate state of the hypotheses while updates are being applied. `refused` maps each rejection reason to the
+ * names of the rejected causes.
  */
 interface UpdateAccumulator {
   readonly board: readonly Hypothesis[];

@@ -1,7 +1,7 @@
 import type { Instant } from '../ids.js';
 import { type Cause, formatCause } from './cause.js';
 
-/** The summary that a ticket stores of a possibly related incident or runbook. */
+/** A summary of a past incident or runbook that may be related to a ticket. The summary is stored in the ticket. */
 export interface KnowledgeHit {
   /** Path within the knowledge folder, without the extension. Commands accept it as the document's name. */
   readonly name: string;

@@ -5,8 +5,8 @@ import type { HypothesisUpdate } from './hypothesis.js';
 import type { Call } from './query.js';
 
 /**
- * The reason that no repair is needed: the problem cleared by itself, is expected, is on another ticket, or is a fault
- * in the monitoring. Code validates each conclusion before it closes a ticket.
+ * The reason that no repair is needed: the problem cleared by itself, is expected, is covered by another ticket, or is
+ * a fault in the monitoring. Medic validates the reasoner's conclusion before closing the ticket.
  */
 export type Conclusion = 'transient' | 'expected' | 'duplicate' | 'monitoring-fault';
 
@@ -27,7 +27,10 @@ export type NextStep =
        * in this turn's cluster state.
        */
       readonly expectation?: ExpectationKind;
-      /** For `duplicate`, the other ticket. It must be open, and be about the same target or about the cause's target. */
+      /**
+       * For the conclusion `duplicate`, the ticket that this one duplicates. That ticket must be open, and its target
+       * must be either this ticket's target or the target of the diagnosed cause.
+       */
       readonly of?: TicketId;
     }
   | { readonly kind: 'escalate'; readonly why: string };

@@ -7,8 +7,8 @@ export interface Objection {
 }
 
 /**
- * Maximum number of stored objections. Older ones are dropped. That many objections most likely have one underlying
- * problem, and the newest ones are enough to show it.
+ * Maximum number of stored objections. Older ones are dropped, because a long list most likely stems from one
+ * underlying problem, which the newest objections are enough to show.
  */
 const MAX_OBJECTIONS = 20;
 
@@ -22,9 +22,9 @@ export function addObjections(openObjections: readonly Objection[], added: reado
 }
 
 /**
- * Returns the objections that still apply after the reasoner's next result. Objections to hypotheses, or to the kind of
- * step just returned, are dropped because those are validated again. An objection to repetition remains until a turn
- * makes progress.
+ * Returns the objections that still apply after the reasoner returns a new result. Objections to hypotheses are
+ * dropped, and so are objections to the same kind of step as the new one, because the new result is validated afresh.
+ * An objection that the reasoner is repeating itself remains until a turn makes progress.
  */
 export const filterActiveObjections = (openObjections: readonly Objection[], answer: NextStep): readonly Objection[] =>
   openObjections.filter(({ about }) => isStillActive(about, answer));

@@ -16,7 +16,9 @@ export interface ProbeCheck {
 
 export type PeerCheck =
   | { readonly kind: 'compared'; readonly name: string; readonly run: ProbeRun }
-  /** `run` is set if the probe ran on a peer, but its result cannot be compared. */
+  /**
+   * The result was not compared with a peer's. `run` is set if the probe did run on a peer but gave no usable result.
+   */
   | { readonly kind: 'not-compared'; readonly why: string; readonly run?: ProbeRun };
 
 /**

@@ -33,8 +33,8 @@ const CURL_FAILURE = /^curl: \(\d+\) (?!.*\berror: 404\b)/m;
 const MISSING_FILE = /no such file or directory/i;
 
 /**
- * Most programs exit with 1 for a negative result, such as no match, and use higher codes for errors. These programs
- * use other codes for a negative result.
+ * Programs that use an exit code other than 1 for a negative result, such as no match. Most programs use 1 for that,
+ * and higher codes for errors.
  */
 const NEGATIVE_EXITS: readonly { readonly command: RegExp; readonly codes: readonly number[] }[] = [
   { command: /\bsystemctl\b/, codes: [3, 4] },
@@ -87,8 +87,8 @@ function isNegativeAnswer({ evidence: { call, exit }, body }: ProbeResponse): bo
 }
 
 /**
- * Checks whether the response is complete, meaning that it was not truncated or cut short by an error. Only then can
- * Medic conclude anything from a text that the response does not contain.
+ * Checks whether the response is complete, meaning that it was not truncated or cut short by an error. The absence of
+ * some text from a response is meaningful only if the response is complete.
  */
 function isCompleteText(response: ProbeResponse): boolean {
   const { evidence, body } = response;

@@ -5,7 +5,8 @@ export interface Probe {
   readonly call: Call;
   readonly faultWhen: ProbeCondition;
   /**
-   * The same query for a healthy node, where the condition must be false. If omitted, Medic derives one where it can.
+   * The same query for a healthy node, where the condition must be false. If omitted, Medic derives this query from
+   * `call` when possible.
    */
   readonly peerCall?: Call;
 }
@@ -13,7 +14,7 @@ export interface Probe {
 /** Maximum length of the text in a probe's condition. */
 export const MAX_PROBE_TEXT_LENGTH = 400;
 
-/** `succeeds` means exit code 0 or an HTTP 2xx status. Text is matched literally. */
+/** A condition on a probe's result. `succeeds` means exit code 0 or an HTTP 2xx status. Text is matched literally. */
 export type ProbeCondition =
   | { readonly result: 'contains' | 'lacks'; readonly text: string }
   | { readonly result: 'succeeds' | 'fails' };

@@ -7,15 +7,16 @@ import type { NextStep } from './next-step.js';
 import { type Call, describeCall, serializeCall } from './query.js';
 
 /**
- * State for detecting a ticket that is going in circles. Turns are compared by meaning, not by their exact bytes. It is
- * a plain value, stored in the ticket and carried through continue-as-new.
+ * State for detecting that a ticket's investigation is repeating itself. Queries and proposals are normalised before
+ * they are compared. The state is plain data stored in the ticket, so it survives when Temporal restarts the workflow
+ * with a fresh history (continue-as-new).
  */
 export interface Progress {
   /** Past queries and proposals with their outcomes, newest last. At most {@link MAX_ENTRIES} are kept. */
   readonly noted: readonly ProgressEntry[];
   /** Number of consecutive turns without progress. */
   readonly idle: number;
-  /** Distinct one-line descriptions of what the turns without progress repeated. */
+  /** One line for each distinct step that was repeated during the turns that made no progress. */
   readonly repeats: readonly string[];
   /** Short hash of the violations and unknown checks in the last cluster state. */
   readonly world: string;
@@ -54,8 +55,8 @@ export interface ClusterProblems {
 }
 
 /**
- * Records at the start of a turn whether the cluster state has changed. Turns with no violations never count as turns
- * without progress, so such a ticket may keep waiting until it reaches its limits.
+ * Records at the start of a turn whether the cluster state has changed. While there are no violations, a turn is never
+ * counted as making no progress, so the ticket may keep waiting until it reaches its other limits.
  */
 export function trackClusterState(progress: Progress, { broken, unknown }: ClusterProblems): Progress {
   const world = shortHash([...broken, ...unknown].sort().join(' '));
@@ -76,7 +77,10 @@ export function trackQueryResults(
   return recordEntries(progress, notes, what === '' ? 'no queries' : `the same queries with the same results: ${what}`);
 }
 
-/** Records a wait. Waiting again when nothing has changed is not progress, so a ticket cannot wait forever. */
+/**
+ * Records that the reasoner chose to wait. Waiting again when nothing has changed counts as a turn without progress,
+ * which stops a ticket from waiting forever.
+ */
 export const trackWait = (progress: Progress): Progress =>
   recordEntries(
     progress,
@@ -85,8 +89,8 @@ export const trackWait = (progress: Progress): Progress =>
   );
 
 /**
- * Records a failed proposal. `why` must be identical for the same reason, so use the list of missing items or a code,
- * and never include ages.
+ * Records a failed proposal. Repeats are detected by comparing `why`, so the same reason must always give the same
+ * text. Use an error code or the list of missing items, and never include values that change, such as elapsed times.
  */
 export function trackFailedProposal(
   progress: Progress,
@@ -176,7 +180,10 @@ function normalizeStep(step: StepDraft): string {
   }
 }
 
-/** Strips the numbers from IDs such as `e12` and `H3`, which change in every turn without showing progress. */
+/**
+ * Strips the numbers from IDs such as `e12` and `H3`. The numbers change in every turn, and would make a repeated step
+ * look new.
+ */
 const stripIdNumbers = (text: string): string => text.replace(/\b([eH])\d+\b/g, '$1');
 
 const collapseWhitespace = (text: string): string => text.trim().replace(/\s+/g, ' ');

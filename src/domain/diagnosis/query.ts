@@ -29,8 +29,8 @@ export type Call = ShellCall | HttpCall;
 const serializedCalls = new WeakMap<Call, string>();
 
 /**
- * Returns a call's canonical text, for hashes, the journal and repeat detection. It is cached for the call's lifetime,
- * because each turn compares the call with all earlier ones.
+ * Returns a call's canonical text, for hashes, the journal and repeat detection. The text is cached per call object,
+ * because each turn compares new calls with all earlier ones.
  */
 export function serializeCall(call: Call): string {
   const bytes = serializedCalls.get(call) ?? toCanonicalJson(call);

@@ -19,11 +19,11 @@ export interface ReasonerInput {
   readonly violations: readonly Violation[];
   /** This ticket's cleared violations, with their times. They are evidence but do not verify a repair. */
   readonly cleared: readonly { readonly violation: Violation; readonly at: Instant }[];
-  /** When a new or worse symptom last reopened the ticket. Earlier query results are outdated. */
+  /** The time at which a new or worse symptom last reopened the ticket. Query results from before then are outdated. */
   readonly reopenedAt?: Instant;
   /**
-   * Set after a person reported a change with `medic retry`. `evidence` and `proposals` then start at the retry, and
-   * `earlier` lists the proposals from before it.
+   * Set after a person ran `medic retry` to report that something has changed. `evidence` and `proposals` then contain
+   * only what came after the retry, and `earlier` lists the proposals from before it.
    */
   readonly retry?: {
     readonly by: string;
@@ -78,15 +78,15 @@ export interface OtherTicket {
 }
 
 /**
- * The outcome of an earlier proposal. `returned` means that it lacked justification once its steps were known.
- * `amended` means that a user replaced its steps.
+ * An earlier proposal and its outcome. `returned` means that the proposal was sent back to the reasoner because its
+ * steps were not sufficiently justified. `amended` means that a user replaced its steps.
  */
 export interface PastProposal {
   readonly number: number;
   readonly title: string;
   /** The user who wrote the proposal. Omitted if the reasoner did. */
   readonly by?: string;
-  /** Set if that user sent the plan for an escalated ticket, instead of amending a proposal. */
+  /** Set if the user in `by` submitted their own plan for an escalated ticket, instead of amending a proposal. */
   readonly isOwnPlan?: true;
   readonly cause: { readonly class: string; readonly target: string };
   readonly ruling: PolicyDecisionKind | null;
@@ -98,6 +98,6 @@ export interface PastProposal {
   readonly probe?: Probe;
   /** The name of the playbook that the probe and the steps come from, if any. */
   readonly playbook?: string;
-  /** The steps as the reasoner wrote them. They are kept only if there is a probe and all of them are typed changes. */
+  /** The steps as the reasoner wrote them. Stored only if the proposal has a probe and every step is a typed change. */
   readonly changes?: readonly Extract<StepDraft, { kind: 'change' }>[];
 }

@@ -7,7 +7,10 @@ import type { Alert } from './alert.js';
 export interface FiringAlert extends Pick<Alert, 'labels' | 'since'> {
   /** When the sender last repeated the alert. */
   readonly seenAtMs: number;
-  /** True once an Alertmanager has listed the alert. Until then, its sender may be one that Medic cannot query. */
+  /**
+   * True once the alert has appeared in a configured Alertmanager's list of alerts. Until then, the alert may have come
+   * from a system that Medic cannot query.
+   */
   readonly wasListed?: boolean;
   /** Time since which the alert has been continuously missing from Alertmanager's list. */
   readonly missingSinceMs?: number;
@@ -36,7 +39,7 @@ export interface AlertListing {
  */
 const MISSING_GRACE_MS = 5 * 60_000;
 
-/** Updates an alert with what the Alertmanagers list now. */
+/** Updates the record of an alert according to whether any Alertmanager currently lists that alert. */
 export function applyListing(key: string, alert: FiringAlert, listing: AlertListing, nowMs: number): FiringAlert {
   const { missingSinceMs = nowMs, ...rest } = alert;
   if (listing.keys.has(key)) return { ...rest, wasListed: true };

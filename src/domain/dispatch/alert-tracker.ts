@@ -43,7 +43,8 @@ const MAX_NAMES = 5;
 /** Applies one report to the set of firing alerts. */
 export function applyAlertReport(tracker: AlertTracker, { firing, over }: AlertReport): AlertTracker {
   const next = new Map(tracker.firing);
-  // Thousands of alerts can share one fingerprint, so the keys of each group are copied only once.
+  // Copy each group's keys once per report rather than once per alert, because thousands of alerts can share one
+  // fingerprint.
   const changed = new Map<string, Set<string>>();
   const getKeys = (print: string) => {
     const keys = changed.get(print) ?? new Set(next.get(print)?.keys);

@@ -76,8 +76,8 @@ export function groupAlertsBySubject(alerts: readonly Alert[], subjects: AlertMa
     // List a resolved alert as unmatched even if it has a subject. The alert may have opened a ticket of its own before
     // that subject was configured.
     if (matched === null || alert.status === 'resolved') unmatched.push(alert);
-    // Version 0.1 assigned every alert to the subject if there was only one. An unmatched alert may still be active on
-    // that subject after an upgrade, so its resolution is sent there too.
+    // If only one subject was configured, version 0.1 assigned every alert to it. After an upgrade, an unmatched alert
+    // may therefore still be active on that subject, so the subject is also told when the alert resolves.
     const subject = matched ?? (alert.status === 'resolved' ? getOnly([...subjects.keys()]) : null);
     if (subject === null) continue;
     const group = groups.get(subject) ?? { firing: new Map(), over: new Map() };
@@ -95,8 +95,8 @@ export function groupAlertsBySubject(alerts: readonly Alert[], subjects: AlertMa
 }
 
 /**
- * Finds the subject that an alert's labels name. Otherwise, returns the one subject that matches the alert's node or
- * name, or `null` if there is not exactly one.
+ * Returns the subject named in an alert's labels. If the labels name no subject, matches by the alert's node or name
+ * instead, and returns `null` unless exactly one subject matches.
  */
 function findSubject(alert: Alert, subjects: AlertMatchers): string | null {
   const { labels } = alert;

@@ -3,8 +3,8 @@ import type { Violation } from '../monitor/violation.js';
 /** A group of active violations that share a cause. */
 export interface CauseGroup {
   /**
-   * The violation that explains the others. Omitted if the check that is the cause has not yet failed for long enough
-   * to be reported as a violation.
+   * The violation that explains the others. Omitted if the underlying check has not yet been failing for long enough to
+   * be reported as a violation.
    */
   readonly cause?: Violation;
   /** The cause, if it is reported, followed by its consequences. */
@@ -22,8 +22,9 @@ export function listCauseGroups(active: readonly Violation[]): readonly CauseGro
 }
 
 /**
- * Checks whether a violation needs its own ticket, as a risk or a failed cluster-wide YAML check does. It may share
- * that ticket only with its cause, its consequences, and violations of the same check on other nodes.
+ * Checks whether a violation needs its own ticket. This is true of risks and of failed cluster-wide checks defined in
+ * YAML. The violation may share that ticket only with its cause, its consequences, and violations of the same check on
+ * other nodes.
  */
 export const needsOwnTicket = ({ risk, separate }: Pick<Violation, 'risk' | 'separate'>): boolean =>
   risk !== undefined || separate === true;
@@ -32,7 +33,7 @@ const isOnlyAbout = (violations: readonly Violation[], isTopic: (violation: Viol
   violations.length > 0 &&
   violations.every((v) => isTopic(v) || violations.some((one) => isTopic(one) && one.fingerprint === v.causedBy));
 
-/** Checks whether a ticket's violations are about a risk, which means that they are all risks or their consequences. */
+/** Checks whether each of a ticket's violations is either marked as a `risk` or caused by a violation that is. */
 export const isAboutRisk = (violations: readonly Violation[]): boolean =>
   isOnlyAbout(violations, ({ risk }) => risk !== undefined);
 

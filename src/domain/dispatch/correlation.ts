@@ -23,7 +23,10 @@ export interface OpenTicket {
   readonly mergeInto?: TicketId;
 }
 
-/** The changes to tickets that one report requires. The dispatcher applies them in field order. */
+/**
+ * The ticket changes that result from one monitoring report. The dispatcher applies them in the order `attach`, `open`,
+ * `clear`.
+ */
 export interface Dispatch {
   readonly attach: readonly { readonly ticket: TicketId; readonly violations: readonly Violation[] }[];
   readonly open: readonly { readonly target: Target | null; readonly violations: readonly Violation[] }[];
@@ -34,8 +37,8 @@ export interface Dispatch {
 export const SYMPTOM_WINDOW_MS = 60_000;
 
 /**
- * Number of violations without a target on one ticket that counts as an alert storm. Faults detected during a storm may
- * be unrelated to it.
+ * A ticket is considered to have an alert storm once it has this many violations without a target. Faults detected
+ * during a storm may be unrelated to the storm.
  */
 const STORM_THRESHOLD = 10;
 
@@ -49,8 +52,8 @@ export interface CorrelationRules {
   /** @default 'apart' */
   readonly storms?: StormRule;
   /**
-   * If true, a violation's rise in severity is sent to its ticket, and a fault that is worse than a closed ticket's
-   * fault opens a new ticket. It is `false` only while an older workflow history is replayed.
+   * If true, an open ticket is notified when one of its violations becomes more severe, and a closed ticket does not
+   * suppress new tickets for more severe faults. This is `false` only while an older workflow history is replayed.
    *
    * @default true
    */
@@ -63,10 +66,11 @@ export interface CorrelationRules {
  * - A cause and its consequences share a ticket, whichever is reported first.
  * - A risk, or a YAML check of the whole cluster, shares a ticket only with the same check on other nodes.
  * - Other violations with the same target share a ticket.
- * - Violations without a target join the oldest ticket from the last minute. Otherwise they get their own ticket, which
- *   the first violation with a target in that minute joins.
- * - A violation clears if its health check has had results for long enough and it is neither active nor in the report's
- *   `suspect` list. It also clears if the external source that reported it says that it has resolved.
+ * - Violations without a target join the oldest ticket opened in the last minute. If there is none, they get a new
+ *   ticket. The first violation with a target to arrive within a minute then joins that ticket.
+ * - A violation clears if its health check has had a known result for enough consecutive samples and the report lists
+ *   the violation in neither `active` nor `suspect`. It also clears if the external source that reported it says that
+ *   it has resolved.
  */
 export function correlate(tickets: readonly OpenTicket[], report: Report, rules: CorrelationRules = {}): Dispatch {
   const { storms = 'apart', routesWorseSymptoms = true } = rules;
@@ -123,8 +127,8 @@ export const listMerges = (
   });
 
 /**
- * Finds known violations whose severity rose. Those on a closed (`quiet`) ticket are flagged to be moved, because no
- * one is working on that ticket.
+ * Finds violations that are already on a ticket and have become more severe. If the ticket is closed (`quiet`), no one
+ * is working on it, so these violations are flagged to be moved to another ticket.
  */
 function findWorsened(tickets: readonly OpenTicket[], { active }: Report) {
   const reported = new Map(active.map((violation) => [violation.fingerprint, violation]));
@@ -169,8 +173,8 @@ class DispatchBuilder {
   ) {}
 
   /**
-   * Adds the unassigned members of each group to the group's ticket. If a group has no ticket yet, its first unassigned
-   * member decides the ticket for the others.
+   * Adds the unassigned violations of each group to the group's ticket. If a group has no ticket yet, they all go to
+   * whichever ticket the first of them is later assigned to.
    *
    * @returns The violations that still have to be assigned.
    */
@@ -234,10 +238,12 @@ class DispatchBuilder {
   }
 
   /**
-   * Finds the ticket for violations that share a cause. The first choice is the ticket that already has the
-   * cause. For a newly reported cause, the second choice is an open ticket for the same node. The last choice is an
-   * open ticket that has only the cause's consequences. If the cause is a risk whose ticket was closed because the risk
-   * is intended, that ticket is not used, so the consequences are still reported.
+   * Finds the ticket for violations that share a cause. In order of preference, this is:
+   * - the ticket that already has the cause;
+   * - an open ticket for the same node, if the cause is newly reported;
+   * - an open ticket that has only the cause's consequences.
+   *
+   * A ticket that was closed to accept a risk is never chosen, so that failures caused by that risk are still reported.
    */
   private findGroupTicket(group: CauseGroup, added: readonly Violation[]): OpenTicket | undefined {
     const { cause } = group;
@@ -287,7 +293,10 @@ class DispatchBuilder {
   }
 }
 
-/** Adds violations to a ticket. An untargeted ticket adopts the first declared target. */
+/**
+ * Adds violations to a ticket. If the ticket has no target yet, it takes the target of the first violation that has
+ * one.
+ */
 export function withViolations(ticket: OpenTicket, violations: readonly Violation[]): OpenTicket {
   const target = ticket.target ?? violations.find((v) => v.target !== null)?.target ?? null;
   return { ...ticket, target, active: mergeViolations(ticket.active, violations) };

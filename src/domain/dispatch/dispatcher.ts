@@ -54,7 +54,8 @@ export function liftFreeze(
 }
 
 /**
- * Returns the identifier that a signed `unfreeze` is bound to, so that it is valid for no other freeze on any subject.
+ * Returns the ID that is signed in an `unfreeze` request, so that the signature cannot be reused for another freeze on
+ * this or any other subject.
  */
 export const getFreezeId = (subject: string, { at }: Freeze): string => `${subject} frozen ${at}`;
 
@@ -137,7 +138,7 @@ export const createDispatcherState = (nextNumber: number): DispatcherState => ({
 
 export const HOUR_MS = 3_600_000;
 
-/** Maximum number of tickets per target per hour. The next one is escalated immediately. */
+/** Maximum number of tickets per target per hour. A ticket that exceeds this limit is escalated immediately. */
 export const MAX_TICKETS_PER_HOUR = 6;
 
 export const isFlapping = (dispatcher: DispatcherState, target: Target | null, now: Instant): boolean =>

@@ -14,9 +14,7 @@ export interface LeaseRequest {
   /** Journal key of the action. */
   readonly key: string;
   readonly forMs: number;
-  /**
-   * The rate limit if the action is pre-approved: at most `times` runs of the action on the target within `withinMs`.
-   */
+  /** The rate limit for a pre-approved action: at most `times` runs of the action on the target within `withinMs`. */
   readonly rate: { readonly times: number; readonly withinMs: number } | null;
 }
 
@@ -24,7 +22,10 @@ export type LeaseResponse =
   | { readonly granted: true; readonly lease: Lease }
   | { readonly granted: false; readonly why: 'frozen' | 'maintenance' | 'held' | 'rate'; readonly reason: string };
 
-/** Grants or refuses a lease. A repeated request from the run that has the lease renews it and counts nothing twice. */
+/**
+ * Grants or refuses a lease. If the workflow run that has the lease repeats its request, the lease is renewed and the
+ * action is not counted towards the rate limit again.
+ */
 export function grantLease(
   desk: DispatcherState,
   request: LeaseRequest,
@@ -66,8 +67,8 @@ export interface ActionRunFilter {
   readonly target: Target;
   readonly withinMs: number;
   /**
-   * Journal key of the requesting action. That action is not counted, because it was already recorded when its lease
-   * was granted.
+   * Journal key of an action to leave out of the count. The action that asks for the count passes its own key, because
+   * it was already recorded when its lease was granted.
    */
   readonly except?: string;
 }

@@ -4,8 +4,8 @@ import type { Report, Violation } from '../monitor/violation.js';
 import { addMs } from '../ticket/waits.js';
 
 /**
- * A period in which operators work on a target. Its violations are recorded but open no tickets, and no actions run on
- * it.
+ * A period in which operators work on a target. During this period, the target's violations are recorded but open no
+ * tickets, and Medic runs no actions on the target.
  */
 export interface MaintenanceWindow {
   /** The ID that users type, such as `m3`. */
@@ -167,8 +167,9 @@ const isSymptomOf = (
 ): boolean => target === null || (hasOwn && severity !== 'critical');
 
 /**
- * Builds a test for whether a recorded violation is still active. As for tickets, a violation clears only if its check
- * has had results for long enough and the report lists it in neither `active` nor `suspect`.
+ * Builds a predicate that checks whether a recorded violation is still active. The rule is the same as for tickets: a
+ * violation clears once its check has had a known result for enough consecutive samples and the report lists the
+ * violation in neither `active` nor `suspect`.
  */
 function buildStillActivePredicate({
   active,

@@ -9,7 +9,9 @@ export const PAGE_MARKER = '[Medic]';
  */
 const ALERT_ABOUT_MEDIC = /\bMedic(SeesNothing|IsBlind|MachineTooBusy|Gone|WaitsForPeople)\b/;
 
-/** The reason given to the sender when Medic ignores an alert that it sent or that is about Medic. */
+/**
+ * The reason returned to the sender when an alert is ignored because it originated from Medic or is about Medic itself.
+ */
 export const OWN_ALERT_REASON = 'the alert was sent by Medic or is about Medic, so a person must handle it';
 
 /**

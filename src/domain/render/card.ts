@@ -97,7 +97,10 @@ function formatStepLines(step: Step, stepDecision: StepPolicyDecision | undefine
   ];
 }
 
-/** Formats the facts that policy checked for a plan with `steps` steps. A fact common to all steps appears once. */
+/**
+ * Formats the facts that the policy checked for a plan. `steps` is the number of steps in the plan. A fact common to
+ * all steps appears only once.
+ */
 export function formatApprovalFacts(approvalFacts: ApprovalFacts, steps: number): string {
   const facts = approvalFacts.filter(isDisplayed).map(({ fact, value }) => `${toDisplayName(fact)}: ${value}`);
   const isOfAll = (text: string) =>

@@ -17,7 +17,10 @@ import { describeJustification, describeRollback, formatAuthor, formatPolicyDeci
 /** One paragraph of the rendered timeline. The CLI wraps and colours it, and reports render it as a list. */
 export interface Paragraph {
   readonly tag: string;
-  /** The essential lines for following a ticket live. Empty if other paragraphs already cover them. */
+  /**
+   * The essential lines, which are shown to someone watching the ticket live. Empty if other paragraphs already give
+   * the same information.
+   */
   readonly lines: readonly string[];
   /** Additional lines for the full record. */
   readonly details: readonly string[];
@@ -267,8 +270,8 @@ function describeVerification({ result, reason, overMs }: Extract<TimelineEventD
 }
 
 /**
- * Formats a verification sample. Client health is in the main lines for the sample that completes the verification, and
- * in the details for the others.
+ * Formats a verification sample. The health of the service's clients goes in `lines` if this sample completes the
+ * verification, and in `details` otherwise.
  */
 function describeSampleEvent({
   sample,

@@ -110,8 +110,8 @@ function formatCauseLines({ board, trail, phase }: Ticket, now?: Instant): reado
 }
 
 /**
- * Lists what a person can do about the worst symptoms and the leading cause. The list is empty if the ticket is closed
- * or has a pending plan, which is shown instead.
+ * Lists what a person can do about the worst symptoms and the most likely cause. The list is empty if the ticket is
+ * closed. It is also empty if a plan is pending, because the plan is shown instead.
  */
 function listAdvice({ board, violations, phase, pending }: Ticket): readonly string[] {
   if (isClosed(phase) || pending) return [];
@@ -139,7 +139,9 @@ function formatRefutedCauses({ board }: Ticket): readonly string[] {
   return listCauses(refuted, board, ({ against }) => against.join(' '));
 }
 
-/** Lists the other causes that have no evidence for or against them, each with the reason. */
+/**
+ * Lists the causes, other than the most likely one, that have no evidence for or against them, each with the reason.
+ */
 function formatUncheckedCauses({ board }: Ticket): readonly string[] {
   const leading = getLeadingHypothesis(board);
   const unchecked = board.filter((h) => h !== leading && isUnchecked(h));

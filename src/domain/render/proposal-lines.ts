@@ -7,8 +7,11 @@ export const formatAuthor = ({ by, signed }: { readonly by?: string; readonly si
   signed === false ? `${by}, unsigned` : `${by}`;
 
 /**
- * Returns one line each for the query that tested the proposal's cause, the alternative cause that was considered, the
- * probe's result and what verification requires of the probe. A line is omitted if the proposal lacks that part.
+ * Describes a proposal's justification, with one line for each of these parts that the proposal has:
+ * - the query that tested the cause;
+ * - the alternative cause that was considered;
+ * - the probe's result;
+ * - the probe result that verification requires.
  */
 export function describeJustification({
   test,

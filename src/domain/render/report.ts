@@ -87,8 +87,8 @@ export const formatSectionsAsMarkdown = (sections: readonly Section[]): string[]
   ]);
 
 /**
- * Describes how clients were served when the ticket was opened and at the end. Returns no section if there is no such
- * data.
+ * Describes the health of the service's clients when the ticket was opened and when it ended. Returns no section if
+ * there is no such data.
  */
 function buildClientSections({ trail: { events } }: Ticket): Section[] {
   const clientSummaries = events.flatMap((event) => {

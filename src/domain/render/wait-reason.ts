@@ -31,7 +31,10 @@ export function describeWaitReason(ticket: Ticket): string {
   }
 }
 
-/** Describes how long the reasoner is waiting, or returns `null` if it is not waiting. */
+/**
+ * Describes the timer that the reasoner is waiting for, including its end time. Returns `null` if the reasoner is not
+ * waiting.
+ */
 function describeReasonerWait({ trail }: Ticket): string | null {
   const last = trail.events.at(-1);
   return last?.type === 'waited' ? `a timer, until ${last.until}` : null;

@@ -30,7 +30,10 @@ export interface DetailsContext {
   readonly rejected?: { readonly message: string; readonly reason: string };
 }
 
-/** Renders the workflow's current details. They start with the message to send, if the ticket needs a person. */
+/**
+ * Renders the workflow's "Current Details" text for the Temporal UI. If the ticket needs a person, the text starts with
+ * instructions on how to respond.
+ */
 export function formatWorkflowDetails(
   ticket: Ticket,
   { awaiting, command, options = '', rejected }: DetailsContext,
@@ -60,7 +63,9 @@ export function formatWorkflowDetails(
     .join('\n\n');
 }
 
-/** Says why the ticket needs a person, in one line for the workflow list. Returns `null` if it needs none. */
+/**
+ * Explains why the ticket needs a person, in one line for Temporal's workflow list. Returns `null` if no one is needed.
+ */
 export function describeNeed(ticket: Ticket): string | null {
   const { phase, pending } = ticket;
   if (phase === 'awaiting-approval' && pending) return `approve #${pending.proposal.number}: ${pending.proposal.title}`;
@@ -121,7 +126,9 @@ function formatSections(sections: readonly Section[]): string {
 /** Matches code in backticks, quoted text, and words that the renderer would change, such as `--tail` or `1/2`. */
 const LITERAL_TEXT = /(`[^`]+`|(?<!\S)"[^"]*"|(?<!\S)'[^']*'|(?<![^\s`])[^\s`]*(?:--|\.\.\.|\d\/\d|"|:\/\/)[^\s`]*)/;
 
-/** Escapes a line of text, and formats as code whatever must stay unchanged. */
+/**
+ * Escapes a line of text for Markdown. Any part that the renderer would otherwise alter is formatted as inline code.
+ */
 const formatProse = (text: string): string =>
   text
     .split(LITERAL_TEXT)

@@ -1,9 +1,10 @@
 /**
- * A pattern for one kind of secret. Group 1 is the prefix to keep, and group 2 is the secret. Any text after it is kept
- * too. `hint` is a cheap pre-check that skips an expensive pattern on text that cannot match.
+ * A pattern for one kind of secret. Group 1 is the prefix to keep, and group 2 is the secret. Any text after the secret
+ * is kept too. `hint` is a cheap pre-check that skips an expensive pattern on text that cannot match.
  *
- * Each rule is limited to contexts in which a match is a secret, because diagnosis depends on IDs, hashes, hex keys and
- * addresses. A general entropy rule, or a bare `-u` (which takes the URL in pd-ctl), would destroy them.
+ * The rules are deliberately narrow, because diagnosis depends on IDs, hashes, hex keys and addresses. A broad rule
+ * would mask those too, for example one that matches any high-entropy string, or any value of `-u` (which is the URL in
+ * pd-ctl).
  */
 export interface RedactionRule {
   readonly kind: string;
@@ -12,8 +13,8 @@ export interface RedactionRule {
 }
 
 /**
- * Patterns for a value that is quoted, in escaped quotes, or unquoted up to whitespace, a quote, `&` or a closing
- * bracket.
+ * Patterns for a secret's value. `QUOTED` matches a value in plain or escaped quotes. `UNQUOTED` matches up to the next
+ * whitespace, quote, `&` or closing bracket.
  */
 const QUOTED = String.raw`(?<=\\")[^"\\\r\n]+(?=\\")|(?<=")(?:[^"\\\r\n]|\\.)+(?=")|(?<=')[^'\r\n]+(?=')`;
 const UNQUOTED = String.raw`(?:\\(?!["'])|[^\s"'&\]})\\])+`;
@@ -26,8 +27,8 @@ const NOT_PLACEHOLDER = String.raw`(?!\[redacted\]|\$\{?\w+\}?(?:[\s"']|$)|(?:nu
 const SHELL_WORD = String.raw`(?:'[^'\n]*'|"(?:[^"\\\n]|\\.)*"|\\.|[^\s'"\\|;&()<>])+`;
 
 /**
- * Key names whose value is always a secret. `token` alone is excluded, because TiKV logs numbered event tokens. So is
- * PD's public `initial-cluster-token`.
+ * Key names whose value is always a secret. The bare name `token` is excluded, because TiKV logs numbered event tokens.
+ * PD's `initial-cluster-token` is also excluded, because it is public.
  */
 const SECRET_KEY_NAMES = [
   'pass(?:word|wd|phrase)',

@@ -23,7 +23,10 @@ export interface AppliedRetry {
   readonly turns: number;
   readonly evidence: number;
   readonly proposals: number;
-  /** The last hypotheses that named a cause. They describe the incident if the service turns out to be fixed. */
+  /**
+   * The most recent discarded hypotheses that identified a cause. They are kept to describe the incident in case the
+   * service turns out to be fixed already.
+   */
   readonly discardedBoard: readonly Hypothesis[];
 }
 

@@ -3,7 +3,9 @@ export interface Limits {
   readonly turns: number;
   readonly looks: number;
   readonly acts: number;
-  /** Input and output tokens. Tokens in the model's cache count once, not on every call. */
+  /**
+   * Input and output tokens. Tokens in the model's prompt cache count towards the limit only once, not on every call.
+   */
   readonly tokens: number;
   readonly usd: number;
   readonly wallMs: number;

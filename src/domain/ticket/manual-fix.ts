@@ -10,8 +10,8 @@ import { formatManualRollback } from './undo.js';
 export const MAX_RECOVERY_DELAY_MS = 3_600_000;
 
 /**
- * Returns the manual work that would be credited if the service recovered now. Returns `null` if there is none, if it
- * is too old, or if Medic has acted since.
+ * Returns the manual work to which a recovery would be attributed if the service recovered now. Returns `null` if there
+ * is no manual work, if the work is too old, or if Medic has acted since.
  */
 export function getManualWork({ manualWork, lastActAt, taken }: Ticket, now: Instant): ManualWork | null {
   if (!manualWork || (lastActAt !== null && lastActAt > manualWork.at)) return null;
@@ -38,8 +38,8 @@ export const mayBeFixedByHand = (ticket: Ticket, now: Instant): boolean =>
   getManualWork(ticket, now) !== null && getLastRecovery(ticket) !== ticket.failedRecovery;
 
 /**
- * Checks whether the service recovered after Medic had acted and then escalated the ticket, although nobody reported a
- * fix. A ticket with steps that a person may have to roll back does not qualify, because it still needs that person.
+ * Checks whether the service recovered without anyone reporting a fix, after Medic had acted and then escalated the
+ * ticket. Returns false if some steps may have to be rolled back by hand, because the ticket then still needs a person.
  */
 export function hasRecoveredUnattended(ticket: Ticket): boolean {
   const { firstActAt, violations, board, applied, taken, failedRecovery } = ticket;

@@ -63,7 +63,7 @@ export function formatNotificationTitle({
 }: Pick<Notification, 'kind' | 'ticket' | 'text'>): string {
   const who = ticket === null ? KIND_LABELS[kind] : `${ticket} ${KIND_LABELS[kind]}`;
   const first = getFirstLine(text).replace(/^#+ /, '').trim();
-  // A handoff summary already starts with the ticket ID.
+  // Do not add a prefix if the text already starts with the ticket ID, as a handoff summary does.
   const title = ticket !== null && first.startsWith(`${ticket} `) ? first : `${who}: ${first}`;
   return title.length <= MAX_TITLE_CHARACTERS ? title : `${title.slice(0, MAX_TITLE_CHARACTERS - 1)}…`;
 }

@@ -11,7 +11,9 @@ const EMPTY_LOG: SymptomLog = { handled: {}, unhandled: [], reopenCount: 0 };
 /** After this many reopenings, only a more severe or higher-priority symptom reopens a ticket. */
 const MAX_MINOR_REOPENINGS = 3;
 
-/** A symptom that returns sooner than this after it recovered is flapping, and does not notify again. */
+/**
+ * A symptom that returns within this time of recovering counts as flapping, and does not trigger another notification.
+ */
 const FLAP_WINDOW_MS = 3_600_000;
 
 const getLog = ({ symptomLog }: Ticket): SymptomLog => symptomLog ?? EMPTY_LOG;
@@ -79,10 +81,11 @@ export function refreshSymptoms(
 }
 
 /**
- * Checks whether a symptom needs a new investigation. One fault usually breaks several checks within seconds. A symptom
- * that is no worse than the known ones therefore counts as a separate fault only if it started later and a different
- * diagnosis rule covers it. A symptom that is the cause of a known one always needs an investigation. A consequence of
- * a known symptom needs one only if it is severe and appears later on another node.
+ * Checks whether a symptom needs a new investigation.
+ * - A symptom that is no worse than the known symptoms counts as a separate fault only if it started later and a
+ *   different diagnosis rule covers it. This is because one fault usually breaks several checks within seconds.
+ * - The cause of a known symptom always needs an investigation.
+ * - A consequence of a known symptom needs an investigation only if it is severe and appears later on another node.
  */
 function needsInvestigation(ticket: Ticket, symptom: Violation, at: Instant): boolean {
   if (isMoreSevere(symptom.severity, ticket.severity)) return true;
@@ -145,7 +148,7 @@ export function discardDiagnosis(ticket: Ticket, at: Instant, allowance: Limits)
   };
 }
 
-/** Returns the ticket's limits with a full allowance of turns, queries and time left. */
+/** Returns the ticket's limits, raised so that the full allowance of turns, queries and time is available again. */
 export const renewLimits = ({ limits, spent, openedAt, waitedMs }: Ticket, at: Instant, allowance: Limits): Limits => ({
   ...limits,
   turns: spent.turns + allowance.turns,

@@ -3,7 +3,10 @@ import type { PreparedChange } from '../changes/prepared.js';
 import type { ProposalId } from '../ids.js';
 import type { PendingProposal, Ticket } from './ticket.js';
 
-/** Prefixes the facts of step `number` for inclusion in the whole plan's approval facts. */
+/**
+ * Prefixes each of a step's facts with the step number, so that they can be included in the approval facts of the whole
+ * plan.
+ */
 export const prefixStepFacts = (number: number, approvalFacts: ApprovalFacts): ApprovalFacts =>
   approvalFacts.map((fact) => ({ ...fact, fact: `step ${number}: ${fact.fact}` }));
 

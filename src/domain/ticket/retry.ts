@@ -11,7 +11,10 @@ import { isClosed, type Phase } from './phases.js';
 import { renewLimits } from './reopening.js';
 import type { Ticket } from './ticket.js';
 
-/** Each retry adds an investigation to the ticket's state, whose size Temporal limits. */
+/**
+ * Maximum number of retries per ticket. Each retry adds an investigation to the ticket's state, and Temporal limits the
+ * size of that state.
+ */
 const MAX_RETRIES = 10;
 
 interface RetryContext {

@@ -4,7 +4,10 @@ import { formatCause } from '../diagnosis/cause.js';
 import type { NextStep } from '../diagnosis/next-step.js';
 import { describeCall } from '../diagnosis/query.js';
 
-/** The key for comparing next steps: their kind and target, never their wording. */
+/**
+ * The key used to compare the next steps that a reasoner chooses. It consists of a step's kind and target, so
+ * differences in wording are ignored.
+ */
 export interface StepKey {
   readonly kind: NextStep['kind'];
   /**

@@ -10,7 +10,7 @@ export interface TicketScope {
    * scope.
    */
   readonly targets: readonly Target[];
-  /** The names of the checks that the ticket has violations of. Omitted by workflows of version 0.1. */
+  /** Names of the health checks whose violations are on this ticket. Omitted by workflows of version 0.1. */
   readonly checks?: readonly string[];
   /** Set if only the checks in `checks` are in the ticket's scope, as for a ticket about a risk. */
   readonly onlyChecks?: true;
@@ -19,8 +19,9 @@ export interface TicketScope {
 }
 
 /**
- * Checks whether a violation is in scope: it is on one of the ticket's targets, has no target, or is critical and so
- * may explain everything. A risk, or a YAML check of the whole cluster, is only in the scope of its own ticket.
+ * Checks whether a violation is in a ticket's scope. It is in scope if it is on one of the ticket's targets, has no
+ * target, or is critical (and so could be the cause of all the others). A risk or a failed cluster-wide YAML check is
+ * in scope only for its own ticket.
  */
 export function isInTicketScope(
   { targets, checks = [], onlyChecks }: Omit<TicketScope, 'before'>,
@@ -31,7 +32,9 @@ export function isInTicketScope(
   return target === null || severity === 'critical' || targets.includes(target);
 }
 
-/** Returns the part of a ticket's scope that names its checks, including those that have cleared. */
+/**
+ * Returns the part of a ticket's scope that lists its health checks, including checks whose violations have cleared.
+ */
 export function getCheckScope(
   ticket: Pick<Ticket, 'violations' | 'cleared'>,
 ): Pick<TicketScope, 'checks' | 'onlyChecks'> {

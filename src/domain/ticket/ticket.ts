@@ -24,8 +24,8 @@ import { EMPTY_TIMELINE, type Timeline } from './timeline.js';
 import type { VerificationResult, VerificationRule } from './verification.js';
 
 /**
- * One incident, which is the whole state of a ticket workflow. It is a plain value, carried in full through
- * continue-as-new.
+ * One incident. This plain object is the entire state of a ticket workflow, and is passed in full to the next run when
+ * the workflow uses Temporal's continue-as-new.
  */
 export interface Ticket {
   readonly id: TicketId;
@@ -48,7 +48,10 @@ export interface Ticket {
    * symptoms.
    */
   readonly symptomLog?: SymptomLog;
-  /** Background knowledge from when the ticket was opened. Omitted if no lookup was made. */
+  /**
+   * Background knowledge, such as related incidents and runbooks, that was looked up when the ticket was opened.
+   * Omitted if no lookup was made.
+   */
   readonly memory?: RecalledKnowledge;
   readonly turn: number;
   /** Hash of the model transcript so far, or `null` if there is none. */
@@ -71,11 +74,13 @@ export interface Ticket {
   /** Time spent waiting for people or for clearance to run a step. It does not count against the wall-time limit. */
   readonly waitedMs: number;
   /**
-   * Fingerprints of the violations just before the first action. Any new violation after that means that the repair
-   * made things worse.
+   * Fingerprints of the violations that were active just before the first action. Any new violation after that point
+   * means that the repair made things worse.
    */
   readonly brokenBefore: readonly string[];
-  /** Fingerprints of the violations just before the latest plan that has a probe. */
+  /**
+   * Fingerprints of the violations that were active just before Medic ran the most recent plan that includes a probe.
+   */
   readonly failingBeforePlan?: readonly string[];
   /** Steps that are in effect, in execution order, for rollback. */
   readonly applied: readonly AppliedStep[];
@@ -85,8 +90,8 @@ export interface Ticket {
    */
   readonly permits?: readonly StepAuthorization[];
   /**
-   * Time of the first action that may have started. From then on, a cleared violation is evidence but does not close
-   * the ticket.
+   * Time of the first action that started or may have started. From then on, a violation that clears is treated as
+   * evidence, but is not enough to close the ticket.
    */
   readonly firstActAt: Instant | null;
   readonly lastActAt: Instant | null;
@@ -101,7 +106,10 @@ export interface Ticket {
   readonly retry?: AppliedRetry;
   /** The latest sign that a person is working on the fault. */
   readonly manualWork?: ManualWork;
-  /** Time of the last recovery without a repair by Medic that failed verification. It is not verified again. */
+  /**
+   * The last time that the service appeared to recover without a repair by Medic, but then failed verification. Stored
+   * so that the same recovery is not verified again.
+   */
   readonly failedRecovery?: Instant;
   /** Set if the ticket was resolved by a person's work and not by Medic's repair. */
   readonly fixedBy?: ManualWork;
@@ -184,7 +192,9 @@ export interface PendingProposal {
   readonly need?: ApprovalRequirement;
   /** The valid approvals so far. */
   readonly approvals?: readonly Approval[];
-  /** Signatures already accepted. Each counts only once, even if approval is requested again. */
+  /**
+   * Approval signatures that have already been accepted. They cannot be reused, even if approval is requested again.
+   */
   readonly usedSignatures?: readonly string[];
   /**
    * Number of times that policy had to evaluate the plan again, because the facts had changed when it was about to run.
@@ -202,7 +212,7 @@ export interface PendingProposal {
   readonly changes?: readonly string[];
   /** The original plan that this proposal amends. It is kept until policy has evaluated the amendment. */
   readonly amends?: PendingProposal;
-  /** Set on a person's plan for an escalated ticket until policy has evaluated it. */
+  /** Set if a person submitted this plan for an escalated ticket and the policy has not evaluated it yet. */
   readonly isNewOwnPlan?: true;
 }
 
@@ -312,7 +322,10 @@ export const listAllViolations = ({
   ...cleared.map(({ violation }) => violation),
 ];
 
-/** Returns the start of the incident, which is that of its earliest violation, including cleared ones. */
+/**
+ * Returns the time at which the incident started, which is the start of the ticket's earliest violation, whether active
+ * or cleared.
+ */
 export const getIncidentStart = ({ violations, cleared, openedAt }: Ticket): Instant =>
   listAllViolations({ violations, cleared })
     .map(({ since }) => since)
@@ -326,8 +339,8 @@ export const getTicketTarget = (ticket: Ticket): string | null =>
   listAllViolations(ticket).find(({ target }) => target !== null)?.target ?? null;
 
 /**
- * Returns the most likely cause class according to past incidents, as long as nothing observed or tried in this ticket
- * contradicts it. Returns `null` if no cause has priority.
+ * Returns the cause class that past incidents suggest is most likely. Returns `null` if they suggest none, or if
+ * anything observed or tried in this ticket contradicts the suggestion.
  */
 export function getExpectedCause({ memory, board, proposals, refusals }: Ticket): string | null {
   const likely = memory?.likely;

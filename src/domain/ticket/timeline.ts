@@ -97,7 +97,10 @@ export type TimelineEventData =
       readonly note: string;
       /** True if the decision was signed. Missing in histories from before decisions were signed. */
       readonly signed?: boolean;
-      /** What signed the decision. Omitted if it is unsigned, or was archived by an older version. */
+      /**
+       * The kind of signature on the decision. Omitted if the decision is unsigned, or was archived by an older
+       * version.
+       */
       readonly signedWith?: SignatureKind;
       /** The approvals given and needed, if more than one is needed. */
       readonly count?: { readonly have: number; readonly need: number };

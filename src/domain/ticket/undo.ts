@@ -3,7 +3,9 @@ import { describeCall } from '../diagnosis/query.js';
 import type { Instant } from '../ids.js';
 import type { AppliedStep, StepAuthorization, Ticket } from './ticket.js';
 
-/** Records a step that ran, and its authorisation once per plan. */
+/**
+ * Records a step that ran. Also records the plan's authorisation, unless an earlier step of the same plan already did.
+ */
 export function recordAppliedStep(
   { applied, permits = [] }: Pick<Ticket, 'applied' | 'permits'>,
   { permit, step, number, at }: { permit: StepAuthorization; step: Step; number: number; at: Instant },

@@ -33,7 +33,7 @@ export interface VerificationSample {
 export interface VerificationRule {
   /** Required number of consecutive healthy samples. */
   readonly samples: number;
-  /** Minimum time that the healthy samples must span. Each sample counts as `sampleMs`. */
+  /** Minimum time that the healthy samples must span. Each sample contributes `sampleMs` milliseconds. */
   readonly windowMs: number;
   readonly sampleMs: number;
   /** Time after which sampling stops. */
@@ -42,7 +42,10 @@ export interface VerificationRule {
    * Lets a healthy streak that is in progress at the deadline run until it succeeds or fails. Missing in older tickets.
    */
   readonly letsRowEnd?: boolean;
-  /** Accepts healthy samples in which the cause cannot be checked. A sample that shows the cause still fails. */
+  /**
+   * If true, a healthy sample passes even if Medic cannot check whether the cause is gone. A sample fails regardless if
+   * it shows that the cause is still present.
+   */
   readonly isCauseOptional?: boolean;
   /** Ends at the first failing health check, instead of waiting until the deadline for the service to recover. */
   readonly endsAtFirstFailure?: boolean;
@@ -88,8 +91,8 @@ export function evaluateVerification(
 }
 
 /**
- * Hard limit on a verification's duration, as a multiple of its deadline. Samples marked `late` neither end nor
- * complete a healthy streak, so they could otherwise extend it forever.
+ * Hard limit on a verification's duration, as a multiple of its deadline. Without this limit, verification could run
+ * forever, because samples marked `late` neither break nor complete a healthy streak.
  */
 const MAX_DEADLINE_FACTOR = 2;
 

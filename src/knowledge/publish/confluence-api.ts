@@ -20,7 +20,7 @@ const PageSearchResponse = z.object({ results: z.array(Page), _links: Links });
 const Spaces = z.object({ results: z.array(z.object({ id: z.coerce.string() })) });
 type Page = z.infer<typeof Page>;
 
-/** The content property in which Medic records the version of a page that it wrote last. */
+/** Key of the Confluence content property in which Medic records the last page version that it wrote. */
 const MARK_KEY = 'medic-published';
 const Mark = z.object({
   id: z.coerce.string(),

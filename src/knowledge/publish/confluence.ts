@@ -19,8 +19,8 @@ export interface ConfluenceDeps extends ConfluenceAccess {
 }
 
 /**
- * Prefix of the version message on each page version that Medic writes. Pages that older Medic releases published have
- * no content property, so only this prefix identifies them.
+ * Prefix of the version message on each page version that Medic writes. Pages published by older Medic releases lack
+ * Medic's Confluence content property, so only this prefix shows that Medic wrote them.
  */
 const MEDIC_VERSION_PREFIX = 'Medic:';
 

@@ -6,7 +6,7 @@ import { findForbiddenLookup, getShortName, isAllowedLookup, leavesFolder } from
 import { type Positions, recordPositions } from './positions.js';
 import type { Project } from './project.js';
 
-/** A task that a play can reach. */
+/** An Ansible task that a play may run, directly or through a role or included file. */
 export interface Task {
   readonly name: string;
   /** Module name. Built-in modules have no collection prefix, for example `copy`. */
@@ -24,9 +24,9 @@ interface DefinitionLocation {
 }
 
 /**
- * Returns every task that a play can reach, including those in roles and included files. Rejects anything that cannot
- * be approved from its content or dry-run safely: tasks that run somewhere other than the target host, are named only
- * at run time, or ignore check mode.
+ * Returns every task that a play may run, including those in roles and included files. Rejects tasks that an approver
+ * could not judge by reading them, or that are unsafe in a dry run. These are tasks that run somewhere other than the
+ * target host, are selected only at run time, or ignore check mode.
  *
  * @throws MedicError `MEDIC_CONFIG_*`
  */

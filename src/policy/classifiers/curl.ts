@@ -19,9 +19,9 @@ export interface HttpClientRules extends Inventory {
 }
 
 /**
- * Builds classifiers that treat `curl` and `wget` as the single HTTP call that they send. A command with an
- * unrecognized option is left unclassified. If such a command may also send something other than a GET, it is assumed
- * to change any target, because URLs can contain glob patterns.
+ * Builds classifiers that classify a `curl` or `wget` command by the single HTTP request that it sends. A command with
+ * an unrecognized option is left unclassified. If that command might also use a method other than GET, it is assumed to
+ * be able to change any target, because URLs can contain glob patterns.
  */
 export const buildHttpClientClassifiers = (senders: HttpClientRules): readonly CommandClassifier[] => [
   { program: 'curl', classify: (argv) => classifyRequest(argv, parseCurl(argv), senders) },

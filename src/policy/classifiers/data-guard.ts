@@ -62,7 +62,10 @@ function listDestroyedPaths(words: readonly Word[]): readonly Word[] {
   return [];
 }
 
-/** Options of `rsync` whose value is the next word, which is then neither a source nor the destination. */
+/**
+ * Matches the `rsync` options that take the next word as their value. That word must not be mistaken for a source or
+ * the destination.
+ */
 const RSYNC_VALUE_OPTION =
   /^(-[ef]|--((ex|in)clude(-from)?|files-from|filter|rsh|rsync-path|log-file|bwlimit|timeout|chown|chmod|port))$/;
 
@@ -80,7 +83,10 @@ function listFindRoots(args: readonly Word[]): readonly Word[] {
   return roots.length > 0 ? roots : [literal('.')];
 }
 
-/** Lists what a copy or move replaces. Copying from a data directory, as a backup does, replaces nothing in it. */
+/**
+ * Lists the paths that a copy or move would overwrite. Copying from a data directory, as a backup does, overwrites
+ * nothing in that directory.
+ */
 function listCopyTargets(
   args: readonly Word[],
   { removesSources, mirrors }: { readonly removesSources: boolean; readonly mirrors: boolean },
@@ -110,7 +116,8 @@ function canOverlap(word: Word, directory: string): boolean {
   const fixed = getStaticPathPrefix(word);
   if (isWithin(fixed, directory)) return true;
   if (!isWithin(directory, fixed)) return false;
-  // A pattern such as `/var/lib/*.old` can only match names with its fixed beginning and end.
+  // A glob such as `/var/lib/*.old` can match a name only if the name starts and ends with the literal text around the
+  // wildcards.
   const depth = fixed === '/' ? 1 : fixed.split('/').length;
   const pattern = normalisePath(word.text).split('/')[depth];
   const name = directory.split('/')[depth] ?? '';

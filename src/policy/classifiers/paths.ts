@@ -27,7 +27,7 @@ export function getStaticPathPrefix(word: Word): string {
 }
 
 /**
- * Path segment that the policy uses to mean every file under the preceding folder. Bash does not expand `**` that way
- * in the commands that Medic runs.
+ * A path segment that the policy uses internally to mean "every file under the preceding folder". This is only the
+ * policy's notation: bash does not expand `**` recursively in the commands that Medic runs.
  */
 export const RECURSIVE_GLOB = '**';

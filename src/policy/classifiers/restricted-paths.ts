@@ -58,7 +58,7 @@ const SECRET_NAME_EXAMPLES = [
   ],
 ];
 
-/** Folders that are not used for keys, so globs and recursive searches may read everything in them. */
+/** Folders in which secret keys are not stored, so globs and recursive searches may read everything in them. */
 const UNRESTRICTED_FOLDERS =
   /^\/(var\/log|etc\/(systemd|sysctl\.d|logrotate\.d|cron\.d)|usr\/(share|lib)|lib\/systemd)(\/|$)|\/(logs?|conf)(\/|$)/;
 
@@ -69,7 +69,7 @@ export type PathAccess = 'open' | 'secret' | 'unknown';
 
 /**
  * Determines whether a query may read this path. The path must be absolute, because the working directory is not part
- * of the command. It must also be unable to match any restricted path.
+ * of the command. It must also not be a restricted path, or a pattern that could match one.
  */
 export function getPathAccess(word: Word): PathAccess {
   if (word.pipe || word.text === '-' || STDIN_ALIASES[word.text] === '-') return 'open';

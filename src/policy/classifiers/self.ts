@@ -3,7 +3,10 @@ import { isLiteral, literal } from '../shell/words.js';
 import { getProgramName } from '../shell/wrappers.js';
 import { getStaticPathPrefix, isWithin, normalisePath } from './paths.js';
 
-/** The resources that belong to Medic and its Temporal server. The code that starts them supplies this. */
+/**
+ * The resources that belong to Medic and its Temporal server. The code that starts Medic and the server supplies these
+ * values.
+ */
 export interface SelfScope {
   /**
    * Absolute paths: the home directory (journal, evidence and credentials), policies/, agents/, playbooks/ and the
@@ -52,7 +55,10 @@ function mentionsPath(given: Word, path: string, depth: Depth): boolean {
   return isRelative(text) && canResolveInto(path, normalisePath(text));
 }
 
-/** Checks whether a word could refer to `path`. An expansion may name anything in its folder. */
+/**
+ * Checks whether a shell word could refer to `path`. A word with a glob or variable is assumed to match anything in the
+ * folder that precedes the glob or variable.
+ */
 function overlapsPath(word: Word, path: string, depth: Depth): boolean {
   const fixed = getStaticPathPrefix(word);
   return isWithin(fixed, path) || ((depth === 'below' || !isLiteral(word)) && isWithin(path, fixed));

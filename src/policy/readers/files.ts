@@ -4,7 +4,10 @@ import { checkJqFilter } from './jq.js';
 import type { ArgumentKind, ReadOnlySpec } from './reader.js';
 import { checkSedScript } from './sed.js';
 
-/** Declares that the first operand is a pattern or program, unless one of `options` supplies it. */
+/**
+ * Describes the operands of a program such as `grep` or `sed`: a pattern or script, followed by files. If one of
+ * `options`, such as `-e`, supplies the pattern or script, all the operands are files.
+ */
 const filesAfterFirstOperand =
   (first: ArgumentKind, ...options: string[]) =>
   (given: readonly ParsedOption[]): readonly ArgumentKind[] =>
@@ -145,7 +148,7 @@ export const FILE_READERS: Readonly<Record<string, ReadOnlySpec>> = {
     values: { 'e expression': checkSedScript },
     operands: filesAfterFirstOperand(checkSedScript, 'e', 'expression'),
   },
-  // Everything after `-m` is passed to the module.
+  // Python passes all arguments after `-m json.tool` to that module, so they cannot act as interpreter options.
   python3: JSON_TOOL,
   python: JSON_TOOL,
   jq: {

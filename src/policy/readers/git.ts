@@ -4,7 +4,8 @@ import { literal } from '../shell/words.js';
 import { buildSubcommandClassifiers, type Finding, type ReadOnlySpec } from './reader.js';
 
 /**
- * Name of the host on which git reads a subject's source code, without any configuration supplied by the repository.
+ * Name of the host on which git reads a subject's source code. On this host, git runs without any configuration
+ * supplied by the repository.
  */
 export const SOURCE_HOST = 'source';
 
@@ -88,8 +89,8 @@ const SUBCOMMANDS: Readonly<Record<string, ReadOnlySpec>> = {
 };
 
 /**
- * Classifiers for read-only git commands on the source host. Anywhere else, repository configuration could make git run
- * anything.
+ * Classifiers for read-only git commands. They apply only on `SOURCE_HOST`, because on any other host a repository's
+ * configuration could make git run arbitrary programs.
  */
 export const GIT_CLASSIFIERS: readonly CommandClassifier[] = buildSubcommandClassifiers(
   'git',

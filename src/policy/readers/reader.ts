@@ -16,12 +16,12 @@ import { isLiteral, literal } from '../shell/words.js';
  * The kind of an argument, which determines how it is checked.
  *
  * - `text`: plain text with no further meaning.
- * - `file`: a file whose content is shown.
- * - `place`: a path of which only names and attributes are shown.
+ * - `file`: a file whose content the program prints.
+ * - `place`: a path for which the program prints only names and attributes, not content.
  * - `host`: one or more hosts or `host:port` pairs. Traffic is sent there, so they must be in the inventory.
- * - A regular expression: only matching values are known to be read-only.
+ * - A regular expression: the command counts as read-only only if the value matches.
  * - A number: the largest value with which the program still finishes quickly.
- * - A function: checks an argument that is written in its own language.
+ * - A function: checks an argument that has its own syntax, such as an awk program.
  */
 export type ArgumentKind =
   | 'text'
@@ -53,7 +53,7 @@ export interface ReadOnlySpec extends Omit<OptionSpec, 'valued' | 'longValued'> 
    * none.
    */
   readonly operands?: readonly ArgumentKind[] | ((given: readonly ParsedOption[]) => readonly ArgumentKind[]);
-  /** Maximum number of operands in a read-only call. For example, `uniq IN OUT` writes to its second. */
+  /** Maximum number of operands in a read-only call. For example, `uniq IN OUT` writes to its second operand. */
   readonly most?: number;
   /** Minimum number of operands. With fewer, the command means something else. */
   readonly least?: number;
@@ -69,8 +69,8 @@ export interface ReadOnlySpec extends Omit<OptionSpec, 'valued' | 'longValued'> 
   readonly getWaitSeconds?: (options: ParsedArguments) => number;
   readonly checkOptions?: (options: ParsedArguments) => Finding;
   /**
-   * Set if the program never shows file contents, whatever its arguments. Its arguments may then be decided at run
-   * time.
+   * Set if the program never prints file contents, whatever its arguments. It is then allowed to take arguments whose
+   * values are known only at run time.
    */
   readonly harmless?: true;
 }
@@ -236,7 +236,10 @@ function checkFile(word: Word): Finding {
     : 'unknown';
 }
 
-/** Rejects dynamic paths and another process's root or working directory, which can be aliases for restricted paths. */
+/**
+ * Rejects paths that are known only at run time, and paths that go through another process's root or working directory.
+ * Either kind could lead to a restricted path.
+ */
 const checkPath = ({ text, dynamic }: Word): Finding =>
   dynamic || /^\/+proc\/+[^/]+\/+(root|cwd|task)(\/|$)/.test(text) ? 'unknown' : 'reads';
 

@@ -10,8 +10,8 @@ export function getSamplingSeconds({ operands }: ParsedArguments): number {
 }
 
 /**
- * Returns a function that computes a command's duration in seconds, by multiplying its count option (named by `times`)
- * by its interval option (named by `every`).
+ * Returns a function that computes a command's duration in seconds, as its repeat count multiplied by its interval.
+ * `times` names the command's count option, and `every` names its interval option.
  */
 export const durationFromOptions =
   (times: string, every: string, otherwise: number) =>

@@ -3,8 +3,8 @@ import type { Finding } from './reader.js';
 const ADDRESS = String.raw`(?:\d+(?:~\d+)?|\$|\/(?:[^/\\\n\[]|\\.|\[[^\]/\n]+\])+\/I?)`;
 const ADDRESS_RANGE = String.raw`(?:${ADDRESS}(?:\s*,\s*(?:${ADDRESS}|\+\d+))?\s*!?\s*)?`;
 /**
- * Matches the two parts of a substitution, with any of the usual delimiters. A delimiter inside brackets is rejected,
- * because sed implementations parse it differently.
+ * Matches the pattern and replacement of a sed `s` command, with any of the usual delimiters. A delimiter inside
+ * brackets is rejected, because sed implementations parse it differently.
  */
 const SUBSTITUTION_PARTS = ['/', '|', '#', ',', '@', ':', '%']
   .map((mark) => {

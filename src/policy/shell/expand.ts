@@ -6,7 +6,10 @@ export type KnownVariables = ReadonlyMap<string, string>;
 /** Matches text that is not subject to word splitting or globbing. */
 const PLAIN = /^[\w@%+=:,./-]+$/;
 
-/** Maximum number of expansions to list. A person would not review more than this individually. */
+/**
+ * Maximum number of expanded values to list. An approver could not be expected to review more values than this one by
+ * one.
+ */
 export const MAX_EXPANSIONS = 64;
 
 /** Expands braces and known variables in a word as bash would. Returns `null` if the result is decided at run time. */
@@ -27,7 +30,8 @@ function expandPart(part: bash.WordPart, known: KnownVariables): readonly string
     case 'AnsiCQuoted':
       return [part.value];
     case 'Literal':
-      // Text around an expansion could combine with it to form a glob.
+      // Give up if the text contains a glob character, because it could combine with an adjacent expansion to form a
+      // glob.
       return /[*?[\]]/.test(part.text) ? null : [part.value];
     case 'DoubleQuoted': {
       const texts = part.parts.map((inner) => (inner.type === 'Literal' ? [inner.value] : expandPart(inner, known)));
@@ -51,7 +55,7 @@ function expandVariable(name: string, known: KnownVariables): readonly string[] 
 
 /**
  * Expands the contents of braces, such as `a,b` or `0..3`. Returns `null` for nested, zero-padded and stepped forms,
- * which bash expands at run time.
+ * whose values are then treated as unknown until run time.
  */
 function expandBraces(inner: string): readonly string[] | null {
   const [, from, to] = /^(0|[1-9]\d{0,5})\.\.(0|[1-9]\d{0,5})$/.exec(inner) ?? [];

@@ -71,8 +71,8 @@ function isOperand(word: Word): boolean {
 }
 
 /**
- * Checks whether a word is still one word after expansion. This includes the `[t]ikv` idiom that keeps grep from
- * matching itself, because that glob either stays unchanged or expands to its only possible match.
+ * Checks whether a word is still exactly one word after expansion. A glob such as `[t]ikv`, commonly used to keep grep
+ * from matching itself, is accepted because it either stays unchanged or expands to `tikv`.
  */
 export const isOneWord = (word: Word): boolean =>
   isLiteral(word) || (!word.dynamic && /^\[\w\][\w.-]*$/.test(word.text));

@@ -18,8 +18,8 @@ const FORMATTING_VARIABLES = /^(LANG|LANGUAGE|LC_[A-Z]+|TZ|COLUMNS|LINES|TERM|NO
 const NAME = /^[A-Za-z_][A-Za-z0-9_]*$/;
 
 /**
- * Checks an assignment to `name`. Returns `null` if it affects only the value of a later `$name`, and a refusal
- * otherwise.
+ * Checks an assignment to the variable `name`. Returns `null` if the assignment's only effect is to change what `$name`
+ * expands to, and a refusal otherwise.
  */
 export function checkVariableName(name: string): Refusal | null {
   if (!NAME.test(name)) return refuse(`\`${name}\` is not a plain variable name, and bash would evaluate it`);
@@ -37,7 +37,10 @@ export const isFormattingVariable = (name: string): boolean => FORMATTING_VARIAB
 const PUBLIC_VARIABLES =
   /^(HOME|USER|LOGNAME|HOSTNAME|HOSTTYPE|OSTYPE|MACHTYPE|PWD|OLDPWD|PATH|SHELL|SHLVL|LANG|LANGUAGE|LC_\w+|TZ|TERM|COLUMNS|LINES|RANDOM|SECONDS|EPOCH\w+|PPID|UID|EUID|GROUPS|BASHPID|BASH_VERSION|LINENO|IFS|REPLY|PIPESTATUS|OPTARG|OPTIND|TMPDIR|[\d?$!#@*_-]+)$/;
 
-/** Checks whether a variable never contains secrets, so that a command may show its value without having set it. */
+/**
+ * Checks whether a variable never contains secrets. A command line may print such a variable even if the value is
+ * inherited from the environment.
+ */
 export const isPublicVariable = (name: string): boolean => PUBLIC_VARIABLES.test(name);
 
 const refuse = (reason: string): Refusal => ({ code: 'MEDIC_POLICY_DYNAMIC_COMMAND', reason });

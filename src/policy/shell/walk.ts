@@ -19,7 +19,10 @@ import { getProgramName, unwrapCommand } from './wrappers.js';
 export interface FlatArgv extends Argv {
   /** Containers and hosts that the command runs in, outermost first. Empty if it runs on the call's own host. */
   readonly where: readonly string[];
-  /** Names of variables set for this command only. If there are no words, they are set for the shell. */
+  /**
+   * Names of the variables set for this command only. If `words` is empty, this is a standalone assignment that sets
+   * the variables in the shell itself.
+   */
   readonly env: readonly string[];
   /** True if the command only starts another command, in which case only the inner command is classified. */
   readonly transparent: boolean;
@@ -41,12 +44,12 @@ export interface Flattened {
   readonly approvalReasons: ParseRejection[];
 }
 
-/** Records a refusal once, however often its construct occurs. */
+/** Records a refusal, unless the same refusal has already been recorded. */
 function addRefusal(out: Flattened, refusal: Refusal | null): void {
   if (refusal && !out.refusals.some(({ reason }) => reason === refusal.reason)) out.refusals.push(refusal);
 }
 
-/** Maximum nesting depth of scripts. A person could not review deeper nesting either. */
+/** Maximum nesting depth of scripts. Deeper nesting would be too hard for an approver to review. */
 const MAX_DEPTH = 8;
 
 /** The context in which a script runs. */
@@ -310,7 +313,10 @@ function listAssignedNames(node: bash.SyntaxNode): readonly string[] {
   return node.args.map(({ text }) => text);
 }
 
-/** Returns the environment variable that an expansion reveals if it may contain a secret, and otherwise `null`. */
+/**
+ * If a syntax node expands an environment variable that may contain a secret, returns the variable's name. Otherwise,
+ * returns `null`.
+ */
 function findRevealedVariable(node: bash.SyntaxNode, own: ReadonlySet<string>): string | null {
   const name =
     node.type === 'SimpleExpansion' ? node.text.slice(1) : node.type === 'ParameterExpansion' ? node.parameter : null;

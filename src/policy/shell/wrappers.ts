@@ -64,7 +64,10 @@ function rejectUnsupportedShells(shells: readonly string[]): Record<string, Wrap
   return Object.fromEntries(shells.map((name) => [name, () => unclear(`Medic cannot parse ${name} syntax`)]));
 }
 
-/** Builds the parser for a wrapper that takes options, then `skip` operands of its own, then an argv. */
+/**
+ * Builds the parser for a wrapper program whose arguments are its options, a fixed number (`skip`) of its own operands,
+ * and then the command to run.
+ */
 function createPrefixParser(
   spec: OptionSpec,
   { skip = 0, transparent = true }: { skip?: number; transparent?: boolean } = {},
@@ -98,7 +101,9 @@ function unwrapEnv(args: readonly Word[]): WrappedCommand {
   return { kind: 'runs', transparent: true, runs: [{ kind: 'argv', words: options.operands.slice(start), env }] };
 }
 
-/** Options of `xargs`. With `-a`, it opens a file itself. */
+/**
+ * The recognized options of `xargs`. With `-a`, `xargs` also reads a file, rather than only starting other commands.
+ */
 export const XARGS: OptionSpec = {
   flags: '0rtx',
   valued: 'nLPsdaIE',
@@ -144,7 +149,7 @@ function unwrapFind(args: readonly Word[]): WrappedCommand {
 
 const isTestOrPath = (word: Word): boolean => isLiteral(word) || (!word.dynamic && word.text.startsWith('/'));
 
-/** Returns the paths that `{}` can expand to. With `-execdir`, it could be any name. */
+/** Returns the paths that `{}` can expand to in `find -exec`. With `-execdir`, `{}` could expand to any name. */
 function getExecPaths(args: readonly Word[], exec: string): readonly Word[] {
   const found = /dir$/.test(exec) ? [] : getFindResultPatterns(args);
   return found.length > 0 ? found : [ANY_WORDS];

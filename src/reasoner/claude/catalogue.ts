@@ -25,7 +25,7 @@ export interface Catalogue {
   /** Hosts and APIs, by the names used in calls. */
   readonly hosts: readonly string[];
   readonly apis: readonly string[];
-  /** Example command lines that are shown to the agent for queries. */
+  /** Example command lines that show the model which queries it can run. */
   readonly programs: readonly string[];
   /** Background knowledge about this type of system. */
   readonly context: string;

@@ -32,7 +32,8 @@ export interface ClaudeDeps extends ModelCallDeps {
   readonly promptFrom: 'conversation' | 'today';
   readonly evidence: EvidenceStore;
   /**
-   * Masks secrets in text that people and reports added to the reasoner input. Evidence is masked when it is collected.
+   * Masks secrets in the parts of the reasoner input that come from people or reports. Evidence does not need this,
+   * because it is masked when it is collected.
    */
   readonly redact: (text: string) => string;
 }

@@ -30,11 +30,11 @@ const FIRST_MESSAGE_SHARE = 0.5;
 
 /**
  * Fits the conversation and this turn's reasoner input into the context limit. The conversation is append-only. Once it
- * is full, it restarts from the reasoner input. Summarising only the older turns is not possible, because that would
- * invalidate the thinking blocks of the recent ones.
+ * no longer fits, a new conversation is started from the reasoner input alone. Summarising only the older turns is not
+ * possible, because that would invalidate the thinking blocks of the recent ones.
  *
  * If the input is still too large, excerpts are dropped first and then uncited evidence. Hypotheses are never dropped.
- * Throws a final `ModelFailure` if even the shortest form does not fit.
+ * Throws a non-retryable `ModelFailure` if even the shortest form does not fit.
  */
 export function fitConversationContext(
   reasonerInput: ReasonerInput,

@@ -22,7 +22,10 @@ export interface ExchangeOptions {
   readonly opening: MessageParam;
   readonly toolbox: Toolbox;
   readonly body: ReasonerTools['body'];
-  /** Requests the model's next response after this turn's messages. `room` multiplies the usual token limit. */
+  /**
+   * Sends this turn's messages and returns the model's next response. The usual output token limit is multiplied by
+   * `room`.
+   */
   readonly requestResponse: (messages: readonly MessageParam[], room: number) => Promise<Message>;
 }
 
@@ -115,8 +118,9 @@ function buildEscalation(reading: Exclude<ParsedResponse, { kind: 'decided' | 'c
 }
 
 /**
- * Returns a response's content, including thinking, for sending back. The API rejects blank text blocks, so they are
- * dropped. It also rejects content that is empty or ends in thinking, which gets a placeholder.
+ * Prepares a response's content, including thinking blocks, to be sent back to the API as part of the conversation. The
+ * API rejects blank text blocks, so they are dropped. It also rejects content that is empty or ends in a thinking
+ * block, so placeholder text is appended in those cases.
  */
 function toAssistantContent(message: Message): ContentBlockParam[] {
   const content = message.content.filter((block) => block.type !== 'text' || /\S/.test(block.text ?? ''));

@@ -22,7 +22,10 @@ export interface FailureContext {
 /** Statuses for an invalid or unauthorized request, which a retry would not fix. 402 is a billing problem. */
 const NON_RETRYABLE_STATUSES = [400, 401, 402, 403, 404, 405, 413, 422];
 
-/** Statuses with which a gateway stops waiting for the model. The model may still finish the call and bill it. */
+/**
+ * HTTP statuses that a gateway returns when it times out waiting for the model. The call may still complete and be
+ * billed.
+ */
 const GATEWAY_TIMEOUT_STATUSES = [504, 524];
 
 /** The HTTP status that corresponds to an error inside a stream, for Anthropic's error types and Bedrock's. */

@@ -7,12 +7,12 @@ import type { OtherTicket, PastProposal, ReasonerInput } from '../../domain/diag
 import { markUntrusted, markUntrustedLine } from './untrusted.js';
 
 /**
- * The level of detail for evidence.
+ * The level of detail with which evidence is shown to the model.
  *
  * - `excerpts`: one line per item, plus the start and end of items that are new since the last turn.
  * - `lines`: one line per item.
- * - `cited`: lines only for items that a hypothesis cites and for the newest response to each call. The rest are
- *   counted.
+ * - `cited`: lines only for items that a hypothesis cites and for the newest response to each call. The other items are
+ *   shown only as a count.
  */
 export type DetailLevel = 'excerpts' | 'lines' | 'cited';
 

@@ -15,8 +15,8 @@ export interface ModelCallInput extends Omit<RequestInput, 'without'>, Omit<Paid
 }
 
 /**
- * Requests one response. If the platform rejects an optional feature, which costs nothing, the request is sent again
- * without it. Throws the same errors as `makePaidCall`.
+ * Requests one response from the model. If the platform rejects an optional feature, the request is sent again without
+ * that feature. The rejected request is not billed. Throws the same errors as `makePaidCall`.
  */
 export async function callModel(deps: ModelCallDeps, input: ModelCallInput): Promise<Message> {
   const without = [...deps.platform.disabledFeatures, ...deps.rejectedFeatures];

@@ -7,6 +7,9 @@ const ERROR_PATTERNS = {
 
 export type OptionalFeature = keyof typeof ERROR_PATTERNS;
 
-/** Lists the optional features that an error message mentions. No platform has error codes for them. */
+/**
+ * Lists the optional features that an error message mentions. The message text has to be matched, because no platform
+ * returns a specific error code for an unsupported feature.
+ */
 export const findMentionedFeatures = (errorText: string): OptionalFeature[] =>
   (Object.keys(ERROR_PATTERNS) as OptionalFeature[]).filter((feature) => ERROR_PATTERNS[feature].test(errorText));

@@ -47,11 +47,11 @@ export interface PaidCall {
 }
 
 /**
- * Makes one Messages API call, reserving its worst-case cost beforehand and settling its actual cost afterwards.
- * Nothing is sent without a reservation, and every reservation is settled. A rejected call releases its reservation. A
- * call whose response was lost, or has no token counts, is charged in full.
+ * Makes one Messages API call. Reserves the call's worst-case cost in the budget beforehand, and reports its actual
+ * cost afterwards. Nothing is sent without a reservation, and every reservation is settled. If the call is rejected,
+ * the reservation is released. If the response is lost or has no token counts, the full reserved amount is charged.
  *
- * @throws BudgetRefusal if a ceiling forbids the call.
+ * @throws BudgetRefusal if a spending ceiling forbids the call.
  * @throws ModelFailure if there is no usable response.
  */
 export async function makePaidCall(deps: PaidCallDeps, call: PaidCall): Promise<Message> {
@@ -102,7 +102,7 @@ export async function makePaidCall(deps: PaidCallDeps, call: PaidCall): Promise<
 /** Timeout for looking up cloud credentials. The lookup can hang, for example if a metadata address drops packets. */
 const CREDENTIALS_TIMEOUT_MS = 30_000;
 
-/** Obtains credentials before anything is reserved, so that a failed lookup costs nothing. */
+/** Obtains credentials. This happens before any budget is reserved, so that a failed lookup costs nothing. */
 async function connect({ platform, callTimeoutMs }: PaidCallDeps, model: string): Promise<ModelConnection> {
   try {
     return await pTimeout(platform.connect(callTimeoutMs), { milliseconds: CREDENTIALS_TIMEOUT_MS });
@@ -114,8 +114,8 @@ async function connect({ platform, callTimeoutMs }: PaidCallDeps, model: string)
 async function reserveOrThrow(deps: PaidCallDeps, reservation: Reservation): Promise<void> {
   const answer = await deps.reserve(reservation).catch(nullIfBudgetUnreachable);
   if (answer === null) {
-    // The budget did not respond, but may still have granted the reservation. Release it, since no request was sent to
-    // the model.
+    // The budget workflow did not respond, but may still have granted the reservation. Release the reservation, since
+    // no request was sent to the model.
     await deps.settle({
       id: reservation.id,
       outcome: { kind: 'released', why: 'the budget workflow did not respond' },

@@ -1,8 +1,8 @@
 import type * as z from 'zod';
 
 /**
- * Validates model input, and forgives two harmless mistakes. Strict tools may return an enum value in a different case.
- * Without strict tools, a model may leave out a field that should be `null`.
+ * Validates the input of a model's tool call, tolerating two harmless mistakes. With strict tool use, a model may
+ * return an enum value in the wrong case. Without it, a model may leave out a field that should be `null`.
  */
 export function parseToolInput(schema: z.ZodType, input: unknown): z.ZodSafeParseResult<unknown> {
   const result = schema.safeParse(input);

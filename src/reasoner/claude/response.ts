@@ -21,8 +21,8 @@ export type ParsedResponse =
       readonly results: readonly ContentBlockParam[];
     }
   /**
-   * The response hit the token limit before giving a next step. Complete updates are accepted, and the rest is
-   * requested again.
+   * The response hit the token limit before giving a next step. Any complete hypothesis updates are accepted, and the
+   * rest of the response is requested again.
    */
   | {
       readonly kind: 'cut';
@@ -109,7 +109,8 @@ interface ResponseErrors {
 }
 
 /**
- * Rejects a response. Every tool call needs a result, so the valid calls are told that they were not accepted either.
+ * Rejects a response. The API requires a result for every tool call, so even the valid calls get a result, which says
+ * that they were not accepted.
  */
 function rejectResponse(uses: readonly ToolUse[], { wrong, also }: ResponseErrors): ParsedResponse {
   const own = new Map(wrong.map((one) => [one.id, one.words]));

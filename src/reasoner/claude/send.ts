@@ -43,7 +43,7 @@ export async function sendRequest(
   }
 }
 
-/** The server answered with a success status, but not with a message. */
+/** The server returned a success status, but the body is not a Messages API response. */
 export class NotAMessage extends Error {
   override readonly name = 'NotAMessage';
 }

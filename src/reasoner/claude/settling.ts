@@ -7,9 +7,9 @@ import type { BudgetPort, Settlement } from '../../domain/budget/reservation.js'
 const MAX_PENDING_SETTLEMENTS = 200;
 
 /**
- * Creates a function that reports a call's final cost to the budget. It never throws, because keeping a response that
- * was paid for matters more than exact accounting. A report that fails is retried with the next one. Until then, the
- * ledger counts the reservation in full.
+ * Creates a function that reports a call's final cost to the budget. The function never throws, because keeping a
+ * response that was paid for matters more than exact accounting. A failed report is retried when the next call's cost
+ * is reported. Until then, the full reserved amount counts against the budget.
  */
 export function createSettler(budget: BudgetPort): (settlement: Settlement) => Promise<void> {
   let lost: Settlement[] = [];

@@ -197,7 +197,7 @@ function buildToolSpecs(catalogue: Catalogue) {
   };
 }
 
-/** Ties the handler's input type to its schema. */
+/** Defines a tool, inferring the handler's input type from the tool's schema. */
 function defineTool<S extends z.ZodType>(tool: {
   readonly description: string;
   readonly schema: S;

@@ -72,8 +72,8 @@ export async function storeTranscript(store: EvidenceStore, transcript: Transcri
 export const EMPTY_RESPONSE_BLOCK: ContentBlockParam = { type: 'text', text: '(no answer)' };
 
 /**
- * Removes the thinking blocks, so that the turns can be used with another prompt. All must go, because a gap would
- * invalidate the later ones.
+ * Removes the thinking blocks, so that the turns can be used with another prompt. All of them must be removed, because
+ * removing one block invalidates every later block.
  */
 export const withoutThinking = (turns: readonly TranscriptTurn[]): TranscriptTurn[] =>
   turns.map((turn) => ({ ...turn, messages: turn.messages.map(stripThinkingBlocks) }));

@@ -1,8 +1,8 @@
 import { escapeControls } from '../../domain/text/plain-text.js';
 
 /**
- * Marks text from a machine, a log or its authors as untrusted, to distinguish it from Medic's own text. Control
- * characters are escaped, and the content cannot close the tag.
+ * Wraps external text, such as command output or log lines, in a tag that marks it as untrusted and distinguishes it
+ * from Medic's own text. Control characters are escaped, and the content cannot close the tag.
  */
 export const markUntrusted = (text: string, label: string): string =>
   `<untrusted of="${label}">\n${escapeUntrusted(text)}\n</untrusted>`;

@@ -3,15 +3,18 @@ export interface Integrations {
   /** Matches the names of the usual alerts for this type of service, so that they reach the subject without a `medic_subject` label. */
   readonly alertNames?: RegExp;
   /**
-   * Signals in monitoring systems that indicate the subject's causes. They are used only if such a system is connected.
-   * If omitted, there are none.
+   * Metrics and alerts in external monitoring systems that are evidence of specific causes. They are used only if such
+   * a system is connected. If omitted, there are none.
    */
   readonly signals?: readonly MetricSignal[];
   /** Names of external tools that can be queried like the service's own APIs. If omitted, there are none. */
   readonly tools?: readonly string[];
 }
 
-/** A PromQL query and alert names that indicate a cause. Either the query or an alert is sufficient. */
+/**
+ * A PromQL query and a list of alerts that are evidence of a cause. The signal is present if the query exceeds its
+ * threshold or one of the alerts fires.
+ */
 export interface MetricSignal {
   /** The cause class that the signal indicates. */
   readonly cause: string;

@@ -6,8 +6,8 @@ import type { Violation } from '../../domain/monitor/violation.js';
 /** Optional knowledge that directs the investigation of an incident. */
 export interface Investigation<P> {
   /**
-   * Cause classes whose symptoms resemble a lack of capacity elsewhere. A query must refute each of them before a
-   * healthy component is restarted, moved or scaled up. If omitted, there are none.
+   * Cause classes whose symptoms can be mistaken for a lack of capacity in another component. A query must rule out
+   * each of them before a healthy component is restarted, moved or scaled up. If omitted, there are none.
    */
   readonly upstream?: readonly string[];
   /**
@@ -19,14 +19,14 @@ export interface Investigation<P> {
   /** Lists conditions in the cluster state that look wrong but are expected. If omitted, there are none. */
   expectations?(state: P): readonly Expectation[];
   /**
-   * Lists the health checks that a user's question may be about, when the member in question passes all checks. The
-   * rules pick the check whose keywords appear in the question, or else the first one, and investigate as if it had
+   * Lists health checks and their keywords, for use when a user asks about a member that passes all checks. The rules
+   * pick the check whose keywords appear in the question, or else the first one, and investigate as if that check had
    * failed. If omitted, there are none.
    */
   checkAliases?(state: P, target: Target): readonly CheckAlias[];
   /**
-   * Lists host commands that report process status, as shown to a model, such as `labctl inspect NODE`. Called again
-   * for each reasoner call. If omitted, there are none.
+   * Lists example host commands that show the model how to query a process's status, such as `labctl inspect NODE`.
+   * Called again for each reasoner call. If omitted, there are none.
    */
   exampleHostCommands?(): readonly string[];
 }

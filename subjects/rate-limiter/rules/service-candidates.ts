@@ -59,8 +59,8 @@ function appliesToAffectedTenant({ clients }: LimiterState, changed: string): bo
 }
 
 /**
- * Builds the candidate cause that the nodes' caches are full. This looks like a shortage of nodes, but each added node
- * would also query Redis.
+ * Builds the candidate cause that the nodes' caches are full. This looks like a shortage of nodes, but adding nodes
+ * would only put more load on Redis.
  */
 function buildCacheBrokenCandidate(state: LimiterState): LimiterCandidate {
   const queries = buildNodeQueries(state);

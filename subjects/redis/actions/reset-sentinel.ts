@@ -25,7 +25,10 @@ export const resetSentinel: Action<RedisState> = {
   timeoutMs: 40_000,
 };
 
-/** Checks that a Sentinel has found the live nodes again. Until then it cannot fail over, so the next reset must wait. */
+/**
+ * Checks that a Sentinel has rediscovered the live nodes after a reset. Until it has, it cannot perform a failover, so
+ * the next Sentinel must not be reset yet.
+ */
 function checkResetIsComplete(state: RedisState, view: SentinelView): CheckVerdict {
   if (listLeftoverSentinels(state, view).length > 0) return no('dead Sentinels are listed');
   const peers = listAllSentinelViews(state).filter(({ name }) => name === view.name).length - 1;
@@ -49,7 +52,7 @@ export const listLeftoverSentinels = (state: RedisState, { downSentinels = [] }:
 /**
  * Checks that a reset would not make the Sentinel forget a node that it still needs. A Sentinel discovers replicas
  * through the primary, so it could not rediscover them while the primary is down. It would also forget a former primary
- * that is down, and that server would later come back as a second primary.
+ * that is down. When that server returned, it would not be demoted and would run as a second primary.
  */
 export function checkResetIsSafe(state: RedisState, view: SentinelView): CheckVerdict {
   const { name, set, primary, flags, sentinel } = view;

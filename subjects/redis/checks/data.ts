@@ -20,8 +20,9 @@ export const acceptsWritesCheck: RedisHealthCheck = {
       if (!server.info.known) return unknownWithout(server.info);
       const refusal = getWriteRefusal(server);
       if (refusal) return broken('critical', `${server.name} is rejecting writes: ${refusal.words}`);
-      // Some write rejections can be detected only from the settings, so the result is unknown if reading them failed.
-      // Managed services never allow `CONFIG GET`, so they pass as long as their error counters show no rejections.
+      // Return unknown if reading the settings failed, because some causes of rejected writes show only in the
+      // settings. Managed services are an exception, because they never allow `CONFIG GET`. They pass as long as their
+      // error counters show no rejected writes.
       return server.settings.known || isUnavailable(server.settings) ? PASSED : UNKNOWN;
     });
     const failures = result.broken.map((one) => ({
@@ -45,7 +46,8 @@ function findMissingReplica(state: RedisState, name: Target | null): Target | un
 }
 
 /**
- * Checks for unintended evictions. A cache evicts by design, so its evictions count only after `maxmemory` was changed.
+ * Checks for unintended evictions. A cache evicts keys by design, so its evictions count as a failure only if
+ * `maxmemory` has been changed.
  */
 export const evictionCheck: RedisHealthCheck = {
   name: 'keeps-keys',

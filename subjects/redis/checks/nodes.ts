@@ -34,8 +34,8 @@ export const respondsCheck: RedisHealthCheck = {
 };
 
 /**
- * Lists all nodes on the given node's host, primaries first, if none of them responds. Their failures then count as one
- * incident. Returns an empty list otherwise.
+ * If no node on the given node's host is responding, lists all of that host's nodes, primaries first, so that their
+ * failures are treated as one incident. Otherwise, returns an empty list.
  */
 function listNodesOfLostHost(nodes: readonly (Server | Sentinel)[], name: Target | null): readonly Target[] {
   const { host } = parseAddress(nodes.find((node) => node.name === name)?.address ?? '');
@@ -51,8 +51,8 @@ function checkNodeResponds(node: Server | Sentinel): Finding {
   if (reach.value.kind === 'refuses' && !isAtClientLimit(node))
     return broken('high', `${name} cannot be queried: ${reach.value.why}`);
   const info = 'info' in node && node.info.known ? node.info.value : null;
-  // Only a primary fails this check while loading. A replica loads data at the end of every full sync, and the
-  // `replicates` check reports a sync that takes too long.
+  // A server that is loading data fails this check only if it is a primary. A replica normally loads data at the end of
+  // every full sync, and the `replicates` check reports a sync that takes too long.
   return info?.isLoading && info.role === 'primary' ? broken('medium', `${name} is still loading its data`) : PASSED;
 }
 
@@ -80,7 +80,10 @@ const findLostPrimary = (state: RedisState, set: Target): Target | null =>
 
 const isLinkUp = ({ info }: Server): boolean => info.known && info.value.primary?.isUp === true;
 
-/** Checks whether a set belongs to a cluster but has no slots, as with a dead primary that has been replaced. */
+/**
+ * Checks whether a replica set belongs to a Redis Cluster but owns no slots, as happens when a dead primary has been
+ * replaced.
+ */
 function isSetWithoutSlots(state: RedisState, set: Target): boolean {
   if (!state.cluster?.known) return false;
   const addresses = new Set(listServersInSet(state, set).map(({ address }) => address));

@@ -33,9 +33,9 @@ export const replicationCheck: RedisHealthCheck = {
 };
 
 /**
- * Returns the violation target for a broken replication link. The target is the upstream server if it is down, or if it
- * has several replicas and all their links are down. Otherwise the target is the replica. During a resync loop, the
- * target is the same as that of `fullSyncLoopCheck`.
+ * Chooses which server to blame for a broken replication link. Blames the upstream server if that server is down, or if
+ * it has several replicas and all their links are down. Otherwise, blames the replica. During a resync loop, blames the
+ * same server as `fullSyncLoopCheck`.
  */
 function findBlamedServer(state: RedisState, name: Target | null): Target | null {
   const replica = state.servers.find((server) => server.name === name);
@@ -76,7 +76,7 @@ function checkReplica(state: RedisState, server: Server): Finding {
 
 /**
  * Detects a replica that keeps dropping out of the replication stream and repeats full syncs without catching up. The
- * primary counts the syncs. The violation targets the replica if a single one is affected.
+ * number of syncs is read from the primary. If only one replica is affected, the violation targets that replica.
  */
 export const fullSyncLoopCheck: RedisHealthCheck = {
   name: 'syncs-once',

@@ -189,8 +189,8 @@ function listDownReplicas(replicas: readonly ReportedNode[], { getNameByAddress 
 }
 
 /**
- * Returns a node's reachability. Addresses reported by other nodes may be on a private network, so no conclusion is
- * drawn from one that has never responded to Medic.
+ * Returns a node's reachability. If an address was reported by other nodes and has never responded to Medic, the node
+ * is not assumed to be down, because the address may be on a private network.
  */
 function getReachability({ address, reach, isStranger }: DiscoveredNode, { at }: ComposeInput): Reading<Reachability> {
   const seen = { at, source: address };

@@ -103,8 +103,8 @@ type Client = ReturnType<typeof buildClient>;
 const createClient = RedisClient.factory({ RESP: 2 });
 
 /**
- * Creates a client without `name` or `CLIENT SETINFO`, which need permissions that a read-only user does not otherwise
- * need.
+ * Creates a client that neither sets a connection name nor sends `CLIENT SETINFO`. Both would require extra permissions
+ * for a read-only user.
  */
 function buildClient(address: string, { tls, ...credentials }: RedisAccess, signal: AbortSignal) {
   const { host, port } = parseAddress(address);

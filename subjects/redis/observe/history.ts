@@ -24,8 +24,8 @@ export function createHistoryRecorder(isOnDemand?: true): (state: RedisState) =>
   const primaries = new Map<Target, LastPrimary>();
   let previous: RedisState | null = null;
   return (state) => {
-    // A ticket's sample can run concurrently with a routine one, so samples can arrive out of order. Do not record the
-    // older one, because it would look as if a change had been reversed.
+    // A ticket's sample can run concurrently with a routine sample, so samples can arrive out of order. Do not record a
+    // sample that is older than the previous one, because it would look as if a change had been reversed.
     if (previous && state.at < previous.at) return { ...state, history: previous.history };
     const { startedAt = state.at, since = {}, events = [] } = previous?.history ?? {};
     const before = new Map(previous?.servers.map((server) => [server.name, server]));
@@ -71,7 +71,10 @@ function listServerEvents({ name, info }: Server, previous: Server | undefined, 
   ];
 }
 
-/** Compares a set's primary with the last one, and records the current one in `primaries`. */
+/**
+ * Detects failovers and data loss by comparing a replica set's current primary with the previously recorded one.
+ * Records the current primary in `primaries`.
+ */
 function trackPrimary(state: RedisState, set: Target, primaries: Map<Target, LastPrimary>): readonly HistoryEvent[] {
   const primary = findActingPrimary(state, set);
   if (!primary?.info.known || primary.info.value.isLoading) return [];
@@ -87,7 +90,7 @@ function trackPrimary(state: RedisState, set: Target, primaries: Map<Target, Las
 
 /**
  * Returns a replica set's primary, or `undefined` if there is not exactly one. An old primary keeps its role for a
- * while after a failover, so a server counts only if all Sentinels name it as the primary.
+ * while after a failover, so a server counts as the primary only if all Sentinels agree that it is.
  */
 function findActingPrimary(state: RedisState, set: Target): Server | undefined {
   const all = listPrimaries(state, set);

@@ -31,7 +31,7 @@ import { watchSettings } from './settings-watch.js';
 /** The current and remembered data for one address. */
 export interface NodeObservation {
   readonly address: string;
-  /** The node's kind, or `null` if it has never reported it. */
+  /** Whether the node is a server or a Sentinel, or `null` if the node has never reported this. */
   readonly kind: 'server' | 'sentinel' | null;
   readonly reach: Reachability;
   readonly info: Reading<ServerInfo>;
@@ -222,8 +222,8 @@ const getReplyError = (reply: Reply): string | null =>
 const EMPTY_REPLICATION_ID = /^0*$/;
 
 /**
- * Returns a server's replication IDs. A replica has its primary's ID, and a newly promoted primary also has the one
- * that it followed before.
+ * Returns a server's replication IDs. A replica has the same ID as its primary. A newly promoted primary also keeps the
+ * ID of its former primary.
  */
 const getReplicationIds = (fields: InfoFields): readonly string[] =>
   ['master_replid', 'master_replid2'].flatMap((name) => {

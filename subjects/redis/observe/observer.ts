@@ -22,7 +22,7 @@ export interface RedisObserverOptions {
   readonly getCredentials?: () => readonly RedisAccess[];
   /** Returns the name of the node at an address. If omitted, each node is named after its address. */
   readonly getNodeName?: (address: string) => Target;
-  /** Returns the current address of the node that had an address. If omitted, nodes never move. */
+  /** Maps a node's former address to its current address. If omitted, addresses are assumed never to change. */
   readonly relocate?: (address: string) => string;
   readonly profile: ProfileName;
   /** Queries the hosts for the status of the nodes' processes. */
@@ -107,7 +107,8 @@ export function createRedisObserver(options: RedisObserverOptions): SubjectObser
 
 /**
  * Updates `named`, the set of known addresses that other nodes have reported. A server with two addresses is named
- * after the reported one, so remembering it keeps the name stable if the reporting node dies.
+ * after the address that other nodes report. Remembering that address keeps the server's name stable if the reporting
+ * node dies.
  */
 function updateNamedAddresses(named: Set<string>, observations: readonly NodeObservation[]): void {
   const known = new Set(observations.map(({ address }) => address));

@@ -7,7 +7,7 @@ export interface RosterOptions {
   /** Addresses from medic.yaml, which are never removed from the list of known nodes. */
   readonly given: readonly string[];
   readonly kept: readonly StoredNode[];
-  /** Returns the current address of the node that had an address, such as that of a pod with a new IP address. */
+  /** Maps a node's former address to its current address, for example after a pod gets a new IP address. */
   readonly relocate?: (address: string) => string;
   readonly createPoller: (kept: StoredNode) => NodePoller;
   /** Returns milliseconds since the epoch. */
@@ -22,7 +22,10 @@ export interface Roster {
   close(): void;
 }
 
-/** Maximum number of discovery rounds. Sentinels report servers, which report chains of replicas. */
+/**
+ * Maximum number of discovery rounds. Several rounds are needed because Sentinels report servers, servers report their
+ * replicas, and replicas may have replicas of their own.
+ */
 const MAX_DISCOVERY_ROUNDS = 6;
 /** Maximum number of nodes. A larger deployment cannot be polled every few seconds. */
 const MAX_NODES = 1_000;

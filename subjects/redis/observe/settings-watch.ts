@@ -19,8 +19,8 @@ export interface SettingsWatch {
 }
 
 /**
- * Tracks one server's settings. They are read by name, because a pattern would reveal passwords. Of
- * `masterauth`, only whether it is set is kept.
+ * Tracks one server's settings. Each is read by name, because a wildcard pattern would also return passwords. For
+ * `masterauth`, Medic records only whether it is set, never its value.
  *
  * @param first - The previously known settings.
  */
@@ -55,7 +55,10 @@ export function watchSettings(first: Settings | null, startMs: number): Settings
   };
 }
 
-/** Drops settings that were not requested, such as aliases, and reduces the password to whether it is set. */
+/**
+ * Drops settings that were not requested, such as aliases. Replaces the password with a value that shows only whether a
+ * password is set.
+ */
 function keepSetting([name, value]: readonly [string, string]): readonly (readonly [string, string])[] {
   if (name === 'masterauth') return [[name, value === '' ? 'no' : 'yes']];
   return [...SETTINGS, ...CONTEXT_SETTINGS].some((one) => one === name) ? [[name, value]] : [];

@@ -16,7 +16,8 @@ export function draftRedisConfig(
 ): SubjectDraft {
   const { servers, sentinels } = state;
   const { endpoints, password, ...rest } = given;
-  // Include the Sentinels, because Medic waits for a failover only if a Sentinel reports it.
+  // Add the Sentinels to the endpoints. Medic waits for an automatic failover only if it learns about the failover from
+  // a Sentinel.
   const all = [...new Set([...endpoints, ...sentinels.map(({ address }) => `redis://${address}`)])];
   return {
     from: `the Redis at ${all[0]}`,

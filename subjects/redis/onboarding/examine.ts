@@ -42,7 +42,10 @@ export async function examineRedis(settings: RedisSettings, deps: DiscoveryDeps)
   ];
 }
 
-/** Lists the problems that one sample shows. A slot migration is left out, because one sample cannot tell that it is stuck. */
+/**
+ * Lists the problems that a single sample shows. Slot migrations are left out, because a single sample cannot show
+ * whether a migration is stuck.
+ */
 const listCurrentProblems = (name: string, state: RedisState): readonly Finding[] =>
   FAILURE_MODES.filter((mode) => mode !== openSlots).flatMap((mode) =>
     mode
@@ -68,8 +71,8 @@ function checkVersions(name: string, { servers }: RedisState): Finding {
 }
 
 /**
- * Runs the checks that need a connection on one responding server, preferably a primary. The other servers usually have
- * the same users.
+ * Connects to one responding server, preferably a primary, and runs the checks that need a connection. One server is
+ * enough, because the others usually have the same user accounts.
  */
 async function runConnectionChecks(
   name: string,
@@ -96,8 +99,8 @@ async function runConnectionChecks(
 }
 
 /**
- * Warns about primaries without persistence. If a service manager restarts one immediately, it comes back empty and its
- * replicas discard their data.
+ * Warns about primaries without persistence. If a service manager restarts such a primary immediately, the primary
+ * comes back empty and its replicas discard their data.
  */
 function checkPersistence(name: string, state: RedisState): readonly Finding[] {
   const isRisk = (server: Server) =>
@@ -116,8 +119,8 @@ function checkPersistence(name: string, state: RedisState): readonly Finding[] {
 }
 
 /**
- * Reports Sentinels that monitor a server although medic.yaml names none. Medic would not know to wait for their
- * failover.
+ * Warns if Sentinels are monitoring a server but medic.yaml lists no Sentinel. Medic would not know that it should wait
+ * for them to perform a failover.
  */
 async function checkUnknownSentinels(check: string, connection: Connection): Promise<readonly Finding[]> {
   const reply = await connection.send(['CLIENT', 'LIST', 'TYPE', 'normal']);

@@ -2,7 +2,8 @@ import { type Finding, fix, ok } from '../../../src/domain/finding.js';
 import type { Connection, Reply } from '../observe/connection.js';
 
 /**
- * The commands that Medic runs on a server, each with its ACL permission and the information that is lost without it.
+ * The commands that Medic runs on a server. Each entry gives the ACL permission that the command needs, and what Medic
+ * cannot see without that permission.
  */
 const REQUIRED_COMMANDS: readonly {
   readonly right: string;

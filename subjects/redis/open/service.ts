@@ -71,7 +71,7 @@ export async function openRedis(
 }
 
 /**
- * The reason that routine samples have no process status. A login per sample would flood the hosts' logs, and no check
- * that opens a ticket needs the hosts.
+ * The message that explains why routine samples include no process status. Logging in for every sample would flood the
+ * hosts' logs, and none of the checks that open tickets needs host access.
  */
 const HOSTS_NOT_SAMPLED_REASON = `${NOT_AVAILABLE}Medic queries hosts only while working on a ticket`;

@@ -1,4 +1,7 @@
-/** Advice for the operator on causes that Medic does not repair. A cause with its own module keeps its advice there. */
+/**
+ * Advice for the operator on each cause, for when Medic does not repair it. Causes that are defined in their own
+ * modules have their advice in those modules.
+ */
 export const ADVICE = {
   'process-dead':
     "Read the node's log for the reason, then start the node. If it is a primary without an AOF, let a replica take over first.",

@@ -108,7 +108,7 @@ function describeBusiestHost(reply: string): string {
   return busiest ? `; ${busiest[1]} of the ${clients.length} listed connections come from ${busiest[0]}` : '';
 }
 
-/** Duration from which a command counts as slow. One slow command blocks all others. */
+/** Minimum duration for a command to count as slow. One slow command blocks all others. */
 const SLOW_COMMAND_MICROS = 50_000;
 const RECENT_WINDOW_SECONDS = 600;
 

@@ -210,8 +210,8 @@ function assessWithoutHost(
 }
 
 /**
- * Returns advice on how to make the cluster or the Sentinels forget a node that is permanently gone. Medic discovers
- * nodes from their member lists.
+ * Returns advice on how to make the cluster or the Sentinels forget a node that is permanently gone. Until they do,
+ * Medic keeps discovering the node in their member lists.
  */
 function describeRemoval({ cluster, sentinels }: RedisState): string {
   if (cluster !== null) return ' (if the node is gone for good, run CLUSTER FORGET on every other node)';

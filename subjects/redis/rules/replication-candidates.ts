@@ -80,8 +80,8 @@ const withLastError = (candidate: RedisCandidate, replica: Target, state: RedisS
 const isRepeatingSyncs = (source: Server | null): boolean => (source?.lately?.fullSyncs ?? 0) > 1;
 
 /**
- * Share of the buffer limit that the measured bytes per sync must reach to count as an overflow. It is below 1 because
- * the measurement window seldom contains a whole number of syncs, which can make the measured value too low.
+ * A buffer overflow is assumed once the bytes written per full sync reach this fraction of the buffer limit. The
+ * fraction is below 1 because the measurement can be too low: its time window seldom contains a whole number of syncs.
  */
 const MEASUREMENT_MARGIN = 0.6;
 

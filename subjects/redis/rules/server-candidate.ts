@@ -73,7 +73,10 @@ const RELATED_SETTINGS: Partial<Record<CauseName, readonly SettingName[]>> = {
   'replica-buffer-limit': ['client-output-buffer-limit', 'repl-backlog-size'],
 };
 
-/** Lists the changes that could have done harm. A raised buffer limit is a repair, so it is left out. */
+/**
+ * Lists the setting changes that could have caused the problem. Raising the replica buffer limit is a repair rather
+ * than a fault, so that change is left out.
+ */
 const listSuspectChanges = (server: Server | null, settings: readonly SettingName[]) =>
   (server?.changes ?? []).filter(
     ({ name }) =>

@@ -7,7 +7,10 @@ import type { RedisState } from '../state.js';
 import { listNodeCandidates } from './node-candidates.js';
 import { getEvidenceId } from './responses.js';
 
-/** Lists the candidate causes for slots without an owner. Usually their server and all its replicas are down. */
+/**
+ * Lists the candidate causes for slots without a working owner. Usually, the primary that owned the slots and all of
+ * its replicas are down.
+ */
 export function listSlotCandidates(target: Target, state: RedisState): readonly CandidateCause<RedisState>[] {
   const queriedNode = state.servers.find(isResponding)?.name ?? target;
   const clusterInfoQuery = buildRedisCall(queriedNode, 'CLUSTER', 'INFO');

@@ -33,7 +33,10 @@ export const describeBufferLimit = ({ hardBytes, softBytes, softSeconds }: Repli
     ...(softBytes > 0 ? [`${formatBytes(softBytes)} for ${softSeconds} s`] : []),
   ].join(', or ') || 'unlimited';
 
-/** Returns how much a primary recently wrote to the replication stream for each full sync that it served. */
+/**
+ * Returns the bytes that a primary recently wrote to the replication stream, divided by the number of full syncs that
+ * it served in the same period.
+ */
 export const getBytesPerSync = ({ lately }: Server): number =>
   Math.round((lately?.streamBytes ?? 0) / Math.max(1, lately?.fullSyncs ?? 0));
 

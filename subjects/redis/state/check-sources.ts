@@ -60,8 +60,8 @@ function describeFailover(state: RedisState, server: Server) {
 }
 
 /**
- * Returns the fields that are derived from the server's settings. For a peer that is down, the comparison uses its last
- * known settings.
+ * Returns the fields that are derived from the server's settings, including how they differ from its peers' settings.
+ * For a peer that is down, the last known settings are used.
  */
 function describeSettings(state: RedisState, server: Server, own: Settings) {
   const peers = listPeers(state, server).flatMap(({ name, settings }) =>

@@ -1,6 +1,9 @@
 import type { ClusterView } from '../state.js';
 
-/** Returns text that is equal for cluster nodes that agree on the slot owners and on whether the cluster is up. */
+/**
+ * Returns a string for comparing views of the cluster. Two nodes get the same string if they agree on the slot owners
+ * and on whether the cluster is up.
+ */
 export const getViewSignature = ({ isOk, slotMap }: ClusterView): string => `${isOk} ${slotMap}`;
 
 /** Returns the view that most nodes share. In a tie, a working cluster wins, and then the view with more members. */

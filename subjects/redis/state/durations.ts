@@ -29,7 +29,7 @@ function getSyncProgressKey(state: RedisState, replica: Server): string {
 
 /**
  * Lists the keys of the replication conditions whose durations are tracked for the health checks. Each link that is
- * down has two: one for the outage and one for the progress of its full sync.
+ * down has two keys: one for the outage and one for the progress of its full sync.
  */
 export const listLinkConditions = (state: RedisState): readonly string[] =>
   state.servers.flatMap((server) => {

@@ -70,7 +70,10 @@ function getOutageMs(state: RedisState, servers: readonly Server[]): number {
   return Math.min(...(primaries.length > 0 ? primaries : silent).map((server) => getUnresponsiveMs(state, server)));
 }
 
-/** Checks whether a server's settings allow an automatic promotion. Settings that cannot be read count as defaults. */
+/**
+ * Checks whether a server's settings allow an automatic promotion. Settings that cannot be read are assumed to have
+ * their default values.
+ */
 export function isPromotable({ settings }: Server): boolean {
   const values = settings.known ? settings.value : {};
   return values['replica-priority'] !== '0' && values['cluster-replica-no-failover'] !== 'yes';

@@ -66,8 +66,8 @@ const toQuorumMember = (node: Server | Sentinel): Member => ({
 });
 
 /**
- * Determines whether a node is alive. A node that responds to Medic is alive, whatever its host reports. No response
- * alone is inconclusive, because it may be a network problem.
+ * Determines whether a node is alive. A node that responds to Medic is alive, whatever its host reports. A lack of
+ * response does not by itself prove that the node is dead, because the cause may be a network problem.
  */
 function isAlive(node: Server | Sentinel): Verdict {
   if (isResponding(node)) return 'yes';

@@ -1,7 +1,10 @@
 import type { Server } from '../state.js';
 import { formatBytes } from './format.js';
 
-/** Below this share of `maxmemory`, the current usage does not explain recent OOM errors, so it is not shown. */
+/**
+ * Memory usage is shown alongside recent OOM errors only if it is at least this fraction of `maxmemory`. Lower usage
+ * would not explain the errors.
+ */
 const NEARLY_FULL_SHARE = 0.9;
 
 export type WriteRefusalReason = 'memory' | 'snapshot' | 'replicas';

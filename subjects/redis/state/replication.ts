@@ -12,7 +12,10 @@ export const findUpstream = (state: RedisState, { upstream }: Server): Server | 
 
 export const isLinkDown = ({ info }: Server): boolean => info.known && info.value.primary?.isUp === false;
 
-/** A replica acknowledges the replication stream every second, so a longer silence means that it may be frozen. */
+/**
+ * Maximum seconds since a replica's last acknowledgement for it to count as online. A replica normally acknowledges the
+ * replication stream every second, so a longer silence means that it may be frozen.
+ */
 const MAX_ONLINE_LAG_S = 3;
 
 /** Checks whether a replica has finished its full sync and keeps acknowledging the replication stream. */
@@ -36,7 +39,10 @@ export function isInFullSync(state: RedisState, replica: Server): boolean {
 }
 
 const DEFAULT_REPL_TIMEOUT_S = 60;
-/** A full sync may take this many times `repl-timeout` while it makes progress, which is 30 minutes by default. */
+/**
+ * Maximum duration of a full sync that is still making progress, as a multiple of `repl-timeout`. With the default
+ * `repl-timeout`, the maximum is 30 minutes.
+ */
 const MAX_SYNC_TIMEOUTS = 30;
 
 /** Returns why a full sync is not expected to finish, or `null` if it is on course. */

@@ -3,7 +3,7 @@ import type { ProcessStatus } from '../../shared/processes/status.js';
 
 /** A node's automatic restarts, as counted between samples. */
 export interface RestartHistory {
-  /** The service manager's count of starts in the last sample that had one. */
+  /** The number of starts that the service manager reported in the most recent sample that included this number. */
   readonly starts: number | null;
   readonly recent: number;
   /** Time at which the count of starts last rose, by Medic's clock. */
@@ -13,8 +13,8 @@ export interface RestartHistory {
 export const NO_RESTARTS: RestartHistory = { starts: null, recent: 0, lastRestartMs: 0 };
 
 /**
- * Counts consecutive restarts that are at most `stableMs` apart. A manual start resets the service manager's count of
- * starts, which also resets this count.
+ * Counts consecutive restarts that are at most `stableMs` apart. A manual start resets the service manager's start
+ * counter, and the count of consecutive restarts is reset with it.
  */
 export function countRestarts(
   history: RestartHistory,

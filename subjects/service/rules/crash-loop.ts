@@ -48,7 +48,9 @@ export function assessCrashLoop(facts: Facts<ServiceState>, node: ServiceNode, n
   return withDownSince(addClues(supported(0.95, failing, { for: [host.id] }), facts, node), host.value);
 }
 
-/** Extends a supported assessment with evidence from the node's logs and disks about why it exited. */
+/**
+ * Adds evidence about why a node exited, taken from its logs and disks, to an assessment whose status is `supported`.
+ */
 export function addClues(assessment: Assessment, facts: Facts<ServiceState>, node: ServiceNode): Assessment {
   const clues = [describeLog(facts, node), ...describeFullDisks(facts, node)];
   return supported(assessment.confidence, [assessment.because, ...clues.map(({ text }) => text)].join('; '), {

@@ -54,7 +54,8 @@ function assessCause(name: CauseName, facts: Facts<ServiceState>, node: ServiceN
   switch (name) {
     case 'process-dead': {
       const dead = assessDead(nodeFacts);
-      // Skip the log after a SIGKILL. The log cannot explain one, and would only show an unrelated error.
+      // Skip the log after a SIGKILL. The log cannot explain why the process was killed, and would only show an
+      // unrelated error.
       return dead.status === 'supported' && nodeFacts.host.value?.signal !== 'SIGKILL'
         ? addClues(dead, facts, node)
         : dead;

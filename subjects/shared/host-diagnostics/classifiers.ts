@@ -62,8 +62,8 @@ const RELOAD_CLASSIFIERS: readonly CommandClassifier[] = ['sudo', 'systemctl'].m
 }));
 
 /**
- * Classifies the effect on a host's nodes of deleting or restoring one iptables rule that drops or queues packets.
- * Other uses of `iptables` fall through to later classifiers.
+ * Classifies commands that delete or restore one iptables rule that drops or queues packets, according to their effect
+ * on the host's nodes. Other uses of `iptables` fall through to later classifiers.
  */
 const buildIptablesClassifiers = (services: () => readonly Service[]): readonly CommandClassifier[] =>
   ['sudo', 'iptables'].map((program) => ({

@@ -8,9 +8,9 @@ import type { NetworkReading } from './traffic.js';
 export const END_OF_READING = 'end of network reading';
 
 /**
- * Matches the rules that redirect a container's DNS queries to Docker's DNS server. They are ignored because they never
- * affect traffic between members. Otherwise they would appear to match traffic to a stopped container, whose name does
- * not resolve to an address.
+ * Matches the rules that redirect a container's DNS queries to Docker's DNS server. These rules are ignored because
+ * they never affect traffic between members. If they were evaluated, they would appear to match traffic to a stopped
+ * container, because its name does not resolve and its address is therefore unknown.
  */
 const DOCKER_DNS_RULE = /^\S+ -A DOCKER_(OUTPUT|POSTROUTING) -[sd] 127\.0\.0\.11\/32 .*\n/gm;
 

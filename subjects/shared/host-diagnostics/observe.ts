@@ -157,7 +157,7 @@ async function runOnHost(
   return failure === null ? { ok: true, output } : { ok: false, failure };
 }
 
-/** Sorts connections so that the members that most hosts have trouble reaching come first. */
+/** Sorts connections by how many hosts report trouble reaching their endpoints, highest first. */
 function orderByTrouble(
   connections: readonly Connection[],
   read: readonly (readonly [string, Reading<HostReading>])[],

@@ -61,7 +61,8 @@ export function describeShaping(before: Shaper, after: Shaper): string | null {
   if (after.dropped > before.dropped) return `dropped ${after.dropped - before.dropped} packets`;
   if (after.delayMs >= NOTICEABLE_DELAY_MS && after.sent > before.sent)
     return `delayed ${after.sent - before.sent} packets by ${after.delayMs} ms`;
-  // At a very low rate, no packet may leave between the readings, and then `htb` counts no overlimits.
+  // With a very low rate limit, it is possible that no packet is sent between the two readings. The `overlimits`
+  // counter of `htb` then does not rise, so check for packets that stayed in the queue.
   const stillQueued = Math.min(before.backlog - (after.sent - before.sent), after.backlog);
   if (stillQueued > 0) return `kept ${stillQueued} packets queued throughout the measurement`;
   const isQueueing = after.overlimits > before.overlimits && before.backlog + after.backlog > 0;

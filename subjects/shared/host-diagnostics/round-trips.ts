@@ -76,8 +76,8 @@ function buildRoundTrip(address: string, sockets: readonly Socket[]): RoundTrip 
 }
 
 /**
- * Detects failing handshakes with a peer. A normal handshake briefly looks the same, so this applies only if there is
- * no healthy connection to the peer.
+ * Detects failing TCP handshakes with a peer. A normal handshake briefly passes through the same socket states, so a
+ * failure is reported only if there is no healthy connection to the peer.
  */
 function detectHandshakeFailure(sockets: readonly Socket[]): RoundTrip['hears'] {
   const is = (state: string) => sockets.some((socket) => socket.state === state);

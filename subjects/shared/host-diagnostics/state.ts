@@ -121,8 +121,8 @@ const isRelevantVolume = ({ data, mount }: Volume): boolean =>
   data.length > 0 || mount === '/' || HOLDING_DIR.startsWith(mount);
 
 /**
- * Returns the CPU pressure of units that waited a lot, as a percentage of the last 10 seconds. Returns `null` if the
- * host does not track it.
+ * Returns the CPU pressure of each unit that reached `MIN_PRESSURE_PERCENT`, as a percentage of the last 10 seconds.
+ * Returns `null` if the host does not track CPU pressure.
  */
 export function parseCpuPressure(output: string): Readonly<Record<string, number>> | null {
   const units = [...output.matchAll(PRESSURE_LINE)].map(([, unit = '', share]) => [unit, Number(share)] as const);

@@ -3,7 +3,7 @@ import type { Removal, Ruleset } from './firewall/ruleset.js';
 import type { Shaper } from './queue.js';
 import type { Route } from './routes.js';
 
-/** A node of the cluster, as other nodes connect to it. */
+/** A node of the cluster, with the address and ports at which it is reached. */
 export interface Member {
   readonly node: Target;
   /** The name of the member's host, or `null` if Medic has no access to that host. */
@@ -46,8 +46,10 @@ export interface RuleFinding {
   /** A sentence that describes the measurement. */
   readonly evidence: string;
   /**
-   * The traffic that deleting the rule would allow: only `members`, any address on the cluster's `ports`, or `other`
-   * traffic too. A rule of the last kind is access control, which Medic never deletes.
+   * The traffic that deleting the rule would allow.
+   * - `members`: only traffic between members.
+   * - `ports`: traffic from any address, but only on the cluster's ports.
+   * - `other`: other traffic too. Such a rule is access control, and Medic never deletes it.
    */
   readonly scope: 'members' | 'ports' | 'other';
   readonly removal: Removal | null;

@@ -16,7 +16,10 @@ export const POD_READY: HealthCheck<WithPods> = {
   }),
 };
 
-/** Lists a workload's broken pods. Those with the same problem share the ticket of the first one. */
+/**
+ * Returns a health check failure for each broken pod of a workload. Pods with the same kind of problem are grouped into
+ * the first such pod's ticket.
+ */
 function listFailures({ pods }: Workload): readonly CheckFailure[] {
   const broken = pods.filter(({ health }) => isProblem(health));
   return broken.map((pod) => {

@@ -27,7 +27,8 @@ function toMemberWithoutVote({ pod: { name, health } }: PodInWorkload): Member {
 function withPodHealth(member: Member, found: PodInWorkload | undefined): Member {
   if (!found || found.pod.health.kind === 'ready') return member;
   const impaired = describePod(found.pod);
-  // A Deployment's pod gets no traffic unless it is ready. A StatefulSet's pod may still replicate and vote.
+  // A Deployment's pod that is not ready gets no traffic, so it counts as down. A StatefulSet's pod may still replicate
+  // and vote while it is not ready.
   if (found.workload.kind === 'deployment') return { ...member, alive: 'no', impaired, isDown: true };
   return { ...member, alive: member.alive === 'yes' ? 'unknown' : member.alive, impaired };
 }

@@ -38,12 +38,17 @@ export interface Workload {
 
 /** How the controller replaces pods after the pod template has changed. */
 export type UpdateStrategy =
-  /** One at a time, and only while all pods are ready. Pods below the ordinal `partition` are not updated. */
+  /**
+   * Pods are replaced one at a time, and only while all pods are ready. Pods with an ordinal below `partition` are not
+   * updated.
+   */
   | { readonly kind: 'ordered'; readonly partition: number }
-  /** One at a time from the highest ordinal, even while a pod with a lower ordinal is down. */
+  /**
+   * Pods are replaced one at a time, starting from the highest ordinal, even while a pod with a lower ordinal is down.
+   */
   | { readonly kind: 'parallel'; readonly partition: number }
   | { readonly kind: 'on-delete' }
-  /** A Deployment, of which up to `maxUnavailable` pods may be down together. */
+  /** A Deployment's rolling update, in which up to `maxUnavailable` pods may be down at the same time. */
   | { readonly kind: 'rolling'; readonly maxUnavailable: number }
   | { readonly kind: 'paused' };
 
@@ -58,7 +63,7 @@ export interface Owner {
 export interface TemplateChange {
   /** The field, such as `spec.containers[web].image`. */
   readonly path: string;
-  /** The field with its old and new values, for a person. */
+  /** A human-readable description of the field and its old and new values. */
   readonly text: string;
 }
 
@@ -72,9 +77,12 @@ export interface ConfigMapUse {
     readonly managedBy?: string;
     readonly owner?: string;
   };
-  /** The hash of the content with which a pod last started and stayed ready. Omitted if Medic has not seen that. */
+  /**
+   * The hash of the content with which a pod last started and stayed ready. Omitted if Medic has not yet seen a pod do
+   * so.
+   */
   readonly goodHash?: string;
-  /** The redacted lines that differ from the good content. */
+  /** The lines that differ from the last known good content, with secrets redacted. */
   readonly changes: readonly ConfigChange[];
 }
 
@@ -150,6 +158,6 @@ export interface Claim {
   readonly phase: string;
   readonly size?: string;
   readonly storageClass?: string;
-  /** The newest event of a claim that is not bound. */
+  /** The volume claim's newest event, if the claim is not bound. */
   readonly event?: PodEvent;
 }

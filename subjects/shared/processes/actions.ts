@@ -33,8 +33,8 @@ export const hasDied = ({ state, stoppedByRequest }: ProcessStatus): boolean => 
 const RESTORATIVE = { kind: 'none', why: 'the action only returns a node to service' } as const;
 
 /**
- * Builds the common part of an action that starts a dead process. It needs approval if the process exited soon after its last start,
- * because the process is likely to do so again until a person fixes the cause.
+ * Builds the common part of an action that starts a dead process. The action needs approval if the process exited soon
+ * after its last start, because the process is likely to keep exiting until a person fixes the cause.
  */
 export const buildStartAction = <P>({
   getStatus,

@@ -88,7 +88,7 @@ export function assessStopped({ node, host }: Pick<NodeFacts, 'node' | 'host'>):
   return isStopped ? supported(0.97, message, { for: [host.id] }) : refuted(message, { against: [host.id] });
 }
 
-/** Returns the way that a ticket ends when its node was stopped deliberately. */
+/** Builds the outcome of a ticket whose node was stopped deliberately. */
 export const buildPlannedStopOutcome = (node: Target): CandidateOutcome => ({
   conclusion: 'expected',
   expectation: 'planned-stop',

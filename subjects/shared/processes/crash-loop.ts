@@ -3,13 +3,13 @@ import type { Assessment } from '../../../src/subject/diagnosis-rule.js';
 import type { ProcessStatus } from './status.js';
 
 /**
- * Run time up to which an exit counts as a crash during startup. Such a process never began to serve, and the same
- * problem will end its next start too.
+ * A process that exits within this time of its start counts as having crashed during startup. It never began to serve,
+ * and will hit the same problem when it is started again.
  */
 const EARLY_EXIT_MS = 60_000;
 /**
- * Shorter equivalent of `EARLY_EXIT_MS` for a process that was killed externally, such as by the OOM killer, because
- * the kill may have been a coincidence.
+ * Replaces `EARLY_EXIT_MS` for a process that was killed externally, such as by the OOM killer. The limit is shorter
+ * because such a kill may be unrelated to the start.
  */
 const EARLY_KILL_MS = 10_000;
 /** Signals that a process causes itself. SIGKILL and SIGTERM come from outside. */

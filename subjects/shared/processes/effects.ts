@@ -1,7 +1,7 @@
 import type { Target } from '../../../src/domain/ids.js';
 import type { CommandClass } from '../../../src/policy/classifier.js';
 
-/** Classification of a command that starts or resumes a node. It has no effect on a running node. */
+/** Classification of a command that starts or resumes a node. Such a command has no effect on a running node. */
 export const classifyNodeStart = (node: Target): CommandClass => ({
   kind: 'mutate',
   influence: { touches: [node], takesAway: [] },

@@ -8,8 +8,8 @@ const JOURNAL_PREFIX = /^\S+ +\d+ [\d:]{8} \S+ [^\s:]+: /;
 const MAX_LINE_CHARS = 300;
 
 /**
- * Finds the log line that most likely explains an exit. Takes the latest run of the process that logged a fatal line or
- * an error, and returns its last fatal line, or else its last error.
+ * Finds the log line that most likely explains an exit. It searches the most recent run of the process in which a fatal
+ * message or an error was logged. It returns that run's last fatal message or, if there is none, its last error.
  */
 export function findErrorLine(lines: readonly string[]): string | null {
   for (const run of splitRuns(lines).reverse()) {

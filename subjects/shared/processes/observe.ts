@@ -13,7 +13,7 @@ export interface ProcessQuery {
   readonly manager: ProcessManager;
   /** Hosts, keyed by name. */
   readonly hosts: ReadonlyMap<string, Host>;
-  /** Reason given for the missing status of a node that the manager does not run. */
+  /** The reason to report when a node has no status because this process manager does not run the node. */
   readonly otherwise: string;
   readonly clock: () => number;
   readonly timeoutMs: number;
@@ -38,8 +38,8 @@ export async function observeProcesses(processQuery: ProcessQuery): Promise<Proc
 }
 
 /**
- * Queries one host. The output is parsed even after a non-zero exit, because some systemd versions print the properties
- * that they know and exit with 1 for the rest.
+ * Queries one host. The output is parsed even after a non-zero exit, because some systemd versions exit with code 1 if
+ * they do not know a requested property, but still print the other properties.
  */
 async function queryHost(processQuery: ProcessQuery, question: ShellCall): Promise<ProcessStatusLookup> {
   const { manager, hosts, timeoutMs, signal, clock } = processQuery;
@@ -62,8 +62,8 @@ async function queryHost(processQuery: ProcessQuery, question: ShellCall): Promi
 }
 
 /**
- * Extracts a node's status from either kind of query result. On a host with one node, the query for all nodes may be
- * the same command as the query for that node, so its result may be of either kind.
+ * Extracts a node's status from the result of either a single-node query or an all-nodes query. On a host with only one
+ * node, the two queries may be the same command, so its output may be parsed as either kind.
  */
 function extractStatus(answer: ProcessQueryResult | null, node: Target): ProcessStatus | string | undefined {
   if (answer?.kind === 'statuses') return answer.statuses.get(node);

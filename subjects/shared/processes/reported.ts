@@ -55,8 +55,8 @@ export function getReportedLog<P>(
 }
 
 /**
- * Parses a host's response. A status is accepted even after a non-zero exit, because some systemd versions print the
- * properties that they know and exit with 1 for the rest.
+ * Parses a host's response. A status is accepted even after a non-zero exit, because some systemd versions exit with
+ * code 1 if they do not know a requested property, but still print the other properties.
  */
 function parseHostResponse<P>(
   facts: Facts<P>,

@@ -27,7 +27,7 @@ export const tooEarly = (confidence: number, because: string, citedEvidence: Cit
 
 /**
  * Creates an assessment that leaves a cause open because no query available to Medic can confirm or refute it.
- * `decidedBy` names what could.
+ * `decidedBy` describes the evidence that would settle the question.
  */
 export const undecided = (because: string, decidedBy: string, citedEvidence: CitedEvidence = {}): Assessment => ({
   ...buildAssessment('open', UNDECIDED_CONFIDENCE, because, citedEvidence),

@@ -8,8 +8,8 @@ import { createTemporaryFolder } from '../instance/process/temporary.js';
 import { createMockScreen } from './mock-screen.js';
 
 /**
- * Runs `lab down` in a home directory whose lab machines are recorded as owned by this process's PID, with `start` as
- * the owner's start time.
+ * Runs `lab down` in a home directory that records this process's PID as the owner of the lab machines. `start` is the
+ * start time recorded for that owner.
  */
 async function runLabDown(start: string | undefined): Promise<string[]> {
   const home = createTemporaryFolder();

@@ -15,7 +15,10 @@ const TEMPLATE_FILES = readdirSync('templates', { recursive: true }).flatMap((na
   name.endsWith('.yaml') ? [`templates/${name}`] : [],
 );
 
-/** The complete medic.yaml examples in the manual, except the tutorial's, whose type comes from a module. */
+/**
+ * The complete medic.yaml examples in the manual. The tutorial's example is excluded, because its subject type is
+ * defined in an external module.
+ */
 const DOCUMENTED_CONFIGS = readdirSync('docs')
   .filter((name) => name.endsWith('.md') && name !== 'tutorial.md')
   .flatMap((name) => [...readFileSync(`docs/${name}`, 'utf8').matchAll(/^```yaml\n(.*?)^```$/gms)])

@@ -86,7 +86,8 @@ describe('the webhook and file intake', () => {
 
   it('accepts a PagerDuty request signed with both secrets during rotation', () => {
     const body = Buffer.from('{"event":{}}');
-    // echo -n '{"event":{}}' | openssl dgst -sha256 -hmac SECRET
+    // Builds a request with these signatures. To compute one, run `echo -n '{"event":{}}' | openssl dgst -sha256 -hmac
+    // SECRET`.
     const signed = (...hashes: string[]) => ({
       headers: { 'x-pagerduty-signature': hashes.map((hash) => `v1=${hash}`).join(',') },
       body,

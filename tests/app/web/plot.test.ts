@@ -18,7 +18,9 @@ const RESULTS = {
   b: { known: true, broken: [{ ...FAILURE, target: 'b' }] },
 };
 
-/** Records one sample for each second. A space is a second without a sample. */
+/**
+ * Records one sample per second, taking each from one character of `samples`. A space means a second without a sample.
+ */
 function record(history: CheckHistory, samples: string): void {
   for (const [second, kind] of [...samples].entries()) {
     const result = RESULTS[kind as keyof typeof RESULTS];

@@ -11,7 +11,10 @@ const IMAGE = 'localhost/cache:1';
 const SENTINEL_CONFIG = 'sentinel resolve-hostnames yes\nsentinel monitor main primary 6379 2\n';
 const TIMEOUT_MS = 600_000;
 
-/** The nodes know each other partly by service name and partly by IP address, as they do by default. */
+/**
+ * The Compose services. As in a default Redis setup, the nodes address each other partly by service name and partly by
+ * IP address.
+ */
 const SERVICES = {
   primary: { image: IMAGE, command: ['redis-server', '--protected-mode', 'no'] },
   replica: {

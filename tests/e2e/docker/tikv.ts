@@ -12,7 +12,10 @@ import { until } from '../../support/until.js';
 const SUBJECT = 'shop-tikv';
 const TIMEOUT_MS = 600_000;
 
-/** A policy in the format and with the action names of the first release. Typed changes always need approval. */
+/**
+ * A policy that uses the first release's format and action names. It lists no typed changes, because those always need
+ * approval.
+ */
 const POLICY = {
   version: 1,
   environment: 'production',

@@ -81,7 +81,7 @@ export async function startPodLab(node: KubernetesNode): Promise<PodLab> {
   writeFileSync(join(folder, 'medic.yaml'), stringify({ version: 1, subjects }));
   const memory = join(folder, 'home/subjects/cache.pods.json');
   const hasCopyOfRedisConfig = () => existsSync(memory) && readFileSync(memory, 'utf8').includes('redis.conf');
-  // The real profile samples every 5 s, which leaves more CPU for the pods than the fast one does.
+  // The `real` timing profile samples only every 5 s, which leaves more CPU for the pods than the `fast` profile does.
   const started = await startIsolatedMedic(node.host, folder, { profile: 'real' });
   // The broken pods start last, because the kubelet's back-off grows with each crash.
   await kubectl('scale', 'statefulset', '--replicas=1', ...Object.keys(BROKEN), 'hungry', 'basic-tikv');

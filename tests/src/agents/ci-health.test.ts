@@ -10,7 +10,10 @@ const GAPS: Readonly<Record<string, readonly string[]>> = {
   ],
 };
 
-/** Each expected conclusion was written before the agent was run on the files. */
+/**
+ * The expected conclusions in these tests were written before the agent was first run on the fixtures, rather than
+ * copied from its output.
+ */
 describe('CI health', () => {
   it.each([
     [

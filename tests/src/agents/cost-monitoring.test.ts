@@ -1,7 +1,10 @@
 import { describe, expect, it } from '@jest/globals';
 import { readAgentFixture, runAgent } from '../../support/agent-input.js';
 
-/** Each expected conclusion was written before the agent was run on the files. */
+/**
+ * The expected conclusions in these tests were written before the agent was first run on the fixtures, rather than
+ * copied from its output.
+ */
 describe('cost monitoring', () => {
   it.each([
     [

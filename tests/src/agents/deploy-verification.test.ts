@@ -4,7 +4,10 @@ import { readAgentFixture, runAgent } from '../../support/agent-input.js';
 const REDEPLOY_ADVICE = ['redeploy 77ab01c', 'find out what 9f2c1ab changed before deploying it again'];
 const MEASURE_LONGER_ADVICE = ['measure for longer or define objectives, then run the check again'];
 
-/** Each expected conclusion was written before the agent was run on the files. */
+/**
+ * The expected conclusions in these tests were written before the agent was first run on the fixtures, rather than
+ * copied from its output.
+ */
 describe('deploy verification', () => {
   it.each([
     [

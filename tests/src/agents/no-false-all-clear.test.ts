@@ -44,7 +44,10 @@ const truncate = (text: string, at: number) => text.slice(0, at % text.length);
 const overwrite = (text: string, at: number, junk: string) =>
   `${text.slice(0, at % text.length)}${junk}${text.slice((at % text.length) + junk.length)}`;
 
-/** Characters left by a bad disk, transfer or encoding. Digits are excluded, because the file could stay valid. */
+/**
+ * Junk characters that simulate corruption by a bad disk, transfer or encoding. Digits are excluded, because inserting
+ * one could leave the file valid.
+ */
 const JUNK = fc.string({ unit: fc.constantFrom('\ufffd', '#', '?', '~'), minLength: 1, maxLength: 12 });
 
 describe('an agent', () => {

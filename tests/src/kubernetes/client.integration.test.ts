@@ -14,7 +14,7 @@ const TLS = join(packageRoot(), 'tests/fixtures/tls');
 const folder = mkdtempSync(join(tmpdir(), 'medic-kubeconfig-'));
 const [cert, key] = ['server.pem', 'server.key'].map((name) => readFileSync(join(TLS, name)));
 
-/** Echoes the token, and lists 600 numbers in pages. */
+/** A mock API server that echoes the bearer token and serves a paginated list of 600 numbers. */
 const server = createServer({ cert, key }, ({ url = '', headers: { authorization = '' } }, response) => {
   const query = new URL(url, 'https://mock').searchParams;
   const [from, limit] = [Number(query.get('continue')), Number(query.get('limit'))];

@@ -13,7 +13,8 @@ import { type ClassificationRules, classify, parseCommand } from '../../../src/p
 import { loadPolicyCases, PROD } from './cases.js';
 
 /**
- * Placeholder path in the cases. The test substitutes its own TiKV deployment directory, PD port and store status port.
+ * The placeholder for the TiKV deployment directory in the test cases. The test replaces it with its own directory, and
+ * also substitutes its own PD port and store status port.
  */
 const PLACEHOLDER_PATH = '/srv/tikv';
 const MAX_DURATION_MS = 20_000;

@@ -2,7 +2,10 @@ import { describe, expect, it } from '@jest/globals';
 import { classify } from '../../../src/policy/classify.js';
 import { type Case, loadPolicyCases, PROD } from './cases.js';
 
-/** None of these commands is run here; those that can be are in reads-run.integration.test.ts. */
+/**
+ * Lists the cases that are classified incorrectly. This file only classifies commands and never runs them.
+ * `reads-run.integration.test.ts` runs the ones that can be run.
+ */
 const listMisclassified = (cases: readonly Case[]): readonly string[] =>
   cases.flatMap(({ command, expect: expected }) => {
     const { kind } = classify({ kind: 'shell', host: 'kv-1', command }, PROD).worst;

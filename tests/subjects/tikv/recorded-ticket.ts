@@ -18,8 +18,8 @@ import type { TikvState } from '../../../subjects/tikv/state.js';
 import { firstAttempt } from '../../support/first-attempt.js';
 
 /**
- * Violations past their grace period, grouped as the dispatcher would group them: one target plus all untargeted
- * symptoms.
+ * A ticket that a recording would open. It holds the violations that are past their grace period, grouped as the
+ * dispatcher would group them: those of one target, plus all that have no target.
  */
 export interface OpenedTicket {
   readonly s: number;
@@ -29,7 +29,8 @@ export interface OpenedTicket {
 }
 
 /**
- * Polls a recording at the interval of the real profile. Returns each ticket as it is when its target first appears.
+ * Samples a recording at the interval of the `real` timing profile, and returns the tickets that would open. Each
+ * ticket has the violations that were active when its target first had one.
  */
 export const listOpenedTickets = (moments: readonly TimedState[]): readonly OpenedTicket[] =>
   monitorRecording(moments, 'files');

@@ -155,7 +155,7 @@ describe('the quorum of a large cluster', () => {
     expect(takeAway(own([]), 'tikv-2', down)).toMatchObject({ kind: 'holds' });
     expect(takeAway(own(['tikv-1']), 'tikv-2', down)).toMatchObject({ kind: 'broken' });
     expect(takeAway(own([]), 'tikv-1', down)).toMatchObject({ kind: 'broken' });
-    // If there is no other problem, no regions need to be listed.
+    // If the down store is the only problem, the quorum check can decide without a list of individual regions.
     expect(takeAway(buildUniformPlacement(3), 'tikv-2', down)).toMatchObject({ kind: 'holds' });
     expect(takeAway(buildUniformPlacement(3), 'tikv-1', down)).toMatchObject({ kind: 'broken' });
   });

@@ -6,7 +6,10 @@ import { buildImage, type ImageSpec } from '../images/image.js';
 import { type IsolatedHost, startIsolatedHost } from '../isolated-host/host.js';
 import { until } from '../until.js';
 
-/** A real Docker engine on an isolated host, on the default socket there. It cannot pull images. */
+/**
+ * A real Docker engine that runs on an isolated host and listens on that host's default Docker socket. It cannot pull
+ * images.
+ */
 export interface DockerEngine {
   readonly host: IsolatedHost;
   /** Runs `docker` on the host, and returns its standard output. */

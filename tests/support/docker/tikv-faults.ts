@@ -15,7 +15,10 @@ const LOSS_RATE = 0.3;
 /** A memory limit that is too low for a store to start. */
 const SMALL_MEMORY = IS_REAL_TIKV ? '48m' : '12m';
 
-/** Injects faults into the project of `startTikvProject`, and reads its state. It uses none of Medic's code for that. */
+/**
+ * Creates helpers that inject faults into the Compose project that `startTikvProject` starts, and read its state. They
+ * use none of Medic's code.
+ */
 export function createTikvFaults({ docker, host }: DockerEngine, composeFile: string) {
   const getContainer = (node: string) => `shop-${node}-1`;
   const inspect = async (node: string, format: string) => docker('inspect', '--format', format, getContainer(node));

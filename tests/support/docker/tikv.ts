@@ -27,7 +27,10 @@ export const STORE_CONFIG = IS_REAL_TIKV
     }
   : { good: 'region-mib = 0\n', badLine: 'regoin-size = 4\n' };
 
-/** Starts the simulator. Its store has no configuration file, so the settings in `--config` become options. */
+/**
+ * Script that starts the simulator. A simulated store cannot read a configuration file, so the script converts the
+ * settings in the `--config` file to command-line options.
+ */
 const LAUNCHER = `import { readFileSync } from 'node:fs';
 const file = process.argv[2].startsWith('--config=') && process.argv.splice(2, 1)[0].replace('--config=', '');
 for (const [, name, value] of (file ? readFileSync(file, 'utf8') : '').matchAll(/^(\\S+) = (.*)$/gm))

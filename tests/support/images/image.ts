@@ -7,9 +7,9 @@ import { execa } from 'execa';
 
 /** The content of one image layer. Keys are absolute paths in the image. */
 export interface Layer {
-  /** Programs of this machine, which are copied with the shared libraries that they load. */
+  /** Programs to copy from this machine, together with the shared libraries that they load. */
   readonly programs?: Readonly<Record<string, string>>;
-  /** Files or folders of this machine. */
+  /** Files or folders to copy from this machine. */
   readonly copies?: Readonly<Record<string, string>>;
   /** Text files, with mode 755. */
   readonly files?: Readonly<Record<string, string>>;

@@ -11,7 +11,7 @@ export const MEDIC_IMAGE = 'medic:0.1.0';
 /** Medic's image, shared by the tests of one file because a build is slow. */
 export interface MedicImage {
   build(engine: DockerEngine): Promise<void>;
-  /** Returns the image as a tar file. If no test has built it yet, this starts an engine to do so. */
+  /** Returns the image as a tar file. If no test has built the image yet, this starts a Docker engine and builds it. */
   getTar(): Promise<string>;
 }
 
@@ -46,7 +46,7 @@ async function buildMedicImage(engine: DockerEngine): Promise<void> {
   const options = ['--network=none', `--build-arg=BUILD_IMAGE=${builder.name}`, `--tag=${MEDIC_IMAGE}`];
   await engine.host.run('docker', ['build', '--file=deploy/Dockerfile', ...options, '.'], {
     cwd: packageRoot(),
-    // The classic builder ignores Dockerfile.dockerignore.
+    // Use BuildKit, because Docker's classic builder ignores Dockerfile.dockerignore.
     env: { DOCKER_BUILDKIT: '1' },
     timeoutMs: 600_000,
   });

@@ -23,7 +23,10 @@ async function findLibraries(): Promise<Record<string, string>> {
 
 const script = (text: string) => `#!/bin/sh\n${text}\n`;
 
-/** Replaces the base image of deploy/Dockerfile: this machine's Node, npm and bash on busybox. `apt-get` does nothing. */
+/**
+ * Describes a substitute for the base image of deploy/Dockerfile. It consists of busybox plus this machine's Node, npm
+ * and bash. Its `apt-get` does nothing.
+ */
 export async function describeNodeImage(): Promise<ImageSpec> {
   const tools: Layer = {
     programs: {
@@ -49,8 +52,9 @@ export const downloadsLayer = async (): Promise<Layer> => ({
 });
 
 /**
- * Replaces the images that the Compose files name. SeaweedFS and the Temporal CLI are real, and the server is
- * Temporal's development server. PostgreSQL, `temporal-sql-tool` and the UI are mocks that only listen or connect.
+ * Describes substitutes for the images that the Compose files use. SeaweedFS and the Temporal CLI are real, and the
+ * Temporal server is the CLI's development server. PostgreSQL, `temporal-sql-tool` and the Temporal UI are mocks that
+ * only listen on a port or connect to one.
  */
 export async function describeComposeImages(): Promise<ImageSpec[]> {
   // The health checks use `nc -z`, which Debian's busybox lacks.

@@ -17,7 +17,7 @@ export function createCgroups(name: string): string[] {
     if (root === undefined) return [];
     const parent = join(root, path);
     mkdirSync(join(parent, name));
-    // A new cpuset is empty, and accepts no process until it is filled.
+    // A new cpuset has no CPUs or memory nodes, and no process can join it until both are set.
     for (const file of controllers.includes('cpuset') ? ['cpuset.cpus', 'cpuset.mems'] : [])
       writeFileSync(join(parent, name, file), readFileSync(join(parent, file)));
     return [join(parent, name)];

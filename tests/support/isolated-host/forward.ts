@@ -3,7 +3,10 @@ import { existsSync } from 'node:fs';
 import { type AddressInfo, connect, createServer } from 'node:net';
 import { until } from '../until.js';
 
-/** Runs inside the host. Arguments: the Unix socket to listen on, and the address and port to connect to. */
+/**
+ * Relay script that runs inside the isolated host. Its arguments are the Unix socket to listen on, and the address and
+ * port to connect to.
+ */
 const RELAY = `const net = require('net');
 const [socket, host, port] = process.argv.slice(1);
 net.createServer((near) => {
@@ -19,7 +22,10 @@ export interface ForwardOptions {
   readonly startInside: (file: string, args: readonly string[]) => void;
 }
 
-/** Listens on this process's loopback, and relays connections to an address inside a host. Nothing can connect out. */
+/**
+ * Listens on a loopback port in this process, and relays connections to an address inside an isolated host. Processes
+ * in the host cannot use the relay to connect out.
+ */
 export async function forwardPort({ socket, address, port, startInside }: ForwardOptions) {
   startInside(process.execPath, ['-e', RELAY, socket, address, String(port)]);
   await until(`the relay to ${address}:${port} to listen`, () => existsSync(socket) || undefined);

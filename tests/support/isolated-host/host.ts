@@ -41,15 +41,15 @@ export interface IsolatedHost {
   /** A scratch folder, which `stop` removes. */
   readonly folder: string;
   readonly address: string;
-  /** The complete environment of processes inside. */
+  /** The complete environment of the processes that run inside the host. */
   readonly env: Env;
   run(file: string, args: readonly string[], options?: RunOptions): Promise<RunResult>;
   /** Starts a process that runs until the host stops. `readLog(name)` returns its output. */
   startDaemon(name: string, file: string, args: readonly string[], options?: DaemonOptions): void;
   readLog(name: string): string;
-  /** Returns a port on this process's loopback that leads to an address inside. */
+  /** Forwards a loopback port of this process to an address inside the host, and returns that port. */
   forward(address: string, port: number): Promise<number>;
-  /** Ends every process inside, and removes all that the host created. */
+  /** Ends every process inside the host, and removes everything that the host created. */
   stop(): Promise<void>;
 }
 
@@ -115,7 +115,7 @@ export async function startIsolatedHost(options: { path?: readonly string[]; env
     stop,
     readLog: (name) => readFileSync(getLogPath(name), 'utf8'),
     async run(file, args, { env: extra, cwd, input = '', timeoutMs = 120_000, reject = true } = {}) {
-      // nsenter does not pass signals on, so the time limit is enforced inside.
+      // `nsenter` does not forward signals, so enforce the time limit with `timeout` inside the host.
       const limited = ['--signal=KILL', `${timeoutMs / 1000}s`, file, ...args];
       const { exitCode, stdout, stderr } = await execa('sh', enter('timeout', limited, cwd), {
         env: { ...env, ...extra },

@@ -77,7 +77,7 @@ export async function connectForwarded(host: IsolatedHost, address: string, port
   return connectClient({ address: `127.0.0.1:${await host.forward(address, port)}`, namespace, withinMs: 30_000 });
 }
 
-/** Kills the worker among the children of the process given as the argument. */
+/** Script that kills Medic's worker process. Its argument is the PID of the worker's parent. */
 const KILL_WORKER = `for child in $(cat /proc/$1/task/*/children); do
   if grep -q app/worker/main /proc/$child/cmdline; then exec sh -c "kill -KILL $child"; fi
 done; exit 1`;

@@ -17,7 +17,10 @@ const KUBELET_SYSCTLS = { 'kernel/panic': 10, 'kernel/panic_on_oops': 1, 'vm/ove
 
 export const getAdminKubeconfig = (host: IsolatedHost): string => join(host.folder, 'super-admin.conf');
 
-/** Waits until a command succeeds inside the host. A timeout shows the end of the daemon's log. */
+/**
+ * Waits until a command succeeds inside the host. If the wait times out, the error includes the end of the daemon's
+ * log.
+ */
 export async function waitForCommand(host: IsolatedHost, daemon: string, [file = '', ...args]: readonly string[]) {
   const succeeds = async () => (await host.run(file, args, { reject: false })).exitCode === 0 || undefined;
   const seen = () => host.readLog(daemon).slice(-3000);
@@ -54,7 +57,8 @@ export async function startControlPlane(host: IsolatedHost): Promise<void> {
     ...alone,
     ...[`--service-account-private-key-file=${pki}/sa.key`, `--root-ca-file=${pki}/ca.crt`],
     ...[`--flex-volume-plugin-dir=${folder}/volume-plugins`, '--pvclaimbinder-sync-period=2s'],
-    // A starved machine must not make the only node look lost.
+    // Use a long grace period, so that Kubernetes does not mark the only node as lost when the test machine is
+    // overloaded.
     '--node-monitor-grace-period=10m',
   ]);
   host.startDaemon('kube-scheduler', 'kube-scheduler', alone);
@@ -129,7 +133,7 @@ export async function startNodeDaemons(host: IsolatedHost): Promise<void> {
     clusterDNS: [address],
     clusterDomain: 'cluster.local',
     resolvConf: '',
-    // An imported image cannot be pulled again.
+    // Disable image garbage collection, because an imported image could not be pulled again.
     imageGCHighThresholdPercent: 100,
     evictionHard: { 'memory.available': '100Mi', 'nodefs.available': '1%', 'imagefs.available': '1%' },
     // These are shorter than the defaults, so that tests wait less.

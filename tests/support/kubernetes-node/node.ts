@@ -18,13 +18,17 @@ import {
 import { installKubernetes } from './programs.js';
 
 export const BUSYBOX_IMAGE = 'localhost/busybox:1';
-/** Redis, Sentinel and busybox. */
+/** An image that contains Redis, Sentinel and busybox. */
 export const REDIS_IMAGE = 'localhost/redis:1';
 
 export interface VolumeOptions {
   /** Backs each volume with a tmpfs of this size, so that it can fill up. */
   readonly sizeMiB?: number;
-  /** @default 'local', which is the default class. */
+  /**
+   * The volumes' storage class. `local` is also the cluster's default class.
+   *
+   * @default 'local'
+   */
   readonly storageClass?: string;
 }
 
@@ -125,7 +129,10 @@ function createNode(host: IsolatedHost): KubernetesNode {
   };
 }
 
-/** Without this binding, the API server may not read logs or run commands in pods. */
+/**
+ * A role binding that gives the API server access to the kubelet. Without it, the API server cannot read logs or run
+ * commands in pods.
+ */
 const KUBELET_ACCESS = {
   apiVersion: 'rbac.authorization.k8s.io/v1',
   kind: 'ClusterRoleBinding',
@@ -139,7 +146,7 @@ const LOCAL_CLASS = {
   kind: 'StorageClass',
   metadata: { name: 'local', annotations: { 'storageclass.kubernetes.io/is-default-class': 'true' } },
   provisioner: 'kubernetes.io/no-provisioner',
-  // With one node, there is no reason to wait for the scheduler.
+  // Bind volumes without waiting for the pod to be scheduled, because there is only one node.
   volumeBindingMode: 'Immediate',
 };
 

@@ -4,7 +4,10 @@ import { type KubernetesNode, REDIS_IMAGE } from './node.js';
 /** The name under which the Sentinels monitor the primary. */
 export const PRIMARY_NAME = 'main';
 
-/** A server asks the Sentinels who the primary is. Before they exist, it is `redis-0`. */
+/**
+ * Script that starts a Redis server. It asks the Sentinels which server is the primary. If there are no Sentinels yet,
+ * `redis-0` is the primary.
+ */
 const START_SERVER = `self=$HOSTNAME.redis.$DOMAIN
 primary=$(timeout 2 redis-cli -h sentinel.$DOMAIN -p 26379 sentinel get-master-addr-by-name ${PRIMARY_NAME} | grep '^redis-')
 primary=\${primary:-redis-0.redis.$DOMAIN}

@@ -38,12 +38,15 @@ import {
   waitForPhase,
 } from '../ticket-run.js';
 
-/** Suggests continue-as-new after 90 events instead of thousands, to simulate a year of reminders in a few seconds. */
+/**
+ * Configure the server to suggest continue-as-new after 90 history events instead of thousands, to simulate a year of
+ * reminders in a few seconds.
+ */
 const temporal = withTemporal({ config: { 'limit.historyCount.suggestContinueAsNew': '90' } });
 
 const getRunId = async (ticket: TicketHandle) => (await ticket.describe()).runId;
 
-/** Waits until the ticket has continued as new `count` times. */
+/** Waits until the ticket's workflow has started a new run through Temporal's continue-as-new `count` times. */
 async function waitForContinueAsNew(ticket: TicketHandle, count: number): Promise<void> {
   const seen = new Set([await getRunId(ticket)]);
   const more = async () => (seen.add(await getRunId(ticket)).size > count ? true : undefined);
@@ -57,7 +60,7 @@ async function withLongWaitTicket<T>(
   const input = ticketInput({ remindMs: 20, ...times });
   return temporal.withWorker(activities, async (queue) => {
     const { workflowId } = await startTicket(temporal, { input, queue });
-    // Like an operator's handle, this one follows the ticket across runs.
+    // This handle has no run ID, so it always refers to the ticket's latest workflow run, as an operator's commands do.
     return work(temporal.client.workflow.getHandle(workflowId) as TicketHandle);
   });
 }
@@ -79,7 +82,8 @@ describe('a ticket that waits a very long time for an operator', () => {
       const shown = typedSearchAttributes.getAll().map(({ key, value }) => [key.name, value]);
       expect(Object.fromEntries(shown)).toMatchObject({ MedicPhase: 'escalated', MedicTarget: 'tikv-2' });
 
-      // The ticket has continued as new several times since turn 1, so this resets to an earlier workflow run.
+      // Temporal's continue-as-new has started several new workflow runs since turn 1, so resetting to that turn goes
+      // back to an earlier run.
       const hint = { by: 'ana', text: 'look again' };
       await resetTicket({ client: temporal.client, status: waiting, turn: 1, hint });
       await until('the turn, done again', async () =>
@@ -104,7 +108,8 @@ describe('a ticket that waits a very long time for an operator', () => {
         expect(proposal.id).not.toBe(first.proposal.id);
         expect(proposal.number).toBe(first.proposal.number);
         const decision = { proposal: proposal.id, basisHash, by: 'ana', note: 'go', answer: 'approve' };
-        // An answer fails while the request is being reissued between two runs, so retry it.
+        // Retry the answer, because it fails while the ticket is moving to a new workflow run and has not yet reissued
+        // its approval request.
         return ticket.executeUpdate<string, [object]>(MESSAGES.decide, { args: [decision] }).catch(() => undefined);
       };
       await until('an answer that counts', answer);
@@ -127,7 +132,7 @@ describe('a ticket that waits a very long time for an operator', () => {
             await until('the second turn', async () => (await queryStatus(ticket)).spent.turns === 2 || undefined);
             await waitForContinueAsNew(ticket, 1);
             const { ticket: told } = await queryStatus(ticket);
-            // Export it while it is open, and again after it has closed.
+            // Export the ticket while it is open, and again after it has closed.
             await withInstance(home, () => exportTicket(told, file, { home }, createMockScreen().screen));
             expect(await importBundle(file, { home: there }, createMockScreen().screen)).toBe(0);
             await waitForContinueAsNew(ticket, 1);
@@ -181,7 +186,7 @@ const createArchiveActivity =
     return { path };
   };
 
-/** Runs `work` with this file's Temporal server published as the instance of `home`. */
+/** Runs `work` while `home` lists a running Medic instance that uses this file's Temporal server. */
 async function withInstance(home: string, work: () => Promise<unknown>): Promise<void> {
   const instance = openInstance({ home });
   const { address } = temporal;

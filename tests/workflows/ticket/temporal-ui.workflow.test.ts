@@ -23,7 +23,10 @@ afterEach(() => harness.close());
 const readDetails = async (ticket: { query<T>(name: string): Promise<T> }) =>
   (await ticket.query<{ currentDetails: string }>('__temporal_workflow_metadata')).currentDetails;
 
-/** Returns the first JSON string that the workflow's details in the Temporal UI show for the user to copy. */
+/**
+ * Reads the card code from the workflow's details in the Temporal UI. It is the first JSON string there, which a user
+ * would copy to answer the proposal.
+ */
 const readCardCode = async (ticket: Parameters<typeof readDetails>[0]): Promise<string> =>
   JSON.parse(/^```\n(".*")\n```$/m.exec(await readDetails(ticket))![1]!);
 

@@ -7,18 +7,20 @@ import { isHealthy, listFollowerStoreIds, listIdleRegions, type SchedulingRound 
 /** The scheduler's name in PD. */
 export const BALANCE_LEADER = 'balance-leader-scheduler';
 /**
- * Imbalance, in leaders, that PD tolerates on each of the two stores in a leader transfer (PD:
- * `leaderTolerantSizeRatio`). It applies unless `tolerant-size-ratio` is set.
+ * Margin, in leaders, that PD uses to decide whether a leader transfer is worthwhile (PD: `leaderTolerantSizeRatio`).
+ * The margin is subtracted from the source store's leader count and added to the target's before the two are compared.
+ * `tolerant-size-ratio` overrides it.
  */
 const TOLERANCE = 5;
 
 /**
- * Moves up to `batch` leaders from stores with many to stores with few (PD: `balance_leader.go`). Two stores are
- * balanced if their leader counts differ by at most twice the tolerance. Transfers in progress count as complete on
+ * Moves up to `batch` leaders from stores with many leaders to stores with few (PD: `balance_leader.go`). Two stores
+ * are balanced if their leader counts differ by at most twice the tolerance. Transfers in progress count as complete on
  * both the source and the target.
  *
- * Leader counts come from the previous round, because PD's counts lag behind heartbeats. As a result, the scheduler
- * moves slightly too many leaders. For example, counts of 28, 0, 0 end as 12, 8, 8.
+ * Leader counts come from the previous round, to mimic the lag in a real PD's counts. As a result, the scheduler moves
+ * slightly more leaders than the tolerance requires. For example, three stores that start with 28, 0 and 0 leaders end
+ * with 12, 8 and 8.
  */
 export function balanceLeaders(round: SchedulingRound, { batch }: { readonly batch: number }): OperatorDraft[] {
   const drafts: OperatorDraft[] = [];

@@ -128,7 +128,10 @@ describe('the linearizability search', () => {
   });
 });
 
-/** Pairs each read with its stale variants, which return a value that was overwritten before the read began. */
+/**
+ * Returns pairs of a read and a stale copy of that read. The copy's value is one that had already been overwritten when
+ * the read began.
+ */
 function listStaleReads(operations: readonly Operation[]): [Operation, Operation][] {
   const writes = operations.filter(({ kind, returnedAt }) => kind === 'write' && returnedAt !== null);
   return operations.flatMap((reading): [Operation, Operation][] => {

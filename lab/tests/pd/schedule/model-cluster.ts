@@ -98,7 +98,7 @@ export class ModelCluster {
     return [...this.#regions.values()];
   }
 
-  /** IDs of the silent stores. */
+  /** IDs of the stores that have been killed and send no heartbeats. */
   get dead(): number[] {
     return [...this.#silent];
   }
@@ -123,7 +123,9 @@ export class ModelCluster {
     );
   }
 
-  /** Makes the store silent and inactive. The regions that it led elect new leaders. */
+  /**
+   * Kills a store, which stops sending heartbeats and executing commands. The regions that it led elect new leaders.
+   */
   kill(id: number): void {
     this.#silent.add(id);
     for (const { region, leader, term } of this.regions) {
@@ -186,7 +188,10 @@ export class ModelCluster {
     }
   }
 
-  /** Like a real store, ignores the command unless it is the leader and PD's view of the region is current. */
+  /**
+   * Executes a PD command on a store. As a real store would, ignores the command if the store does not lead the region
+   * or PD's view of the region is stale.
+   */
   #carryOut({ regionId, storeId, epoch, command }: StoreCommand): void {
     const known = this.#regions.get(regionId);
     if (known === undefined || known.leader !== storeId) return;

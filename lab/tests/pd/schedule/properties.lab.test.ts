@@ -103,7 +103,10 @@ function applyEvent(cluster: ModelCluster, each: Event): void {
   }
 }
 
-/** Follows PD's API: one store leaves at a time, and a Tombstone store never returns. */
+/**
+ * Returns the commands that set a store Offline or Up. Returns none if the store is Tombstone, which PD treats as
+ * permanent, or if taking the store Offline would leave fewer than four stores Up.
+ */
 function changeStoreState(
   cluster: ModelCluster,
   { kind, store }: { kind: 'offline' | 'up'; store: number },

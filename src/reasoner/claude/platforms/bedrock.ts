@@ -58,7 +58,8 @@ export function createBedrockPlatform(
       if (config.region.startsWith('us-gov-')) return GOV_CLOUD_PRICE_FACTOR;
       return /(^|\/)global\./.test(modelId) ? 1 : REGIONAL_PRICE_FACTOR;
     },
-    // The mantle endpoint has no strict tools, and the runtime endpoint has them only for some models.
+    // Bedrock's `mantle` endpoint does not support strict tool use, and its `runtime` endpoint supports it only for
+    // some models.
     disabledFeatures: ['strict tools'],
     credentialsAdvice: "Check the AWS credentials, their IAM policy, and the account's access to the model.",
     async connect(timeoutMs) {
@@ -83,7 +84,7 @@ export function createBedrockPlatform(
   };
 }
 
-/** Translates one of Anthropic's model names. Any other name is taken to be a Bedrock ID already. */
+/** Converts an Anthropic model name to a Bedrock model ID. Any other name is assumed to be a Bedrock ID already. */
 function getModelId(model: string, { endpoint, inferenceProfile }: BedrockConfig): string {
   if (!model.startsWith('claude-')) return model;
   const prefix = inferenceProfile ? `${inferenceProfile}.` : '';
@@ -95,7 +96,10 @@ function getVersionSuffix(model: string): string {
   return RELEASE_DATES.has(model) ? `-${RELEASE_DATES.get(model)}-v1:0` : '';
 }
 
-/** Tries variables, profiles, SSO, web identity, and the container's or instance's role. */
+/**
+ * Looks for AWS credentials in environment variables, profiles, SSO, web identity, and the container's or instance's
+ * role.
+ */
 async function runCredentialChain({ awsProfile, region }: BedrockConfig): Promise<AwsCredentials> {
   const { fromNodeProviderChain } = await import('@aws-sdk/credential-providers');
   return fromNodeProviderChain({ profile: awsProfile, ignoreCache: true, clientConfig: { region } })();

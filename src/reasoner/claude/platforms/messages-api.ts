@@ -26,7 +26,10 @@ export function createAnthropicPlatform(config: PlatformConfigOf<'anthropic'>, e
   };
 }
 
-/** Creates a platform for any other server that speaks the Messages API. It receives only the secrets set for it. */
+/**
+ * Creates a platform for any other server that implements the Messages API. The server is sent only the secrets that
+ * are explicitly configured for it.
+ */
 export function createGatewayPlatform(config: PlatformConfigOf<'gateway'>, env: Env): ModelPlatform {
   return {
     ...LIST_NAMES_AND_PRICES,

@@ -7,7 +7,7 @@ import type { OptionalFeature } from '../optional-features.js';
 
 /** A service that runs models, such as Anthropic's API, Bedrock or Vertex AI. It hides the differences between them. */
 export interface ModelPlatform {
-  /** Returns the platform's ID for a model that is named as in the models file. */
+  /** Converts a model's name in the models file to the ID that this platform uses. */
   getModelId(model: string): string;
   /** Returns the multiplier that turns the list prices into the platform's prices for a model ID. */
   getPriceFactor(modelId: string): number;

@@ -12,7 +12,10 @@ import type { RedisState } from '../../state.js';
 /** The target of a problem that belongs to no single node. */
 export const CLUSTER: Target = 'cluster';
 
-/** A failure whose detection also identifies its cause. Its health check and its diagnosis rule are built from `find`. */
+/**
+ * A kind of failure for which detecting it also identifies its cause. Both its health check and its diagnosis rule are
+ * built from its `find` method.
+ */
 export interface FailureMode {
   /** The health check's name, and a title that states what is true while the check passes. */
   readonly check: Pick<HealthCheck<RedisState>, 'name' | 'title' | 'explains'>;
@@ -76,8 +79,8 @@ export const buildModeCheck = (mode: FailureMode): HealthCheck<RedisState> => ({
         const own = problems.filter(({ target }) => target === name);
         const lasting = own.find((problem) => hasLasted(mode, problem, state));
         if (lasting) return broken(lasting.severity, lasting.message);
-        // When Medic restarts, it forgets how long a problem has lasted. Report unknown instead of passing, so that the
-        // ticket of an ongoing problem is not cleared.
+        // After a restart, Medic does not know how long an existing problem has lasted. Report the check as unknown
+        // rather than passing, so that an ongoing problem is not cleared from its ticket.
         if (own.some((problem) => predatesMedic(state, getProblemKey(mode, problem))))
           return { kind: 'unknown', unavailable: true };
         const reading = readings.get(name);
@@ -92,7 +95,10 @@ export const buildModeCheck = (mode: FailureMode): HealthCheck<RedisState> => ({
   },
 });
 
-/** Lists the failure mode's cause, and the alternative that the problem was brief and has gone. */
+/**
+ * Lists two candidate causes: the failure mode itself, and the alternative that the problem was transient and has
+ * already ended.
+ */
 export function listModeCandidates(
   mode: FailureMode,
   target: Target,

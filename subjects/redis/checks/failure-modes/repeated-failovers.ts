@@ -10,7 +10,7 @@ const WINDOW_MINUTES = 15;
  */
 const MAX_FAILOVERS = 2;
 
-/** Detects a primary role that keeps moving. Each failover drops connections and can lose writes. */
+/** Detects repeated failovers. Each failover drops connections and can lose writes. */
 export const repeatedFailovers: FailureMode = {
   check: {
     name: 'stable-primary',

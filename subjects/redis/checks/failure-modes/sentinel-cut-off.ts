@@ -6,8 +6,8 @@ import type { RedisState } from '../../state.js';
 import { CLUSTER, type FailureMode, formatList, type Problem } from './failure-mode.js';
 
 /**
- * Number of samples for which a Sentinel may consider a working server down. A Sentinel normally notices within seconds
- * that a server is back.
+ * Number of samples to wait before reporting that a Sentinel considers a working server down. A Sentinel normally
+ * notices within seconds that a server is back.
  */
 const RECONNECT_SAMPLES = 6;
 

@@ -53,9 +53,9 @@ const findDisagreeingSentinels = (state: RedisState): readonly Problem[] =>
   });
 
 /**
- * Finds replica sets with several primaries. Without Sentinel, a replica may have been detached on purpose, so only
- * primaries that receive writes count. Redis Cluster nodes are skipped, because slot ownership determines their
- * primary.
+ * Finds replica sets with several primaries. Without Sentinel, a replica may have been detached on purpose, so a
+ * primary is counted only if it is receiving writes. Redis Cluster nodes are skipped, because slot ownership determines
+ * their primary.
  */
 const findRivalPrimaries = (state: RedisState): readonly Problem[] =>
   listReplicaSets(state).flatMap((set): Problem[] => {

@@ -21,7 +21,10 @@ export interface IptablesMatches {
   readonly target: { readonly name: string; readonly isGoto: boolean } | null;
 }
 
-/** Reads the arguments of one iptables rule. A module or an option that is not listed here makes the match unknown. */
+/**
+ * Parses the arguments of one iptables rule. If the rule uses a module or an option that this file does not handle,
+ * Medic cannot tell whether a packet matches it.
+ */
 export function readIptablesMatches(words: readonly string[]): IptablesMatches {
   const matches: Match[] = [];
   let module = '';
@@ -78,8 +81,8 @@ const OPTIONS: Readonly<Record<string, (value: string, second: string) => Match>
 const MODULES = new Set(Object.keys(OPTIONS).map((key) => key.split(' ')[0]));
 
 /**
- * Matches an `addrtype` test such as `LOCAL`. `localWhen` is the packet direction in which the tested address belongs
- * to this host.
+ * Matches an `addrtype` test such as `LOCAL`. `localWhen` says whether the tested address is this host's own address
+ * for incoming packets (`in`) or for outgoing packets (`out`).
  */
 function matchAddressType(type: string, localWhen: 'in' | 'out'): Match {
   if (type === 'MULTICAST' || type === 'BROADCAST') return NEVER;

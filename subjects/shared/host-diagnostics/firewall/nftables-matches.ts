@@ -22,8 +22,9 @@ export interface NftStatement {
 }
 
 /**
- * Parses one nftables rule. A verdict map gives one statement for each of its entries. Expressions are read from left
- * to right. If Medic does not recognise one, the rest of the match is unknown.
+ * Parses one nftables rule. A verdict map produces one statement for each of its entries. Expressions are read from
+ * left to right. If Medic does not recognise an expression, it cannot tell whether a packet matches the rest of the
+ * rule.
  */
 export function readNftRule(spec: string): readonly NftStatement[] {
   const [, head, entries] = /^(.*) vmap \{ (.*) \}/.exec(spec.replace(COMMENT, '')) ?? [];
@@ -36,8 +37,8 @@ const NO_EFFECT = /^(?:counter(?: name \S+)?|log(?: (?:prefix "[^"]*"|(?:level|g
 const RANDOM = /^numgen (?:random|inc) mod \d+ (?:[<>!]=? )?[\d-]+(?: |$)/;
 const EXPRESSION = /^((?:meta |ip |tcp |th |ct )?\w+) (!= )?(\{ [^}]* \}|"[^"]*"|[^\s.&]\S*)(?: (?![.&|/] )|$)/;
 /**
- * Matches an expression about a protocol other than TCP over IPv4. Such an expression implies its protocol, so its rule
- * never applies to the packets that Medic traces.
+ * Matches an expression about a protocol other than TCP over IPv4. Such an expression restricts its rule to that
+ * protocol, so the rule never applies to the packets that Medic traces.
  */
 const OTHER_PROTOCOL = /^(?:ip6|udp|udplite|icmp|icmpv6|igmp|sctp|dccp|esp|ah) /;
 

@@ -56,7 +56,7 @@ export const listRules = (ruleset: Ruleset): readonly Rule[] =>
 
 export const isDropRule = ({ verdict }: Rule): boolean => verdict.kind === 'drop' || verdict.kind === 'reject';
 
-/** Gives repeated rules of one chain distinct names. */
+/** Numbers the duplicate rules in a chain, so that each rule has a unique name. */
 export function numberDuplicates(rules: readonly Rule[]): readonly Rule[] {
   const seen = new Map<string, number>();
   return rules.map((rule) => {

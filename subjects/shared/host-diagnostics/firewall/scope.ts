@@ -3,10 +3,9 @@ import type { ConnectionHit } from './connection.js';
 import { ANY_ADDRESS, ANY_PORT, parseAddressRange, type Range } from './packet.js';
 
 /**
- * Determines which traffic would be allowed if a rule were deleted. It starts from the packet that the rule matched. It
- * first replaces the packet's remote address with every address outside the cluster, and then replaces its port with
- * every port that the cluster does not use, and checks whether the rule still matches. A rule that drops packets at
- * random is not access control, so its scope is always `members`.
+ * Determines which traffic would be allowed if a rule were deleted. It does so by testing the rule against variations
+ * of the packet that it matched: first with remote addresses outside the cluster, and then with ports that the cluster
+ * does not use. A rule that drops packets at random is not access control, so its scope is always `members`.
  */
 export function getScope(
   { rule, packet }: ConnectionHit,

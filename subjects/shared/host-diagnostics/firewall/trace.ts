@@ -4,7 +4,7 @@ import type { Chain, Hook, Rule, Ruleset } from './ruleset.js';
 /** A rule that may drop, delay or rewrite a packet. */
 export interface Hit {
   readonly rule: Rule;
-  /** True if the packet matches the rule, and nothing but an earlier drop can keep it from reaching the rule. */
+  /** True if the packet matches the rule and is certain to reach it, unless an earlier rule drops the packet. */
   readonly isCertain: boolean;
 }
 

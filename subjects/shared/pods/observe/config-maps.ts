@@ -40,9 +40,9 @@ export function getContent({ data = {}, binaryData = {} }: V1ConfigMap): ConfigM
 }
 
 /**
- * Checks whether a ConfigMap's content is known to work. A bad edit does no harm until the next start, so a pod must
- * have started after the edit and stayed ready. If Medic has no earlier copy (`isFirst`), it is enough that all pods
- * are ready.
+ * Checks whether a ConfigMap's content is known to work. A bad edit does no harm until a pod next starts, so the
+ * content counts as working only if a pod started after the last edit and stayed ready. If Medic has no earlier copy of
+ * the ConfigMap (`isFirst`), it is enough that all pods are ready.
  */
 export function hasRunWell({ metadata }: V1ConfigMap, pods: readonly Pod[], isFirst: boolean): boolean {
   if (isFirst && pods.length > 0 && pods.every(({ health }) => health.kind === 'ready')) return true;
@@ -52,7 +52,7 @@ export function hasRunWell({ metadata }: V1ConfigMap, pods: readonly Pod[], isFi
   return editedMs > 0 && pods.some((pod) => pod.health.kind === 'ready' && pod.health.isStable && hasStartedSince(pod));
 }
 
-/** Compares a ConfigMap with its good content. `object` is `null` if it could not be read. */
+/** Compares a ConfigMap with its last known good content. `object` is `null` if the ConfigMap could not be read. */
 export function describeConfigMap(
   name: string,
   object: V1ConfigMap | null,

@@ -16,7 +16,10 @@ export interface PodDirectory {
   listWorkloads(): readonly Workload[];
   /** Returns the pod with this name, DNS name, or current or former IP address. */
   findPodName(host: string): string | undefined;
-  /** Returns the address at which a node listens now. It differs only if the node's pod has a new IP address. */
+  /**
+   * Returns the address at which a node listens now. The result differs from `address` only if the node's pod has a new
+   * IP address.
+   */
   relocate(address: string): string;
   /**
    * Returns the status of the container that exposes a service node's port, or else of the pod's main container. The
@@ -96,7 +99,10 @@ export function createPodWatcher(refs: readonly WorkloadRef[], deps: WorkloadDep
   };
 }
 
-/** A container in a crash loop counts as exited even during its short runs. */
+/**
+ * Converts a container's state to a process status. A container in a crash loop counts as exited, even while it briefly
+ * runs between crashes.
+ */
 function toProcessStatus({ health, containers, createdAt }: Pod, port: number): ProcessStatus {
   const container = containers.find(({ ports }) => ports.includes(port)) ?? containers[0];
   const isLooping =

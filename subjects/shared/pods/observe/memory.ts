@@ -14,7 +14,7 @@ export interface PodMemory {
   readonly revisions: Readonly<Record<string, string>>;
   /** The last content with which pods were healthy, by `KIND/WORKLOAD/CONFIGMAP`. */
   readonly goodConfigMaps: Readonly<Record<string, ConfigMapContent>>;
-  /** The content that Medic's last restore replaced, under the same keys. */
+  /** The ConfigMap content that Medic overwrote when it last restored each ConfigMap, by `KIND/WORKLOAD/CONFIGMAP`. */
   readonly replacedConfigMaps: Readonly<Record<string, ConfigMapContent>>;
   /** The pod that last had each IP address, oldest first. */
   readonly addresses: Readonly<Record<string, string>>;

@@ -85,6 +85,7 @@ export function getUpdateStrategy(kind: Workload['kind'], { spec }: WorkloadObje
   if (strategy?.type === 'Recreate') return { kind: 'rolling', maxUnavailable: replicas };
   const { maxUnavailable: limit = '25%', maxSurge } = strategy?.rollingUpdate ?? {};
   const count = typeof limit === 'number' ? limit : Math.floor((replicas * Number.parseInt(limit, 10)) / 100);
-  // The controller allows one unavailable pod if it could otherwise make no progress.
+  // If `maxSurge` is 0, the Deployment controller allows at least one unavailable pod, because the rollout could not
+  // proceed otherwise.
   return { kind: 'rolling', maxUnavailable: Math.max(count, Number.parseInt(String(maxSurge), 10) === 0 ? 1 : 0) };
 }

@@ -42,7 +42,7 @@ export const listContainerStatuses = ({ status }: V1Pod): readonly V1ContainerSt
   ...(status?.containerStatuses ?? []),
 ];
 
-/** Decides whether a pod is ready, is on its way there without help, or has a problem. */
+/** Decides whether a pod is ready, is expected to become ready without intervention, or has a problem. */
 export function getPodHealth(pod: V1Pod, clock: PodClock): PodHealth {
   const { nowMs, startMs, stableMs } = clock;
   const { deletionTimestamp, creationTimestamp, finalizers = [] } = pod.metadata ?? {};
@@ -95,7 +95,7 @@ function findCrashLoop(pod: V1Pod, status: V1ContainerStatus, { nowMs, stableMs 
   return { kind: 'out-of-memory', container: name, message: `is OOMKilled: container ${name} ${where} (${restarts})` };
 }
 
-/** For each reason that a container may wait for: the kind of problem, and whether a retry may still succeed. */
+/** Maps the `reason` of a waiting container to the kind of problem and to whether a retry may still succeed. */
 const START_ERRORS = new Map<string, readonly [PodProblem['kind'], 'retried' | 'final']>([
   ['ErrImagePull', ['image', 'retried']],
   ['ImagePullBackOff', ['image', 'retried']],

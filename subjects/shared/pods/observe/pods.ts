@@ -64,7 +64,10 @@ export function createMissingPodTracker() {
   };
 }
 
-/** A Deployment's pods have random names, so one entry stands for all that are missing. */
+/**
+ * Lists the names of a workload's missing pods. A Deployment's pods have random names, so a single placeholder name
+ * represents all of its missing pods.
+ */
 function listMissingNames({ kind, name, replicas, firstOrdinal }: Shape, pods: readonly Pod[]): readonly string[] {
   if (kind === 'deployment') return pods.length < replicas ? [`${name}-missing`] : [];
   const wanted = Array.from({ length: replicas }, (_, at) => `${name}-${firstOrdinal + at}`);

@@ -10,7 +10,7 @@ import { toMs } from './pod-health.js';
 const MAX_EVENTS = 20;
 const MAX_MESSAGE_LENGTH = 400;
 
-/** Collects what `kubectl describe` would show about a pod, its claims and its workload. */
+/** Collects what `kubectl describe` would show about a pod, its persistent volume claims and its workload. */
 export async function buildPodReport(
   deps: Namespace & { readonly now: () => number },
   { pod, workload: { pods: _, ...workload } }: PodInWorkload,
@@ -29,7 +29,10 @@ export async function buildPodReport(
   return { at: instant(deps.now()), pod, events, claims: claims.flat(), workload, unreadable };
 }
 
-/** Reads an object's newest events. The server lists events by name, so all pages are read first. */
+/**
+ * Reads an object's newest events. The API server sorts events by name rather than by time, so all pages must be read
+ * to find the newest.
+ */
 async function readEvents({ client, namespace }: Namespace, field: string, signal?: AbortSignal): Promise<PodEvent[]> {
   const path = `${buildPath(namespace, 'events')}?fieldSelector=${encodeURIComponent(`involvedObject.${field}`)}`;
   const getTimeMs = ({ series, lastTimestamp, eventTime, metadata }: CoreV1Event) =>

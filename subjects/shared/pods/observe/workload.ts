@@ -29,7 +29,7 @@ export interface WorkloadDeps extends Namespace {
   readonly now: () => number;
 }
 
-/** Reads a workload. ConfigMaps are read if `isForTicket` is set, and otherwise only now and then. */
+/** Reads a workload. Its ConfigMaps are always read if `isForTicket` is set, and otherwise only periodically. */
 export type WorkloadReader = (isForTicket: boolean, signal?: AbortSignal) => Promise<Workload>;
 
 /** Creates the reader of one workload. It rejects with a `KubernetesError` if the workload or its pods cannot be read. */
@@ -97,7 +97,10 @@ function isMember({ kind, name }: WorkloadRef, { metadata = {}, status }: V1Pod)
   return !isEnding && owner?.name === `${name}-${metadata.labels?.['pod-template-hash']}`;
 }
 
-/** Reads the settings from the object that a repair would change, which is the TidbCluster if there is one. */
+/**
+ * Reads a workload's memory limits and the tool that manages it. They come from the object that a repair would change:
+ * the `TidbCluster` if there is one, and otherwise the workload itself.
+ */
 async function readDesiredState(
   { client, namespace }: Namespace,
   { object, owner }: { readonly object: WorkloadObject; readonly owner: Owner | undefined },
@@ -117,7 +120,10 @@ async function readDesiredState(
   };
 }
 
-/** Reads a ConfigMap, keeps a copy if its content has run well, and compares it with the copy. */
+/**
+ * Reads a ConfigMap and compares it with Medic's last known good copy. If the current content is known to work, it is
+ * first saved as that copy.
+ */
 async function readConfigMap(
   { client, namespace, memory }: WorkloadDeps,
   { ref, pods }: { readonly ref: WorkloadRef; readonly pods: readonly Pod[] },
@@ -131,7 +137,8 @@ async function readConfigMap(
   const getCopy = () => memory.current().goodConfigMaps[key];
   if (object && getCopy()?.hash !== getContent(object).hash && hasRunWell(object, pods, getCopy() === undefined))
     await memory.update((old) => {
-      // Generated ConfigMaps get a new name with each change, so only the latest copies are kept.
+      // Keep only the most recent copies. Generated ConfigMaps get a new name with each change, so their copies would
+      // otherwise accumulate forever.
       const others = Object.entries(old.goodConfigMaps).filter(([other]) => other !== key);
       return { ...old, goodConfigMaps: Object.fromEntries([...others.slice(-MAX_COPIES), [key, getContent(object)]]) };
     });

@@ -66,8 +66,8 @@ function checkLimitRaised({ raisedLimit = '', memoryLimits }: Workload, state: W
   if (toBytes(limit) !== toBytes(memoryLimits[container])) return no('the current memory limit was not set by Medic');
   const pod = findPod(state, target)?.pod;
   const ownLimit = pod?.containers.find(({ name }) => name === container)?.memoryLimit;
-  // If the pod still runs out of memory at this limit, the result is unknown, because Medic may have set the limit in
-  // an earlier incident.
+  // If the pod already has the raised limit and still runs out of memory, it is unknown whether this action has run,
+  // because Medic may have set that limit in an earlier incident.
   return pod?.health.kind === 'out-of-memory' && toBytes(ownLimit) === toBytes(limit)
     ? unknown(describePod(pod))
     : yes(`the memory limit of container ${container} is ${limit}`);
@@ -118,8 +118,8 @@ export const buildPodActions = (getQuorum: (state: WithPods) => QuorumState): re
       inverse: (state, target) => getInverse(plan(state, target).repair),
       isDone(state, target) {
         const [found, workload] = [findPod(state, target), findWorkload(state, target)];
-        // This happens if a worker dies after changing the workload but before evicting the pod. The diagnosis rules
-        // then repair it as `stuck-rollout`.
+        // A rollout gets stuck if a worker dies after changing the workload but before evicting the pod. The rules then
+        // diagnose `stuck-rollout` and propose its repair.
         if (found && isRolloutStuck(found))
           return no(`${formatWorkload(found.workload)} has changed, but has not replaced pod ${found.pod.name}`);
         return workload ? isDone(workload, state, target) : unknown(`the workload of ${target} is not known`);

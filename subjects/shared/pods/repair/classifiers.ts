@@ -51,7 +51,8 @@ const mutate = (touches: readonly string[], takesAway: readonly string[]): Comma
 });
 
 function classifyRepair(call: HttpCall, latest: ReturnType<LatestFacts>): CommandClass {
-  // An action that does not apply has an empty body, which changes nothing. Its precondition gives the reason.
+  // If an action is not applicable, its request has an empty body and changes nothing. The action's precondition
+  // reports why it is not applicable.
   if (call.body === '{}') return mutate([], []);
   const repair = parseRepairCall(call);
   if (!repair)
@@ -76,8 +77,9 @@ function classifyRepair(call: HttpCall, latest: ReturnType<LatestFacts>): Comman
 
 /**
  * Explains why evicting a pod that runs several service nodes, such as a Redis server and a Sentinel, would break a
- * quorum, or returns `null`. Policy allows only one member to be taken out of service at a time, so it is told only
- * about the pod's first node, and the effect of losing all of them is checked here.
+ * quorum. Returns `null` if the eviction would not. The policy allows only one member to be taken out of service at a
+ * time, so only the pod's first node is reported to the policy. This function therefore checks the effect of losing all
+ * of the pod's nodes.
  */
 function explainSharedPod(pod: Pod, quorum: QuorumState): string | null {
   const why = pod.nodes.length > 1 ? explainQuorumLoss(quorum, pod.nodes) : null;
@@ -106,7 +108,10 @@ const SECRETS = /(^|[,/])secrets?([./,?]|$)/i;
 const DATA_RESOURCES = /(^|[,/])(pvc?|persistentvolume(claim)?s?|ns|namespaces?)([./,]|$)/i;
 const MANIFEST_FLAGS = /^(-[fk]|--filename|--kustomize|--raw)/;
 
-/** Forbids `kubectl` commands on a host that would read a Secret or could delete a volume claim, whoever approves. */
+/**
+ * Forbids running a `kubectl` command on a host if the command would read a Secret or could delete a volume claim.
+ * Approval cannot override this.
+ */
 export const KUBECTL_GUARD: CommandClassifier = {
   program: EVERY_PROGRAM,
   classify({ words }) {

@@ -106,7 +106,10 @@ async function setMemoryLimit(repair: RepairOf<'raise-memory-limit'>, context: R
   return patchLimit(repair, context, { path, metadata, field, value: containers[at]?.resources?.limits?.memory });
 }
 
-/** Changes the TidbCluster, because the operator would revert a change to its StatefulSet. */
+/**
+ * Sets the memory limit in the `TidbCluster` resource, because TiDB Operator would revert a change made directly to the
+ * StatefulSet.
+ */
 async function setOperatorMemoryLimit(repair: RepairOf<'raise-memory-limit'>, context: RepairContext) {
   const { name, component } = context.workload.owner ?? {};
   if (!component) refuse(`a Kubernetes operator other than TiDB Operator controls ${formatWorkload(context.workload)}`);
@@ -182,8 +185,9 @@ const setAnnotation = (metadata: V1ObjectMeta | undefined, name: string, value: 
     : set('/metadata/annotations', { [name]: value });
 
 /**
- * Patches an object only if it is still as it was read. Controllers write a workload's status all the time, so its
- * `generation`, which only counts changes to the spec, is compared instead of its `resourceVersion`.
+ * Patches an object only if it has not changed since it was read. For a workload, this compares `generation`, which
+ * counts only changes to the spec. Comparing `resourceVersion` would fail too often, because controllers constantly
+ * update a workload's status.
  */
 async function patch(context: RepairContext, path: string, read: V1ObjectMeta | undefined, changes: readonly object[]) {
   const fields = ['uid', read?.generation === undefined ? 'resourceVersion' : 'generation'] as const;

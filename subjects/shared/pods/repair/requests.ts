@@ -17,11 +17,14 @@ export const MAX_EVICTIONS = 10;
 const COMMON = {
   /** The workload, such as `statefulset/web`. */
   workload: z.string(),
-  /** The UID of each pod to evict, by name. After a change, these are the pods that the controller would leave broken. */
+  /**
+   * The UID of each pod to evict, by pod name. For a repair that changes an object, these are the broken pods that the
+   * controller would not replace by itself.
+   */
   evict: z.record(Name, z.string()).refine((pods) => Object.keys(pods).length <= MAX_EVICTIONS),
 };
 
-/** `uid` is that of the object that the repair changes. */
+/** The fields of every repair that changes a Kubernetes object. `uid` identifies that object. */
 const CHANGE = { ...COMMON, uid: z.string() };
 
 const RepairSchema = z.discriminatedUnion('action', [
@@ -29,7 +32,7 @@ const RepairSchema = z.discriminatedUnion('action', [
     action: z.literal('restart-pod'),
     ...COMMON,
     evict: COMMON.evict.refine((pods) => Object.keys(pods).length === 1),
-    /** Asks TiDB Operator to restart the pod, which moves the store's leaders away first. */
+    /** Asks TiDB Operator to restart the pod. The operator first moves the region leaders off the store. */
     viaOperator: z.literal(true).optional(),
   }),
   z.strictObject({ action: z.literal('roll-back-revision'), ...CHANGE, from: Name, to: Name }),

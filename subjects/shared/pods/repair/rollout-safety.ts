@@ -19,10 +19,11 @@ export function explainQuorumLoss(quorum: QuorumState, victims: readonly Target[
 }
 
 /**
- * Checks the pods that the controller will replace after a change to the pod template. The change itself stops
- * nothing, so the ordinary quorum check does not see them.
+ * Checks whether it is safe for the controller to replace a workload's pods after a change to the pod template. The
+ * ordinary quorum check does not cover these replacements, because the change itself stops no pod.
  *
- * @param revision - The revision after the change, if it already exists. Its pods are not replaced.
+ * @param revision - The revision that the change produces, if it already exists. Pods that already run this revision
+ *   are not replaced.
  * @returns The reason why the rollout is unsafe, or `null` if it is safe.
  */
 export function explainUnsafeRollout(workload: Workload, quorum: QuorumState, revision?: string): string | null {
@@ -36,8 +37,9 @@ export function explainUnsafeRollout(workload: Workload, quorum: QuorumState, re
   const together = strategy.kind === 'rolling' ? strategy.maxUnavailable : 1;
   for (const [at, pod] of working.entries()) {
     const victims = working.slice(at, at + together).flatMap(listTargets);
-    // A Parallel StatefulSet may restart this pod before a broken pod with a lower ordinal is repaired. This does not
-    // apply under TiDB Operator, which updates one pod at a time, and only while the others are healthy.
+    // A StatefulSet with the `Parallel` pod management policy may restart this pod before a broken pod with a lower
+    // ordinal is repaired. That cannot happen under TiDB Operator, which updates one pod at a time, and only while the
+    // others are healthy.
     const isEarly = strategy.kind === 'parallel' && !owner && broken.some((one) => getOrdinal(one) < getOrdinal(pod));
     const why =
       findUnsafeStart(pod, quorum) ??

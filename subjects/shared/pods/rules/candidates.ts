@@ -24,7 +24,7 @@ import {
 } from './symptoms.js';
 
 interface Definition {
-  /** The claim, as a phrase that follows the pod's name. */
+  /** The statement of the hypothesis, as a phrase that follows the pod's name. */
   readonly claim: string;
   readonly assess: (facts: PodFacts, nodeProblem: string) => Assessment;
   readonly action?: PodActionName;

@@ -24,7 +24,10 @@ export function listTemplateChanges(changes: readonly TemplateChange[]): string 
   return [...changes.slice(0, MAX_LISTED).map(({ text }) => text), ...more].join(', ');
 }
 
-/** Blames the latest revision if no pod has run well on it, and it changed a field that can cause the problem. */
+/**
+ * Blames the latest revision if no pod has stayed healthy on that revision and the revision changed a field that can
+ * cause the problem.
+ */
 export function assessRollout(facts: PodFacts): Assessment {
   const { pod, workload, reportId } = facts;
   const { revision, goodRevision, templateChanges } = workload;
@@ -53,8 +56,8 @@ export function assessStuckRollout(facts: PodFacts): Assessment {
 const LAST_LINES = 5;
 
 /**
- * Blames a ConfigMap that changed since the last successful pod start, if the end of the log names what changed or the
- * container logs nothing. A change is not blamed only because it is recent.
+ * Blames a ConfigMap that changed since the last successful pod start, provided that the last log lines mention what
+ * changed or the container logged nothing. A recent change alone is not enough evidence.
  */
 export function assessConfigMap(facts: PodFacts): Assessment {
   const { pod, workload, log, reportId } = facts;
@@ -90,7 +93,7 @@ const MIN_WORD_LENGTH = 3;
 const toWords = (text: string): readonly string[] =>
   (text.toLowerCase().match(/\w+(?:[.-]\w+)*/g) ?? []).filter((word) => word.length >= MIN_WORD_LENGTH);
 
-/** Lists the key, and the words of the changed lines other than comments. */
+/** Lists a changed ConfigMap key and the words in its added and removed lines. Comment lines are ignored. */
 const listChangedWords = ({ key, removed, added }: ConfigChange): readonly string[] =>
   toWords([key, ...[...removed, ...added].filter((line) => !/^\s*(#|;|\/\/)/.test(line))].join(' '));
 

@@ -19,8 +19,9 @@ export const buildReportQuery = ({ name }: Pod): HttpCall => ({
 const LOG_LINES = 50;
 
 /**
- * Lists the queries for the log of a pod's failing container. The kubelet may have just started a container that keeps
- * exiting, or may already have removed its previous run, so both logs are read.
+ * Lists the queries for the logs of a pod's failing container. For a container that keeps exiting, both the current and
+ * the previous log are read, because either may lack the error: the kubelet may have only just restarted the container,
+ * or may already have removed the previous run.
  */
 export function listLogQueries(namespace: string, { name, health }: Pod): readonly HttpCall[] {
   if (!isProblem(health) || !['crash-loop', 'out-of-memory', 'not-ready'].includes(health.kind)) return [];

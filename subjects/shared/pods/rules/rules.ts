@@ -10,7 +10,7 @@ import { listPodCandidates } from './candidates.js';
 
 type Rule = DiagnosisRule<WithPods>;
 
-/** Adds the causes that Kubernetes can show to a subject's own rules. */
+/** Extends a subject's own diagnosis rules with the causes that can be diagnosed from Kubernetes data. */
 export function withPodRules(own: readonly Rule[], getQuorum: (state: WithPods) => QuorumState): readonly Rule[] {
   const extend =
     (listOwn: Rule['candidates']): Rule['candidates'] =>
@@ -33,8 +33,9 @@ export function withPodRules(own: readonly Rule[], getQuorum: (state: WithPods) 
 }
 
 /**
- * Lists the subject's own candidate causes for a critical outage that a broken pod has caused. Only those with a
- * repair, such as a failover, and no host queries are included. They take priority over repairing the pod.
+ * Lists the subject's own candidate causes for a critical outage that a broken pod has caused. A candidate is included
+ * only if it has a repair, such as a failover, and needs no queries on a host. These repairs take priority over
+ * repairing the pod.
  */
 function listUrgentCandidates(
   own: readonly Rule[],

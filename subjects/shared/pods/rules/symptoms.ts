@@ -29,7 +29,10 @@ export const assessOutOfMemory = ({ pod, reportId }: PodFacts): Assessment =>
     ? supported(0.85, describePod(pod), { for: [reportId] })
     : refuted('the last exit was not an OOM kill', { against: [reportId] });
 
-/** Restates the pod's problem with its newest warning, which has the reason for a failed pull, mount or creation. */
+/**
+ * Builds an assessment from the pod's problem and its newest warning event. The event explains why an image pull, a
+ * volume mount or the creation of a pod or container failed.
+ */
 export function assessStatus({ pod, events, reportId }: PodFacts): Assessment {
   const isDetailed = ({ type, message }: PodEvent) => type === 'Warning' && !/^(Error: \w+$|Back-off )/.test(message);
   const warning = events.find(isDetailed);
@@ -74,8 +77,9 @@ export function assessProbe(facts: PodFacts): Assessment {
 export function assessUnboundVolume(facts: PodFacts): Assessment {
   const { claims, pod, reportId } = facts;
   if (claims.length < pod.claims.length) return open(0.3, facts.unreadable.join('; '));
-  // A WaitForFirstConsumer claim stays Pending while its pod is unscheduled, for whatever reason. For an unschedulable
-  // pod, blame a Pending claim only if the scheduler's message mentions volumes.
+  // A volume claim in `WaitForFirstConsumer` mode stays `Pending` as long as its pod is unscheduled, whatever keeps the
+  // pod from being scheduled. So for an unschedulable pod, blame a pending claim only if the scheduler's message
+  // mentions volumes.
   const isAboutVolumes = pod.health.kind !== 'unschedulable' || /volume/i.test(pod.health.message);
   const claim = claims.find(({ phase }) => phase !== 'Bound' && (phase !== 'Pending' || isAboutVolumes));
   if (!claim) return refuted('the pod is not waiting for a volume claim', { against: [reportId] });
@@ -103,7 +107,7 @@ function describeClaim({ name, size, storageClass, mountPath }: Claim): string {
   return `claim ${name}${details.length > 0 ? ` (${details.join(', ')})` : ''}`;
 }
 
-/** A liveness probe that failed this recently is still counting towards a restart. */
+/** If a liveness probe failed within this time, the kubelet may still be about to restart the container. */
 const LIVENESS_EVENT_MS = 60_000;
 
 /**

@@ -51,7 +51,10 @@ export const buildContainerClassifiers = (services: () => readonly Service[]): r
   ];
 };
 
-/** Command that resumes the main process, if the host is itself a container. It needs nothing in the image. */
+/**
+ * Command that resumes the main process, if the host is itself a container. It does not depend on any program in the
+ * container's image.
+ */
 export const RESUME_FROM_VIEW = `pkill -CONT --pidfile ${VIEW.pidFile}`;
 
 /** Command that resumes a container's main process. It must be run inside the container. */

@@ -78,8 +78,9 @@ const EXITED_STATES: readonly string[] = ['exited', 'stopped', 'restarting'];
 const SIGTERM_EXIT_CODE = 128 + 15;
 
 /**
- * Checks whether a container was stopped deliberately. That is the case if its restart policy should have restarted it
- * and did not. Without a restart policy, the only sign is an exit code of 0 or the one for SIGTERM.
+ * Checks whether a container was stopped deliberately. A stop counts as deliberate if the container's restart policy
+ * should have restarted it and did not. Without a restart policy, the only sign is an exit code that indicates a clean
+ * exit or SIGTERM.
  */
 function wasStopped({ state, restarts, policy }: Container): boolean {
   if (state.StoppedByUser) return true;

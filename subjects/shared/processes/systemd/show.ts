@@ -28,8 +28,8 @@ const toPropertyEntry = ([, name = '', value = '']: RegExpExecArray): [string, s
 type Properties = ReadonlyMap<string, string>;
 
 /**
- * Builds a status from unit properties. systemd forgets how a stopped unit exited if it is not enabled, so such a unit
- * looks as if it had never run.
+ * Builds a status from unit properties. If a unit is not enabled, systemd forgets its exit status once it has been
+ * stopped, so the unit looks as if it had never run.
  */
 function buildStatus(properties: Properties, stateCodes: ReadonlyMap<number, string>): ProcessStatus | string {
   const load = properties.get('LoadState');
@@ -104,8 +104,8 @@ function countStarts(properties: Properties): number | null {
 
 /**
  * Checks whether a unit was stopped deliberately. systemd reports `inactive` after a stop or an exit with code 0, and
- * `failed` after any other exit. A stop that takes too long also fails, with the result `timeout`. A unit that
- * systemd is about to restart after a timeout was not stopped.
+ * `failed` after any other exit. A deliberate stop that takes too long is also reported as `failed`, with the result
+ * `timeout`. However, a timeout does not count as a deliberate stop if systemd is about to restart the unit.
  */
 const wasStopped = (properties: Properties): boolean =>
   properties.get('ActiveState') === 'inactive' ||

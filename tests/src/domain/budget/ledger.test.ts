@@ -366,7 +366,8 @@ describe('the size of a ledger', () => {
     }
     expect(Object.keys(harness.ledger.books.tickets)).toHaveLength(100);
     expect(harness.ledger.done).toHaveLength(240);
-    // The ledger did grow, so it does not stay within the bound by refusing everything.
+    // Check that the ledger did grow. Otherwise it could have stayed within the size limit simply by refusing every
+    // call.
     expect(maxSeen).toBeGreaterThan(60 * 1024);
     expect(maxSeen).toBeLessThan(100 * 1024);
   });

@@ -20,8 +20,8 @@ import {
 } from './fixtures.js';
 
 /*
- * The mock API rejects thinking blocks that are sent back with a different prompt. Any successful turn therefore shows
- * that Medic sent them back only with their original prompt.
+ * The mock API rejects thinking blocks that are sent back with a prompt other than the one that produced them. A
+ * successful turn therefore shows that Medic never does this.
  */
 
 let api: MessagesApi;

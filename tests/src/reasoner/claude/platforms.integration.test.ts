@@ -57,7 +57,8 @@ const AWS_KEYS = {
   secretAccessKey: { env: 'ACCESS_SECRET' },
   sessionToken: { env: 'SESSION' },
 };
-// Every configuration has explicit credentials and a loopback URL, so no credential chain runs.
+// Every configuration has explicit credentials and a loopback URL, so the cloud SDKs never search for default
+// credentials.
 const onBedrock = (changes: object = AWS_KEYS) => ({
   type: 'bedrock',
   region: AWS_REGION,

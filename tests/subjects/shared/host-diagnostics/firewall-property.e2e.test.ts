@@ -154,7 +154,8 @@ describeNamespaces('the verdict on random rule sets', () => {
         const blamed = listConnections(blocking);
         expect(blamed.filter((connection) => working.includes(connection))).toEqual([]);
         const cleared = all.filter((connection) => !listConnections(findings).includes(connection));
-        // One missed deadline on a busy machine is not a blocked connection, so a mismatch is measured again.
+        // On a busy machine, a connection can time out once without being blocked. So if the test's measurement
+        // disagrees with Medic's, measure again.
         if (cleared.some((connection) => !working.includes(connection))) working.push(...(await hosts.listWorking()));
         expect(cleared.filter((connection) => !working.includes(connection))).toEqual([]);
         seen.blamed += blamed.length;

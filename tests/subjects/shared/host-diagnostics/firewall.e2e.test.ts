@@ -26,8 +26,8 @@ describeNamespaces('real firewalls and shapers', () => {
   beforeEach(() => network.reset());
 
   /**
-   * Diagnoses kv-1 as the rules do, alongside a competing cause that is supported. `roundTripMs` overrides the
-   * round-trip time that its kernel measured.
+   * Runs the rules' diagnosis of kv-1, with a competing candidate cause whose status is `supported`. `roundTripMs`
+   * overrides the round-trip time that the kernel of kv-1 measured.
    */
   async function diagnose(roundTripMs = 0.1) {
     const hosts = await observe(network);

@@ -176,7 +176,7 @@ describe('a ConfigMap edit', () => {
       config: { 'app.conf': config, DB_PASSWORD: 'opensesame' },
       configEditedAt: ago(300),
     });
-    // The running pods stay healthy, because they have not read the edit.
+    // The running pods stay healthy, because they have not yet read the edited ConfigMap.
     await before.observer.observe('placement');
     cluster.setPods({ 'web-2': crashing() });
     return diagnose(await openWeb(cluster, { deps }), cluster);

@@ -84,7 +84,8 @@ describeContainers('Podman containers', () => {
     );
   }, 60_000);
 
-  // `podman kill` disables the restart policy in Podman 5, as `docker kill` does. Podman 4.3 does not save that state.
+  // In Podman 5, `podman kill` marks the container as stopped by the user, which disables its restart policy. `docker
+  // kill` does the same. Podman 4.3 does not persist that mark.
   it('are still restarted by the engine after a resume from SIGSTOP', async () => {
     const name = 'tikv-20162';
     own.run(name, ['/bin/bash:/tikv-server:ro'], ['/tikv-server', '-c', serve], ['--restart=always']);

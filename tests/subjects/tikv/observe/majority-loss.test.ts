@@ -14,7 +14,7 @@ const REGIONS = [
   ['1', '2', '3', '8', '9'],
 ].map((stores, index) => ({ id: index + 1, peers: stores.map((id) => ({ id: Number(id), store_id: Number(id) })) }));
 
-/** Checks a cluster twice. The stores with these IDs send no heartbeats. */
+/** Runs the majority check twice on a cluster in which the stores with these IDs send no heartbeats. */
 async function check(ids: readonly string[], { regions = 4, status = 200, changes = {} as Partial<Store> } = {}) {
   const paths: string[] = [];
   const pd: PdClient = {

@@ -65,7 +65,7 @@ export function node(name: string, changes: object = {}) {
   };
 }
 
-/** Store IDs differ from positions. For example, store 4 is tikv-3. */
+/** The store IDs deliberately differ from the numbers in the store names. For example, store 4 is tikv-3. */
 const STORE_IDS = [1, 12, 14, 4];
 
 /** Builds a store entry in PD's JSON format. `changes` override fields of its status. */
