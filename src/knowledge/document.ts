@@ -111,6 +111,9 @@ function flattenToStrings(value: unknown): string[] {
   return [toOneLine(String(value), MAX_VALUE_LENGTH)];
 }
 
+/** The text of a section that Medic left empty in a draft post-mortem. */
+export const EMPTY_SECTION = '- Nothing.';
+
 /**
  * Extracts metadata from leading lines such as `Root cause: ...`, and from the first paragraph under a heading such as
  * `## Root cause`.
@@ -128,7 +131,9 @@ function extractMetadataFromText(body: string): KnowledgeDocument['facts'] {
     const heading = /^#{1,6}\s+(.*?)\s*#*$/.exec(line)?.[1];
     const fact = heading ? findMetadataField(heading) : null;
     const paragraph = fact ? getParagraphAfter(lines, at + 1) : '';
-    return fact && paragraph !== '' ? [[fact, [toOneLine(paragraph, MAX_VALUE_LENGTH)]] as const] : [];
+    return fact && paragraph !== '' && paragraph !== EMPTY_SECTION
+      ? [[fact, [toOneLine(paragraph, MAX_VALUE_LENGTH)]] as const]
+      : [];
   });
   return Object.fromEntries([...below, ...written].reverse());
 }

@@ -13,6 +13,7 @@ import { describeManualFix } from '../domain/ticket/manual-fix.js';
 import { getIncidentStart, getTicketTarget, listAllViolations, type Ticket } from '../domain/ticket/ticket.js';
 import type { TimelineEvent } from '../domain/ticket/timeline.js';
 import { findUnsupportedClaims } from './claims.js';
+import { EMPTY_SECTION } from './document.js';
 
 /** A post-mortem drafted by Medic. */
 export interface PostMortemDraft {
@@ -43,10 +44,10 @@ export function draftPostMortem(ticket: Ticket, error?: string): PostMortemDraft
         .filter(isBackedByEvidence)
         .map(describeCause),
     ),
-    ...formatSection('What nobody knows', listOpenQuestions(ticket, cause)),
+    ...formatSection('Open questions', listOpenQuestions(ticket, cause)),
     ...formatSection('What was done', listActions(ticket)),
     ...formatNotes(ticket),
-    ...formatSection('What was undone', listRollbacks(ticket)),
+    ...formatSection('What was rolled back', listRollbacks(ticket)),
     ...formatSection('Timeline', formatTimeline(ticket)),
     ...formatSection(
       'Follow-ups',
@@ -145,7 +146,7 @@ const describeCause = ({ cause, status, claim, because, for: pro, against }: Hyp
 const formatSection = (title: string, lines: readonly string[]): string[] => [
   `## ${title}`,
   '',
-  ...(lines.length > 0 ? lines.map((line) => `- ${line}`) : ['- Nothing.']),
+  ...(lines.length > 0 ? lines.map((line) => `- ${line}`) : [EMPTY_SECTION]),
   '',
 ];
 

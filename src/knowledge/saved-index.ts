@@ -50,7 +50,7 @@ interface Header {
 }
 
 /** Increase this when the file's layout, or the way in which documents are parsed or indexed, changes. */
-const INDEX_VERSION = 1;
+const INDEX_VERSION = 2;
 /** The index is not saved for a folder with fewer documents, because rebuilding it on every search is fast enough. */
 const MIN_DOCUMENTS_TO_SAVE = 100;
 const MAX_RESULTS = 20;

@@ -59,7 +59,9 @@ export function renderTicketReport(ticket: Ticket): string {
       ['About', [`severity ${ticket.severity} · ${ticket.environment} · ${ticket.agent}`]],
     ]),
     '',
-    ...(ticket.memory ? ['## Known before', '', ...formatBullets(formatRecalledKnowledge(ticket.memory)), ''] : []),
+    ...(ticket.memory
+      ? ['## Related incidents and runbooks', '', ...formatBullets(formatRecalledKnowledge(ticket.memory)), '']
+      : []),
     '## Hypotheses',
     '',
     ...formatBullets(formatHypotheses(ticket.board)),

@@ -47,13 +47,13 @@ export function getStatusPortReport(facts: TikvFacts, node: Target): ReportedFac
  * Checks whether the log ends without a shutdown message. This is only supporting evidence, because a log shows only
  * what the process chose to write.
  */
-export function classifyLogEnding(facts: TikvFacts, node: Target): ReportedFact<'ends abruptly' | 'says farewell'> {
+export function classifyLogEnding(facts: TikvFacts, node: Target): ReportedFact<'ends abruptly' | 'logs a shutdown'> {
   const { value, id } = getNodeLog(facts, node);
   if (!value || value.lines.length === 0) return { value: null, id: null, why: 'no log is available' };
-  const bidsFarewell = value.lines.some((line) =>
+  const hasShutdownMessage = value.lines.some((line) =>
     /\b(SIGTERM|SIGINT|shutting down|stopped gracefully|exiting)\b/i.test(line),
   );
-  return { value: bidsFarewell ? 'says farewell' : 'ends abruptly', id, why: '' };
+  return { value: hasShutdownMessage ? 'logs a shutdown' : 'ends abruptly', id, why: '' };
 }
 
 /** Returns the evidence ID of a successful query, to cite alongside the cluster state that shows the same fact. */

@@ -118,6 +118,14 @@ describe('a post-mortem draft', () => {
     expect(unfounded).toContain('\ncause: null\n');
   });
 
+  it('does not read its empty Cause section back as a cause', () =>
+    withKnowledge({}, async (knowledge) => {
+      await knowledge.draftPostMortem(buildResolvedTicket({ board: [] }));
+      const [document] = (await knowledge.read()).documents;
+      expect(document.facts.cause).toBeUndefined();
+      expect(reviewDocument(document).map(({ seen }) => seen)).toEqual(['unchanged draft']);
+    }));
+
   it('marks an earlier document as contradicted when verification shows a different cause', () => {
     const hit = {
       name: 'old',
