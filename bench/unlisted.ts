@@ -29,7 +29,8 @@ const { values, positionals } = parseArgs({
     out: { type: 'string' },
   },
 });
-const programs = resolveNamedPrograms({ pdServer: values['pd-server'], tikvServer: values['tikv-server'] });
+const named = { pdServer: values['pd-server'], tikvServer: values['tikv-server'] };
+const programs = named.pdServer || named.tikvServer ? resolveNamedPrograms(named) : {};
 const faults = positionals.flatMap(readFaults).filter(({ name }) => values.only?.split(',').includes(name) ?? true);
 if (faults.length === 0) throw new Error('Pass a file of faults.');
 const reasoner = { kind: values.reasoner === 'claude' ? 'claude' : 'rules' } as const;
