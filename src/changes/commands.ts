@@ -16,7 +16,7 @@ import { buildMemoryPart } from './scripts/memory.js';
 import { buildMountPart } from './scripts/mounts.js';
 import { buildEntryPart, buildInterfacePart, buildSysctlPart } from './scripts/network.js';
 import { buildPathPart } from './scripts/paths.js';
-import { buildAttributePart, buildModePart, buildOwnerPart } from './scripts/permissions.js';
+import { buildAttributePart, buildModePart, buildOwnerPart, OWNER_ACCESS_PART } from './scripts/permissions.js';
 import { buildLimitPart, buildManagerPart, buildUnitPart } from './scripts/units.js';
 
 /** Everything that a change's commands are derived from. */
@@ -104,6 +104,8 @@ function buildKindPart(change: HostChange, site: ChangeSite): ScriptPart {
       return buildOwnerPart(change);
     case 'set-mode':
       return buildModePart(change);
+    case 'grant-owner-access':
+      return OWNER_ACCESS_PART;
     case 'set-attribute':
       return buildAttributePart(change);
     case 'mount':

@@ -1,5 +1,5 @@
 import type { Change } from '../domain/changes/change.js';
-import { type ChangedUnit, type ChangeSite, isPathChange } from '../domain/changes/prepared.js';
+import { type ChangedUnit, type ChangeSite, isPathChange, isRecursive } from '../domain/changes/prepared.js';
 import { isWithin } from '../policy/classifiers/paths.js';
 import type { HostChangeInput } from './commands.js';
 
@@ -7,6 +7,7 @@ type Placed = Pick<HostChangeInput, 'change' | 'site'>;
 
 /** The kinds of change that create, remove or replace the file or directory at a path. */
 const STRUCTURAL_KINDS: readonly Change['kind'][] = ['create-file', 'create-directory', 'move', 'set-symlink', 'mount'];
+const MODE_KINDS: readonly Change['kind'][] = ['set-mode', 'grant-owner-access'];
 
 /** Checks whether an earlier step on the same host produces the state that a later step starts from. */
 export function dependsOn(later: Placed, earlier: Placed): boolean {
@@ -41,15 +42,15 @@ const listPaths = ({ change, site }: Placed): readonly string[] =>
 
 function dependsOnPath(later: Placed, earlier: Placed): boolean {
   const { kind } = earlier.change;
-  const isRecursive = ({ change }: Placed) => change.kind === 'set-owner' && change.recursive;
   const isStructural = STRUCTURAL_KINDS.includes(kind);
-  if (!isStructural && kind !== later.change.kind) return false;
+  const setsModes = MODE_KINDS.includes(kind) && MODE_KINDS.includes(later.change.kind);
+  if (!isStructural && !setsModes && kind !== later.change.kind) return false;
   return listPaths(later).some((path) =>
     listPaths(earlier).some(
       (other) =>
         path === other ||
-        ((isStructural || isRecursive(earlier)) && isWithin(path, other)) ||
-        (isRecursive(later) && isWithin(other, path)),
+        ((isStructural || isRecursive(earlier.change)) && isWithin(path, other)) ||
+        (isRecursive(later.change) && isWithin(other, path)),
     ),
   );
 }

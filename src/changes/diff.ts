@@ -33,6 +33,8 @@ export function getWantedState({ change }: Pick<HostChangeInput, 'change'>): str
       return change.owner;
     case 'set-mode':
       return padMode(change.mode);
+    case 'grant-owner-access':
+      return 'restricted entries: 0';
     case 'set-attribute':
       return change.on ? 'set' : 'clear';
     case 'set-process-limit':

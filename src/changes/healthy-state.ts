@@ -5,10 +5,11 @@ import { buildDiffCall, type Difference, type FactKind } from '../domain/drift/c
 import type { Target } from '../domain/ids.js';
 import { parseComparisonBody } from '../drift/compare/serialize.js';
 import { listAddedLines } from '../policy/changes/executed-text.js';
+import { isWithin } from '../policy/classifiers/paths.js';
 import type { OpenSubject } from '../subject/type.js';
 
 type Observer = OpenSubject['observer'];
-type Paths = Pick<ChangeSite, 'realPath' | 'realTo'>;
+type Paths = Partial<Pick<ChangeSite, 'realPath' | 'realTo' | 'dataDirs'>>;
 
 /** Returns how a node differs from its healthy state. The list is empty if the node cannot be compared. */
 export async function readDifferences(
@@ -36,23 +37,37 @@ export const listHealthyLines = (change: Change, site: Paths, differences: reado
 export function restoresHealthyValue(change: Change, site: Paths, differences: readonly Difference[]): boolean {
   const has = (kind: FactKind, name: string, value: string | null) =>
     differences.some((one) => one.kind === kind && one.name === name && one.healthy === value);
+  // A recursive change restores the differences below its path only within a data directory, which has one owner.
+  const listBelow = (kind: FactKind, path: string) =>
+    site.dataDirs?.some((directory) => isWithin(path, directory))
+      ? differences.filter((one) => one.kind === kind && isWithin(one.name, path))
+      : [];
   const own = listAtPath(change, site, differences);
   switch (change.kind) {
     case 'edit-file':
     case 'create-file': {
       const healthy = listHealthyLines(change, site, differences);
-      return own.some(({ kind }) => kind === 'file') && listAddedLines(change).every((line) => healthy.includes(line));
+      return (
+        own.some(({ kind, hunks }) => kind === 'file' || hunks) &&
+        listAddedLines(change).every((line) => healthy.includes(line))
+      );
     }
     case 'move':
       return change.to === undefined
-        ? own.length > 0
+        ? own.length > 0 ||
+            differences.some(({ filledBy }) => filledBy?.isNewAndClosed && filledBy.path === change.path)
         : differences.some(({ name, movedTo }) => name === change.to && movedTo === change.path);
     case 'set-symlink':
       return own.some(({ healthy }) => healthy === `symlink to ${change.to}`);
     case 'set-owner':
-      return has('owner', change.path, change.owner);
+      return (
+        has('owner', change.path, change.owner) ||
+        (change.recursive && listBelow('owner', change.path).some(({ healthy }) => healthy === change.owner))
+      );
     case 'set-mode':
       return own.some(({ kind, healthy }) => kind === 'mode' && Number(healthy) === Number(change.mode));
+    case 'grant-owner-access':
+      return listBelow('mode', change.path).length > 0;
     case 'create-directory':
     case 'set-attribute':
     case 'mount':

@@ -46,6 +46,7 @@ export const ChangeSchema = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('set-symlink'), path, to: line.min(1) }),
   z.strictObject({ kind: z.literal('set-owner'), path, owner, recursive: z.boolean() }),
   z.strictObject({ kind: z.literal('set-mode'), path, mode }),
+  z.strictObject({ kind: z.literal('grant-owner-access'), path }),
   z.strictObject({ kind: z.literal('set-attribute'), path, attribute: z.enum(['i', 'a']), on: z.boolean() }),
   z.strictObject({
     kind: z.literal('control-unit'),

@@ -4,11 +4,23 @@ import { bash, type ScriptPart } from './frame.js';
 
 type Of<Kind extends Change['kind']> = Extract<Change, { readonly kind: Kind }>;
 
-/* Only entries with another owner are changed and recorded. Links are not followed, and other file systems are skipped. */
+/* Links are not followed, and other file systems are skipped. `-xdev` alone would still list their mount points. */
+const WALK = bash`
+walk() {
+  local point skipped=()
+  while read -r _ point _; do
+    printf -v point %b "#{point//\\/\\0}"
+    [[ $point != "$real"/* ]] || skipped+=(-path "$name#{point#"$real"}" -prune -o)
+  done < /proc/self/mounts
+  find "$name" "#{depth[@]}" -xdev "#{skipped[@]}" "$@"
+}
+`;
+
+/* Only entries with another owner are changed and recorded. */
 export const buildOwnerPart = ({ owner, recursive }: Of<'set-owner'>): ScriptPart => ({
   variables: { owner, depth: recursive ? [] : ['-maxdepth', '0'] },
-  functions: bash`
-others() { find "$name" "#{depth[@]}" -xdev ! \( -user "#{owner%:*}" -group "#{owner#*:}" \) "$@"; }
+  functions: `${WALK}\n${bash`
+others() { walk ! \( -user "#{owner%:*}" -group "#{owner#*:}" \) "$@"; }
 state() {
   counts=$(others -printf '%u:%g\n' | sort | uniq -c | while read -r count who; do printf '%s (%s), ' "$who" "$count"; done) || return
   counts=#{counts%, }; echo "#{counts:-$owner}"
@@ -27,11 +39,39 @@ undo() {
     who=#{prior[$entry]}; [ -n "$who" ] || continue
     [ -n "#{lists[$who]}" ] || { lists[$who]=1; : > "$dir/lists/$who"; }
     printf '%s\0' "$entry" >> "$dir/lists/$who"
-  done < <(find "$name" "#{depth[@]}" -xdev -user "#{owner%:*}" -group "#{owner#*:}" -print0)
+  done < <(walk -user "#{owner%:*}" -group "#{owner#*:}" -print0)
   for who in "#{!lists[@]}"; do xargs -0 chown -h "$who" < "$dir/lists/$who" || return; done
 }
-`,
+`}`,
 });
+
+/*
+ * The rollback removes only the bits that were added, and skips entries that the service has deleted since. It restricts
+ * a directory after its contents.
+ */
+export const OWNER_ACCESS_PART: ScriptPart = {
+  variables: { depth: [] },
+  functions: `${WALK}\n${bash`
+restricted() { walk \( -type d ! -perm -700 -o -type f ! -perm -600 \) "$@"; }
+state() { marks=$(restricted -printf .) && echo "restricted entries: #{#marks}"; }
+check() {
+  must_be_plain; must_have_no_logins
+  marks=$(restricted -printf .) || fail "$real has directories that cannot be listed without sudo"
+  [ #{#marks} -le 200000 ] || fail "more than 200000 entries would change: name a path below $real"
+}
+save() { restricted -printf '%m %p\0' > "$dir/modes"; }
+apply() {
+  PATH=/usr/bin:/bin restricted \( -type d -execdir chmod u+rwx {} + -o -execdir chmod u+rw {} + \)
+}
+undo() {
+  declare -A prior; letters=('' x w wx r rx rw rwx)
+  while IFS= read -r -d '' line; do prior[#{line#* }]=#{line%% *}; done < "$dir/modes"
+  while IFS= read -r -d '' entry; do
+    [ -z "#{prior[$entry]}" ] || chmod "u-#{letters[~8##{prior[$entry]} >> 6 & 7]}" "$entry" || return
+  done < <(walk \( -type d -o -type f \) -print0 | LC_ALL=C sort -rz)
+}
+`}`,
+};
 
 /* `chmod` keeps a directory's setgid bit unless the mode has five digits. */
 export const buildModePart = ({ mode }: Of<'set-mode'>): ScriptPart => ({

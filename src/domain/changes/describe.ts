@@ -31,6 +31,8 @@ export function describeChange(change: Change, target = 'the node'): string {
       return `set the owner of ${change.path}${change.recursive ? ' and everything in it' : ''} to ${change.owner}`;
     case 'set-mode':
       return `set the mode of ${change.path} to ${change.mode}`;
+    case 'grant-owner-access':
+      return `let the owner read and write ${change.path} and everything in it`;
     case 'set-attribute':
       return `${change.on ? 'set' : 'clear'} the ${change.attribute === 'i' ? 'immutable' : 'append-only'} attribute of ${change.path}`;
     case 'control-unit':

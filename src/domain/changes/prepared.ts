@@ -77,6 +77,10 @@ export type PathChange = Extract<Change, { readonly path: string }>;
 
 export const isPathChange = (change: Change): change is PathChange => 'path' in change;
 
+/** Checks whether a change sets the owner or mode of everything below its path. */
+export const isRecursive = (change: Change): boolean =>
+  change.kind === 'grant-owner-access' || (change.kind === 'set-owner' && change.recursive);
+
 export type ServiceChange = Extract<Change, { readonly kind: 'set-service-setting' | 'admin-call' }>;
 export type HostChange = Exclude<Change, ServiceChange>;
 

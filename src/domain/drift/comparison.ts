@@ -63,12 +63,38 @@ export interface Difference {
   readonly wasHealthyWith?: true;
   /** For `owner`, the number of entries below the path that differ in the same way. They are not listed separately. */
   readonly descendants?: number;
-  /** For `file`, the changed lines. A missing file has one hunk with all of its healthy lines. */
+  /** For `owner` and `mode`, whether the change took access away from the node's user. Omitted if that is not known. */
+  readonly isAccessLost?: boolean;
+  /** For `space`, the file or directory outside the node's data that used up the space or the inodes. */
+  readonly filledBy?: SpaceUser;
+  /** For `file`, true if the service's own configuration check accepts the current content. */
+  readonly passesCheck?: true;
+  /**
+   * For `file`, the changed lines. A missing file, or an `entry` that took a file's place, has one hunk with all of the
+   * healthy lines.
+   */
   readonly hunks?: readonly Hunk[];
-  /** For a missing `entry` or `file`, its healthy owner and mode. */
+  /** For `file`, the first lines of each startup file that only the changed lines refer to, by path. */
+  readonly includes?: Readonly<Record<string, readonly string[]>>;
+  /** For a missing or replaced `entry` or `file`, its healthy owner and mode. */
   readonly permissions?: { readonly owner: string; readonly mode: string };
-  /** For a missing path or a replaced `program`, the path that it was moved to, which is found by its inode. */
+  /** For a missing path or a replaced `program` or `entry`, the path that it was moved to, which is found by its inode. */
   readonly movedTo?: string;
+}
+
+/** A file or directory that takes up much of a full file system. */
+export interface SpaceUser {
+  readonly path: string;
+  /** True if all of it was written in the last hour, after the node's first snapshot, and no process has it open. */
+  readonly isNewAndClosed: boolean;
+}
+
+/** Something on the host that a person would want to know before changing it. */
+export interface Notice {
+  /** A `keep-note` is a recent request to leave something alone. A `disk-error` comes from the host's journal. */
+  readonly kind: 'keep-note' | 'disk-error';
+  readonly source: string;
+  readonly text: string;
 }
 
 /** The `entry` value of a data directory whose healthy content has been replaced. */
@@ -86,7 +112,7 @@ export interface Hunk {
 
 /** A message in which the process or its manager reported an error since the node was last healthy. */
 export interface ReportedError {
-  /** A path, `journal`, `container log` or `exit status`. */
+  /** A path, `journal`, `container log`, `configuration check` or `exit status`. */
   readonly source: string;
   readonly text: string;
   /** True for a fatal or panic line, a failed exit status, and the last output before the process exited. */
@@ -98,6 +124,10 @@ export interface Dependencies {
   readonly unit: string | null;
   /** The `user:group` that runs the process. */
   readonly user: string | null;
+  /** That user's numeric ID. */
+  readonly uid?: string;
+  /** The network interfaces that have the node's addresses. Omitted if none is known. */
+  readonly devices?: readonly string[];
   /** The directory against which the process resolves relative paths. */
   readonly workingDirectory: string | null;
   /** Files that apply at the next start: unit files, drop-ins, scripts, the program and its configuration. */
@@ -130,6 +160,8 @@ export interface Comparison {
   /** Distinct messages, newest last for each source. */
   readonly errors: readonly ReportedError[];
   readonly differences: readonly Difference[];
+  /** Omitted if there are none. */
+  readonly notices?: readonly Notice[];
   /** What could not be read, and why. */
   readonly notChecked: readonly { readonly what: string; readonly why: string }[];
 }
@@ -158,7 +190,7 @@ export const getDifferenceKey = ({ kind, name }: Pick<Difference, 'kind' | 'name
  * Builds the query that reads one node again and responds with `differs` while this fact does not have its healthy
  * value, and with `same` once it does. If the fact cannot be read, there is no response.
  *
- * @param line - The start of one added or removed line of a file. The file's other edits are then ignored.
+ * @param line - The start of one added or removed line of a file, or one option of a mount. The rest is then ignored.
  */
 export function buildFactCall(node: Target, difference: Pick<Difference, 'kind' | 'name'>, line?: string): HttpCall {
   const call = buildDiffCall(node);

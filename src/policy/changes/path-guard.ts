@@ -1,5 +1,5 @@
 import type { Change } from '../../domain/changes/change.js';
-import type { ChangeSite, PathChange } from '../../domain/changes/prepared.js';
+import { type ChangeSite, isRecursive, type PathChange } from '../../domain/changes/prepared.js';
 import { isWithin, normalisePath } from '../classifiers/paths.js';
 import { getPathAccess } from '../classifiers/restricted-paths.js';
 import type { SelfScope } from '../classifiers/self.js';
@@ -17,7 +17,7 @@ export interface PathLimits {
 export function checkPathChange(change: PathChange, site: ChangeSite, limits: PathLimits): Refusal | null {
   const paths = distinct(change.path, site.realPath);
   const destinations = distinct('to' in change && change.to?.startsWith('/') ? change.to : undefined, site.realTo);
-  const isDeep = change.kind === 'set-owner' ? change.recursive : REPLACING_KINDS.includes(change.kind);
+  const isDeep = isRecursive(change) || REPLACING_KINDS.includes(change.kind);
   const isRemount = change.kind === 'mount' && change.operation === 'remount';
   const protectedPath = [...paths, ...destinations]
     .map((path) => checkProtectedPath(path, { isDeep: isDeep && !isRemount, site, limits }))
@@ -80,7 +80,7 @@ const WORLD_WRITABLE = 0o002;
 export const isSubjectToDataGuard = (change: Change): boolean =>
   change.kind === 'set-mode'
     ? (Number.parseInt(change.mode, 8) & WORLD_WRITABLE) !== 0
-    : 'path' in change && change.kind !== 'set-owner' && change.kind !== 'set-attribute';
+    : 'path' in change && !['set-owner', 'set-attribute', 'grant-owner-access'].includes(change.kind);
 
 function checkMode(change: PathChange, paths: readonly string[], site: ChangeSite): Refusal | null {
   if (!('mode' in change)) return null;

@@ -60,6 +60,17 @@ const createDirectory = (path: string): Change => ({
 describe('a change to a file', () => {
   it.each<[string, () => Change[], string, string]>([
     [
+      "the owner's access to a tree, without following links",
+      () => [
+        setMode('data/db/1', '0044'),
+        setMode('data/db', '0550'),
+        setMode('wal/1', '0400'),
+        { kind: 'grant-owner-access', path: at('data') },
+      ],
+      'stat -c %a data/db data/db/1 wal/1',
+      '750\n644\n400\n',
+    ],
+    [
       'an edit through a link',
       () => [edit('conf/current')],
       'head -1 conf/db.toml; stat -c %a conf/db.toml; readlink conf/current',
