@@ -24,13 +24,17 @@ export function getComparison(responses: Responses, node: Target): RecordedCompa
   }
 }
 
+const LOGGED_PANIC = /\b(PANIC|FATAL)\b.*\berr(or)?=/;
+
 /**
  * Quotes the error that best explains why a process ended. An error from the process itself is preferred over one from
  * its service manager, such as systemd.
  */
 export function describeFatalError({ errors }: Comparison): string | null {
   const fatal = errors.filter(({ isFatal }) => isFatal);
-  const error = fatal.findLast(({ source }) => source !== 'exit status' && source !== 'journal') ?? fatal.at(-1);
+  const own = fatal.filter(({ source }) => source !== 'exit status' && source !== 'journal');
+  // A panic on standard error often repeats a log entry without the field that gives the reason.
+  const error = own.findLast(({ text }) => LOGGED_PANIC.test(text)) ?? own.at(-1) ?? fatal.at(-1);
   return error ? `${error.source}: ${quoteError(error.text)}` : null;
 }
 

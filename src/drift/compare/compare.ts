@@ -1,5 +1,11 @@
 import { posix } from 'node:path';
-import { type Difference, EXISTENCE_KINDS, type Hunk, REPLACED_DATA } from '../../domain/drift/comparison.js';
+import {
+  type Difference,
+  EXISTENCE_KINDS,
+  type Hunk,
+  REPLACED_DATA,
+  type SpaceUser,
+} from '../../domain/drift/comparison.js';
 import { instant } from '../../domain/ids.js';
 import { parseAddress } from '../../subject/address.js';
 import { withoutDigest } from '../snapshot/secrets.js';
@@ -12,6 +18,8 @@ import {
   parseFactKey,
   type Snapshot,
 } from '../snapshot/snapshot.js';
+import { checkAccessLoss } from './access.js';
+import { findIncludedFiles, getContentFact, listReplacedLines } from './contents.js';
 import { type CompareInput, findHealthyValue, type HealthyValue, isSameValue } from './healthy-value.js';
 import { buildHunks, isInert } from './hunks.js';
 
@@ -22,6 +30,8 @@ export interface CompareContext extends CompareInput {
   readonly runtimeDirs: readonly string[];
   /** For a missing path, an entry nearby that has its inode number. */
   readonly moves: ReadonlyMap<string, { readonly path: string; readonly inode: Inode }>;
+  /** What has filled each full file system, by mount point. */
+  readonly spaceUsers?: ReadonlyMap<string, SpaceUser>;
   readonly clockOffsetMs: number;
 }
 
@@ -42,7 +52,8 @@ export function listDifferences(context: CompareContext): readonly Difference[] 
 
 /**
  * Finds data directories that were recreated since the healthy snapshot, or whose subdirectories all were. It compares
- * inodes, because a service that starts without its data recreates directories with the same names.
+ * inodes, because a service that starts without its data recreates directories with the same names. A copy
+ * to a new volume is recognised by a file that has kept its size and modification time.
  */
 function listReplacedData({ current, baseline, isHealthy }: CompareContext): readonly Difference[] {
   if (!baseline || isHealthy) return [];
@@ -51,7 +62,19 @@ function listReplacedData({ current, baseline, isHealthy }: CompareContext): rea
     const [before, now] = [inodes[path], current.inodes[path]];
     return before && now?.type === 'directory' && (before.number !== now.number || before.bornAtMs !== now.bornAtMs);
   };
+  const isCopied = ([path, before]: readonly [string, Inode]) => {
+    const now = current.inodes[path];
+    const isOtherFile = now?.type === 'file' && before.number !== now.number;
+    return (
+      isOtherFile && now.sizeBytes > 0 && now.sizeBytes === before.sizeBytes && now.modifiedAtMs === before.modifiedAtMs
+    );
+  };
   const isReplaced = (directory: string) => {
+    const isOnNewVolume = Object.entries(current.facts).some(
+      ([key, value]) => value && baseline.latest.facts[key] !== value && `mount ${directory}/`.startsWith(`${key}/`),
+    );
+    if (isOnNewVolume && Object.entries(inodes).some((entry) => isBelow(entry[0], directory) && isCopied(entry)))
+      return false;
     const inside = Object.keys(inodes).filter(
       (path) => posix.dirname(path) === directory && inodes[path]?.type === 'directory',
     );
@@ -63,7 +86,7 @@ function listReplacedData({ current, baseline, isHealthy }: CompareContext): rea
 }
 
 export function compareFact(fact: FactId, context: CompareContext): FactVerdict {
-  const value = getFact(context.current, fact);
+  const value = getContentFact(context.current, fact);
   if (value === undefined) return 'unread';
   const healthy = findHealthyValue(fact, value, context);
   if (!healthy) return 'no-reference';
@@ -71,10 +94,10 @@ export function compareFact(fact: FactId, context: CompareContext): FactVerdict 
   const isSame =
     hunks && value !== null && healthy.value !== null ? hunks.length === 0 : isSameValue(fact, healthy.value, value);
   if (isSame || isExpected(fact, { value, healthy: healthy.value }, context)) return 'same';
-  const isGone = value === null || fact.kind === 'program';
+  const isGone = value === null || fact.kind === 'program' || fact.kind === 'entry';
   const movedTo = isGone && healthy.basis === 'snapshot' ? findMove(fact, healthy, context) : undefined;
   const changedAtMs = getChangeTime(fact, movedTo?.inode ?? context.current.inodes[fact.name]);
-  const permissions = value === null ? findPermissions(fact, healthy) : undefined;
+  const permissions = isGone ? findPermissions(fact, healthy) : undefined;
   return {
     ...fact,
     healthy: healthy.value && withoutDigest(healthy.value),
@@ -82,9 +105,27 @@ export function compareFact(fact: FactId, context: CompareContext): FactVerdict 
     basis: healthy.basis,
     ...(changedAtMs ? { changedAt: instant(changedAtMs - context.clockOffsetMs) } : {}),
     ...(healthy.wasHealthyWith && { wasHealthyWith: true }),
+    ...describeDetails({ ...fact, hunks }, healthy, context),
     ...(hunks && { hunks }),
     ...(permissions && { permissions }),
     ...(movedTo && { movedTo: movedTo.path }),
+  };
+}
+
+function describeDetails(
+  fact: Pick<Difference, 'kind' | 'name' | 'hunks'>,
+  { sources: [source] }: HealthyValue,
+  { current, spaceUsers }: CompareContext,
+): Pick<Difference, 'isAccessLost' | 'filledBy' | 'includes' | 'hunks'> {
+  const isAccessLost = source && checkAccessLoss(fact, source, current);
+  const filledBy = fact.kind === 'space' ? spaceUsers?.get(fact.name) : undefined;
+  const includes = source && findIncludedFiles(fact.hunks ?? [], source, current);
+  const hunks = source && listReplacedLines(fact, source, current);
+  return {
+    ...(isAccessLost !== undefined && { isAccessLost }),
+    ...(filledBy && { filledBy }),
+    ...(includes && { includes }),
+    ...(hunks && { hunks }),
   };
 }
 
@@ -142,7 +183,8 @@ function listHunks(
  */
 function findMove({ kind, name }: FactId, { sources }: HealthyValue, { moves }: CompareContext) {
   const [move, before] = [moves.get(name), sources[0]?.inodes[name]];
-  if (!move || !before || move.inode.type !== before.type || !EXISTENCE_KINDS.includes(kind)) return undefined;
+  if (!move || !before || move.path === name || move.inode.type !== before.type || !EXISTENCE_KINDS.includes(kind))
+    return undefined;
   const { bornAtMs, modifiedAtMs, type } = move.inode;
   if (kind === 'program' && modifiedAtMs !== before.modifiedAtMs) return undefined;
   const isSame =

@@ -1,13 +1,15 @@
-import { type Comparison, getDifferenceKey } from '../../domain/drift/comparison.js';
+import { type Comparison, type Difference, getDifferenceKey } from '../../domain/drift/comparison.js';
 import type { Target } from '../../domain/ids.js';
 import type { NodeDescription } from '../../subject/capabilities/node-descriptions.js';
 import { type CollectDeps, type Collection, collect, describeIdentity, takeSnapshot } from '../snapshot/collect.js';
 import { type ErrorOptions, listErrors } from '../snapshot/errors.js';
 import type { HealthHistory } from '../snapshot/keeper.js';
+import { listNotices } from '../snapshot/notices.js';
 import { parseStat } from '../snapshot/path-facts.js';
-import { type FactId, getFact, PATH_KINDS } from '../snapshot/snapshot.js';
+import { type FactId, getFact, isInDataDir, PATH_KINDS } from '../snapshot/snapshot.js';
 import type { Baseline, BaselineStore } from '../snapshot/store.js';
 import { type CompareContext, compareFact, listDifferences } from './compare.js';
+import { addConfigCheck } from './config-check.js';
 import { appliesAtStart } from './healthy-value.js';
 import { listKnownDependencies, mergeDependencies } from './known-dependencies.js';
 import { translatePeers } from './peers.js';
@@ -29,7 +31,7 @@ export interface NodeInCluster {
 
 export interface FactRequest {
   readonly fact: FactId;
-  /** For a file, the start of the one added or removed line that matters. */
+  /** For a file, the start of the one added or removed line that matters. For a mount, the one option. */
   readonly line?: string;
   /** True if the node is only read as the healthy counterpart of the node under repair. */
   readonly isPeerCheck?: boolean;
@@ -68,7 +70,8 @@ export class NodeComparer {
     const { baseline, peers, isFailing } = context;
     const { state, startedAtMs } = snapshot.process;
     const others = nodes.filter(({ name }) => name !== node.name).flatMap(({ addresses }) => addresses);
-    return limitComparison({
+    const notices = listNotices(collection.records, this.#deps.secrets);
+    const comparison: Comparison = {
       node: node.name,
       host: node.host,
       at: snapshot.at,
@@ -87,8 +90,11 @@ export class NodeComparer {
         secrets: this.#deps.secrets,
       }),
       differences: listDifferences(context),
+      ...(notices.length > 0 && { notices }),
       notChecked,
-    });
+    };
+    const checked = baseline && { node, healthy: baseline.atStart, current: snapshot, signal };
+    return limitComparison(checked ? await addConfigCheck(comparison, checked, this.#deps) : comparison);
   }
 
   /** Reads a node again, and checks whether one fact has its healthy value. */
@@ -107,12 +113,14 @@ export class NodeComparer {
     const entry = PATH_KINDS.includes(fact.kind) ? getFact(current, { kind: 'entry', name: fact.name }) : undefined;
     if (verdict === 'same') return { answer: 'same' };
     if (typeof verdict !== 'string') {
-      const changed = verdict.hunks?.flatMap((hunk) => [...hunk.healthy, ...hunk.current]);
-      if (line !== undefined && changed && !changed.some((one) => one.startsWith(line))) return { answer: 'same' };
+      if (line !== undefined && isPartRestored(verdict, line)) return { answer: 'same' };
       const isUnapplied = appliesAtStart(fact) && baseline?.atStart.process.runId === current.process.runId;
       return { answer: isReference && (isUnapplied || verdict.wasHealthyWith) ? 'same' : 'differs' };
     }
     const isUnused = entry !== undefined && !(baseline && getFact(baseline.latest, fact));
+    // A running service replaces its data files, and a file that is gone no longer has the wrong owner or mode.
+    if (isUnused && entry === null && verdict === 'unread' && isInDataDir(current, fact.name))
+      return { answer: 'same' };
     if (isReference && (verdict === 'no-reference' || isUnused)) return { answer: 'same' };
     const reason = verdict === 'unread' ? `${key} could not be read` : `no healthy value is known for ${key}`;
     return { failure: collection.failure ?? reason };
@@ -141,6 +149,12 @@ export class NodeComparer {
       isFailing: current.process.state === 'stopped' || (!isHealthy && isCrashLooping(collection, baseline)),
       runtimeDirs: report.runtimeDirs ?? [],
       moves: new Map(moves),
+      spaceUsers: new Map(
+        [...records.all('space-user')].map(([point, path]) => [
+          point,
+          { path, isNewAndClosed: records.all('new-and-closed').has(path) },
+        ]),
+      ),
       clockOffsetMs: clock.offsetMs,
     };
     return { collection, context, peerNames: [...peers.keys()] };
@@ -191,6 +205,11 @@ export class NodeComparer {
     );
     return { sinceMs, healthy };
   }
+}
+
+function isPartRestored({ kind, current, hunks }: Difference, part: string): boolean {
+  if (kind === 'mount') return current !== null && !current.split(/[ ,]/).includes(part);
+  return hunks?.every((hunk) => ![...hunk.healthy, ...hunk.current].some((line) => line.startsWith(part))) ?? false;
 }
 
 function isCrashLooping({ snapshot: { process }, clock }: Collection, baseline: Baseline | null): boolean {

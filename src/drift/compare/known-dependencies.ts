@@ -1,4 +1,5 @@
 import { posix } from 'node:path';
+import { parseAddress } from '../../subject/address.js';
 import type { KnownDependencies } from '../snapshot/script/build-script.js';
 import { CHURNING_NAME, type FactId, PATH_KINDS, parseFactKey, type Snapshot } from '../snapshot/snapshot.js';
 import type { Baseline } from '../snapshot/store.js';
@@ -33,15 +34,24 @@ export function listKnownDependencies(
     logFiles: union(...snapshots.map(({ logFiles }) => logFiles)),
     ports: union(...all.map(({ ports }) => ports)),
     paths,
+    ...(baseline && isOwn && { healthyAtMs: Date.parse(baseline.atStart.at) }),
   };
 }
 
 /** Merges a node's dependencies from its healthy snapshot with those in its current snapshot. */
 export function mergeDependencies(current: Snapshot, healthy: Snapshot | undefined): Snapshot['dependencies'] {
   const [now, before] = [current.dependencies, healthy?.dependencies];
+  const { facts } = healthy ?? current;
+  const user = before?.user ?? now.user;
+  const uid = current.facts[`account ${user?.split(':')[0]}`]?.split(':')[0];
+  const devices = Object.keys(facts)
+    .filter((key) => now.addresses.some((address) => key.startsWith(`address ${parseAddress(address).host}/`)))
+    .flatMap((key) => key.split(' dev ').slice(1));
   return {
     ...now,
-    user: before?.user ?? now.user,
+    user,
+    ...(uid && { uid }),
+    ...(devices.length > 0 && { devices }),
     workingDirectory: before?.workingDirectory ?? now.workingDirectory,
     paths: union(before?.paths, now.paths),
   };

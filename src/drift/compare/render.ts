@@ -45,11 +45,12 @@ export function renderComparison(comparison: Comparison, limits: RenderLimits): 
   const errors = sortErrors(comparison.errors).map(({ source, text, isFatal }) =>
     shorten(`${isFatal ? 'fatal' : 'error'} (${source}): ${text}`),
   );
+  const notices = (comparison.notices ?? []).map(({ source, text }) => shorten(`notice (${source}): ${text}`));
   const reasons = [...new Set(comparison.notChecked.map(({ why }) => why))];
   const listUnchecked = (reason: string) =>
     comparison.notChecked.filter(({ why }) => why === reason).map(({ what }) => what);
   return {
-    errors: take(errors, limits.errors),
+    errors: [...take(errors, limits.errors), ...take(notices, limits.errors)],
     differences: take(differences, limits.differences).flat(),
     notChecked: reasons.map((reason) => shorten(`- ${take(listUnchecked(reason), 6).join(', ')}: ${reason}`)),
   };
@@ -73,21 +74,22 @@ const listChangedLines = ({ hunks = [] }: Difference): readonly string[] =>
   ]);
 
 function describeDifference(difference: Difference): string {
-  const { kind, name, descendants, movedTo, wasHealthyWith } = difference;
+  const { kind, name, descendants, movedTo, wasHealthyWith, filledBy } = difference;
   const notes = [
     ...(descendants ? [`also ${descendants} below it`] : []),
     ...(movedTo ? [`now at ${movedTo}`] : []),
+    ...(filledBy ? [`filled by ${filledBy.path}`] : []),
     ...(wasHealthyWith ? ['was healthy with this'] : []),
   ];
   return `${kind} ${name}: ${describeChange(difference)}${notes.length > 0 ? ` (${notes.join('; ')})` : ''}`;
 }
 
-function describeChange({ healthy, current, basis, hunks }: Difference): string {
+function describeChange({ kind, healthy, current, basis, hunks }: Difference): string {
   const isOwn = basis === 'snapshot';
   if (current === null) return isOwn ? 'missing' : 'missing, but on its peers';
   if (healthy === null)
     return `${isOwn ? 'new' : 'not on its peers'}${current === 'present' || hunks ? '' : `, ${current}`}`;
-  if (hunks)
+  if (hunks && kind === 'file')
     return `${isOwn ? 'changed' : 'differs from its peers'} at line ${hunks.map(({ line }) => line).join(', ')}`;
   return `${current || '(empty)'}, ${isOwn ? 'was' : 'its peers have'} ${healthy || '(empty)'}`;
 }

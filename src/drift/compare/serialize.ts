@@ -22,8 +22,8 @@ export function limitComparison(comparison: Comparison): Comparison {
   const notChecked = [...comparison.notChecked];
   let hunkBytes = 0;
   const differences = kept.map(({ difference }): Difference => {
-    const { hunks = [], ...withoutHunks } = difference;
-    const bytes = JSON.stringify(hunks).length;
+    const { hunks = [], includes, ...withoutHunks } = difference;
+    const bytes = JSON.stringify([hunks, includes]).length;
     if (hunkBytes + bytes <= MAX_HUNK_BYTES) {
       hunkBytes += bytes;
       return difference;

@@ -22,6 +22,9 @@ export interface Signal {
   readonly clue?: Clue;
 }
 
+/** Matches advice that a language runtime appends to every crash. The variable that it names is not the cause. */
+const RUNTIME_HINT = /\s*note: [^\n]*run with `\w+=\w+`.*/g;
+
 /** Lists a node's errors and symptoms, with the decisive ones first. */
 export function listClues(
   { errors, dependencies, isCrashLooping }: Comparison,
@@ -39,7 +42,7 @@ export function listClues(
   const clues = [
     ...errors.map(({ source, text, isFatal }) =>
       build(
-        source === 'exit status' && isCrashLooping ? `${text}, repeatedly` : text,
+        source === 'exit status' && isCrashLooping ? `${text}, repeatedly` : text.replace(RUNTIME_HINT, ''),
         isFatal ? 'the fatal error' : 'an error',
         isFatal,
       ),
@@ -62,5 +65,8 @@ export function findStrongest(clues: readonly Clue[], read: (clue: Clue) => Sign
 
 export const sumPoints = (signals: readonly Signal[]): number => signals.reduce((sum, { points }) => sum + points, 0);
 
-/** Points for each strength of link between a difference and the failure. */
-export const POINTS = { named: 4, related: 2, weak: 1, recent: 0.5 } as const;
+/**
+ * Points for each strength of link between a difference and the failure. Fractions only break ties. A quote ranks above
+ * a line number, because parsers often cite a line near the faulty one.
+ */
+export const POINTS = { quoted: 4.25, named: 4, related: 2, weak: 1, recent: 0.5 } as const;

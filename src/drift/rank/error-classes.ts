@@ -29,12 +29,12 @@ const ERROR_CLASSES: readonly ErrorClass[] = [
     pattern: /permission|not permitted|access.{0,8}denied|\bEACCES|\bEPERM|\/(EXEC|CHDIR)\b|\b126\b/i,
     kinds: ['owner', 'mode', 'attribute', 'account', 'mount'],
     settings:
-      /^(User|Group|UMask|Standard(Out|Err)|Private(Users|Devices)|Protect|Inaccessible|NoExec|Capability|Restrict|SystemCall)|unprivileged_port/,
+      /^(User|Group|DynamicUser|UMask|Standard(Out|Err)|Private(Users|Devices)|Protect|Inaccessible|NoExec|Capability|Restrict|SystemCall)|unprivileged_port/,
   },
   {
     name: 'a missing or wrong file',
     pattern:
-      /no such file|not (a directory|exist|found)|is a directory|file exists|symbolic links|\bE(NOENT|NOTDIR|ISDIR|EXIST|LOOP)\b|\/(EXEC|CHDIR)\b|\b127\b/i,
+      /no such file|not[ -](a directory|exist|found)|is a directory|file exists|symbolic links|\bE(NOENT|NOTDIR|ISDIR|EXIST|LOOP)\b|\/(EXEC|CHDIR)\b|\b127(?!\.)\b/i,
     kinds: ['entry', 'program', 'mount'],
     settings:
       /^(WorkingDirectory|RootDirectory|EnvironmentFile|ExecStart|Inaccessible|PrivateTmp|TemporaryFile|Bind\w*Paths|Standard(Out|Err))/,
@@ -53,15 +53,16 @@ const ERROR_CLASSES: readonly ErrorClass[] = [
   },
   {
     name: 'a lack of disk space',
-    pattern: /no space|disk.{0,12}full|quota exceeded|file too large|file size limit|\bE(NOSPC|DQUOT|FBIG)|XFSZ/i,
+    pattern:
+      /no space|disk.{0,12}full|(quota|space) exceeded|disk space|file too large|file size limit|\bE(NOSPC|DQUOT|FBIG)|XFSZ/i,
     kinds: ['space', 'mount'],
-    settings: /fsize/i,
+    settings: /fsize|^(\w+store\.)?capacity$|reserve.*space|quota.*bytes/i,
   },
   {
     name: 'a failure to listen',
     pattern: /address.{0,9} in use|\bEADDR|assign requested address|\bbind|\blisten/i,
     kinds: ['listener', 'address'],
-    settings: /SocketBind|nonlocal_bind|unprivileged_port|PrivateNetwork/,
+    settings: /SocketBind|RestrictAddress|nonlocal_bind|unprivileged_port|PrivateNetwork/,
   },
   { name: 'a lock conflict', pattern: /\b(f?lock(ed|ing)?|another instance|already running)\b/i, kinds: ['lock'] },
   {
@@ -73,7 +74,8 @@ const ERROR_CLASSES: readonly ErrorClass[] = [
   {
     // Repeated SIGKILLs also match, because with cgroup v1, systemd does not identify out-of-memory kills as such.
     name: 'a lack of memory',
-    pattern: /\boom|out of memory|cannot allocate|allocation.{0,30}fail|bad_alloc|\bENOMEM|SIGKILL.*repeatedly/i,
+    pattern:
+      /\boom|out of memory|cannot allocate|allocation.{0,30}fail|fail.{0,8}(allocate|reserve|map)|bad_alloc|\bENOMEM|SIGKILL.*repeatedly/i,
     kinds: [],
     settings: /memory|^(limit)?(as|data)$|overcommit|max_map_count/i,
   },
@@ -94,6 +96,26 @@ const ERROR_CLASSES: readonly ErrorClass[] = [
     pattern: /watchdog|result.{1,3}timeout|time limit|XCPU/i,
     kinds: [],
     settings: /^(Watchdog|Runtime(Max)?|TimeoutStart|Type$|(Limit)?CPU$)/i,
+  },
+  { name: 'a stack overflow', pattern: /stack overflow|overflowed its stack|SEGV/, kinds: [], settings: /stack/i },
+  {
+    name: 'a failure to set up the sandbox',
+    pattern: /\/(NAMESPACE|CHROOT|NETWORK|\w+_DIRECTORY|CREDENTIALS)\b/,
+    kinds: [],
+    settings: /^[A-Z]\w*(Paths?|Directory|Directories|FileSystem|Image|Credential)$/,
+  },
+  {
+    name: 'a failure to apply scheduling settings',
+    pattern: /\/(NICE|CPUAFFINITY|SETSCHEDULER|IOPRIO|NUMA_POLICY|OOM_ADJUST)\b/,
+    kinds: [],
+    settings: /^(Nice|CPUAffinity|(CPU|IO)Scheduling|NUMA|OOMScore)/,
+  },
+  { name: 'a failure to apply limits', pattern: /\/LIMITS\b/, kinds: [], settings: /^(Default)?Limit|nr_open/ },
+  {
+    name: 'a failure to set capabilities',
+    pattern: /\/(CAPABILITIES|SECUREBITS)\b/,
+    kinds: [],
+    settings: /Capabilit|^SecureBits/,
   },
   { name: 'a forbidden system call', pattern: /\bSIGSYS|\/SYS\b/, kinds: [], settings: /^SystemCall/ },
   {
@@ -125,7 +147,7 @@ const ERROR_CLASSES: readonly ErrorClass[] = [
   {
     name: 'a connection failure',
     pattern:
-      /unreachable|no route|\bconnect|timed? ?out|deadline|heartbeat|(not|to) respond|unavailable|\bE(NET|HOST|CONN|TIMEDOUT)/i,
+      /unreachable|no route|address family|\b(dis)?connect|timed? ?out|deadline|heartbeat|(not|to) respond|unavailable|\bE(NET|HOST|CONN|TIMEDOUT)/i,
     kinds: NETWORK_KINDS,
     settings: /^(IPAddress|PrivateNetwork|RestrictAddress|NetworkNamespace)|^net\.|(?<!no|no_grpc)_proxy$/i,
   },

@@ -52,12 +52,25 @@ export const listQuotedValues = (text: string): readonly string[] =>
     .map(([, double, single]) => double ?? single ?? '')
     .filter((value) => value.length >= 4 && !/^[a-z]{0,7}$/.test(value));
 
+/** Lists the names that a message puts in backquotes or single quotes. Of a dotted name, only the last part is listed. */
+export const listQuotedNames = (message: string): readonly string[] =>
+  [
+    ...message
+      .replace(BOILERPLATE, '')
+      .replace(/\bexpected (one of )?(`[^`]*`(, | or )?)+/g, '')
+      .matchAll(/[`'](?:[\w-]+\.)*([\w-]+)[`']/g),
+  ].map(([, name = '']) => name);
+
+/** Matches a report of damaged data. Such a report shares words with the storage engine's settings only by chance. */
+const DATA_DAMAGE = /corrupt|(checksum|crc|size) mismatch/i;
+
 /** Matches the parts of a message whose words say nothing about a setting: paths, field names and a panic's preamble. */
 const BOILERPLATE = /\S*\/\S*|\w+=|thread '[^']*' panicked/g;
 
 /** How specifically a message refers to a setting or a line: 2 if it quotes a term, 1 if it shares words, else 0. */
 export function measureMention(message: string, terms: readonly string[], words: readonly string[]): 0 | 1 | 2 {
   if (terms.some((term) => containsTerm(message, term))) return 2;
+  if (DATA_DAMAGE.test(message)) return 0;
   const used = listWords(message.replace(SOURCE_POSITION, '').replace(BOILERPLATE, ''));
   // Names of settings often abbreviate a word, as `cert` does.
   const shared = words.filter((word) =>
@@ -79,12 +92,12 @@ export function listSizeTerms(value: string): readonly string[] {
   return [value, ...inUnits];
 }
 
-/** Checks whether a limit such as `1024:4096`, `2G` or `infinity` was raised. A higher limit cannot cause a shortage. */
-export function isRaised(before: string, after: string): boolean {
-  const toNumber = (text: string) => {
-    if (/\b(infinity|unlimited)$/.test(text.split(':')[0] ?? '')) return Number.POSITIVE_INFINITY;
-    const [, digits, unit = ' '] = /(?:^|[= "])(\d+(?:\.\d+)?) ?([KMGT])?/i.exec(text) ?? [];
-    return Number(digits) * 1024 ** UNITS.indexOf(unit.toUpperCase());
-  };
-  return toNumber(after) > toNumber(before);
+/** Parses the first amount in a text such as `1024:4096`, `Limit=2G` or `infinity`. Returns `NaN` if there is none. */
+export function parseAmount(text: string): number {
+  if (/\b(infinity|unlimited)$/.test(text.split(':')[0] ?? '')) return Number.POSITIVE_INFINITY;
+  const [, digits, unit = ' '] = /(?:^|[= "])(\d+(?:\.\d+)?) ?([KMGT])?/i.exec(text) ?? [];
+  return Number(digits) * 1024 ** UNITS.indexOf(unit.toUpperCase());
 }
+
+/** Checks whether a limit was raised. A higher limit cannot cause a shortage. */
+export const isRaised = (before: string, after: string): boolean => parseAmount(after) > parseAmount(before);

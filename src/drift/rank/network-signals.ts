@@ -1,5 +1,5 @@
 import { BlockList, isIP } from 'node:net';
-import type { Comparison, Difference } from '../../domain/drift/comparison.js';
+import type { Comparison, Dependencies, Difference } from '../../domain/drift/comparison.js';
 import { parseAddress } from '../../subject/address.js';
 import { POINTS, type Signal } from './clues.js';
 
@@ -36,16 +36,28 @@ function measureReach(difference: Difference, comparison: Comparison): number {
   ];
   if (matches.includes(false)) return 0;
   if (matches.includes(true)) return isDenial(difference) ? POINTS.named : POINTS.related;
-  // The entry names no address or port. Score it lower if it is limited to an interface, user or other match, because
-  // it may then apply to unrelated traffic.
-  return /(^| )(-[io]|[io]if(name)?|-m|--(mark|uid-owner)|fwmark|meta) /.test(name) ? POINTS.weak : POINTS.related;
+  return hasNarrowMatch(name, comparison.dependencies) ? POINTS.weak : POINTS.related;
+}
+
+/** Matches the conditions of a firewall rule that any service's traffic meets. */
+const BROAD_MATCH =
+  /-m (comment|tcp(?! --tcp-flags)|statistic|length|connlimit|owner|(conntrack|state) \S+ \S*(NEW|ESTABLISHED))|meta (l4proto|length)|meta(?= skuid)|comment "[^"]*"/g;
+
+/** Checks whether an entry is limited to an interface, a user or other traffic that may not be the node's. */
+function hasNarrowMatch(entry: string, { uid, devices = [] }: Dependencies): boolean {
+  const rest = entry
+    .replace(BROAD_MATCH, '')
+    .replace(/(?<!! )(?:-[io]|\b[io]if(?:name)?|--uid-owner|skuid|uidrange) "?([\w.-]+)"?/g, (match, value: string) =>
+      [...devices, uid, `${uid}-${uid}`].includes(value) ? '' : match,
+    );
+  return /(^| )(-[io]|[io]if(name)?|-m|--(mark|[ug]id-owner)|fwmark|meta|skuid|uidrange|ct state invalid) /.test(rest);
 }
 
 /** Checks whether the change certainly stops the traffic that it covers. A new route may only send it another way. */
 const isDenial = ({ kind, name, current }: Difference): boolean =>
   current === null ||
   (kind !== 'route' && kind !== 'routing-rule') ||
-  /\b(blackhole|unreachable|prohibit)\b/.test(name);
+  /\b(blackhole|unreachable|prohibit)\b|^local /.test(name);
 
 /**
  * Checks whether adding or removing the entry can block traffic. For a firewall, that means adding a deny rule or

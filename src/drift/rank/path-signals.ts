@@ -22,7 +22,10 @@ export function listPathSignals(
     const caused = classes.find(({ kinds }) => kinds.includes(kind));
     const isNamed = paths.includes(name);
     if (isNew) return isNamed ? { points: POINTS.named + POINTS.weak, reason: `${label} names it` } : null;
-    if (!caused) return isNamed && kind === 'entry' ? { points: POINTS.related, reason: `${label} names it` } : null;
+    if (!caused)
+      return isNamed && (kind === 'entry' || kind === 'program')
+        ? { points: POINTS.related, reason: `${label} names it` }
+        : null;
     if (isNamed || (name !== '/' && paths.some((path) => isWithin(path, name))))
       return { points: harm === 0 ? POINTS.related : POINTS.named, reason: `${label} is ${caused.name} at this path` };
     // Score lower if the error names another path that the node needs, because it is probably about that path.
@@ -30,19 +33,33 @@ export function listPathSignals(
     return { points: isElsewhere ? POINTS.weak : POINTS.related, reason: `it can cause ${caused.name}` };
   });
   const isOnPath = !isNew && harm > 0 && isNeededPath(name, comparison.dependencies);
-  return [...fromError, ...(isOnPath ? [{ points: harm, reason: 'the node needs this path' }] : [])];
+  const { process, dependencies } = comparison;
+  const isDataClosed = process === 'failing' && difference.isAccessLost && dependencies.dataDirs.includes(name);
+  const closed = isDataClosed ? [{ points: POINTS.related, reason: 'the node has lost access to its data' }] : [];
+  return [
+    ...(fromError.length > 0 ? fromError : closed),
+    ...(isOnPath ? [{ points: harm, reason: 'the node needs this path' }] : []),
+  ];
 }
 
-const OWNER_BITS = 0o700;
+export const OWNER_BITS = 0o700;
+
+/** Returns the permission bits that a change of mode removed. */
+export const getRemovedBits = ({ healthy, current }: Pick<Difference, 'healthy' | 'current'>): number =>
+  Number.parseInt(healthy ?? '', 8) & ~Number.parseInt(current ?? '', 8);
 
 /** Returns the points for how likely the change is to stop the node from using the path. */
-function measureHarm({ kind, name, healthy, current }: Difference, { user, dataDirs }: Dependencies): number {
+export function measureHarm(
+  { kind, name, healthy, current, isAccessLost }: Difference,
+  { user, dataDirs }: Dependencies,
+): number {
+  if (isAccessLost !== undefined) return isAccessLost ? POINTS.related : 0;
   const isLost = current === null || current === REPLACED_DATA;
   if (isLost && dataDirs.some((directory) => isWithin(name, directory))) return POINTS.named;
   if (healthy === null || current === null) return POINTS.related;
   if (kind === 'space' && current !== 'ok') return POINTS.named;
   if (kind === 'mode') {
-    const lost = Number.parseInt(healthy, 8) & ~Number.parseInt(current, 8);
+    const lost = getRemovedBits({ healthy, current });
     return lost & OWNER_BITS ? POINTS.related : lost === 0 ? 0 : POINTS.weak;
   }
   if (kind === 'owner') {

@@ -2,10 +2,10 @@ import type { Comparison, Difference } from '../../domain/drift/comparison.js';
 import { msBetween } from '../../domain/ids.js';
 import { type LineChange, rankLineChanges } from './changed-lines.js';
 import { type Clue, findStrongest, listClues, POINTS, type Signal, sumPoints } from './clues.js';
-import { RESOURCE_LIMIT } from './error-classes.js';
-import { containsTerm, isRaised, listDistinctiveTerms, listSizeTerms, listWords, measureMention } from './mentions.js';
+import { containsTerm } from './mentions.js';
 import { listNetworkSignals } from './network-signals.js';
 import { isNeededPath, listPathSignals } from './path-signals.js';
+import { listSettingSignals } from './setting-signals.js';
 
 export interface RankedDifference {
   readonly difference: Difference;
@@ -65,7 +65,7 @@ function listSignals(difference: Difference, comparison: Comparison, clues: read
     case 'limit':
     case 'sysctl':
     case 'setting':
-      return listSettingSignals(difference, clues);
+      return listSettingSignals(difference, comparison, clues);
     case 'job':
       return difference.current === null
         ? []
@@ -98,42 +98,6 @@ function listHolderSignals(
   return [...listClassSignals(difference, clues), { points, reason: 'the node needs it, and something else holds it' }];
 }
 
-/** With fewer local ports than this, a node cannot open all of its connections. */
-const MIN_LOCAL_PORTS = 64;
-
-function countPorts(range: string | null): number {
-  const [first, last] = (range ?? '').split(/\s+/).map(Number);
-  return Number(last) - Number(first) + 1;
-}
-
-function listSettingSignals({ kind, name, healthy, current }: Difference, clues: readonly Clue[]): readonly Signal[] {
-  const isResourceLimit = kind === 'limit' || RESOURCE_LIMIT.test(name);
-  // A container without a memory limit has a `Memory` of 0.
-  const toLimit = (value: string | null) => (name === 'Memory' && value === '0' ? 'infinity' : (value ?? ''));
-  if (isResourceLimit && isRaised(toLimit(healthy), toLimit(current))) return [];
-  // Ignore this load state, which is only a symptom of an invalid unit file.
-  if (name === 'LoadState' && (current === 'bad-setting' || current === 'error')) return [];
-  const shortName = name.split('.').at(-1) ?? name;
-  const terms = [
-    ...listDistinctiveTerms(`${name} ${shortName}`),
-    ...(isResourceLimit ? listSizeTerms(current ?? '') : []),
-  ];
-  // A unit property or limit always affects the process, whereas most kernel parameters and service settings do not.
-  const isLimit = kind === 'unit' || kind === 'limit';
-  const applies = isLimit || (shortName === 'ip_local_port_range' && countPorts(current) < MIN_LOCAL_PORTS);
-  return [
-    ...findStrongest(clues, ({ text, label }) => {
-      const mention = measureMention(text, terms, isLimit ? [] : listWords(shortName));
-      return mention === 0 ? null : { points: mention * POINTS.related, reason: `${label} is about this setting` };
-    }),
-    ...findStrongest(clues, ({ classes }) => {
-      const caused = classes.find(({ settings }) => settings?.test(name));
-      return caused ? { points: POINTS.related, reason: `it can cause ${caused.name}` } : null;
-    }),
-    { points: applies ? POINTS.related : POINTS.weak, reason: 'it applies to the process' },
-  ];
-}
-
 const REJECTED_CONFIGURATION = /\b(invalid|bad|validate|unknown|unrecognized) (config|configuration|option|flag)\b/i;
 
 function listFileSignals(
@@ -143,6 +107,13 @@ function listFileSignals(
 ): readonly Signal[] {
   if (file.current === null) return listPathSignals({ ...file, kind: 'entry' }, comparison, clues);
   const [top] = lines;
+  // The content of keys, certificates and binary files is not stored, so only an error can link them to the failure.
+  if (file.hunks === undefined)
+    return listPathSignals(
+      { ...file, kind: file.healthy?.startsWith('certificate') ? 'certificate' : 'program' },
+      comparison,
+      clues,
+    );
   if (!top) return [{ points: 0, reason: 'only comments, blank lines or raised limits changed' }];
   const { process, startedAt, dependencies } = comparison;
   const isStartFile = dependencies.startFiles.includes(file.name);

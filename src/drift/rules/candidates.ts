@@ -7,6 +7,7 @@ import type { CandidateCause, RepairPlan } from '../../subject/diagnosis-rule.js
 import { isInert } from '../compare/hunks.js';
 import { describeLink, describeSuspect, getCauseClass } from './describe.js';
 import type { Suspect } from './explain.js';
+import { findObjection } from './objections.js';
 import { planRevert } from './revert.js';
 
 /**
@@ -43,7 +44,7 @@ export function buildDifferenceCandidate<P>(
   const candidate = build(
     getCauseClass(suspect[0].difference),
     claim,
-    `${claim}; ${describeLink(suspect, comparison)}`,
+    [claim, describeLink(suspect, comparison), findObjection(suspect, comparison) ?? []].flat().join('; '),
   );
   const revert = planRevert(suspect, comparison);
   return 'whyNot' in revert
@@ -63,7 +64,11 @@ function buildRepair(suspect: Suspect, node: Target, changes: readonly Change[])
     effect: `this change is reverted, so that ${node} matches ${source}; other differences are left alone`,
     risk: describeRisk(changes),
     probe: {
-      call: buildFactCall(node, difference, chooseProbedLine(suspect)),
+      call: buildFactCall(
+        node,
+        difference,
+        difference.kind === 'mount' ? chooseProbedOption(changes) : chooseProbedLine(suspect),
+      ),
       faultWhen: { result: 'contains', text: 'differs' },
     },
     steps: changes.map((change) => ({ kind: 'change', describe: describeChange(change, node), change, target: node })),
@@ -76,6 +81,12 @@ function describeRisk(changes: readonly Change[]): string {
   const opensFirewall = changes.some((change) => change.kind === 'network' && change.table.endsWith('tables'));
   const exposure = opensFirewall ? ', and reverting it also lets other blocked traffic through' : '';
   return `the change may have been deliberate${exposure}; every step records the prior state and can be rolled back`;
+}
+
+/** Chooses the option that a remount removes. The mount itself stays, so it may still differ after the repair. */
+function chooseProbedOption([change]: readonly Change[]): string | undefined {
+  if (change?.kind !== 'mount' || change.options === undefined) return undefined;
+  return change.options.includes('rw') ? 'ro' : 'noexec';
 }
 
 const MAX_PROBED_CHARS = 60;

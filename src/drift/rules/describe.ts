@@ -1,7 +1,7 @@
 import { type Comparison, type Difference, REPLACED_DATA } from '../../domain/drift/comparison.js';
 import { describeFatalError, quoteError, shortenLine } from '../../domain/drift/recorded.js';
-import { hasNewLineEndings } from '../rank/changed-lines.js';
 import type { RankedDifference } from '../rank/rank.js';
+import { hasNewLineEndings } from '../rank/split-hunk.js';
 import type { Suspect } from './explain.js';
 
 const MAX_VALUE_CHARS = 120;
@@ -21,12 +21,13 @@ export function describeSuspect([first, ...others]: Suspect): string {
 }
 
 function describeDifference({ difference, lines }: RankedDifference): string {
-  const { kind, name, healthy, current, movedTo, basis } = difference;
+  const { kind, name, healthy, current, movedTo, basis, filledBy } = difference;
   if (kind === 'listener' || kind === 'lock') return `${name} is held by ${current}`;
   if (kind === 'job' && current !== null)
     return `${name}, which can kill the process, was ${healthy === null ? 'added' : 'changed'}`;
   if (current === REPLACED_DATA) return `the data of the last healthy run is missing: ${name} was emptied or replaced`;
-  if (kind === 'space') return `the file system at ${name} ${current === 'full' ? 'is full' : `has ${current}`}`;
+  if (kind === 'space')
+    return `the file system at ${name} ${current === 'full' ? 'is full' : `has ${current}`}${filledBy ? `, filled by ${filledBy.path}` : ''}`;
   if (kind === 'mount' && healthy === null)
     return `\`${shortenLine(current ?? '', MAX_VALUE_CHARS)}\` was mounted at ${name}`;
   if (kind === 'account' && healthy !== null && current !== null)
@@ -39,7 +40,7 @@ function describeDifference({ difference, lines }: RankedDifference): string {
         : `${kind} \`${name}\``;
   if (current === null) return movedTo ? `${subject} was moved to ${movedTo}` : `${subject} is missing`;
   const getText = (side: 'healthy' | 'current') =>
-    kind === 'file' ? lines.flatMap((line) => line[side]).join(' ') : (difference[side] ?? '');
+    kind === 'file' && difference.hunks ? lines.flatMap((line) => line[side]).join(' ') : (difference[side] ?? '');
   const quote = (side: 'healthy' | 'current') =>
     `\`${shortenLine(dropSharedWords(getText(side), getText(side === 'healthy' ? 'current' : 'healthy')), MAX_VALUE_CHARS)}\``;
   if (healthy === null)

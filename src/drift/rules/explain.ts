@@ -1,9 +1,12 @@
+import { posix } from 'node:path';
 import { type Comparison, type Difference, EXISTENCE_KINDS, type FactKind } from '../../domain/drift/comparison.js';
 import { isWithin } from '../../policy/classifiers/paths.js';
 import type { LineChange } from '../rank/changed-lines.js';
 import { POINTS, sumPoints } from '../rank/clues.js';
 import { NETWORK_KINDS } from '../rank/error-classes.js';
+import { getRemovedBits, isNeededPath, measureHarm, OWNER_BITS } from '../rank/path-signals.js';
 import { EXPLAINS_FAILURE, type RankedDifference, rankDifferences } from '../rank/rank.js';
+import { listSettingNames } from '../rank/setting-names.js';
 
 /** The differences that one event left behind, most suspicious first. `lines` has only the edits that are to blame. */
 export type Suspect = readonly [RankedDifference, ...RankedDifference[]];
@@ -24,8 +27,34 @@ export function listSuspects(comparison: Comparison, symptoms: readonly string[]
     else if (!same.some(({ difference }) => difference === one.difference)) same.push(one);
   }
   const best = suspects[0]?.[0].score ?? 0;
-  return suspects.filter(([{ score }]) => best - score < POINTS.related).flatMap(splitByLine);
+  // Fractions are dropped, so that a weaker suspect does not catch up only because its time of change is known.
+  const isClose = ({ score }: RankedDifference) => Math.floor(best) - Math.floor(score) < POINTS.related;
+  return suspects
+    .filter(([first]) => isClose(first))
+    .map((suspect) => addNearbyLosses(suspect, ranked, comparison))
+    .flatMap(splitByLine);
 }
+
+/**
+ * Adds the nearby paths that the node lost in the same way. An error names only the first path that the process fails to
+ * open, so restoring that path alone would only lead to the next error.
+ */
+function addNearbyLosses(suspect: Suspect, ranked: readonly RankedDifference[], { dependencies }: Comparison): Suspect {
+  const { dataDirs, startFiles } = dependencies;
+  const getLoss = ({ difference, score }: RankedDifference): string | null => {
+    const { kind, name, current, wasHealthyWith } = difference;
+    if (wasHealthyWith || score === 0 || !isNeededPath(name, dependencies)) return null;
+    const place = dataDirs.find((directory) => isWithin(name, directory)) ?? posix.dirname(name);
+    if (kind === 'file') return current === null && startFiles.includes(name) ? `missing ${place}` : null;
+    const isClosed = ACCESS_KINDS.includes(kind) && measureHarm(difference, dependencies) >= POINTS.related;
+    return isClosed ? `${kind} ${place}` : null;
+  };
+  const losses = new Set(suspect.flatMap((one) => getLoss(one) ?? []));
+  const isListed = (one: RankedDifference) => suspect.some(({ difference }) => difference === one.difference);
+  return [...suspect, ...ranked.filter((one) => losses.has(getLoss(one) ?? '') && !isListed(one))];
+}
+
+const ACCESS_KINDS: readonly FactKind[] = ['owner', 'mode', 'attribute'];
 
 /**
  * Lists the changes on a working node's host that certainly block traffic to or from another member.
@@ -52,10 +81,12 @@ export function listSilentExitSuspects(comparison: Comparison): readonly Suspect
   if (notChecked.some(({ what }) => /\/|^the host |^journal$/.test(what))) return [];
   const messages = errors.filter(({ isFatal, text }) => isFatal && !text.includes('Main process exited'));
   if (messages.length === 0 || !messages.every(({ text }) => /^exited with status \d+(,|$)/.test(text))) return [];
-  return rankDifferences(comparison)
-    .filter(({ difference: { name, wasHealthyWith } }) => dependencies.startFiles.includes(name) && !wasHealthyWith)
+  const suspects = rankDifferences(comparison)
+    .filter(({ difference: { name, isAccessLost } }) => isAccessLost ?? dependencies.startFiles.includes(name))
+    .filter(({ difference, score }) => !difference.wasHealthyWith && (score > 0 || !difference.isAccessLost))
     .filter(({ difference, lines }) => lines.length > 0 || difference.hunks === undefined)
     .flatMap((one) => splitByLine([{ ...one, reasons: [SILENT_EXIT_REASON] }]));
+  return suspects.every(([{ difference }]) => difference.passesCheck) ? [] : suspects;
 }
 
 const SILENT_EXIT_REASON =
@@ -87,7 +118,9 @@ function traceToFile(
 function isSetBy({ healthy, current }: LineChange, property: string): boolean {
   const normalize = (name: string) => name.toLowerCase().replace(/^(default)?(limit)?|[-_]/g, '');
   const wanted = normalize(property.split('.').at(-1) ?? property);
-  const keys = [...healthy, ...current].map((line) => normalize(/^\s*([\w-]+)/.exec(line)?.[1] ?? ''));
+  const keys = [...healthy, ...current]
+    .flatMap(listSettingNames)
+    .map((name) => normalize(name.split('.').at(-1) ?? name));
   return keys.some((key) => key !== '' && (wanted === key || (key.length >= 4 && wanted.startsWith(key))));
 }
 
@@ -98,16 +131,25 @@ function isSameEvent(a: Difference, b: Difference): boolean {
   if (EXISTENCE_KINDS.includes(a.kind) && EXISTENCE_KINDS.includes(b.kind))
     return (a.current === null && b.current === null) || (isNested && (a.current === null || b.current === null));
   if (a.kind === 'mount' || b.kind === 'mount') return isNested;
-  if (a.kind !== b.kind) return false;
+  if (a.kind !== b.kind) return isRouteOf(a, b) || isRouteOf(b, a);
+  if (a.kind === 'mode' && getRemovedBits(a) & getRemovedBits(b) & OWNER_BITS) return true;
   return isNested || a.current === b.current || a.current === 'present' || b.current === 'present';
 }
 
-/** Keeps the edits of a file that the errors point at. If they point at none of several, each is a suspect. */
+/** Checks whether a route belongs to an address, or is in the table that a routing rule selects. */
+export function isRouteOf(route: Difference, { kind, name }: Difference): boolean {
+  const link = kind === 'address' ? `src ${name.split('/')[0]}` : `table ${/ lookup (\S+)/.exec(name)?.[1]}`;
+  return route.kind === 'route' && `${route.name} `.includes(` ${link} `);
+}
+
+/** Keeps the edits of a file that the errors point at. If several are linked only loosely, each is a suspect. */
 function splitByLine(suspect: Suspect): readonly Suspect[] {
   const [first, ...others] = suspect;
   const { lines, difference } = first;
   if (lines.length < 2 || difference.healthy === null || difference.current === null) return [suspect];
   const best = Math.max(...lines.map(({ signals }) => sumPoints(signals)));
-  if (best === 0) return lines.map((line) => [{ ...first, lines: [line] }]);
-  return [[{ ...first, lines: lines.filter(({ signals }) => sumPoints(signals) === best) }, ...others]];
+  const top = lines.filter(({ signals }) => sumPoints(signals) === best);
+  const names = new Set(top.map(({ healthy, current }) => listSettingNames(current[0] ?? healthy[0] ?? '').join()));
+  const isOneChange = best >= POINTS.named || (best > 0 && names.size === 1);
+  return isOneChange ? [[{ ...first, lines: top }, ...others]] : top.map((line) => [{ ...first, lines: [line] }]);
 }

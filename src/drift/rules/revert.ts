@@ -1,10 +1,12 @@
 import type { Change } from '../../domain/changes/change.js';
-import type { Comparison, Difference } from '../../domain/drift/comparison.js';
-import { asksToKeep } from '../../domain/text/keep-note.js';
+import { type Comparison, type Dependencies, type Difference, REPLACED_DATA } from '../../domain/drift/comparison.js';
 import { isWithin } from '../../policy/classifiers/paths.js';
 import { buildRevertEdits } from '../rank/changed-lines.js';
+import { isNeededPath } from '../rank/path-signals.js';
 import type { RankedDifference } from '../rank/rank.js';
-import type { Suspect } from './explain.js';
+import { isRouteOf, type Suspect } from './explain.js';
+import { findObjection } from './objections.js';
+import { planTreeReverts } from './revert-trees.js';
 
 /** The changes that restore the healthy state, or the reason why a person has to act. */
 export type Revert = { readonly changes: readonly Change[] } | { readonly whyNot: string };
@@ -13,40 +15,44 @@ const MAX_CHANGES = 8;
 
 /** Plans how to revert a suspect, followed by a restart if the node needs one. */
 export function planRevert(suspect: Suspect, comparison: Comparison): Revert {
-  if (suspect.some(isMarkedDeliberate)) return { whyNot: 'a comment marks the change as deliberate' };
-  if (suspect.some(concernsEncryption))
-    return { whyNot: 'the change affects encryption, and data may already have been written with the new setting' };
+  const objection = findObjection(suspect, comparison);
+  if (objection !== null) return { whyNot: objection };
+  const keepsVolume = suspect.some(
+    ({ difference }) => difference.filledBy || (difference.kind === 'mount' && difference.current !== null),
+  );
+  if (keepsVolume && comparison.differences.some(({ current }) => current === REPLACED_DATA))
+    return { whyNot: "the node's data is not on the file system that is mounted now" };
+  const trees = planTreeReverts(
+    suspect.map(({ difference }) => difference),
+    comparison.dependencies,
+  );
+  const covered = trees.flatMap(({ covers }) => covers);
   const changes: Change[] = [];
-  for (const member of orderMembers(suspect)) {
+  for (const member of orderMembers(suspect).filter(({ difference }) => !covered.includes(difference))) {
     const revert = revertDifference(member, comparison);
     if ('whyNot' in revert) return revert;
     changes.push(...revert.changes);
   }
+  changes.push(...trees.map(({ change }) => change));
   const appliesAtStart = suspect.some(({ difference }) => comparison.dependencies.startFiles.includes(difference.name));
   if (comparison.process === 'failing' || appliesAtStart) changes.push({ kind: 'control-unit', operation: 'restart' });
   return changes.length <= MAX_CHANGES ? { changes } : { whyNot: `reverting it takes more than ${MAX_CHANGES} steps` };
 }
-
-/** Checks whether a firewall rule's comment, or a comment that was added with the edit, asks to keep the change. */
-const isMarkedDeliberate = ({ difference, lines }: RankedDifference): boolean =>
-  difference.current !== null && [difference.name, ...lines.flatMap(({ hunk }) => hunk.current)].some(asksToKeep);
-
-const concernsEncryption = ({ difference, lines }: RankedDifference): boolean =>
-  /encrypt|master.?key/i.test(
-    [difference.kind === 'setting' ? difference.name : '', ...lines.flatMap(({ current }) => current)].join(),
-  );
 
 /**
  * Orders a suspect's differences for reverting, and drops those that reverting another one already fixes. Additions are
  * removed first, because they may be in the way, and a directory is restored before its contents.
  */
 function orderMembers(suspect: Suspect): readonly RankedDifference[] {
+  if (suspect[0].difference.filledBy) return [suspect[0]];
   const covers = (outer: Difference, inner: Difference) =>
-    outer.name === inner.name
-      ? (outer.kind === 'mount' && inner.kind !== 'mount') ||
-        (outer.kind === 'entry' && outer.current !== null && inner.kind !== 'entry' && inner.kind !== 'mount') ||
-        (outer.current === null && inner.current === null && rank(outer) < rank(inner))
-      : inner.name.startsWith('/') && isWithin(inner.name, outer.name) && restoresDescendants(outer, inner);
+    outer.kind === 'address'
+      ? isRouteOf(inner, outer) && inner.name.includes(' proto kernel ')
+      : outer.name === inner.name
+        ? (outer.kind === 'mount' && inner.kind !== 'mount') ||
+          (outer.kind === 'entry' && outer.current !== null && inner.kind !== 'entry' && inner.kind !== 'mount') ||
+          (outer.current === null && inner.current === null && rank(outer) < rank(inner))
+        : inner.name.startsWith('/') && isWithin(inner.name, outer.name) && restoresDescendants(outer, inner);
   return suspect
     .filter(({ difference }) => !suspect.some((other) => covers(other.difference, difference)))
     .toSorted(
@@ -97,9 +103,9 @@ function revertDifference(ranked: RankedDifference, { dependencies }: Comparison
         name.startsWith('/') ? { kind: 'move', path: name } : { kind: 'control-unit', unit: name, operation: 'stop' },
       );
     case 'mount':
-      return healthy === null && dependencies.dataDirs.some((directory) => isWithin(directory, name))
-        ? { whyNot: "the new file system may now hold the node's data" }
-        : one(revertMount(ranked.difference));
+      return revertMount(ranked.difference, dependencies.dataDirs);
+    case 'space':
+      return freeSpace(ranked.difference, dependencies);
     case 'attribute': {
       const added = (['i', 'a'] as const).filter((flag) => current !== 'none' && current?.includes(flag));
       return { changes: added.map((attribute) => ({ kind: 'set-attribute', path: name, attribute, on: false })) };
@@ -124,7 +130,6 @@ function revertDifference(ranked: RankedDifference, { dependencies }: Comparison
       return one({ kind: 'set-service-setting', name, value: healthy });
     case 'unit':
       return revertContainerMemory(name, Number(healthy), Number(current)) ?? NO_TYPED_CHANGE;
-    case 'space':
     case 'account':
     case 'certificate':
     case 'clock':
@@ -141,15 +146,29 @@ function revertContainerMemory(name: string, healthy: number, current: number): 
   return healthy > current ? { changes: [{ kind: 'set-memory-limit', bytes: healthy }] } : null;
 }
 
-function revertMount({ name: path, healthy, current }: Difference): Change {
-  if (current === null) return { kind: 'mount', path, operation: 'mount' };
+function revertMount({ name: path, healthy, current }: Difference, dataDirs: readonly string[]): Revert {
+  if (current === null) return { changes: [{ kind: 'mount', path, operation: 'mount' }] };
   const listOptions = (mount: string) => mount.split(' ')[2]?.split(',') ?? [];
   const lifted = Object.entries({ ro: 'rw', noexec: 'exec' })
     .filter(([option]) => listOptions(current).includes(option) && !listOptions(healthy ?? '').includes(option))
     .map(([, opposite]) => opposite);
-  return lifted.length > 0
-    ? { kind: 'mount', path, operation: 'remount', options: lifted.join() }
-    : { kind: 'mount', path, operation: 'unmount' };
+  if (lifted.length > 0) return { changes: [{ kind: 'mount', path, operation: 'remount', options: lifted.join() }] };
+  return dataDirs.some((directory) => isWithin(directory, path) || isWithin(path, directory))
+    ? { whyNot: "the new file system may now hold the node's data" }
+    : { changes: [{ kind: 'mount', path, operation: 'unmount' }] };
+}
+
+/** Matches the paths of files that a database or a backup is likely to need, wherever they are. */
+const POSSIBLE_DATA =
+  /\.(sst|raftlog|blob|rewrite|wal|snap|db|rdb|aof|ibd|img)$|\d\.log$|backup|swap|\/(db|wal)(\/|$)/i;
+
+/** Sets aside what filled a file system. The step keeps it on the host, on the file system of Medic's own folder. */
+function freeSpace({ name, filledBy }: Difference, dependencies: Dependencies): Revert {
+  if (!filledBy || name === '/') return NO_TYPED_CHANGE;
+  const { path, isNewAndClosed } = filledBy;
+  return isNewAndClosed && !isNeededPath(path, dependencies) && !POSSIBLE_DATA.test(path)
+    ? { changes: [{ kind: 'move', path }] }
+    : { whyNot: `${path} may still be needed where it is` };
 }
 
 function revertPath({ difference, lines }: RankedDifference, dataDirs: readonly string[]): Revert {
@@ -159,9 +178,12 @@ function revertPath({ difference, lines }: RankedDifference, dataDirs: readonly 
     return { whyNot: "it is part of the node's data, which Medic never creates, edits or removes" };
   if (healthy === null) return { changes: [{ kind: 'move', path }] };
   if (kind === 'file' && current !== null) {
+    if (!difference.hunks) return NO_TYPED_CHANGE;
     const edits = buildRevertEdits(lines);
     return edits ? { changes: [{ kind: 'edit-file', path, edits }] } : REDACTED;
   }
+  // A process creates its log file again, once whatever took the file's place is out of the way.
+  if (healthy === 'file' && current !== null && path.endsWith('.log')) return { changes: [{ kind: 'move', path }] };
   const restored = restorePath(difference);
   const isInTheWay = current !== null && !(current.startsWith('symlink') && healthy.startsWith('symlink'));
   return 'changes' in restored && isInTheWay ? { changes: [{ kind: 'move', path }, ...restored.changes] } : restored;
@@ -174,7 +196,8 @@ function restorePath({ kind, name: path, healthy, movedTo, permissions, hunks }:
   const [, to] = /^symlink to (.+)$/s.exec(healthy ?? '') ?? [];
   if (to !== undefined) return { changes: [{ kind: 'set-symlink', path, to }] };
   if (permissions && healthy === 'directory') return { changes: [{ kind: 'create-directory', path, ...permissions }] };
-  if (!permissions || kind !== 'file') return { whyNot: 'Medic has no saved copy to restore' };
+  if (!permissions || (kind !== 'file' && !hunks)) return { whyNot: 'Medic has no saved copy to restore' };
+  if (hunks?.length === 0) return { changes: [{ kind: 'create-file', path, content: '', ...permissions }] };
   const content = hunks?.[0]?.revert?.new;
   return content === undefined
     ? REDACTED

@@ -64,6 +64,9 @@ function describeHolder(records: Records, runner: NodeRunner, pid: string | unde
   const groups = [...lines, / cgroup:(\S+)/.exec(socket)?.[1] ?? ''];
   const unit = groups.map((group) => /\/([^/]+)\.service$/.exec(group)?.[1]).find(Boolean);
   if (unit && !SESSION_UNIT.test(unit)) return `unit ${unit}`;
+  // systemd itself listens for a socket unit. The node's own socket unit is not a competing holder.
+  const [, socketUnit] = / cgroup:\S*\/([^/\s]+)\.socket\b/.exec(socket) ?? [];
+  if (socketUnit && own && own !== `unit ${socketUnit}`) return `unit ${socketUnit}.socket`;
   return program ? `program ${program}` : 'unknown';
 }
 

@@ -26,6 +26,18 @@ export interface NodeDescription {
   readonly configFiles?: readonly string[];
   readonly logFiles?: readonly string[];
   readonly settings?: RuntimeSettings;
+  readonly configCheck?: ConfigCheck;
+}
+
+/** How to make a service's own program validate a configuration file without starting the service. */
+export interface ConfigCheck {
+  /** The program's file name, without a directory. */
+  readonly program: string;
+  /** Matches the path of the configuration file. */
+  readonly file: RegExp;
+  readonly buildArguments: (paths: { readonly file: string; readonly dataDir: string }) => readonly string[];
+  /** Matches a line of output that gives a reason why the service would not start. */
+  readonly rejection: RegExp;
 }
 
 /** What starts a node's process. */

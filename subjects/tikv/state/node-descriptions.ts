@@ -31,6 +31,17 @@ const buildGet = (api: string, node: string, path: string): HttpCall => ({
 });
 const isResponding = (reach: Reading<Reachability>): boolean => reach.known && reach.value.kind === 'answers';
 
+/**
+ * TiKV often exits before its logger has written why it rejects a configuration. The check also reports unknown
+ * settings, but those do not prevent a start.
+ */
+const STORE_CONFIG_CHECK: ClusterNode['configCheck'] = {
+  program: 'tikv-server',
+  file: /\.toml$/,
+  buildArguments: ({ file, dataDir }) => ['--config-check', '--config', file, '--data-dir', dataDir],
+  rejection: /^failed to validate config/,
+};
+
 function describeStore(store: Store): ClusterNode {
   const { name, reach } = store;
   const record = getValueOrNull(store.pd);
@@ -41,6 +52,7 @@ function describeStore(store: Store): ClusterNode {
     isUp: record?.state === 'Up' && (!reach.known || isResponding(reach)),
     runId: record?.startedAt ?? undefined,
     addresses: record?.address ? [record.address] : [],
+    configCheck: STORE_CONFIG_CHECK,
     settings: { call: buildGet('tikv-status', name, '/config') },
   };
 }

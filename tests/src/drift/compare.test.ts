@@ -32,6 +32,41 @@ describe('a node and its own snapshots', () => {
     expect(compare({ current, baseline }).map(getDifferenceKey)).toEqual(['account app']);
   });
 
+  it.each([
+    ['app:app 0755', 'app:app 0750', [false]],
+    ['root:root 0755', 'root:root 0750', [true]],
+    ['root:app 0755', 'root:app 0750', [false]],
+    ['app:app 0755', 'root:root 0750', [true, false]],
+  ])('works out whether %s, now %s, takes access away from the node', (before, after, expected) => {
+    const build = ([owner = '', mode = '']: string[]) => withFacts({ 'owner /a': owner, 'mode /a': mode });
+    const differences = compare({
+      current: build(after.split(' ')),
+      baseline: buildBaseline(build(before.split(' '))),
+    });
+
+    expect(differences.map(({ isAccessLost }) => isAccessLost)).toEqual(expected);
+  });
+
+  it('tells data that was copied to a new volume from data that was created again', () => {
+    const build = (mount: string | null, number: string, modifiedAtMs: number) =>
+      withFacts(
+        { 'mount /data': mount },
+        {
+          inodes: {
+            '/data': { ...buildInode(1), number },
+            '/data/id': { ...buildInode(modifiedAtMs), type: 'file', sizeBytes: 9, number },
+          },
+        },
+      );
+    const listKinds = (modifiedAtMs: number) =>
+      compare({
+        current: build('/dev/sdb ext4 rw', '2', modifiedAtMs),
+        baseline: buildBaseline(build(null, '1', 5)),
+      }).map(({ kind }) => kind);
+
+    expect([listKinds(5), listKinds(6)]).toEqual([['mount'], ['entry', 'mount']]);
+  });
+
   it('compares a start file with the version that the process started with', () => {
     const edited = withConfig('workers 0');
 

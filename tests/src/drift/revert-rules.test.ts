@@ -1,24 +1,9 @@
 import { describe, expect, it } from '@jest/globals';
-import { type Comparison, REPLACED_DATA } from '../../../src/domain/drift/comparison.js';
-import { evidenceId } from '../../../src/domain/ids.js';
-import { parseDiffPath } from '../../../src/drift/diff-api.js';
-import { buildDifferenceCandidate } from '../../../src/drift/rules/candidates.js';
+import { REPLACED_DATA } from '../../../src/domain/drift/comparison.js';
 import { listSuspects } from '../../../src/drift/rules/explain.js';
 import { planRevert } from '../../../src/drift/rules/revert.js';
 import { added, CONFIG, comparisonWith, DROP_IN, differs, edited, fatal, minutesAgo } from './comparisons.js';
-
-const RESTART = { kind: 'control-unit', operation: 'restart' };
-const RUNNING = { process: 'running', startedAt: minutesAgo(60) } as const;
-
-function diagnose(comparison: Partial<Comparison>) {
-  const recorded = { comparison: comparisonWith(comparison), id: evidenceId(2) };
-  const candidate = buildDifferenceCandidate(recorded, listSuspects(recorded.comparison, ['app-1 is not responding']));
-  const changes = candidate?.repair?.steps.map((step) => (step.kind === 'change' ? step.change : step));
-  const probe = parseDiffPath(candidate?.repair?.probe?.call.path ?? '');
-  return (
-    candidate && { cause: candidate.cause.class, changes, probe, claim: candidate.claim, advice: candidate.advice }
-  );
-}
+import { diagnose, RESTART, RUNNING } from './diagnose.js';
 
 describe('reverting the difference that explains a failure', () => {
   it('restores the owner of the directory above the path in a permission error', () => {

@@ -8,6 +8,7 @@ import { DISCOVERY_FUNCTIONS } from './discovery.js';
 import { FILE_FUNCTIONS } from './files.js';
 import { HOST_FUNCTIONS } from './host.js';
 import { PROCESS_FUNCTIONS } from './process.js';
+import { SURROUNDINGS_FUNCTIONS } from './surroundings.js';
 
 /** Dependencies from an earlier snapshot. They are read even if the process is down or no longer names them. */
 export interface KnownDependencies {
@@ -17,6 +18,8 @@ export interface KnownDependencies {
   readonly dataDirs: readonly string[];
   readonly logFiles: readonly string[];
   readonly ports: readonly number[];
+  /** When the first snapshot of the node's last healthy run was taken. Omitted if the node has none. */
+  readonly healthyAtMs?: number;
   /** Every path to inspect, with the inode number that it had, or an empty string. */
   readonly paths: ReadonlyMap<string, string>;
 }
@@ -67,6 +70,7 @@ function buildVariables(node: NodeDescription, { known, readsErrors, part }: Scr
     reads_errors: readsErrors ? '1' : '',
     port: parseAddress(node.addresses[0] ?? '').port,
     known_user: known?.user?.split(':')[0] ?? '',
+    healthy_at: known?.healthyAtMs === undefined ? '' : String(Math.floor(known.healthyAtMs / 1000)),
     known_cwd: known?.workingDirectory ?? '',
     known_start_files: join(node.configFiles, known?.startFiles),
     known_data_dirs: join(node.dataDirs, known?.dataDirs),
@@ -91,7 +95,7 @@ const FUNCTIONS = bash`
 export LC_ALL=C PATH=$PATH:/usr/sbin:/sbin
 set -f
 declare -A is_added has_role
-paths=() start_files=() data_dirs=() logs=() open_files=() outliers=() text_bytes=0
+paths=() start_files=() data_dirs=() logs=() open_files=() outliers=() filled=() text_bytes=0
 
 emit() { printf '%s\0%s\0%s\0' "$1" "$2" "$3"; }
 
@@ -104,7 +108,7 @@ capture() {
     { emit skip "$what" "$1 failed, took too long or printed too much"; return 1; }
   emit out "$what" "$text"
 }
-${DISCOVERY_FUNCTIONS}${PROCESS_FUNCTIONS}${FILE_FUNCTIONS}${HOST_FUNCTIONS}${CONTAINER_FUNCTIONS}
+${DISCOVERY_FUNCTIONS}${PROCESS_FUNCTIONS}${FILE_FUNCTIONS}${HOST_FUNCTIONS}${CONTAINER_FUNCTIONS}${SURROUNDINGS_FUNCTIONS}
 main() {
   emit out clock "$(date '+%s.%N %z') $(< /proc/uptime)"
   export TZ=UTC
@@ -137,10 +141,11 @@ read_node() {
   [ -z "$reads_errors" ] || read_logs
   if [ -z "$scope" ]; then
     for file in ${HOST_FILES.join(' ')}; do add_path $file && read_file $file unscanned; done
-    read_space; find_locks
-    [ -n "$inside" ] || { read_accounts; find_jobs; }
+    read_space
+    [ -n "$inside" ] || { read_accounts; find_jobs; [ -z "$reads_errors" ] || { read_notes; read_disk_errors; }; }
   fi
   for file in "\${known_paths[@]}"; do add_path "$file"; done
+  [ -n "$scope" ] || find_locks
   list_directories; find_outliers; read_metadata; find_moved
   [ -z "$too_many" ] || emit skip 'some paths' 'the node has too many dependencies'
 }`;

@@ -115,13 +115,18 @@ find_moved() {
 read_space() {
   local directory
   for directory in "\${data_dirs[@]}" "\${logs[@]%/*}"; do
-    [ -d "$directory" ] && emit space "$(readlink -f -- "$directory")" "$(timeout 2 stat -fc '%a %b %S %d %c' -- "$directory")"
+    [ -d "$directory" ] && [ -z "\${has_role[space$directory]}" ] || continue
+    has_role[space$directory]=1
+    set -- $(timeout 2 stat -fc '%a %b %S %d %c' -- "$directory")
+    emit space "$(readlink -f -- "$directory")" "$*"
+    [ -n "$reads_errors" ] && [ $# = 5 ] && (($1 < $2 / 50 || ($5 > 0 && $4 < 16))) && find_space_user "$directory" "$@"
   done
 }
 
 find_locks() {
-  local holder device inode file tests=() locks=() lock
+  local holder device inode file tests=() locks=() lock lock_files=()
   [ \${#data_dirs[@]} -gt 0 ] && [ -r /proc/locks ] || return
+  for file in "\${paths[@]}"; do [[ \${file,,} == *[^a-z]lock* && -f $file ]] && ! is_in_data_dir "$file" && lock_files+=("$file"); done
   while read -r _ lock _ _ holder inode _; do
     [[ $lock != '->' && $inode =~ ^[0-9a-f]+:[0-9a-f]+:[0-9]+$ ]] || continue
     locks+=("$holder $inode"); tests+=(-o -inum "\${inode##*:}")
@@ -136,7 +141,7 @@ find_locks() {
       [ "\${lock#* }" = $device:$inode ] || [ -n "$(timeout 1 find -L /proc/$holder/fd -maxdepth 1 -samefile "$file" -print -quit)" ] || continue
       emit lock "$file" "$holder"; describe_holder "$holder"
     done
-  done < <(timeout 1 find -H "\${data_dirs[@]}" -maxdepth 3 -xdev \( -false "\${tests[@]}" \) -printf '%D %i %p\0'
+  done < <(timeout 1 find -H "\${data_dirs[@]}" "\${lock_files[@]}" -maxdepth 3 -xdev \( -false "\${tests[@]}" \) -printf '%D %i %p\0'
     [ $? != 124 ] || printf 'late\0')
   for file in "\${data_dirs[@]}"; do [ -r "$file" ] || [ $EUID = 0 ] || return; done
   emit out locks ''

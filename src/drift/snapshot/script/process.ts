@@ -37,7 +37,7 @@ inspect_systemd() {
   done < <(printf '%s\n' "$text")
   # systemd reports only the drop-ins that it has loaded, but the next reload applies all of them.
   for base in "\${bases[@]}"; do
-    for directory in "$base/$unit.d" "$base/\${name%%@*}@.service.d" "$base/service.d"; do
+    for directory in "$base/$unit.d" "$base/\${name%%@*}@.service.d" "$base/\${name%-*}-.service.d" "$base/service.d"; do
       if [ -d "$directory" ]; then add_matches "$directory" '*.conf'
       elif [ -x "$base" ] || [ ! -e "$base" ]; then emit listing "$directory" all; fi
     done

@@ -1,0 +1,87 @@
+import { posix } from 'node:path';
+import type { Comparison } from '../../domain/drift/comparison.js';
+import { shortenLine } from '../../domain/drift/recorded.js';
+import { runAndCollect } from '../../host/collect.js';
+import { quote } from '../../host/quote.js';
+import type { NodeDescription } from '../../subject/capabilities/node-descriptions.js';
+import type { CollectDeps } from '../snapshot/collect.js';
+import { redactMessage } from '../snapshot/secrets.js';
+import { getFact, type Snapshot } from '../snapshot/snapshot.js';
+
+interface CheckedNode {
+  readonly node: NodeDescription;
+  /** The node's own snapshot from the start of its last healthy run. */
+  readonly healthy: Snapshot;
+  readonly current: Snapshot;
+  readonly signal?: AbortSignal;
+}
+
+const TIMEOUT_SECONDS = 4;
+const MAX_OUTPUT_BYTES = 16 * 1024;
+const MAX_MESSAGE_CHARS = 600;
+
+/** The program can write to no file and reach no other host. */
+const SANDBOX = [
+  'ProtectSystem=strict',
+  'ProtectHome=read-only',
+  'PrivateNetwork=yes',
+  'NoNewPrivileges=yes',
+  `RuntimeMaxSec=${TIMEOUT_SECONDS}`,
+];
+
+/**
+ * Adds the verdict of the service's own configuration check, if the configuration changed and the process exits without
+ * logging why. The comparison is returned unchanged if the check cannot run or has no clear result.
+ */
+export async function addConfigCheck(
+  comparison: Comparison,
+  checked: CheckedNode,
+  { hosts, secrets }: Pick<CollectDeps, 'hosts' | 'secrets'>,
+): Promise<Comparison> {
+  const { process, errors, differences } = comparison;
+  const { configCheck, host: hostName } = checked.node;
+  const file = differences.find(
+    ({ kind, name, healthy, current }) => kind === 'file' && healthy && current && configCheck?.file.test(name),
+  );
+  const hasReason = errors.some(({ text, isFatal }) => isFatal && /\b(FATAL|panicked)\b/.test(text));
+  const command = file && buildCommand(file.name, checked);
+  const host = hosts.get(hostName);
+  if (process !== 'failing' || hasReason || !command || !host) return comparison;
+  const request = { command, timeoutMs: (TIMEOUT_SECONDS + 1) * 1000, maxBytes: MAX_OUTPUT_BYTES };
+  const { outcome, output } = await runAndCollect(host, request, checked.signal);
+  if (outcome.exitCode === 0)
+    return {
+      ...comparison,
+      differences: differences.map((one) => (one === file ? { ...one, passesCheck: true } : one)),
+    };
+  const line = output.split('\n').find((one) => configCheck?.rejection.test(one));
+  // A failed write is caused by the sandbox, and says nothing about the configuration.
+  if (line === undefined || /read-?only ?file/i.test(line)) return comparison;
+  const text = shortenLine(redactMessage(line, secrets), MAX_MESSAGE_CHARS);
+  return { ...comparison, errors: [...errors, { source: 'configuration check', text, isFatal: true }] };
+}
+
+/** Returns `null` unless the program is the one that ran when the node was healthy, and can run as the same user. */
+function buildCommand(
+  file: string,
+  { node: { configCheck, runner, sudo }, healthy, current }: CheckedNode,
+): string | null {
+  const {
+    startFiles,
+    dataDirs: [dataDir],
+    workingDirectory,
+  } = healthy.dependencies;
+  const name = startFiles.find((path) => posix.basename(path) === configCheck?.program);
+  const user = healthy.dependencies.user?.split(':')[0] ?? 'root';
+  if (!configCheck || !name || !dataDir || !sudo || runner.kind !== 'systemd' || user === 'root') return null;
+  const checksum = getFact(healthy, { kind: 'program', name });
+  if (!checksum || checksum !== getFact(current, { kind: 'program', name })) return null;
+  const properties = [...SANDBOX, `User=${user}`, `WorkingDirectory=${workingDirectory ?? '/'}`];
+  const words = [
+    ...properties.flatMap((one) => ['-p', one]),
+    '--',
+    name,
+    ...configCheck.buildArguments({ file, dataDir }),
+  ];
+  return `set -o pipefail; : | sudo -n systemd-run --quiet --pipe --wait --collect ${words.map(quote).join(' ')} 2>&1 | cat`;
+}

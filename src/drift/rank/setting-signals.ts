@@ -1,0 +1,85 @@
+import type { Comparison, Difference } from '../../domain/drift/comparison.js';
+import { type Clue, findStrongest, POINTS, type Signal } from './clues.js';
+import { RESOURCE_LIMIT } from './error-classes.js';
+import { isRaised, listDistinctiveTerms, listSizeTerms, listWords, measureMention, parseAmount } from './mentions.js';
+
+/** Lists the links between the failure and a changed unit property, limit, kernel parameter or runtime setting. */
+export function listSettingSignals(
+  difference: Difference,
+  { process }: Comparison,
+  clues: readonly Clue[],
+): readonly Signal[] {
+  const { kind, name, healthy, current } = difference;
+  const isResourceLimit = kind === 'limit' || RESOURCE_LIMIT.test(name);
+  // A container without a memory limit has a `Memory` of 0.
+  const toLimit = (value: string | null) => (name === 'Memory' && value === '0' ? 'infinity' : (value ?? ''));
+  if (isResourceLimit && isRaised(toLimit(healthy), toLimit(current))) return [];
+  // Ignore this load state, which is only a symptom of an invalid or missing unit file.
+  if (name === 'LoadState' && current !== 'masked') return [];
+  const shortName = name.split('.').at(-1) ?? name;
+  const terms = [
+    ...listDistinctiveTerms(`${name} ${shortName}`),
+    ...(isResourceLimit ? listSizeTerms(current ?? '') : []),
+  ];
+  // A unit property or limit always affects the process, whereas most kernel parameters and service settings do not.
+  const isLimit = kind === 'unit' || kind === 'limit';
+  const applies = isLimit || isDrasticCut(difference);
+  return [
+    ...findStrongest(clues, ({ text, label }) => {
+      const mention = measureMention(text, terms, isLimit ? [] : listWords(shortName));
+      return mention === 0 ? null : { points: mention * POINTS.related, reason: `${label} is about this setting` };
+    }),
+    ...findStrongest(clues, ({ classes }) => {
+      const caused = classes.find(({ settings }) => settings?.test(name));
+      return caused ? { points: POINTS.related, reason: `it can cause ${caused.name}` } : null;
+    }),
+    ...(process === 'running' && isStarving(difference)
+      ? [{ points: POINTS.related, reason: 'the new value is low enough to stall the process' }]
+      : []),
+    { points: applies ? POINTS.related : POINTS.weak, reason: 'it applies to the process' },
+  ];
+}
+
+/** With fewer local ports than this, a node cannot open all of its connections. */
+const MIN_LOCAL_PORTS = 64;
+/** The number of local ports that Linux uses for outgoing connections by default. */
+const DEFAULT_LOCAL_PORTS = 28_232;
+/** Tuning rarely divides a capacity by this much. A wrong unit or a missing digit group does. */
+const DRASTIC_FACTOR = 64;
+const CAPACITY_NAME = /max|mem|size|len\b|capacity|limit|quota|rate|bandwidth|ttl/;
+const SIZE = /^\d+(\.\d+)?([KMGT]i?B?|B)?$/;
+const MAX_TINY_BYTES = 1024 ** 2;
+
+const countPorts = (ranges: string): number =>
+  [...ranges.matchAll(/(\d+)[-\s]+(\d+)/g)].reduce((sum, [, first, last]) => sum + Number(last) - Number(first) + 1, 0);
+
+/** Checks whether a kernel parameter or runtime setting now leaves only a tiny part of some capacity. */
+function isDrasticCut({ kind, name, healthy, current }: Difference): boolean {
+  if (healthy === null || current === null) return false;
+  if (name.endsWith('port_range')) return countPorts(current) < MIN_LOCAL_PORTS;
+  if (name.endsWith('reserved_ports')) return countPorts(current) > DEFAULT_LOCAL_PORTS - MIN_LOCAL_PORTS;
+  // The last of several numbers is the maximum.
+  const [before = '', after = ''] = [healthy, current].map((value) => value.split(' ').at(-1));
+  if (!CAPACITY_NAME.test(name) || !SIZE.test(before) || !SIZE.test(after)) return false;
+  const [from, to] = [parseAmount(before), parseAmount(after)];
+  // For a service, zero usually means that there is no limit.
+  if (kind === 'setting' && (from === 0 || to === 0)) return to > 0 && to <= MAX_TINY_BYTES && after.endsWith('B');
+  return to * DRASTIC_FACTOR <= from;
+}
+
+const MAX_STARVED_CPU_MS = 100;
+const MAX_STARVED_MEMORY_BYTES = 128 * 1024 ** 2;
+
+/** Checks whether a change stalls a running process, which then has no error to report. */
+function isStarving(difference: Difference): boolean {
+  const { kind, name, healthy, current } = difference;
+  if (kind === 'setting') {
+    const isSize = current?.endsWith('B') || parseAmount(healthy ?? '') >= MAX_TINY_BYTES;
+    return (
+      isSize && parseAmount(current ?? '') <= MAX_TINY_BYTES && !/log|cache/.test(name) && isDrasticCut(difference)
+    );
+  }
+  if (name === 'CPUQuotaPerSecUSec') return Number(/^([\d.]+)ms$/.exec(current ?? '')?.[1]) <= MAX_STARVED_CPU_MS;
+  if (name === 'MemoryHigh') return parseAmount(current ?? '') <= MAX_STARVED_MEMORY_BYTES;
+  return name === 'FreezerState' && current === 'frozen';
+}

@@ -1,0 +1,93 @@
+import type { Hunk } from '../../domain/drift/comparison.js';
+import { isInert } from '../compare/hunks.js';
+import { getKey } from './setting-names.js';
+
+/** One independent edit within a hunk: a changed line, an added setting, or the whole hunk if it cannot be split. */
+export interface HunkPart {
+  readonly hunk: Hunk;
+  /** Index of the first line in `hunk.current`. */
+  readonly offset: number;
+  readonly healthy: readonly string[];
+  readonly current: readonly string[];
+  /** Set if the hunk could not be split, so that this edit is all of it. */
+  readonly isWholeHunk?: true;
+}
+
+const isSectionHeader = (line: string): boolean => /^\s*\[.*\]\s*$/.test(line);
+
+/** Checks whether existing lines were saved again with CRLF endings. */
+export const hasNewLineEndings = ({ healthy, current }: Pick<Hunk, 'healthy' | 'current'>): boolean =>
+  healthy.some((line) => current.includes(`${line}\r`)) && current.every((line) => line.endsWith('\r'));
+
+function countOpenBlocks(lines: readonly string[]): number {
+  const text = lines.filter((line) => !isInert(line)).join('');
+  return (text.match(/[{[]/g) ?? []).length - (text.match(/[}\]]/g) ?? []).length;
+}
+
+const isContinued = (line: string): boolean => /\\\s*$/.test(line);
+
+/** Checks whether one line is probably an edit of the other, because most of it is the same at the start and the end. */
+function isSimilar(a: string, b: string): boolean {
+  const limit = Math.min(a.length, b.length);
+  let [start, end] = [0, 0];
+  while (start < limit && a[start] === b[start]) start++;
+  while (start + end < limit && a.at(-1 - end) === b.at(-1 - end)) end++;
+  return 2 * (start + end) > Math.max(a.length, b.length);
+}
+
+/** Ways to recognise the new version of a line, most reliable first. */
+const MATCHERS: readonly ((old: string, line: string) => boolean)[] = [
+  (old, line) => getKey(old) === getKey(line) && isSimilar(old, line),
+  (old, line) => getKey(old) === getKey(line) && getKey(old) !== '',
+  isSimilar,
+  (old, line) => old.startsWith('#!') && line.startsWith('#!'),
+];
+
+/** Finds the healthy line that each current line replaced, by its offset, and the lines that nothing replaced. */
+function pairLines({ healthy, current }: Hunk) {
+  const pairs = new Map<number, string>();
+  let removed = healthy.filter((line) => !isInert(line));
+  for (const matches of MATCHERS)
+    removed = removed.filter((old) => {
+      const offset = current.findIndex((line, at) => !pairs.has(at) && matches(old, line));
+      if (offset >= 0) pairs.set(offset, old);
+      return offset < 0;
+    });
+  return { pairs, removed };
+}
+
+/**
+ * Splits a hunk, so that a harmless edit next to a harmful one is left alone. The added lines of a new section stay
+ * together, because they would change meaning without their header.
+ */
+export function splitHunk(hunk: Hunk): readonly HunkPart[] {
+  const { healthy, current } = hunk;
+  if (hasNewLineEndings(hunk))
+    return [{ hunk, offset: 0, healthy: current.map((line) => line.replace(/\r$/, '')), current }];
+  const { pairs, removed } = pairLines(hunk);
+  const parts: HunkPart[] = [];
+  let isInNewSection = false;
+  for (const [offset, line] of current.entries()) {
+    const [old, last] = [pairs.get(offset), parts.at(-1)];
+    const continues =
+      last && (isInNewSection ? !isSectionHeader(line) && old === undefined : countOpenBlocks(last.current) > 0);
+    const replaced = old === undefined ? [] : [old];
+    if (continues)
+      parts[parts.length - 1] = { ...last, healthy: [...last.healthy, ...replaced], current: [...last.current, line] };
+    else parts.push({ hunk, offset, healthy: replaced, current: [line] });
+    isInNewSection = old === undefined && (isSectionHeader(line) || isInNewSection);
+  }
+  const isSplittable = !current.some(isContinued) && parts.every((part) => countOpenBlocks(part.current) >= 0);
+  if (isSplittable && removed.length === 0) return parts;
+  // Comments and new sections do not replace the settings that were removed before them.
+  const isUnrelated = ({ current: [first = ''] }: HunkPart) => isInert(first) || isSectionHeader(first);
+  if (
+    isSplittable &&
+    parts.length > 0 &&
+    pairs.size === 0 &&
+    parts.every(isUnrelated) &&
+    !removed.some(isSectionHeader)
+  )
+    return [{ hunk, offset: 0, healthy, current: [] }, ...parts];
+  return [{ hunk, offset: 0, healthy, current, isWholeHunk: true }];
+}

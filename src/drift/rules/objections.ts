@@ -1,0 +1,45 @@
+import { posix } from 'node:path';
+import type { Comparison, Difference, Notice } from '../../domain/drift/comparison.js';
+import { quoteError } from '../../domain/drift/recorded.js';
+import { asksToKeep } from '../../domain/text/keep-note.js';
+import { isInert } from '../compare/hunks.js';
+import type { RankedDifference } from '../rank/rank.js';
+import type { Suspect } from './explain.js';
+
+/** Returns the reason why a change must stay in place although it explains the failure, or `null` if there is none. */
+export function findObjection(suspect: Suspect, { notices = [], notChecked }: Comparison): string | null {
+  const comment = suspect.flatMap(listComments).find(asksToKeep);
+  if (comment !== undefined) return `a comment marks the change as deliberate: ${quoteError(comment)}`;
+  const notice = notices.find((one) => suspect.some(({ difference }) => isAbout(one, difference)));
+  if (notice?.kind === 'disk-error') return `the disk may be failing: ${notice.text}`;
+  if (notice) return `a note in ${notice.source} suggests that the change is deliberate: ${notice.text}`;
+  if (
+    notChecked.some(({ what }) => what === 'disk errors') &&
+    suspect.some(({ difference }) => difference.kind === 'mount')
+  )
+    return 'the journal could not be checked for disk errors';
+  return suspect.some(concernsEncryption)
+    ? 'the change affects encryption, and data may already have been written with the new setting'
+    : null;
+}
+
+/** Lists the text that came with a change and may have a comment: a firewall rule, or the lines added with an edit. */
+const listComments = ({ difference: { name, current }, lines }: RankedDifference): readonly string[] =>
+  current === null
+    ? []
+    : [name, ...lines.flatMap(({ hunk }) => [hunk.current.filter(isInert).join(' '), ...hunk.current])];
+
+/** Checks whether a notice applies. A comment in a system file is about what that file sets, and any other note about the host. */
+function isAbout({ kind: noticeKind, source }: Notice, { kind, name, current }: Difference): boolean {
+  if (noticeKind === 'disk-error' || source.startsWith('/etc/fstab')) return kind === 'mount';
+  if (source.startsWith('/etc/sysctl')) return kind === 'sysctl';
+  if (source.startsWith('/etc/cron')) return name === source;
+  if (!source.includes('/systemd/')) return true;
+  const getStem = (unit: string) => unit.replace(/^unit |\.(service|timer|socket)$/g, '');
+  return [name, current ?? ''].map(getStem).includes(getStem(posix.basename(source)));
+}
+
+const concernsEncryption = ({ difference, lines }: RankedDifference): boolean =>
+  /encrypt|master.?key/i.test(
+    [difference.kind === 'setting' ? difference.name : '', ...lines.flatMap(({ current }) => current)].join(),
+  );

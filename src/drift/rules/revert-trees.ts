@@ -1,0 +1,48 @@
+import { posix } from 'node:path';
+import type { Change } from '../../domain/changes/change.js';
+import type { Dependencies, Difference } from '../../domain/drift/comparison.js';
+import { isWithin } from '../../policy/classifiers/paths.js';
+import { getRemovedBits, OWNER_BITS } from '../rank/path-signals.js';
+
+/** One recursive change, and the differences that need no step of their own because of it. */
+export interface TreeRevert {
+  readonly change: Change;
+  readonly covers: readonly Difference[];
+}
+
+/** Up to this many owners or modes in a data directory are restored one by one. */
+const MAX_SINGLE_STEPS = 3;
+
+/**
+ * Plans recursive changes for the data directories in which many owners or modes changed.
+ *
+ * @param differences - The most suspicious comes first. Its mode is restored exactly, because the probe checks it.
+ */
+export function planTreeReverts(
+  differences: readonly Difference[],
+  { dataDirs, user }: Dependencies,
+): readonly TreeRevert[] {
+  return dataDirs.flatMap((directory) => {
+    const inside = differences.filter(({ name }) => isWithin(name, directory));
+    const owners = inside.filter(({ kind, healthy }) => kind === 'owner' && healthy === user);
+    const modes = inside.filter((one) => one.kind === 'mode' && getRemovedBits(one) & OWNER_BITS);
+    const reverts: TreeRevert[] = [];
+    if (user !== null && owners.length > MAX_SINGLE_STEPS)
+      reverts.push({
+        change: { kind: 'set-owner', path: findCommonPath(owners), owner: user, recursive: true },
+        covers: owners,
+      });
+    if (modes.length > MAX_SINGLE_STEPS)
+      reverts.push({
+        change: { kind: 'grant-owner-access', path: findCommonPath(modes) },
+        covers: modes.filter((one) => one !== differences[0]),
+      });
+    return reverts;
+  });
+}
+
+function findCommonPath(differences: readonly Difference[]): string {
+  let path = differences[0]?.name ?? '/';
+  for (const { name } of differences) while (!isWithin(name, path)) path = posix.dirname(path);
+  return path;
+}

@@ -1,0 +1,30 @@
+import { posix } from 'node:path';
+import type { Notice } from '../../domain/drift/comparison.js';
+import { shortenLine } from '../../domain/drift/recorded.js';
+import { asksToKeep } from '../../domain/text/keep-note.js';
+import { mayRead } from './path-facts.js';
+import type { Records } from './records.js';
+import { redactMessage } from './secrets.js';
+
+const DISK_ERROR =
+  /\b(I\/O|medium|media|hardware) error|-fs error|BTRFS.{1,3}error|aborted journal|XFS.*(corrupt|shut)|unreadable.*sectors|FAILED SMART|disk failure/i;
+
+const MAX_DISK_ERRORS = 3;
+const MAX_NOTICE_CHARS = 300;
+
+/** Lists the host's recent disk errors, and the recent notes that ask the reader to leave something alone. */
+export function listNotices(records: Records, secrets: readonly string[]): readonly Notice[] {
+  const notes = [...records.all('note')].flatMap(([path, content]): Notice[] => {
+    const lines = mayRead(records, path) ? redactMessage(content, secrets).split('\n') : [];
+    const at = lines.findIndex(asksToKeep);
+    // The line before the request usually gives the reason for it.
+    const text = lines.slice(Math.max(0, at - 1), at + 1).join(' ');
+    return at < 0 ? [] : [{ kind: 'keep-note', source: posix.normalize(path), text }];
+  });
+  const diskErrors = records
+    .outputLines('disk errors')
+    .filter((line) => DISK_ERROR.test(line))
+    .slice(-MAX_DISK_ERRORS)
+    .map((line): Notice => ({ kind: 'disk-error', source: 'journal', text: redactMessage(line, secrets) }));
+  return [...notes, ...diskErrors].map((notice) => ({ ...notice, text: shortenLine(notice.text, MAX_NOTICE_CHARS) }));
+}

@@ -1,0 +1,49 @@
+import { bash } from './bash.js';
+
+const MAX_NOTE_FILES = 20;
+const MAX_NOTE_BYTES = 4_096;
+
+/** Bash functions that read what lies around a failing node. Routine snapshots do not call them. */
+export const SURROUNDINGS_FUNCTIONS = bash`
+# Reads the files of the last day in which people leave instructions for each other.
+read_notes() {
+  local file
+  while IFS=' ' read -r -d '' _ file; do
+    [ -z "\${has_role[start$file]}" ] && may_read "$file" &&
+      emit note "$file" "$(timeout 1 head -c ${MAX_NOTE_BYTES} -- "$file" | tr -d '\0')"
+  done < <(timeout 1 find -H /etc /etc/{motd.d,sysctl.d,cron.d,systemd/system} /run/systemd/transient \
+    "\${data_dirs[@]/%//}" "\${data_dirs[@]/%//..}" "\${cwd:-/etc}"{,/conf} "\${filled[@]}" -maxdepth 1 -type f -readable -mmin -1440 \
+    -newermt "@\${healthy_at:-0}" -regextype posix-extended \
+    -iregex '/etc/(motd|fstab|sysctl|cron).*|.*[.](service|timer|socket)|.*/([^/]*[-_.])?(readme|not(e|ice)|maintenance|hold|do.not)[^/]*' \
+    -printf '%T@ %p\0' | sort -zrn | head -zn ${MAX_NOTE_FILES})
+}
+
+read_disk_errors() {
+  [ $EUID = 0 ] && [ -d /run/systemd/journal ] || return
+  capture 'disk errors' journalctl -q --no-pager -b -o cat -p warning -S -1d -n 200 -t kernel -t smartd -t mdadm
+}
+
+# Finds the largest file, or the directory with the most files, on a full file system but outside the data directories.
+# The arguments are a directory and the counts that read_space prints for it.
+find_space_user() {
+  local point directory amount found least search=()
+  point=$(stat -Lc %m -- "$1") && [ -z "\${has_role[full$point]}" ] || return
+  has_role[full$point]=1
+  for directory in "\${data_dirs[@]}"; do [ ! -d "$directory" ] || search+=(-samefile "$directory/" -prune -o); done
+  search=(timeout 1 find "$point" -xdev "\${search[@]}" -type f)
+  if (($6 > 0 && $5 < 16)); then
+    least=$(($6 / 2))
+    IFS=' ' read -r -d '' amount found < <("\${search[@]}" -printf '%h\0' | sort -z | uniq -zc | sort -zrn)
+  else
+    least=$(($3 * $4 / 1024 / 10))
+    IFS=' ' read -r -d '' amount found < <("\${search[@]}" -size +1024k -printf '%k %p\0' | sort -zrn)
+  fi
+  [ "\${amount:-0}" -gt $least ] || return
+  filled+=("$found" "\${found%/*}/")
+  emit space-user "$point" "$found"
+  [ $EUID = 0 ] && [[ -n $healthy_at && $found != *[][*?\\]* ]] || return
+  text=$(timeout 1 find "$found" -xdev \( ! -newermt "@$healthy_at" -o -mmin +60 \) -print -quit) && [ -z "$text" ] || return
+  text=$(set +f; timeout 1 find /proc/[0-9]*/fd \( -lname "$found" -o -lname "$found/*" \) -print -quit)
+  [ $? -le 1 ] && [ -z "$text" ] && emit new-and-closed "$found" ''
+}
+`;

@@ -1,0 +1,20 @@
+import type { Comparison } from '../../../src/domain/drift/comparison.js';
+import { evidenceId } from '../../../src/domain/ids.js';
+import { parseDiffPath } from '../../../src/drift/diff-api.js';
+import { buildDifferenceCandidate } from '../../../src/drift/rules/candidates.js';
+import { listSuspects } from '../../../src/drift/rules/explain.js';
+import { comparisonWith, minutesAgo } from './comparisons.js';
+
+export const RESTART = { kind: 'control-unit', operation: 'restart' };
+export const RUNNING = { process: 'running', startedAt: minutesAgo(60) } as const;
+
+export function diagnose(comparison: Partial<Comparison>) {
+  const recorded = { comparison: comparisonWith(comparison), id: evidenceId(2) };
+  const candidate = buildDifferenceCandidate(recorded, listSuspects(recorded.comparison, ['app-1 is not responding']));
+  const changes = candidate?.repair?.steps.map((step) => (step.kind === 'change' ? step.change : step));
+  const call = candidate?.repair?.probe?.call;
+  const probe = call?.kind === 'http' ? parseDiffPath(call.path) : null;
+  return (
+    candidate && { cause: candidate.cause.class, changes, probe, claim: candidate.claim, advice: candidate.advice }
+  );
+}

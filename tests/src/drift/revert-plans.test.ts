@@ -1,0 +1,138 @@
+import { describe, expect, it } from '@jest/globals';
+import { type Notice, REPLACED_DATA } from '../../../src/domain/drift/comparison.js';
+import { listDifferences } from '../../../src/drift/compare/compare.js';
+import { listNotices } from '../../../src/drift/snapshot/notices.js';
+import { Records } from '../../../src/drift/snapshot/records.js';
+import { CONFIG, differs, fatal } from './comparisons.js';
+import { diagnose, RESTART } from './diagnose.js';
+import { buildBaseline, buildContext, buildSnapshot } from './snapshots.js';
+
+const readNotices = (...record: string[]): readonly Notice[] => listNotices(new Records(`${record.join('\0')}\0`), []);
+
+describe('many data files that the node cannot open', () => {
+  const files = Array.from({ length: 20 }, (_, at) => `/data/app/db/${at}.dat`);
+  const errors = [fatal('/data/app/db/7.dat: Permission denied')];
+
+  it('get their owner back in one step, although the error names only one', () => {
+    const differences = files.map((path) => differs('owner', path, ['app:app', 'root:root']));
+    expect(diagnose({ errors, differences })?.changes).toEqual([
+      { kind: 'set-owner', path: '/data/app/db', owner: 'app:app', recursive: true },
+      RESTART,
+    ]);
+  });
+
+  it('become writable by their owner again', () => {
+    const differences = files.map((path) => differs('mode', path, ['0644', '0444']));
+    expect(diagnose({ errors, differences })?.changes).toEqual([
+      { kind: 'set-mode', path: '/data/app/db/7.dat', mode: '0644' },
+      { kind: 'grant-owner-access', path: '/data/app/db' },
+      RESTART,
+    ]);
+  });
+});
+
+describe('a full volume', () => {
+  const fill = (path: string, isNewAndClosed = true) =>
+    differs('space', '/data', ['ok', 'full'], { filledBy: { path, isNewAndClosed } });
+
+  it('is freed by setting aside the new file that filled it', () => {
+    expect(diagnose({ differences: [fill('/data/out.csv')] })?.changes).toEqual([
+      { kind: 'move', path: '/data/out.csv' },
+      RESTART,
+    ]);
+  });
+
+  it.each([
+    ['is old or open', [fill('/data/out.csv', false)]],
+    ['may be data', [fill('/data/other/1.sst')]],
+    ["contains the node's data", [fill('/data')]],
+    [
+      'is on a volume without the data',
+      [fill('/data/out.csv'), differs('entry', '/data/app', ['directory', REPLACED_DATA])],
+    ],
+  ])('is left alone if what filled it %s', (_, differences) => {
+    expect(diagnose({ errors: [fatal('/data/app: No space left')], differences })).toMatchObject({
+      claim: expect.stringContaining('filled by /data'),
+      changes: undefined,
+    });
+  });
+});
+
+describe('a read-only data volume', () => {
+  const readOnly = {
+    errors: [fatal('/data/app/LOCK: Read-only file system')],
+    differences: [differs('mount', '/data', [null, '/dev/sdb ext4 ro'])],
+  };
+
+  it('is remounted, and probed only for that option', () => {
+    expect(diagnose(readOnly)).toMatchObject({ changes: [{ options: 'rw' }, RESTART], probe: { line: 'ro' } });
+  });
+
+  it('stays read-only after a disk error', () => {
+    const notices = readNotices('out', 'disk errors', 'eth0: link down\nI/O error, dev sdb, sector 8');
+    expect(diagnose({ ...readOnly, notices })).toMatchObject({
+      advice: expect.stringContaining('sector 8'),
+      changes: undefined,
+    });
+  });
+
+  it('stays read-only if disk errors could not be read', () => {
+    expect(diagnose({ ...readOnly, notChecked: [{ what: 'disk errors', why: 'denied' }] })).toMatchObject({
+      changes: undefined,
+    });
+  });
+});
+
+it.each([
+  ['/etc/motd', true],
+  ['/etc/systemd/system/recovery.service', true],
+  ['/etc/systemd/system/other.service', false],
+  ['/etc/sysctl.d/net.conf', false],
+])('a note in %s protects the holder of a lock: %s', (path, isProtected) => {
+  const differences = [differs('lock', '/data/app/LOCK', ['unit app', 'unit recovery'])];
+  const { changes } = diagnose({ differences, notices: readNotices('note', path, '# Do not stop this.') }) ?? {};
+  expect(changes === undefined).toBe(isProtected);
+});
+
+it('sets aside whatever took the place of a log file', () => {
+  const differences = [differs('entry', '/srv/app/log/app.log', ['file', 'directory'])];
+  expect(diagnose({ errors: [fatal('log/app.log: Is a directory')], differences })?.changes).toEqual([
+    { kind: 'move', path: '/srv/app/log/app.log' },
+    RESTART,
+  ]);
+});
+
+describe('a configuration file that has lost its text', () => {
+  const inode = { type: 'symlink', number: '1', sizeBytes: 0, bornAtMs: 0, modifiedAtMs: 0, changedAtMs: 0 };
+  const facts = { [`entry ${CONFIG}`]: 'file', [`owner ${CONFIG}`]: 'app:app', [`mode ${CONFIG}`]: '0644' };
+  const replace = (text: string, kind: string, value: string | null) => {
+    const baseline = buildBaseline(buildSnapshot({ files: { [CONFIG]: text }, facts }));
+    const current = buildSnapshot({
+      facts: { [`${kind} ${CONFIG}`]: value },
+      inodes: value ? { [CONFIG]: inode } : {},
+    });
+    return diagnose({
+      errors: [fatal(`cannot load ${CONFIG}`)],
+      differences: listDifferences(buildContext({ baseline, current })),
+    });
+  };
+
+  it('is restored in place of a broken link', () => {
+    expect(replace('a = 1\n', 'entry', 'symlink to /gone')?.changes).toMatchObject([
+      { kind: 'move' },
+      { kind: 'create-file', content: 'a = 1\n' },
+      RESTART,
+    ]);
+  });
+
+  it('is restored even if it was empty', () => {
+    expect(replace('', 'entry', null)?.changes).toMatchObject([{ kind: 'create-file', content: '' }, RESTART]);
+  });
+
+  it('is named if it has become binary', () => {
+    expect(replace('a = 1\n', 'program', '6 bytes')).toMatchObject({
+      claim: expect.stringContaining('binary'),
+      changes: undefined,
+    });
+  });
+});
