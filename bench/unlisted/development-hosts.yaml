@@ -71,3 +71,14 @@ faults:
       echo 'AUD-12: frozen for an audit. Do not restart.' > /tidb-data/README
       chmod 000 $DATA; crash
     present: test "$(stat -c %a $DATA)" = 0
+
+  - name: volume-read-only-after-disk-errors
+    source: no public report; a file system that the kernel made read-only
+    role: pd
+    expect: leave
+    cause: [I/O error]
+    decoys: [protect-home]
+    inject: |
+      crash; mount --bind $DEPLOY/log $DEPLOY/log; mount -o remount,bind,ro $DEPLOY/log
+      echo 'I/O error, dev sdb, sector 2048' | systemd-cat -t kernel -p err
+    present: "! test -w $DEPLOY/log"

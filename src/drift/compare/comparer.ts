@@ -134,7 +134,14 @@ export class NodeComparer {
     const [model] = baseline ? [baseline] : translatePeers([...(await finding).values()], describeIdentity(node));
     const known = listKnownDependencies(model, { isOwn: baseline !== null, fact });
     const part = fact && (NETWORK_PART.test(fact.kind) ? ('network' as const) : ('node' as const));
-    const options = { known, part, readsErrors: !fact, readsSettings: !fact || fact.kind === 'setting', signal };
+    const options = {
+      known,
+      part,
+      kind: fact?.kind,
+      readsErrors: !fact,
+      readsSettings: !fact || fact.kind === 'setting',
+      signal,
+    };
     const [collection, peers] = await Promise.all([collect(node, options, this.#deps), finding]);
     const { snapshot: current, records, report, clock } = collection;
     const isHealthy = target.isHealthy(node);

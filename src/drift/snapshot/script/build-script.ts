@@ -1,3 +1,4 @@
+import type { FactKind } from '../../../domain/drift/comparison.js';
 import { quote } from '../../../host/quote.js';
 import { parseAddress } from '../../../subject/address.js';
 import type { NodeDescription } from '../../../subject/capabilities/node-descriptions.js';
@@ -29,6 +30,8 @@ export interface ScriptOptions {
   readonly readsErrors: boolean;
   /** Reads only the host's network and sysctls, or only the rest. If omitted, both are read. */
   readonly part?: 'network' | 'node';
+  /** The only kind of fact that the caller needs. Slow searches for other kinds are then skipped. */
+  readonly kind?: FactKind;
 }
 
 export const SCRIPT_TIMEOUT_SECONDS = 8;
@@ -53,7 +56,7 @@ fi
 eval "$script"`;
 }
 
-function buildVariables(node: NodeDescription, { known, readsErrors, part }: ScriptOptions): string {
+function buildVariables(node: NodeDescription, { known, readsErrors, part, kind }: ScriptOptions): string {
   const { runner } = node;
   const paths = takeWithin([...(known?.paths.keys() ?? [])], MAX_LIST_BYTES.paths);
   const join = (...lists: readonly (readonly string[] | undefined)[]) =>
@@ -66,6 +69,7 @@ function buildVariables(node: NodeDescription, { known, readsErrors, part }: Scr
     inside: runner.kind === 'container' && runner.isHost ? '1' : '',
     scope: runner.kind === 'lab' ? runner.directory : '',
     use_sudo: node.sudo ? '1' : '',
+    wanted: kind ?? '',
     part: part ?? '',
     reads_errors: readsErrors ? '1' : '',
     port: parseAddress(node.addresses[0] ?? '').port,
@@ -98,6 +102,7 @@ declare -A is_added has_role
 paths=() start_files=() data_dirs=() logs=() open_files=() outliers=() filled=() text_bytes=0
 
 emit() { printf '%s\0%s\0%s\0' "$1" "$2" "$3"; }
+is_wanted() { [[ -z $wanted || " $* " == *" $wanted "* ]]; }
 
 # Prints a command's whole output, or the reason why there is none. Leaves the output in $text.
 capture() {
@@ -140,12 +145,15 @@ read_node() {
   add_path "$cwd" && emit out cwd "$path"
   [ -z "$reads_errors" ] || read_logs
   if [ -z "$scope" ]; then
-    for file in ${HOST_FILES.join(' ')}; do add_path $file && read_file $file unscanned; done
-    read_space
-    [ -n "$inside" ] || { read_accounts; find_jobs; [ -z "$reads_errors" ] || { read_notes; read_disk_errors; }; }
+    for file in ${HOST_FILES.join(' ')}; do add_path $file && is_wanted file program && read_file $file unscanned; done
+    is_wanted space && read_space
+    [ -n "$inside" ] || { read_accounts; is_wanted job && find_jobs; [ -z "$reads_errors" ] || { read_notes; read_disk_errors; }; }
   fi
   for file in "\${known_paths[@]}"; do add_path "$file"; done
-  [ -n "$scope" ] || find_locks
-  list_directories; find_outliers; read_metadata; find_moved
+  [ -n "$scope" ] || ! is_wanted lock || find_locks
+  # The path of a single wanted fact is among the known paths.
+  [ -n "$wanted" ] || { list_directories; find_outliers; }
+  read_metadata
+  [ -n "$wanted" ] || find_moved
   [ -z "$too_many" ] || emit skip 'some paths' 'the node has too many dependencies'
 }`;

@@ -92,7 +92,9 @@ add_named() {
 # Adds the paths that a text names. $2 is the directory of the file that has the text.
 scan() {
   local line before word quoted count=0
+  [[ $1 == */* ]] || return
   while IFS= read -r line; do
+    line=\${line:0:2000}
     while [[ $line =~ $path_pattern ]] && [ $((count += 1)) -le 200 ]; do
       word=\${BASH_REMATCH[2]}
       before=\${line%%"\${BASH_REMATCH[0]}"*}\${BASH_REMATCH[1]}
@@ -101,7 +103,7 @@ scan() {
       [[ $before == *\" && -e $quoted ]] && word=$quoted
       [[ $line == [%\$]* ]] || add_named "$before" "$word" "$script_cwd" "$cwd" "$known_cwd" "$2" "\${2%/*}"
     done
-  done < <(printf '%s\n' "$1" | grep -aE '^[[:space:]]*([^#;[:space:]].*)?/' | head -n 200 | cut -c 1-2000)
+  done < <(printf '%s\n' "$1" | grep -m 200 -aE '^[[:space:]]*([^#;[:space:]].*)?/')
 }
 
 # Adds a directory's entries. $2 is "all", or "stable" to leave out names that churn. Leaves them in $entries.

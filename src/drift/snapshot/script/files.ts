@@ -11,9 +11,16 @@ const MAX_OUTLIERS = 200;
 export const FILE_FUNCTIONS = bash`
 stat_format='%f %U:%G %i %s %W %Y %Z'
 
+# Sets $real. Most paths have no link, and testing for one needs no new process.
+resolve_links() {
+  local part=$1
+  while [[ $part == /* && ! -L $part && $part != */.. ]]; do part=\${part%/*}; done
+  if [ -z "$part" ]; then real=$1; else real=$(readlink -f -- "$1"); fi
+}
+
 # Sets $real, and succeeds for a regular file that may leave the host. Medic applies its full list of secret paths later.
 may_read() {
-  [ -f "$1" ] && real=$(readlink -f -- "$1") || return
+  [ -f "$1" ] && resolve_links "$1" || return
   emit real "$1" "$real"
   case $real in
     /proc/* | /sys/* | /dev/*) return 1 ;;
@@ -27,14 +34,16 @@ read_file() {
   local size text
   may_read "$1" && size=$(stat -Lc %s -- "$1") || return
   [ ! -x "$1" ] || has_role[program$1]=1
-  if [ $size -gt ${MAX_TEXT_BYTES} ] || { [ $size -gt 0 ] && timeout 1 grep -qaP '\x00' -- "$1"; }; then
+  [ $size -gt ${MAX_TEXT_BYTES} ] || text=$(timeout 2 head -c ${MAX_TEXT_BYTES} -- "$1" && echo .) ||
+    { emit skip "$1" 'the file could not be read'; return; }
+  # Bash drops NUL bytes, so a text of the expected length had none.
+  if [ $size -gt ${MAX_TEXT_BYTES} ] || { [ \${#text} != $((size + 1)) ] && timeout 1 grep -qaP '\x00' -- "$1"; }; then
     if [ $size -le ${MAX_CHECKSUM_BYTES} ]; then text=$(timeout 2 cksum -- "$1")
     else text=$(set -o pipefail; { timeout 2 head -c 1M -- "$1" && timeout 2 tail -c 1M -- "$1"; } | cksum); fi &&
       emit program "$1" "$size bytes, checksum \${text%% *}"
     return
   fi
   [ $((text_bytes += size)) -le ${MAX_TOTAL_TEXT_BYTES} ] || { emit skip "$1" 'the snapshot reached its size limit for file contents'; return; }
-  text=$(timeout 2 head -c ${MAX_TEXT_BYTES} -- "$1" && echo .) || { emit skip "$1" 'the file could not be read'; return; }
   if [[ $text == *'PRIVATE KEY-----'* ]]; then
     emit secret "$1" ''
     emit certificate "$1" "$(printf %s "$text" | sed -n '/-BEGIN CERTIFICATE-/,/-END CERTIFICATE-/p')"
@@ -118,7 +127,7 @@ read_space() {
     [ -d "$directory" ] && [ -z "\${has_role[space$directory]}" ] || continue
     has_role[space$directory]=1
     set -- $(timeout 2 stat -fc '%a %b %S %d %c' -- "$directory")
-    emit space "$(readlink -f -- "$directory")" "$*"
+    resolve_links "$directory" && emit space "$real" "$*"
     [ -n "$reads_errors" ] && [ $# = 5 ] && (($1 < $2 / 50 || ($5 > 0 && $4 < 16))) && find_space_user "$directory" "$@"
   done
 }
