@@ -7,7 +7,7 @@ export interface PortQuery<T> {
   readonly port: string;
   readonly query: () => Promise<Reading<T>>;
   readonly isOpen: (value: T) => boolean;
-  /** Cache lifetime of a successful response. If omitted, nothing is cached. */
+  /** Time for which an earlier successful response may be reused. If omitted, the port is checked again. */
   readonly goodForMs?: number;
 }
 
@@ -15,7 +15,15 @@ const STAGGER_SLOTS = 10;
 
 /** Tracks which ports have ever responded to Medic. */
 export interface PortMemory {
-  query<T>(port: PortQuery<T>): Promise<Reading<T>>;
+  /** Returns a cached reading directly, without a promise, because most ports of a large cluster are cached. */
+  query<T>(port: PortQuery<T>): Reading<T> | Promise<Reading<T>>;
+}
+
+interface CachedReading {
+  readonly reading: Reading<unknown>;
+  readonly atMs: number;
+  /** The multiple of the cache lifetime after which this reading expires. */
+  readonly lifetimeFactor: number;
 }
 
 /**
@@ -34,32 +42,38 @@ const RETRY_INTERVAL_MS = 30_000;
  */
 export function createPortMemory(clock: () => number): PortMemory {
   const opened = new Set<string>();
-  const good = new Map<string, { readonly until: number; readonly reading: Reading<unknown> }>();
+  const good = new Map<string, CachedReading>();
   const troubledAt = new Map<string, number>();
   let turn = 0;
   const closed = new Map<string, { readonly at: number; readonly gap: Gap }>();
+
+  async function check<T>({ port, query, isOpen }: PortQuery<T>): Promise<Reading<T>> {
+    good.delete(port);
+    const last = closed.get(port);
+    if (last && clock() - last.at < RETRY_INTERVAL_MS) return last.gap;
+    const reading = await query();
+    if (reading.known && isOpen(reading.value)) {
+      opened.add(port);
+      closed.delete(port);
+      // Stagger the expiry so that the ports of a large cluster are not all checked in the same sample.
+      turn = (turn + 1) % STAGGER_SLOTS;
+      const isWary = clock() - (troubledAt.get(port) ?? Number.NEGATIVE_INFINITY) < CACHE_BYPASS_MS;
+      if (!isWary)
+        good.set(port, { reading, atMs: clock(), lifetimeFactor: (turn + STAGGER_SLOTS / 2) / STAGGER_SLOTS });
+    } else troubledAt.set(port, clock());
+    if (!reading.known || opened.has(port)) return reading;
+    const never = { at: reading.observedAt, source: reading.source };
+    const shut = gap(`${NOT_AVAILABLE}the port has never been reachable from where Medic runs`, never);
+    closed.set(port, { at: clock(), gap: shut });
+    return shut;
+  }
+
   return {
-    async query<T>({ port, query, isOpen, goodForMs = 0 }: PortQuery<T>): Promise<Reading<T>> {
-      const kept = good.get(port);
-      if (kept && goodForMs > 0 && clock() < kept.until) return kept.reading as Reading<T>;
-      good.delete(port);
-      const last = closed.get(port);
-      if (last && clock() - last.at < RETRY_INTERVAL_MS) return last.gap;
-      const reading = await query();
-      if (reading.known && isOpen(reading.value)) {
-        opened.add(port);
-        closed.delete(port);
-        // Stagger the expiry so that the ports of a large cluster are not all checked in the same sample.
-        turn = (turn + 1) % STAGGER_SLOTS;
-        const isWary = clock() - (troubledAt.get(port) ?? Number.NEGATIVE_INFINITY) < CACHE_BYPASS_MS;
-        if (!isWary)
-          good.set(port, { until: clock() + (goodForMs * (turn + STAGGER_SLOTS / 2)) / STAGGER_SLOTS, reading });
-      } else troubledAt.set(port, clock());
-      if (!reading.known || opened.has(port)) return reading;
-      const never = { at: reading.observedAt, source: reading.source };
-      const shut = gap(`${NOT_AVAILABLE}the port has never been reachable from where Medic runs`, never);
-      closed.set(port, { at: clock(), gap: shut });
-      return shut;
+    query<T>(request: PortQuery<T>) {
+      const { port, goodForMs = 0 } = request;
+      const cached = good.get(port);
+      const isFresh = cached && goodForMs > 0 && clock() < cached.atMs + goodForMs * cached.lifetimeFactor;
+      return isFresh ? (cached.reading as Reading<T>) : check(request);
     },
   };
 }

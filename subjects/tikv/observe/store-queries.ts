@@ -8,7 +8,7 @@ import type { InventoryStore, TikvInventory } from '../inventory.js';
 import { isResponding } from '../state/lookup.js';
 import type { ClientPort, Reachability, Store } from '../state.js';
 import { getStatusEndpoint, type HttpAccess, sendHttpRequest } from './http.js';
-import { toReachability, withProcessStatus } from './pd-members.js';
+import { toReachability } from './pd-members.js';
 import type { PdStoreEntry } from './pd-schemas.js';
 import { readStores, type StoreNames } from './pd-stores.js';
 import type { PortMemory } from './port-memory.js';
@@ -44,14 +44,19 @@ export async function observeStorePorts(
   options: StorePortOptions,
   signal?: AbortSignal,
 ): Promise<ReadonlyMap<string, StorePorts>> {
-  const portQueries = options.inventory.stores.map(async (store): Promise<[string, StorePorts]> => {
-    const [reach, clientPort] = await Promise.all([
-      queryStatusPort(options, store, signal),
-      queryClientPort(options, store, signal),
-    ]);
-    return [store.name, { reach, clientPort }];
-  });
-  return new Map(await Promise.all(portQueries));
+  const results = new Map<string, StorePorts>();
+  const pending: Promise<unknown>[] = [];
+  for (const store of options.inventory.stores) {
+    const reach = queryStatusPort(options, store, signal);
+    const clientPort = queryClientPort(options, store, signal);
+    if ('known' in reach && 'known' in clientPort) results.set(store.name, { reach, clientPort });
+    else
+      pending.push(
+        Promise.all([reach, clientPort]).then(([reach, clientPort]) => results.set(store.name, { reach, clientPort })),
+      );
+  }
+  await Promise.all(pending);
+  return results;
 }
 
 /** A heartbeat is overdue after this many heartbeat intervals. */
@@ -85,15 +90,15 @@ function queryStatusPort(
   { requestMs, clock, access, ports, goodForMs }: StorePortOptions,
   { name, statusAddress }: InventoryStore,
   signal?: AbortSignal,
-): Promise<Reading<Reachability>> {
+): Reading<Reachability> | Promise<Reading<Reachability>> {
   const query = async () => {
     const endpoint = getStatusEndpoint(statusAddress, access?.());
     const outcome = await sendHttpRequest({
-      ...endpoint,
       method: 'GET',
       path: '/status',
       deadlineMs: requestMs,
       signal,
+      ...endpoint,
     });
     return known(toReachability(outcome), { at: instant(clock()), source: `${name} GET /status` });
   };
@@ -104,7 +109,7 @@ function queryClientPort(
   { requestMs, clock, ports, goodForMs }: StorePortOptions,
   { name, address, statusAddress }: InventoryStore,
   signal?: AbortSignal,
-): Promise<Reading<ClientPort>> {
+): Reading<ClientPort> | Promise<Reading<ClientPort>> {
   const query = async () => {
     const endpoint = await probeClientPort({
       address: resolveReachableAddress(address, statusAddress),
@@ -128,12 +133,16 @@ export interface StoreFacts {
 export function buildStores({ inventory, entries, names, ports, witnessOf }: StoreFacts): Store[] {
   const inventoryNames = inventory.stores.map(({ name }) => name);
   const listed = mapReading(entries, (list) => new Map(readStores(list, names).map((one) => [one.name, one.store])));
-  return [...new Set([...inventoryNames, ...names.values()])].map((name) =>
-    withProcessStatus(
-      { name, pd: mapReading(listed, (list) => list.get(name) ?? null), ...getStorePorts(ports, name) },
-      witnessOf,
-    ),
-  );
+  return [...new Set([...inventoryNames, ...names.values()])].map((name) => {
+    const { reach, clientPort } = getStorePorts(ports, name);
+    return {
+      name,
+      pd: mapReading(listed, (list) => list.get(name) ?? null),
+      reach,
+      clientPort,
+      witness: witnessOf(name),
+    };
+  });
 }
 
 function getStorePorts(ports: ReadonlyMap<string, StorePorts>, name: string): StorePorts {
@@ -147,16 +156,23 @@ function getStorePorts(ports: ReadonlyMap<string, StorePorts>, name: string): St
   return { reach: notInInventory, clientPort: notInInventory };
 }
 
+const ABORTED: ClientPort = { kind: 'broken', why: 'The operation was aborted' };
+
 /** Opens a TCP connection and closes it without sending anything. Never throws. */
 export function probeClientPort({ address, deadlineMs, signal }: PortProbeOptions): Promise<ClientPort> {
   const { host, port } = parseAddress(address);
-  const socket = connect({ host, port: Number(port), signal });
+  if (signal?.aborted) return Promise.resolve(ABORTED);
+  // Do not pass the signal to `connect`. Node 20 never removes that listener, so the signal would keep every socket alive.
+  const socket = connect({ host, port: Number(port) });
   return new Promise((resolve) => {
     const end = (found: ClientPort) => {
       cancelTimeout();
+      signal?.removeEventListener('abort', abort);
       socket.destroy();
       resolve(found);
     };
+    const abort = () => end(ABORTED);
+    signal?.addEventListener('abort', abort);
     const cancelTimeout = startTimeout(() => end({ kind: 'silent', afterMs: deadlineMs }), deadlineMs);
     socket.once('connect', () => end({ kind: 'open' }));
     socket.on('error', ({ code, message }: NodeJS.ErrnoException) =>

@@ -1,3 +1,4 @@
+import { getEventListeners } from 'node:events';
 import { createServer, type Server } from 'node:net';
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { probeClientPort } from '../../../../subjects/tikv/observe/store-queries.js';
@@ -26,6 +27,21 @@ describe('a client port check', () => {
     const { address, server } = await startListener();
     await new Promise((resolve) => server.close(resolve));
     expect(await probeClientPort({ address, deadlineMs: 2_000 })).toEqual({ kind: 'refused' });
+  });
+
+  it('leaves no listener on the signal', async () => {
+    const { address } = await startListener();
+    const { signal } = new AbortController();
+    await probeClientPort({ address, deadlineMs: 2_000, signal });
+    expect(getEventListeners(signal, 'abort')).toEqual([]);
+  });
+
+  it('ends when it is cancelled while connecting', async () => {
+    const { address } = await startListener();
+    const controller = new AbortController();
+    const result = probeClientPort({ address, deadlineMs: 2_000, signal: controller.signal });
+    controller.abort();
+    expect(await result).toMatchObject({ kind: 'broken' });
   });
 
   it('ends when it is cancelled', async () => {

@@ -8,7 +8,7 @@ function createMockPort(goodForMs?: number) {
   let tries = 0;
   const memory = createPortMemory(() => now);
   return {
-    ask: () =>
+    ask: (maxAgeMs = goodForMs) =>
       memory.query({
         port: 'status 10.0.1.4:20180',
         query: async () => {
@@ -16,7 +16,7 @@ function createMockPort(goodForMs?: number) {
           return known(isOpen, { at: '2026-11-30T14:00:00.000Z', source: 'test' });
         },
         isOpen: (value) => value,
-        goodForMs,
+        goodForMs: maxAgeMs,
       }),
     tries: () => tries,
     becomes: (open: boolean) => {
@@ -58,6 +58,19 @@ describe('port reachability tracking', () => {
     expect(await samples(3)).toBe(3);
     becomes(true);
     expect(await samples(11)).toBe(11);
+  });
+
+  it('resumes the rotation from a check that was made out of turn', async () => {
+    const { ask, tries, becomes, later } = createMockPort(25_000);
+    becomes(true);
+    await ask();
+    await ask(0);
+    later(5_000);
+    await ask();
+    expect(tries()).toBe(2);
+    later(30_000);
+    await ask();
+    expect(tries()).toBe(3);
   });
 
   it('reports a port as closed only if it has responded before', async () => {
