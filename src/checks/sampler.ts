@@ -57,7 +57,8 @@ export function createSampler({ sources }: CheckSet, plan: readonly PlannedSourc
     const source = sources.get(name);
     const owner = source?.scope === 'node' ? node : null;
     const variant = source && findVariant(source, owner);
-    const stamp = (result: SourceResult) => ({ ...result, atMs: latest?.atMs ?? 0, intervalMs: watch.sampleMs });
+    // In Node 20, adding properties after a leading spread gives each object its own hidden class, which is slow.
+    const stamp = (result: SourceResult) => ({ atMs: latest?.atMs ?? 0, intervalMs: watch.sampleMs, ...result });
     if (!variant) return stamp(unavailable(`a node with the role ${node?.role} has no source ${name}`));
     if (variant.kind === 'state' && latest) {
       const found = variant.scope === 'cluster' ? variant.read(latest.state) : node && variant.read(latest.state, node);
@@ -77,13 +78,13 @@ export function createSampler({ sources }: CheckSet, plan: readonly PlannedSourc
     },
     getRound(freshness) {
       // Cache the readings, because thousands of expressions ask for the same few.
-      const readings = new Map<SubjectNode | null, Map<string, SourceReading>>();
+      const readings = new Map<string, Map<SubjectNode | null, SourceReading>>();
       const getCachedReading: Round['getReading'] = (name, reader) => {
         const node = sources.get(name)?.scope === 'cluster' ? null : reader;
-        const cached = readings.get(node)?.get(name);
+        const cached = readings.get(name)?.get(node);
         if (cached) return cached;
         const reading = getReading(name, node, freshness);
-        readings.set(node, (readings.get(node) ?? new Map<string, SourceReading>()).set(name, reading));
+        readings.set(name, (readings.get(name) ?? new Map<SubjectNode | null, SourceReading>()).set(node, reading));
         return reading;
       };
       return { nodes: latest?.nodes ?? [], nowMs: now(), getReading: getCachedReading };

@@ -1,6 +1,7 @@
 import { type ASTNode, TypeError as CelTypeError, ParseError } from '@marcbachmann/cel-js';
+import { buildEvaluator } from './logic.js';
 import { COMPARISONS, OPERATORS } from './operators.js';
-import { buildProgram, MAX_EXPRESSION_LENGTH, parseCel } from './runtime.js';
+import { MAX_EXPRESSION_LENGTH, parseCel } from './runtime.js';
 import { chargeForSize, type Expression } from './scope.js';
 import { translateAccess } from './translate-access.js';
 import { translateCall, translateMethodCall } from './translate-call.js';
@@ -81,6 +82,7 @@ function compileNode(root: ASTNode, vocabulary: Vocabulary, outerVariables: read
     outerVariables,
     operations: [],
     shortcuts: new Map(),
+    logic: new Map(),
     uses: [],
     terms: [],
     variables: [],
@@ -89,9 +91,9 @@ function compileNode(root: ASTNode, vocabulary: Vocabulary, outerVariables: read
     compileArgument: (node) => compileNode(node, vocabulary, [...outerVariables, ...translation.variables]),
   };
   const code = translate(translation, root);
-  const { operations, uses, terms, isPerNode } = translation;
+  const { uses, terms, isPerNode } = translation;
   try {
-    const evaluate = translation.shortcuts.get(code) ?? buildProgram(code, operations);
+    const evaluate = buildEvaluator(code, translation);
     return { text: getSourceText(root), isPerNode, uses, terms, evaluate };
   } catch (error) {
     if (!(error instanceof CelTypeError || error instanceof ParseError)) throw error;
@@ -116,14 +118,14 @@ function translate(translation: Translation, node: ASTNode): string {
     case 'rcall':
       return translateMethodCall(translation, node);
     case 'list':
-      return chargeForResult(translation, `[${node.args.map(inner).join(', ')}]`);
+      return chargeForResult(translation, translateList(translation, node.args));
     case 'map':
       return chargeForResult(translation, `{${node.args.map((pair) => pair.map(inner).join(': ')).join(', ')}}`);
     case '?:':
       return `(${inner(node.args[0])} ? dyn(${inner(node.args[1])}) : dyn(${inner(node.args[2])}))`;
     case '&&':
     case '||':
-      return `(${node.args.map(inner).join(` ${node.op} `)})`;
+      return translateLogic(translation, node.op, node.args);
     case '!_':
       return `(!${inner(node.args)})`;
     case '-_':
@@ -142,6 +144,26 @@ function translate(translation: Translation, node: ASTNode): string {
     case '%':
       return translateOperator(translation, OPERATORS[node.op], node.args);
   }
+}
+
+function translateLogic(
+  translation: Translation,
+  operator: '&&' | '||',
+  operands: readonly [ASTNode, ASTNode],
+): string {
+  const left = translation.translate(operands[0]);
+  const right = translation.translate(operands[1]);
+  const code = `(${left} ${operator} ${right})`;
+  translation.logic.set(code, { operator, left, right });
+  return code;
+}
+
+function translateList({ translate, shortcuts }: Translation, items: readonly ASTNode[]): string {
+  const codes = items.map(translate);
+  const code = `[${codes.join(', ')}]`;
+  const getters = codes.flatMap((item) => shortcuts.get(item) ?? []);
+  if (getters.length === codes.length) shortcuts.set(code, (scope) => getters.map((getItem) => getItem(scope)));
+  return code;
 }
 
 function translateLiteral({ shortcuts }: Translation, { args, start }: Extract<ASTNode, { op: 'value' }>): string {

@@ -27,7 +27,10 @@ export function findDifferences(settings: readonly unknown[], isIgnored: (path: 
     const [first] = values;
     if (isMapping(first) && path.length < MAX_DEPTH && values.every(isMapping)) {
       for (const key of Object.keys(first))
-        if (values.some((one) => one[key] !== first[key]) && values.every((one) => one[key] !== undefined))
+        if (
+          values.some((one) => !isSameSetting(first[key], one[key], path.length)) &&
+          values.every((one) => one[key] !== undefined)
+        )
           compare(
             values.map((one) => one[key]),
             [...path, key],
@@ -42,6 +45,20 @@ export function findDifferences(settings: readonly unknown[], isIgnored: (path: 
   }
   if (settings.length > 0) compare(settings, []);
   return differences;
+}
+
+/** The sections that are known to equal a given section. Settings are compared far more often than they are read. */
+const equalSections = new WeakMap<object, WeakSet<object>>();
+
+/** Returns true if `other` certainly has all the settings of `one`, so that the two need no detailed comparison. */
+function isSameSetting(one: unknown, other: unknown, depth: number): boolean {
+  if (one === other) return true;
+  if (!isMapping(one) || !isMapping(other) || depth + 1 >= MAX_DEPTH) return false;
+  const equals = equalSections.get(one) ?? new WeakSet();
+  if (equals.has(other)) return true;
+  const isSame = Object.keys(one).every((key) => isSameSetting(one[key], other[key], depth + 1));
+  if (isSame) equalSections.set(one, equals.add(other));
+  return isSame;
 }
 
 function findOutliers(texts: readonly string[]): { readonly usual: string; readonly outliers: readonly number[] } {

@@ -1,4 +1,5 @@
 import { RE2JS } from 're2js';
+import { memoize } from '../../util/memoize.js';
 import { describeType, Metric, type Series, Unknown } from './value.js';
 
 const MATCHER = /\s*([a-zA-Z_]\w*)\s*(=~|!~|!=|=)\s*(?:"((?:[^"\\]|\\.)*)"|'([^']*)')\s*(?:,|$)/y;
@@ -18,10 +19,11 @@ export function compileLabelSelector(selector: string): (metric: unknown) => Met
     const matches = buildTest(operator, doubleQuoted?.replace(/\\(["\\])/g, '$1') ?? singleQuoted);
     tests.push(({ labels }) => matches(Object.hasOwn(labels, label) ? (labels[label] ?? '') : ''));
   } while (MATCHER.lastIndex < text.length);
+  const isSelected = tests.reduce((first, second) => (series) => first(series) && second(series));
   return (metric) => {
     if (!(metric instanceof Metric))
       throw new Unknown('invalid', `where() needs a metric, but got ${describeType(metric)}`);
-    const selected = metric.series.filter((series) => tests.every((test) => test(series)));
+    const selected = metric.series.filter(isSelected);
     if (selected.length === 0) throw new Unknown('absent', `no series matches {${text}}`);
     return new Metric(selected);
   };
@@ -37,14 +39,5 @@ function buildTest(operator: string, expected: string): (value: string) => boole
 const MAX_CACHED_MATCHES = 2_000;
 
 /** Remembers the results of a pattern. RE2 is slow, and the same labels recur on every node and in every scrape. */
-export function cacheMatches(test: (value: string) => boolean): (value: string) => boolean {
-  const results = new Map<string, boolean>();
-  return (value) => {
-    const cached = results.get(value);
-    if (cached !== undefined) return cached;
-    if (results.size >= MAX_CACHED_MATCHES) results.clear();
-    const result = test(value);
-    results.set(value, result);
-    return result;
-  };
-}
+export const cacheMatches = (test: (value: string) => boolean): ((value: string) => boolean) =>
+  memoize(test, MAX_CACHED_MATCHES);

@@ -40,8 +40,17 @@ interface MacroHost {
   run(node: ASTNode, context: unknown): unknown;
 }
 
-// `_try(x)` returns `[x]`, or `[]` if the source's response lacks the value. It must be a macro, because a function's
-// argument would be evaluated, and throw, before the function ran.
+/** Returns `[value]`, or `[]` if the source's response lacks the value. */
+export function tryValue(getValue: () => unknown): unknown[] {
+  try {
+    return [getValue()];
+  } catch (error) {
+    if (error instanceof Unknown && error.kind === 'absent') return [];
+    throw error;
+  }
+}
+
+// `_try(x)` must be a macro, because a function's argument would be evaluated, and throw, before the function ran.
 RUNTIME.registerFunction('_try(ast): dyn', ({ args: [argument] }: { args: [ASTNode] }) => ({
   async: false,
   typeCheck(checker: MacroHost, _: unknown, context: unknown) {
@@ -49,12 +58,7 @@ RUNTIME.registerFunction('_try(ast): dyn', ({ args: [argument] }: { args: [ASTNo
     return checker.getType('dyn');
   },
   evaluate(evaluator: MacroHost, _: unknown, context: unknown) {
-    try {
-      return [evaluator.run(argument, context)];
-    } catch (error) {
-      if (error instanceof Unknown && error.kind === 'absent') return [];
-      throw error;
-    }
+    return tryValue(() => evaluator.run(argument, context));
   },
 }));
 

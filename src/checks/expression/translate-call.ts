@@ -3,6 +3,7 @@ import { RE2JS } from 're2js';
 import { SOURCE_FUNCTIONS } from './access.js';
 import { FUNCTIONS, TEXT_METHODS, toItems } from './functions.js';
 import { compileLabelSelector } from './label-selector.js';
+import { tryValue } from './runtime.js';
 import { chargeForSize, chargeSteps, type TermKind } from './scope.js';
 import { TERM_USAGES, translateTerm } from './translate-term.js';
 import { ExpressionError, emit, getConstant, recordSourceUse, suggestName, type Translation } from './translation.js';
@@ -73,7 +74,10 @@ function translateSourceCall(translation: Translation, { args: [name, args] }: C
  */
 function translateTry(translation: Translation, { args: [name, args] }: Call): string {
   const [value, fallback] = args as [ASTNode, ASTNode?];
-  const attempt = `_try(${translation.translate(value)})`;
+  const code = translation.translate(value);
+  const attempt = `_try(${code})`;
+  const getValue = translation.shortcuts.get(code);
+  if (getValue) translation.shortcuts.set(attempt, (scope) => tryValue(() => getValue(scope)));
   if (name === 'has') return emit(translation, ([found]) => (found as unknown[]).length > 0, attempt);
   const otherwise = translation.translate(fallback as ASTNode);
   return emit(translation, ([found, other]) => (found as unknown[])[0] ?? other, attempt, otherwise);

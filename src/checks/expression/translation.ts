@@ -47,6 +47,8 @@ export interface Translation {
    * by that code. Calling them is faster than going through the CEL library.
    */
   readonly shortcuts: Map<string, (scope: Scope) => unknown>;
+  /** The operator and the operands' code for each `&&` and `||`, keyed by its CEL code. */
+  readonly logic: Map<string, { readonly operator: '&&' | '||'; readonly left: string; readonly right: string }>;
   readonly uses: SourceUse[];
   readonly terms: Term[];
   /** The variables of the enclosing loops. */
@@ -59,16 +61,15 @@ export interface Translation {
   compileArgument(node: ASTNode): Expression;
 }
 
-/** Registers an operation that Medic implements, and returns the CEL code that calls it. */
+/** Registers an operation that Medic implements, with at most two arguments, and returns the CEL code that calls it. */
 export function emit({ operations, shortcuts }: Translation, operation: Operation, ...args: readonly string[]): string {
   const getters = args.flatMap((code) => shortcuts.get(code) ?? []);
   if (getters.length < args.length) return formatOperationCall(operations.push(operation) - 1, args);
+  const [first, second] = getters;
   const getValue = (scope: Scope) => {
     chargeSteps(scope, 1);
-    return operation(
-      getters.map((getter) => getter(scope)),
-      scope,
-    );
+    if (!first) return operation([], scope);
+    return operation(second ? [first(scope), second(scope)] : [first(scope)], scope);
   };
   const code = formatOperationCall(operations.push((_, scope) => getValue(scope)) - 1, []);
   shortcuts.set(code, getValue);

@@ -10,8 +10,8 @@ import { Metric, type Series, toSeries, Unknown } from './value.js';
  * when points are dropped to save memory.
  */
 interface Track {
-  readonly timesMs: number[];
-  readonly values: number[];
+  timesMs: number[];
+  values: number[];
   /** The latest raw value. */
   last: number | string;
 }
@@ -128,12 +128,24 @@ function recordPoint(
     const overwritten = values.pop() ?? next;
     if (term.kind === 'peak') next = Math.max(next, overwritten);
   }
-  timesMs.push(atMs);
-  values.push(next);
-  while (timesMs.length > 2 && (timesMs[0] ?? 0) < atMs - term.windowMs) {
+  while (timesMs.length > 1 && (timesMs[0] ?? 0) < atMs - term.windowMs) {
     timesMs.shift();
     values.shift();
   }
+  track.timesMs = append(timesMs, atMs);
+  track.values = append(values, next);
+}
+
+/**
+ * Appends a number and returns the list. `push` reserves room for 16 more items, but a large cluster has tens of
+ * thousands of series that are read too rarely to have more than two points.
+ */
+function append(list: number[], value: number): number[] {
+  const first = list[0];
+  if (first === undefined) return [value];
+  if (list.length === 1) return [first, value];
+  list.push(value);
+  return list;
 }
 
 function addTrack(

@@ -27,7 +27,7 @@ type Format = NonNullable<SourceEntry['format']>;
 export function parseBody({ body, status, problem }: RawResponse, format: Format, needs: SourceNeeds): SourceResponse {
   const response = { kind: 'response', status, bytes: body.length, text: needs.needsText ? body : undefined } as const;
   try {
-    if (problem === undefined) return { ...response, value: parseFormat(body, format, needs) };
+    if (problem === undefined) return { value: parseFormat(body, format, needs), ...response };
     const value = parseJsonOrText(body);
     return { ...response, problem, value: format === 'auto' && typeof value === 'object' ? value : undefined };
   } catch (error) {

@@ -1,4 +1,5 @@
 import { PLACEHOLDER } from '../../playbooks/fill.js';
+import { memoize } from '../../util/memoize.js';
 import type { RequestVariant } from '../definition.js';
 import { type SourceFailure, unavailable } from './reading.js';
 
@@ -49,8 +50,11 @@ const escapeShell: Escape = (value, before) => {
   return needsQuotes ? `'${value}'` : value;
 };
 
+/** Cached, because the same long query is filled in for every node. */
+const findOpenPromqlQuote = memoize((before: string) => findOpenQuote(before, () => false), 200);
+
 const escapePromql: Escape = (value, before) => {
-  const quote = findOpenQuote(before, () => false);
+  const quote = findOpenPromqlQuote(before);
   if (quote === '') return /^\w+$/.test(value) ? value : null;
   const isPattern = /[=!]~\s*$/.test(before.slice(0, before.lastIndexOf(quote)));
   const text = isPattern ? value.replace(/[\\.+*?()|[\]{}^$]/g, '\\$&') : value;

@@ -94,37 +94,53 @@ export function createPoller(options: PollerOptions): Poller {
   const { plan, sampleMs, pacer, now } = options;
   const closing = new AbortController();
   const sources = new Map<string, PolledSource>(
-    plan.map((planned) => [planned.source.name, { planned, slots: new Map(), queue: pLimit(CONCURRENT_READS) }]),
+    plan
+      .filter(({ source }) => source.variants.some(({ kind }) => kind !== 'state'))
+      .map((planned) => [planned.source.name, { planned, slots: new Map(), queue: pLimit(CONCURRENT_READS) }]),
   );
+  // Start a read up to half a sample interval early. Sample times vary, so a nearly due read could otherwise be a whole
+  // sample late.
+  const isDue = ({ dueAtMs }: Slot, nowMs: number) => nowMs >= dueAtMs - sampleMs / 2;
+
+  function requestRead(polled: PolledSource, slot: Slot, read: SlotRead, isUrgent: boolean): void {
+    const start = () => {
+      slot.inProgress ??= polled.queue(() => readIntoSlot(polled, slot, read, options));
+    };
+    if (isUrgent || !pacer) start();
+    else if (!slot.isQueued && !slot.inProgress) {
+      slot.isQueued = true;
+      pacer.schedule('source', () => {
+        slot.isQueued = false;
+        // Check again, because a ticket may have triggered a read while this one was queued.
+        if (isDue(slot, now())) start();
+      });
+    }
+  }
+
   return {
-    poll: (nodes, getOldestMs) =>
-      [...sources].flatMap(([name, polled]) => {
+    poll(nodes, getOldestMs) {
+      const nowMs = now();
+      const pending: PendingRead[] = [];
+      for (const [name, polled] of sources) {
         const targets = listReadTargets(polled.planned, nodes);
         forgetOtherNodes(polled, targets);
-        return targets.flatMap((node, index): PendingRead[] => {
+        targets.forEach((node, index) => {
           const variant = findVariant(polled.planned.source, node);
-          if (!variant || variant.kind === 'state') return [];
+          if (!variant || variant.kind === 'state') return;
           const slot = getSlot(polled, node);
           const isTooOld = (slot.reading?.atMs ?? 0) < (getOldestMs?.(name, node?.name ?? null) ?? 0);
-          // Start a read up to half a sample interval early. Sample times vary, so a nearly due read could otherwise be
-          // a whole sample late.
-          const isDue = () => now() >= slot.dueAtMs - sampleMs / 2;
-          const start = () => {
-            const read = { variant, node, signal: closing.signal, phase: (index + 1) / targets.length };
-            slot.inProgress ??= polled.queue(() => readIntoSlot(polled, slot, read, options));
-          };
-          if (isTooOld || (isDue() && !pacer)) start();
-          else if (pacer && isDue() && !slot.isQueued && !slot.inProgress) {
-            slot.isQueued = true;
-            pacer.schedule('source', () => {
-              slot.isQueued = false;
-              // Check again, because a ticket may have triggered a read while this one was queued.
-              if (isDue()) start();
-            });
-          }
-          return slot.inProgress ? [{ done: slot.inProgress, previousMs: slot.tookMs }] : [];
+          if (isTooOld || isDue(slot, nowMs))
+            requestRead(
+              polled,
+              slot,
+              { variant, node, signal: closing.signal, phase: (index + 1) / targets.length },
+              isTooOld,
+            );
+          if (slot.inProgress) pending.push({ done: slot.inProgress, previousMs: slot.tookMs });
         });
-      }),
+      }
+      return pending;
+    },
     getReading(name, node) {
       const polled = sources.get(name);
       const source = polled?.planned.source;
@@ -150,6 +166,7 @@ function getSlot({ slots }: PolledSource, node: SubjectNode | null): Slot {
 }
 
 function forgetOtherNodes({ slots }: PolledSource, targets: readonly (SubjectNode | null)[]): void {
+  if (slots.size === targets.length && targets.every((node) => slots.has(node?.name ?? null))) return;
   const names = new Set(targets.map((node) => node?.name ?? null));
   for (const name of slots.keys()) if (!names.has(name)) slots.delete(name);
 }
@@ -164,9 +181,9 @@ async function readIntoSlot(polled: PolledSource, slot: Slot, read: SlotRead, op
   const { planned } = polled;
   const atMs = options.now();
   const result = await options.read({
-    ...read,
     needs: planned,
     timeoutMs: planned.source.timeoutMs ?? DEFAULT_TIMEOUT_MS,
+    ...read,
   });
   if (result.kind === 'response') slot.bytes = result.bytes ?? 0;
   const intervalMs = getIntervalMs(polled, { variant: read.variant, bytes: slot.bytes }, options);
@@ -177,7 +194,7 @@ async function readIntoSlot(polled: PolledSource, slot: Slot, read: SlotRead, op
   const getRetryMs = ({ isTooLarge }: SourceFailure) =>
     isTooLarge ? MAX_DEFAULT_INTERVAL_MS : Math.min(waitMs, retryMs);
   slot.dueAtMs = atMs + (result.kind === 'response' ? waitMs : getRetryMs(result));
-  slot.reading = { ...result, atMs, intervalMs };
+  slot.reading = { atMs, intervalMs, ...result };
   slot.tookMs = options.now() - atMs;
   slot.inProgress = null;
 }

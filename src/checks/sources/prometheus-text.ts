@@ -22,19 +22,23 @@ export function parsePrometheusText(text: string, wanted: ReadonlySet<string> | 
   const dropped = new Set<string>();
   let kept = 0;
   let isVerified = false;
+  let name: string | undefined;
   const wantedLine = wanted && getWantedLinePattern(wanted);
   for (let start = 0, end = 0; start < text.length; start = end + 1) {
-    if (isVerified && wantedLine) {
+    // Most lines continue the metric of the previous line, so their name does not have to be searched for.
+    const nameEnd: number = start + (name?.length ?? 0);
+    const isContinued: boolean = text[nameEnd] === '{' && text.slice(start, nameEnd) === name;
+    if (isVerified && wantedLine && !isContinued) {
       wantedLine.lastIndex = start - 1;
       start = (wantedLine.exec(text)?.index ?? text.length) + 1;
     }
     end = text.indexOf('\n', start);
     if (end < 0) end = text.length;
     NAME.lastIndex = start;
-    const name = NAME.exec(text)?.[1];
+    if (!isContinued) name = NAME.exec(text)?.[1];
     const isWanted = name !== undefined && (wanted?.has(name) ?? true);
     if (!isWanted && (isVerified || /^\s*(?:#|$)/.test(text.slice(start, end)))) continue;
-    const series = name === undefined ? null : parseSeries(text, NAME.lastIndex);
+    const series = name === undefined ? null : parseSeries(text, isContinued ? nameEnd : NAME.lastIndex);
     if (name === undefined || !series) throw new Error('the response is not in the Prometheus text format');
     isVerified = true;
     if (!isWanted || dropped.has(name)) continue;

@@ -68,7 +68,7 @@ export async function readSource(request: ReadRequest, deps: ReadDeps): Promise<
   try {
     const scraped = variant.isScraped && statusAddress ? await readScrapedMetrics(statusAddress, request, deps) : null;
     const result = scraped ?? (await READERS[variant.kind](filled.text, request, deps));
-    return result.kind === 'response' ? { ...result, latencyMs: responsiveNow() - startedAt } : result;
+    return result.kind === 'response' ? { latencyMs: responsiveNow() - startedAt, ...result } : result;
   } catch (error) {
     return failed((error as Error).message);
   }

@@ -1,0 +1,42 @@
+import { buildProgram } from './runtime.js';
+import type { Scope } from './scope.js';
+import type { Translation } from './translation.js';
+
+type Evaluate = (scope: Scope) => unknown;
+
+/**
+ * Builds the function that evaluates translated code. The outermost `&&` and `||` are evaluated without the CEL library,
+ * whose overhead would otherwise exceed the cost of a typical condition. Throws the library's `TypeError`.
+ */
+export function buildEvaluator(code: string, translation: Translation): Evaluate {
+  // Compiling the whole code checks the types of all operands.
+  if (translation.logic.has(code)) buildProgram(code, translation.operations);
+  return buildOperand(code, translation);
+}
+
+function buildOperand(code: string, translation: Translation): Evaluate {
+  const logic = translation.logic.get(code);
+  if (!logic) return translation.shortcuts.get(code) ?? buildProgram(code, translation.operations);
+  let program: Evaluate | undefined;
+  const evaluateLeft = buildOperand(logic.left, translation);
+  const evaluateRight = buildOperand(logic.right, translation);
+  const decisive = logic.operator === '||';
+  return (scope) => {
+    const left = catchError(evaluateLeft, scope);
+    if (left === decisive) return decisive;
+    const right = evaluateRight(scope);
+    if (right === decisive || (right === !decisive && left === right)) return right;
+    if (right === !decisive && left instanceof Error) throw left;
+    // An operand has the wrong type. Let the library report that.
+    program ??= buildProgram(code, translation.operations);
+    return program(scope);
+  };
+}
+
+function catchError(evaluate: Evaluate, scope: Scope): unknown {
+  try {
+    return evaluate(scope);
+  } catch (error) {
+    return error;
+  }
+}
