@@ -48,11 +48,15 @@ export function checkEach<T extends { readonly name: Target }>(
   targets: readonly T[],
   evaluate: (target: T) => Finding,
 ): CheckResult {
-  const findings = targets.map((target) => ({ target: target.name, finding: evaluate(target) }));
+  const findings: { readonly target: Target; readonly finding: Finding }[] = [];
+  for (const target of targets) {
+    const finding = evaluate(target);
+    if (finding.kind !== 'holds') findings.push({ target: target.name, finding });
+  }
   const unjudged = findings.flatMap(({ target, finding }) => (finding.kind === 'unknown' ? [target] : []));
   return {
     invariant: checkName,
-    known: unjudged.length < findings.length,
+    known: unjudged.length < targets.length,
     broken: findings.flatMap(({ target, finding }) =>
       finding.kind === 'broken' ? [toCheckFailure(target, finding)] : [],
     ),

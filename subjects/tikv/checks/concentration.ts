@@ -2,7 +2,12 @@ import type { HealthCheck } from '../../../src/subject/health-check.js';
 import { broken, buildCheck, type Finding, PASSED, UNKNOWN } from '../../shared/verdicts/check.js';
 import { isTiFlashStore } from '../state/engine.js';
 import { getTimings } from '../state/lookup.js';
-import { explainNewPdLeader, getPdStoreView, isUpWithFreshHeartbeat } from '../state/pd-store-view.js';
+import {
+  explainNewPdLeader,
+  getPdStoreView,
+  isUpWithFreshHeartbeat,
+  type PdStoreView,
+} from '../state/pd-store-view.js';
 import { matchesConstraints } from '../state/placement-rules.js';
 import type { PdStore, TikvState } from '../state.js';
 
@@ -42,15 +47,15 @@ export const leadersSpreadCheck: HealthCheck<TikvState> = {
 
 function checkLeaderSpread(state: TikvState): Finding {
   const stores = state.vitals.stores.filter((store) => !isTiFlashStore(store));
-  const opinions = stores.map((store) => ({ name: store.name, opinion: getPdStoreView(state, store) }));
-  const listed = opinions.flatMap(({ name, opinion }) => (opinion.kind === 'listed' ? [{ name, opinion }] : []));
+  const listed: { readonly name: string; readonly opinion: Extract<PdStoreView, { kind: 'listed' }> }[] = [];
+  for (const store of stores) {
+    const opinion = getPdStoreView(state, store);
+    if (opinion.kind === 'unknown') return UNKNOWN;
+    if (opinion.kind === 'listed') listed.push({ name: store.name, opinion });
+  }
   // The result is unknown just after a PD leader change, because the new PD leader's region leader counts start at
   // zero.
-  if (
-    opinions.some(({ opinion }) => opinion.kind === 'unknown') ||
-    explainNewPdLeader(state, getTimings(state).regionHeartbeatMs) !== null
-  )
-    return UNKNOWN;
+  if (explainNewPdLeader(state, getTimings(state).regionHeartbeatMs) !== null) return UNKNOWN;
   const up = listed.filter(({ opinion }) => isUpWithFreshHeartbeat(state, opinion));
   const leaders = sum(listed.map(({ opinion }) => opinion.store.leaders));
   if (up.length <= MIN_OTHER_STORES_UP || leaders < MIN_LEADERS_PER_STORE * up.length) return PASSED;

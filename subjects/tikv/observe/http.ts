@@ -1,13 +1,16 @@
+import { isAscii } from 'node:buffer';
 import {
   type IncomingHttpHeaders,
   type IncomingMessage,
   type OutgoingHttpHeaders,
+  type RequestOptions,
   request as requestPlainly,
 } from 'node:http';
 import { request as requestSecurely } from 'node:https';
+import { connect } from 'node:net';
 import { urlToHttpOptions } from 'node:url';
 import { promisify } from 'node:util';
-import { gunzip } from 'node:zlib';
+import { gunzip, gunzipSync } from 'node:zlib';
 import type { HttpCall } from '../../../src/domain/diagnosis/query.js';
 import { responsiveNow, startTimeout } from '../../../src/host/responsive-clock.js';
 
@@ -60,6 +63,8 @@ export type HttpOutcome =
 /** Maximum response size. The largest response that Medic requests is the metrics of a large PD. */
 const MAX_BODY_BYTES = 64 * 1024 * 1024;
 const MAX_CHUNK_BYTES = 4 * 1024 * 1024;
+/** A compressed body up to this size takes less CPU to decompress directly than through Node's thread pool. */
+const MAX_SYNC_GZIP_BYTES = 64 * 1024;
 const gunzipAsync = promisify(gunzip);
 
 /**
@@ -72,21 +77,25 @@ export async function sendHttpRequest(httpRequest: HttpRequest): Promise<HttpOut
   try {
     const { status, headers, bytes } = await exchange(httpRequest, wire);
     const date = headers.date === undefined ? {} : { date: headers.date };
-    const body = (headers['content-encoding'] === 'gzip' ? await decompress(bytes) : bytes).toString();
+    const body = decode(headers['content-encoding'] === 'gzip' ? await decompress(bytes) : bytes);
     return { kind: 'answered', status, body, ms: getElapsedMs(startedAt), ...date };
   } catch (error) {
     return toFailureOutcome(error, { ...wire, afterMs: getElapsedMs(startedAt) });
   }
 }
 
+/** Decodes UTF-8. Nearly every response is plain ASCII, which can be copied instead. */
+const decode = (bytes: Buffer): string => bytes.toString(isAscii(bytes) ? 'latin1' : 'utf8');
+
 /**
  * Decompresses a gzip body. A gzip stream ends with the size of its uncompressed content. Using that size as the chunk
  * size avoids dozens of round trips to Node's thread pool.
  */
-function decompress(packed: Buffer): Promise<Buffer> {
+function decompress(packed: Buffer): Buffer | Promise<Buffer> {
   const size = packed.length >= 4 ? packed.readUInt32LE(packed.length - 4) : 0;
   const chunkSize = Math.min(size, MAX_CHUNK_BYTES) + 1024;
-  return gunzipAsync(packed, { chunkSize, maxOutputLength: MAX_BODY_BYTES });
+  const options = { chunkSize, maxOutputLength: MAX_BODY_BYTES };
+  return packed.length <= MAX_SYNC_GZIP_BYTES ? gunzipSync(packed, options) : gunzipAsync(packed, options);
 }
 
 interface ConnectionState {
@@ -108,17 +117,12 @@ function exchange(httpRequest: HttpRequest, wire: ConnectionState): Promise<RawR
   const { origin, path, method, body, deadlineMs, signal, access } = httpRequest;
   return new Promise((resolve, reject) => {
     signal?.throwIfAborted();
-    const url = new URL(origin);
-    const isSecure = url.protocol === 'https:';
-    const options = {
-      ...urlToHttpOptions(url),
-      ...access?.tls,
-      path,
-      method,
-      headers: buildHeaders(httpRequest),
-      agent: false,
-    };
-    const request = (isSecure ? requestSecurely : requestPlainly)(options);
+    const { protocol, hostname, port, auth } = urlToHttpOptions(new URL(origin));
+    const isSecure = protocol === 'https:';
+    const options = { protocol, hostname, port, auth, path, method, headers: buildHeaders(httpRequest) };
+    const request = isSecure
+      ? requestSecurely({ agent: false, ...options, ...access?.tls })
+      : requestPlainly({ createConnection, defaultPort: 80, ...options });
     const abort = () => request.destroy(new Error('the request was cancelled'));
     const cancelTimeout = startTimeout(() => {
       wire.timedOut = true;
@@ -140,20 +144,31 @@ function exchange(httpRequest: HttpRequest, wire: ConnectionState): Promise<RawR
     );
     // A request can emit several errors. Only the first counts.
     request.on('error', failed);
-    request.once('response', (response) => void readAll(response).then(answered, failed));
+    request.once('response', (response) => readAll(response, answered, failed));
     request.end(body);
   });
 }
 
-async function readAll(response: IncomingMessage): Promise<RawResponse> {
+/** Opens a plain connection. With `agent: false`, Node would set up a connection pool for every request. */
+const createConnection = ({ host, port }: RequestOptions) =>
+  connect({ host: host ?? undefined, port: Number(port), noDelay: true });
+
+function readAll(
+  response: IncomingMessage,
+  onEnd: (whole: RawResponse) => void,
+  onError: (error: Error) => void,
+): void {
   const chunks: Buffer[] = [];
   let length = 0;
-  for await (const chunk of response as AsyncIterable<Buffer>) {
+  response.on('data', (chunk: Buffer) => {
     length += chunk.length;
-    if (length > MAX_BODY_BYTES) throw new Error(`the response is larger than ${MAX_BODY_BYTES / 1024 ** 2} MiB`);
-    chunks.push(chunk);
-  }
-  return { status: response.statusCode ?? 0, headers: response.headers, bytes: Buffer.concat(chunks) };
+    if (length <= MAX_BODY_BYTES) chunks.push(chunk);
+    else response.destroy(new Error(`the response is larger than ${MAX_BODY_BYTES / 1024 ** 2} MiB`));
+  });
+  response.on('error', onError);
+  response.on('end', () =>
+    onEnd({ status: response.statusCode ?? 0, headers: response.headers, bytes: Buffer.concat(chunks) }),
+  );
 }
 
 const LOOPBACK = ['127.0.0.1', 'localhost', '[::1]'];

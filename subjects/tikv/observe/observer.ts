@@ -175,10 +175,12 @@ export function createTikvObserver(options: TikvObserverOptions): SubjectObserve
       scheduling,
     };
     const nodes = [...seen.pd, ...seen.stores];
-    const refused = seen.stores.flatMap(({ name, reach }) => (getValueOrNull(reach)?.kind === 'refused' ? name : []));
+    const refused = seen.stores
+      .filter(({ reach }) => getValueOrNull(reach)?.kind === 'refused')
+      .map(({ name }) => name);
     hasStoreJustStopped = refused.some((name) => !refusing.has(name));
     refusing = new Set(refused);
-    answering = new Set(nodes.flatMap(({ name, reach }) => (getValueOrNull(reach)?.kind === 'answers' ? [name] : [])));
+    answering = new Set(nodes.filter(({ reach }) => getValueOrNull(reach)?.kind === 'answers').map(({ name }) => name));
     const slower = slowdown.worst();
     const busy = isTooSlowFor(profile.name, slower) ? describeSlowdown(slower) : undefined;
     const lostMs = Math.round(totalStallMs() - stalledBeforeMs);

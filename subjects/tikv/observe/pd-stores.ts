@@ -1,4 +1,5 @@
 import { type Instant, instant } from '../../../src/domain/ids.js';
+import { memoize } from '../../../src/util/memoize.js';
 import type { TikvInventory } from '../inventory.js';
 import type { PdStore } from '../state.js';
 import type { PdStoreEntry } from './pd-schemas.js';
@@ -22,8 +23,12 @@ export type StoreNames = ReadonlyMap<string, string>;
 export const getStoreName = (names: StoreNames, id: string): string => names.get(id) ?? `store-${id}`;
 
 export function nameStores(entries: readonly PdStoreEntry[], inventory: TikvInventory): StoreNames {
-  const byId = new Map(inventory.stores.flatMap(({ id, name }) => (id === undefined ? [] : [[id, name]])));
-  const byAddress = new Map(inventory.stores.flatMap(({ id, name, address }) => (id ? [] : [[address, name]])));
+  const byId = new Map<string, string>();
+  const byAddress = new Map<string, string>();
+  for (const { id, name, address } of inventory.stores) {
+    if (id) byId.set(id, name);
+    else byAddress.set(address, name);
+  }
   return new Map(
     entries.map(({ store: { id, address } }) => [id, byId.get(id) ?? byAddress.get(address) ?? `store-${id}`]),
   );
@@ -34,6 +39,9 @@ export function readStores(entries: readonly PdStoreEntry[], names: StoreNames):
   return entries.map((entry) => ({ name: getStoreName(names, entry.store.id), store: toPdStore(entry, names) }));
 }
 
+/** Formats a time. Start times and heartbeat times recur from one sample to the next. */
+const formatInstant = memoize(instant, 2_000);
+
 function toPdStore({ store, status }: PdStoreEntry, names: StoreNames): PdStore {
   return {
     id: store.id,
@@ -42,7 +50,7 @@ function toPdStore({ store, status }: PdStoreEntry, names: StoreNames): PdStore 
     ...(store.labels?.length ? { labels: Object.fromEntries(store.labels.map(({ key, value }) => [key, value])) } : {}),
     state: store.state_name,
     lastHeartbeat: parseHeartbeat(status.last_heartbeat_ts),
-    startedAt: store.start_timestamp > 0 ? instant(store.start_timestamp * 1_000) : null,
+    startedAt: store.start_timestamp > 0 ? formatInstant(store.start_timestamp * 1_000) : null,
     leaders: status.leader_count,
     regions: status.region_count,
     leaderScore: status.leader_score,
@@ -70,5 +78,5 @@ function parseWeights({
  */
 function parseHeartbeat(text: string | undefined): Instant | null {
   const at = text === undefined ? Number.NaN : Date.parse(text);
-  return at > 0 ? instant(at) : null;
+  return at > 0 ? formatInstant(at) : null;
 }

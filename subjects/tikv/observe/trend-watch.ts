@@ -1,4 +1,3 @@
-import { isDeepStrictEqual } from 'node:util';
 import { type Instant, instant } from '../../../src/domain/ids.js';
 import { gap, known, mapReading, type Reading } from '../../../src/domain/monitor/reading.js';
 import { isResponding } from '../state/lookup.js';
@@ -70,6 +69,7 @@ function createScoreWatch(
   { isOnDemand }: TrendWatchOptions,
 ): (sight: TrendSample) => Trends['rises'] {
   let followed: readonly TrackedScore[] = [];
+  let previous: readonly ListedStore[] = [];
   let observationCount = 0;
   return ({ at: now, stores }) => {
     // In an on-demand investigation, assume that a score that is high in the first sample has been high for a while.
@@ -79,17 +79,37 @@ function createScoreWatch(
     if (listed.length === 0) return gap('PD reports no slow scores', seen);
     const isFirstObservation = observationCount === 0 && !isOnDemand;
     observationCount += 1;
-    const memories = new Map(followed.map(({ name, memory }) => [getScoreKey(name), memory]));
-    followed = listCurrentScores(listed, followed).map(({ name, score }) => ({
-      name,
-      memory: trackScore(memories.get(getScoreKey(name)) ?? null, { score, at, isFirstLook: isFirstObservation }),
-    }));
+    // Tracking the same scores again would change nothing.
+    if (!haveSameScores(listed, previous)) {
+      const memories = new Map(followed.map(({ name, memory }) => [getScoreKey(name), memory]));
+      followed = listCurrentScores(listed, followed).map(({ name, score }) => ({
+        name,
+        memory: trackScore(memories.get(getScoreKey(name)) ?? null, { score, at, isFirstLook: isFirstObservation }),
+      }));
+    }
+    previous = listed;
     if (isFirstObservation) return gap('slow scores have been read only once, so there is no trend yet', seen);
     return known(
-      followed.flatMap((one) => getRecentRise(one, Date.parse(at) - windowMs)),
+      followed.filter(({ memory }) => memory.rise).flatMap((one) => getRecentRise(one, Date.parse(at) - windowMs)),
       seen,
     );
   };
+}
+
+const haveSameScores = (listed: readonly ListedStore[], previous: readonly ListedStore[]): boolean =>
+  listed.length === previous.length &&
+  listed.every(({ name, pd }, index) => {
+    const before = previous[index];
+    return (
+      name === before?.name &&
+      pd.slowScore === before.pd.slowScore &&
+      haveSameValues(pd.networkSlowScores, before.pd.networkSlowScores)
+    );
+  });
+
+function haveSameValues(one: Counts, other: Counts): boolean {
+  const names = Object.keys(one);
+  return names.length === Object.keys(other).length && names.every((name) => one[name] === other[name]);
 }
 
 /**
@@ -97,9 +117,9 @@ function createScoreWatch(
  * `slow_score` has not reported to this PD leader yet, so its previous scores are kept.
  */
 function listCurrentScores(listed: readonly ListedStore[], before: readonly TrackedScore[]): readonly NamedScore[] {
-  const reportedScores = listed.flatMap(([store, pd]) => (pd.slowScore === null ? [] : listStoreScores(store, pd)));
-  const silent = new Set(listed.flatMap(([store, pd]) => (pd.slowScore === null ? [store] : [])));
-  const reporters = new Set(listed.map(([store]) => store));
+  const reportedScores = listed.flatMap(({ name, pd }) => (pd.slowScore === null ? [] : listStoreScores(name, pd)));
+  const silent = new Set(listed.flatMap(({ name, pd }) => (pd.slowScore === null ? [name] : [])));
+  const reporters = new Set(listed.map(({ name }) => name));
   const reported = new Set(reportedScores.map(({ name }) => getScoreKey(name)));
   const unreportedScores = before.filter(
     ({ name }) => reporters.has(name.reporter) && !reported.has(getScoreKey(name)),
@@ -135,10 +155,11 @@ function createCountWatch(windowMs: number): (sight: TrendSample) => Trends['mos
     // A new PD leader starts counting at zero, so its low counts are not a loss of leaders.
     const kept = reign === `${leader} ${seenSince}` ? samples : [];
     reign = `${leader} ${seenSince}`;
-    const leaders = Object.fromEntries(listed.map(([name, store]) => [name, store.leaders]));
+    const leaders: Record<string, number> = {};
+    for (const { name, pd } of listed) leaders[name] = pd.leaders;
     const oldest = Date.parse(at) - windowMs;
     // Identical counts only refresh the last sample's timestamp, so an hour without changes takes one sample.
-    const earlier = isDeepStrictEqual(kept.at(-1)?.leaders, leaders) ? kept.slice(0, -1) : kept;
+    const earlier = haveSameValues(kept.at(-1)?.leaders ?? {}, leaders) ? kept.slice(0, -1) : kept;
     samples = [...earlier.filter((sample) => Date.parse(sample.at) >= oldest), { at, leaders }];
     return known(getMaxCounts(samples.map((sample) => sample.leaders)), seen);
   };
@@ -147,7 +168,7 @@ function createCountWatch(windowMs: number): (sight: TrendSample) => Trends['mos
 function getMaxCounts(samples: readonly Counts[]): Counts {
   const maxCounts: Record<string, number> = {};
   for (const sample of samples)
-    for (const [name, count] of Object.entries(sample)) maxCounts[name] = Math.max(count, maxCounts[name] ?? 0);
+    for (const name of Object.keys(sample)) maxCounts[name] = Math.max(sample[name] ?? 0, maxCounts[name] ?? 0);
   return maxCounts;
 }
 
@@ -164,7 +185,7 @@ interface TimedResponse {
 
 function createResponseTimeWatch(): (sight: TrendSample) => Readonly<Record<string, ResponseTimes>> {
   const last = new Map<string, readonly TimedResponse[]>();
-  const usual = new Map<string, number>();
+  const times = new Map<string, ResponseTimes>();
   return ({ stores }) => {
     for (const { name, reach } of stores) {
       const before = last.get(name) ?? [];
@@ -172,14 +193,16 @@ function createResponseTimeWatch(): (sight: TrendSample) => Readonly<Record<stri
       if (!reach.known || reach.value.kind !== 'answers' || before.at(-1)?.at === reach.observedAt) continue;
       const answers = [...before, { at: reach.observedAt, ms: reach.value.ms }].slice(-RESPONSE_WINDOW_SIZE);
       last.set(name, answers);
-      if (answers.length === RESPONSE_WINDOW_SIZE)
-        usual.set(name, Math.min(getFastestMs(answers), usual.get(name) ?? Infinity));
+      if (answers.length < RESPONSE_WINDOW_SIZE) continue;
+      const quickestMs = getFastestMs(answers);
+      times.set(name, { quickestMs, usualMs: Math.min(quickestMs, times.get(name)?.usualMs ?? Infinity) });
     }
-    const responseTimeEntries = stores.flatMap(({ name }): [string, ResponseTimes][] => {
-      const [answers, usualMs] = [last.get(name), usual.get(name)];
-      return answers && usualMs !== undefined ? [[name, { quickestMs: getFastestMs(answers), usualMs }]] : [];
-    });
-    return Object.fromEntries(responseTimeEntries);
+    const byStore: Record<string, ResponseTimes> = {};
+    for (const { name } of stores) {
+      const found = times.get(name);
+      if (found) byStore[name] = found;
+    }
+    return byStore;
   };
 }
 
@@ -196,14 +219,14 @@ function trackUnresponsiveSince(
   before: StartTimes,
   answers: (store: Store) => Reading<boolean>,
 ): StartTimes {
-  return Object.fromEntries(
-    stores.flatMap((store): [string, Instant][] => {
-      const since = before[store.name];
-      const answer = answers(store);
-      if (answer.known) return answer.value ? [] : [[store.name, since ?? at]];
-      return since === undefined ? [] : [[store.name, since]];
-    }),
-  );
+  const entries: [string, Instant][] = [];
+  for (const store of stores) {
+    const answer = answers(store);
+    if (answer.known && answer.value) continue;
+    const since = before[store.name] ?? (answer.known ? at : undefined);
+    if (since !== undefined) entries.push([store.name, since]);
+  }
+  return Object.fromEntries(entries);
 }
 
 /** Updates the time since which each store has had its leaders evicted. */
@@ -213,7 +236,13 @@ function trackEvictedSince({ at, scheduling }: TrendSample, before: StartTimes):
   return Object.fromEntries(ids.map((id) => [id, before[id] ?? at]));
 }
 
-type ListedStore = readonly [string, PdStore];
+interface ListedStore {
+  readonly name: string;
+  readonly pd: PdStore;
+}
 
-const getListedStores = (stores: readonly Store[]): readonly ListedStore[] =>
-  stores.flatMap(({ name, pd }) => (pd.known && pd.value ? [[name, pd.value] as const] : []));
+function getListedStores(stores: readonly Store[]): readonly ListedStore[] {
+  const listed: ListedStore[] = [];
+  for (const { name, pd } of stores) if (pd.known && pd.value) listed.push({ name, pd: pd.value });
+  return listed;
+}

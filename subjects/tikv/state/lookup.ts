@@ -1,5 +1,6 @@
 import type { Instant, Target } from '../../../src/domain/ids.js';
 import { type Gap, gap, type Reading } from '../../../src/domain/monitor/reading.js';
+import { memoize } from '../../../src/util/memoize.js';
 import type { ProcessStatus } from '../../shared/processes/status.js';
 import { type ClusterTimes, PROFILES } from '../profiles.js';
 import type { PdMember, Reachability, Store, TikvState } from '../state.js';
@@ -7,8 +8,13 @@ import type { PdMember, Reachability, Store, TikvState } from '../state.js';
 /** Returns the time thresholds that apply to this cluster state. */
 export const getTimings = ({ profile }: TikvState): ClusterTimes => PROFILES[profile].cluster;
 
-export const findStore = ({ vitals }: TikvState, name: Target): Store | null =>
-  vitals.stores.find((store) => store.name === name) ?? null;
+const storeIndexes = new WeakMap<readonly Store[], ReadonlyMap<Target, Store>>();
+
+export function findStore({ vitals: { stores } }: TikvState, name: Target): Store | null {
+  const index = storeIndexes.get(stores) ?? new Map(stores.map((store) => [store.name, store]));
+  storeIndexes.set(stores, index);
+  return index.get(name) ?? null;
+}
 
 export const findPdMember = ({ vitals }: TikvState, name: Target): PdMember | null =>
   vitals.pd.find((member) => member.name === name) ?? null;
@@ -27,8 +33,11 @@ export function getReachability(state: TikvState, node: Target): Reading<Reachab
 
 export const isResponding = (reach: Reachability): boolean => reach.kind === 'answers' && reach.status === 200;
 
+/** Parses a time. Several checks need the age of each store's heartbeat in every sample. */
+const parseInstant = memoize(Date.parse, 2_000);
+
 /** Returns the milliseconds from `then` to the time of the cluster state. Negative if `then` is later. */
-export const getAgeMs = ({ at }: TikvState, then: Instant): number => Date.parse(at) - Date.parse(then);
+export const getAgeMs = ({ at }: TikvState, then: Instant): number => parseInstant(at) - parseInstant(then);
 
 const buildUnknownNodeGap = ({ at }: TikvState, node: Target): Gap =>
   gap(`${node} is not among the nodes that Medic knows`, { at, source: 'picture' });

@@ -6,13 +6,12 @@ import { isTiFlashStore } from './engine.js';
 
 /** Lists the stores and the PD members. Stores that were removed are left out. */
 export function listTikvNodes({ vitals, units = [] }: TikvState): readonly SubjectNode[] {
+  const unitsByNode = new Map(units.map((unit) => [unit.node, unit]));
   const toNode = (name: string, role: string, address?: string, id?: string): SubjectNode => {
-    const unit = units.find(({ node }) => node === name);
-    const parameters = {
-      ...(address !== undefined && getAddressParameters(address)),
-      ...(unit && { host: unit.host, unit: unit.name }),
-      ...(id !== undefined && { id }),
-    };
+    const unit = unitsByNode.get(name);
+    const parameters: Record<string, string> = address === undefined ? {} : getAddressParameters(address);
+    if (unit) Object.assign(parameters, { host: unit.host, unit: unit.name });
+    if (id !== undefined) parameters.id = id;
     return { name, role, parameters };
   };
   return [

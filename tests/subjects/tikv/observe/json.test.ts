@@ -20,6 +20,10 @@ describe("PD's JSON", () => {
     );
   });
 
+  it('preserves negative integers', () => {
+    expect(parseLossless('[-999999999999999, -9007199254740993]')).toEqual([-999999999999999, '-9007199254740993']);
+  });
+
   it('leaves strings and other numbers unchanged, even if they contain something that looks like an ID', () => {
     const text = fc.oneof(fc.string(), fc.constantFrom('a: 12345678901234567890, b', '[11494573939828987730]', '\\"'));
     fc.assert(
