@@ -1,4 +1,4 @@
-import { Agent, type Dispatcher, fetch, ProxyAgent } from 'undici';
+import type { Dispatcher } from 'undici';
 import { readSecret } from '../config/secret-source.js';
 import { readTls } from '../config/tls-files.js';
 import type { WebTool } from '../config/tools.js';
@@ -37,6 +37,8 @@ export async function requestWebTool(
   env: Env,
   { path, headers, signal, timeoutMs = REQUEST_TIMEOUT_MS, maxBytes = MAX_RESPONSE_BYTES }: WebRequest,
 ): Promise<HttpResult> {
+  // Imported lazily, because many workers never use a web tool.
+  const { fetch } = await import('undici');
   const timeout = new AbortController();
   const late = timeout.signal;
   const cancelTimeout = startTimeout(() => timeout.abort(), timeoutMs);
@@ -66,6 +68,7 @@ export async function requestWebTool(
  * proxy is usually for internet access and may not reach the internal monitoring network.
  */
 async function createAgent({ tls = {}, proxy }: WebTool, env: Env): Promise<Dispatcher> {
+  const { Agent, ProxyAgent } = await import('undici');
   const { serverName: servername, ...sources } = tls;
   const connect = { ...(await readTls(sources, env)), ...(servername && { servername }) };
   if (!proxy) return new Agent({ connect });
