@@ -13,7 +13,7 @@ import {
 import { ensureSearchAttributes } from './search-attributes.js';
 import { assertHomeNotShared } from './shared-home.js';
 import { NAMESPACE, type Ports, startTemporal } from './start-temporal.js';
-import { buildWorkerSettings, startWorker, TASK_QUEUE } from './start-worker.js';
+import { buildWorkerSettings, startWorker, TASK_QUEUE, workerChild } from './start-worker.js';
 import { claimWebSettings } from './web-settings.js';
 
 export interface FleetOptions extends InstanceOptions {
@@ -60,6 +60,8 @@ async function startAll(options: FleetOptions, instanceHandle: InstanceHandle): 
   const { instance, supervisor, port, close } = instanceHandle;
   const stage = prepareStage(instance.home, options.stage ?? 'kept');
   const metrics = await port('--metrics-port', 9464, options.ports.metrics);
+  const worker = workerChild({ stage, subjectCount: options.subjects.length, env: options.workerEnv });
+  supervisor.preload(worker);
   const { temporal, uiUrl, web, connected } = await startOrJoinTemporal(options, {
     foundation: instanceHandle,
     stage,
@@ -76,7 +78,7 @@ async function startAll(options: FleetOptions, instanceHandle: InstanceHandle): 
       metricsPort: metrics,
       web,
     }),
-    env: options.workerEnv,
+    worker,
   });
   instance.publish({
     ...temporal,

@@ -17,7 +17,7 @@ import { withoutSecrets } from './process/clean-env.js';
 import type { Supervisor } from './process/supervisor.js';
 import { assertHomeNotShared } from './shared-home.js';
 import { NAMESPACE, startTemporal } from './start-temporal.js';
-import { buildWorkerSettings, startWorker, TASK_QUEUE } from './start-worker.js';
+import { buildWorkerSettings, startWorker, TASK_QUEUE, workerChild } from './start-worker.js';
 import { claimWebSettings } from './web-settings.js';
 
 export interface BringUpOptions extends InstanceOptions {
@@ -89,6 +89,8 @@ async function startAll(
   const address = `127.0.0.1:${ports.temporal}`;
   const labDir = options.labDir ?? join(stage, 'lab');
   const kind = await (options.type ?? LAB_TYPES[0]).lab();
+  const worker = workerChild({ stage, subjectCount: 1, env: options.workerEnv });
+  supervisor.preload(worker);
   const [connected, lab] = await Promise.all([
     startTemporal(supervisor, { stage, address, ports, webUrl: web?.url, report: options.report }),
     options.labDir ? kind.connect(labDir) : startLab(supervisor, { kind, stage, labDir, options }),
@@ -104,7 +106,7 @@ async function startAll(
       metricsPort: ports.metrics,
       web,
     }),
-    env: options.workerEnv,
+    worker,
   });
   instance.publish({
     address,

@@ -9,7 +9,9 @@ import { clearStartError, readStartError } from '../worker/start-error.js';
 import { fetchWorkerHealth } from '../worker/worker-client.js';
 import type { InstanceOptions } from './instance-handle.js';
 import { listOwnPaths } from './own-paths.js';
+import type { ChildSpec } from './process/child.js';
 import type { Supervisor } from './process/supervisor.js';
+import { getWorkerV8Flags } from './v8-flags.js';
 
 export const TASK_QUEUE = 'medic';
 /**
@@ -58,19 +60,28 @@ export function buildWorkerSettings(
   };
 }
 
+interface WorkerChildOptions {
+  readonly stage: string;
+  readonly subjectCount: number;
+  readonly env: NodeJS.ProcessEnv | undefined;
+}
+
+const getSettingsFile = (stage: string): string => join(stage, 'worker.json');
+
+/** Describes the worker as a supervised child. It can be preloaded before its settings are known. */
+export const workerChild = ({ stage, subjectCount, env }: WorkerChildOptions): ChildSpec => ({
+  name: 'worker',
+  command: process.execPath,
+  args: [...getWorkerV8Flags(subjectCount), compiledFile('app/worker/main.ts'), '--settings', getSettingsFile(stage)],
+  env,
+  logFile: join(stage, 'logs', 'worker.log'),
+});
+
 export async function startWorker(
   supervisor: Supervisor,
-  { stage, settings, env }: { stage: string; settings: WorkerSettings; env: NodeJS.ProcessEnv | undefined },
+  { stage, settings, worker }: { stage: string; settings: WorkerSettings; worker: ChildSpec },
 ): Promise<void> {
-  const file = join(stage, 'worker.json');
-  writeFileSync(file, `${JSON.stringify(settings, null, 2)}\n`, { mode: 0o600 });
-  const worker = {
-    name: 'worker',
-    command: process.execPath,
-    args: [compiledFile('app/worker/main.ts'), '--settings', file],
-    env,
-    logFile: join(stage, 'logs', 'worker.log'),
-  };
+  writeFileSync(getSettingsFile(stage), `${JSON.stringify(settings, null, 2)}\n`, { mode: 0o600 });
   const isUp = async () => (await fetchWorkerHealth(`http://127.0.0.1:${settings.metricsPort}`)) !== null;
   clearStartError(stage);
   try {

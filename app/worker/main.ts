@@ -34,7 +34,7 @@ import { createTicketRepository } from '../client/ticket-repository.js';
 import { readWatchers } from '../client/watchers.js';
 import { listOwnSecrets } from '../config/claude.js';
 import { createConfigReloader } from '../config/config-reloader.js';
-import { dieWithParent } from '../instance/process/die-with-parent.js';
+import { dieWithParent, waitForRelease } from '../instance/process/die-with-parent.js';
 import { checkStoreWritable } from '../instance/shared-home.js';
 import { workflowBundlePath } from '../replay/replay.js';
 import { type ActivityDeps, createMainActivities, createWatchQueueActivities } from './activities.js';
@@ -73,10 +73,11 @@ import { startTracing } from './tracing.js';
  * own queue, so that a busy worker never stalls monitoring. The process exits with its parent and shuts down gracefully
  * on SIGTERM.
  *
- * Usage: worker/main.js --settings FILE
+ * Usage: worker/main.js --settings FILE [--preload]
  */
 dieWithParent();
-const { values } = parseArgs({ options: { settings: { type: 'string' } } });
+const { values } = parseArgs({ options: { settings: { type: 'string' }, preload: { type: 'boolean' } } });
+if (values.preload) await waitForRelease();
 const settings = await protectSlackFiles(await readWorkerSettings(values.settings ?? ''));
 const now = Date.now;
 const secrets = await listOwnSecrets(settings.claude, process.env);

@@ -32,6 +32,8 @@ export interface Child {
   readonly pid: number | undefined;
   readonly ended: Promise<ExitStatus>;
   readonly isRunning: () => boolean;
+  /** Lets a child that is in `waitForRelease` continue. */
+  readonly release: () => void;
   /**
    * Sends SIGTERM to the process group leader, which stops its own children. Sends SIGKILL to the whole group if it is
    * still running after `stopWithinMs`.
@@ -40,7 +42,7 @@ export interface Child {
 }
 
 /**
- * Starts a child as the leader of a new process group. The child's stdin is a pipe to which nothing is written. However
+ * Starts a child as the leader of a new process group. The child's stdin is a pipe that only `release` writes to. However
  * this process ends, the pipe closes and the child exits (see `dieWithParent`). Any group members that outlive the
  * leader are killed.
  */
@@ -60,6 +62,7 @@ export function startChild(spec: ChildSpec): Child {
     pid: child.pid,
     ended,
     isRunning: () => child.pid !== undefined && child.exitCode === null && child.signalCode === null,
+    release: () => void child.stdin?.write('\n'),
     stop: () => stop({ child, ended, withinMs: spec.stopWithinMs ?? STOP_TIMEOUT_MS }),
   };
 }

@@ -19,6 +19,8 @@ const DYNAMIC_CONFIG = {
   'history.visibilityProcessorMaxPollRPS': 2000,
   'history.timerProcessorMaxTimeShift': '10ms',
   'history.maxInFlightUpdates': 1000,
+  // Close child workflows in the history service, instead of keeping an idle system worker for that.
+  'system.enableParentClosePolicyWorker': false,
 };
 
 /**

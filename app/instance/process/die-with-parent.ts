@@ -1,3 +1,4 @@
+import { once } from 'node:events';
 import type { Readable } from 'node:stream';
 
 const CLEANUP_TIMEOUT_MS = 1500;
@@ -26,12 +27,21 @@ export function dieWithParent({
     await cleanup();
     exit(1);
   };
-  // `close` fires only after all data has been read, so the stream must be flowing even though nothing is written to
-  // it.
+  // `close` fires only after all data has been read, so the stream must be flowing.
   leash
     .once('close', () => void end().catch(() => exit(1)))
     .on('error', () => undefined)
     .resume();
   // Watching the pipe must not keep an otherwise idle process alive.
   (leash as { unref?: () => void }).unref?.();
+}
+
+/**
+ * Waits until the parent releases this preloaded child. Call it after `dieWithParent` with no `await` in between, or the
+ * parent's message may be missed.
+ */
+export async function waitForRelease(): Promise<void> {
+  process.stdin.ref();
+  await once(process.stdin, 'data');
+  process.stdin.unref();
 }

@@ -47,6 +47,13 @@ export interface Readiness {
 /** Supervises the children of this process. */
 export interface Supervisor {
   /**
+   * Starts a child's process early, so that it loads its code while other children start. The child gets the extra
+   * argument `--preload`, and must then call `waitForRelease`. Passing the same spec to `start` releases it.
+   *
+   * @throws `AbortError` after `stop`.
+   */
+  readonly preload: (spec: ChildSpec) => void;
+  /**
    * Starts a child, and restarts it whenever it exits.
    *
    * @throws MedicError `MEDIC_PROCESS_NOT_READY` if the child exits or times out during its first start. It is no
@@ -77,10 +84,19 @@ export function createSupervisor({
 }): Supervisor {
   const slots: Slot[] = [];
   const stopping = new AbortController();
+  const preloaded = new Map<ChildSpec, Child>();
+
+  function preload(spec: ChildSpec): void {
+    stopping.signal.throwIfAborted();
+    preloaded.set(spec, startChild({ ...spec, args: [...spec.args, '--preload'] }));
+  }
 
   async function start(spec: ChildSpec, readiness?: Readiness): Promise<void> {
     stopping.signal.throwIfAborted();
-    const slot: Slot = { spec, readiness, child: startChild(spec) };
+    const waiting = preloaded.get(spec);
+    preloaded.delete(spec);
+    waiting?.release();
+    const slot: Slot = { spec, readiness, child: waiting ?? startChild(spec) };
     slots.push(slot);
     if (readiness) await waitForFirstStart(slot, readiness);
     void keepAlive(slot);
@@ -110,6 +126,7 @@ export function createSupervisor({
 
   async function stop(): Promise<void> {
     stopping.abort();
+    for (const child of preloaded.values()) await child.stop();
     for (const { child } of [...slots].reverse()) await child.stop();
   }
 
@@ -118,7 +135,7 @@ export function createSupervisor({
     return Object.fromEntries(running.map(({ spec, child }) => [spec.name, child.pid ?? 0]));
   };
 
-  return { start, stop, processes };
+  return { preload, start, stop, processes };
 }
 
 async function waitForFirstStart({ spec, child }: Slot, readiness: Readiness): Promise<void> {

@@ -3,7 +3,7 @@ import { parseSubject } from '../../../app/config/subject.js';
 import { prepareStage } from '../../../app/instance/instance-handle.js';
 import { claimPort } from '../../../app/instance/process/ports.js';
 import { createSupervisor } from '../../../app/instance/process/supervisor.js';
-import { buildWorkerSettings, startWorker } from '../../../app/instance/start-worker.js';
+import { buildWorkerSettings, startWorker, workerChild } from '../../../app/instance/start-worker.js';
 import { withTemporalServer } from '../../support/temporal-server.js';
 import { createTemporaryFolder } from './process/temporary.js';
 
@@ -14,6 +14,8 @@ afterAll(() => supervisor.stop());
 describe('worker startup', () => {
   it("fails with the worker's own error rather than a process exit error", async () => {
     const home = prepareStage(createTemporaryFolder(), 'kept');
+    const worker = workerChild({ stage: home, subjectCount: 1, env: undefined });
+    supervisor.preload(worker);
     const pd = { endpoints: ['http://127.0.0.1:1'] };
     const subject = parseSubject({ name: 'tikv', type: 'tikv', environment: 'observed', autonomy: 'observe', pd });
     if (typeof subject === 'string') throw new Error(subject);
@@ -29,7 +31,7 @@ describe('worker startup', () => {
         temporal: { address: server.address, namespace: 'default' },
       },
     );
-    await expect(startWorker(supervisor, { stage: home, settings, env: undefined })).rejects.toMatchObject({
+    await expect(startWorker(supervisor, { stage: home, settings, worker })).rejects.toMatchObject({
       code: 'MEDIC_TICKET_UNKNOWN',
       message: 'the history of tikv/99 is not in the archive',
     });

@@ -28,6 +28,30 @@ describe('a supervisor', () => {
     ]);
   });
 
+  it('releases a preloaded child on start, and restarts it without preloading', async () => {
+    const { supervisor, folder } = createTestSupervisor();
+    const [loaded, isUp] = [`${folder}/loaded`, `${folder}/up`];
+    const spec = sh(`echo $$ > ${loaded}; [ "$0" = --preload ] && read line; echo up > ${isUp}; sleep 60`);
+    supervisor.preload(spec);
+    await until('the child has loaded', () => hasContent(loaded) || undefined);
+    const pid = Number(readFileSync(loaded, 'utf8'));
+    expect(hasContent(isUp)).toBe(false);
+    await supervisor.start(spec, buildReadinessCheck(isUp));
+    expect(supervisor.processes().it).toBe(pid);
+    rmSync(isUp);
+    process.kill(pid, 'SIGKILL');
+    await until('the child is up again', () => hasContent(isUp) || undefined);
+  });
+
+  it('stops a preloaded child that was never started', async () => {
+    const { supervisor, folder } = createTestSupervisor();
+    const loaded = `${folder}/loaded`;
+    supervisor.preload(sh(`echo $$ > ${loaded}; read line`));
+    await until('the child has loaded', () => hasContent(loaded) || undefined);
+    await supervisor.stop();
+    expect(() => process.kill(Number(readFileSync(loaded, 'utf8')), 0)).toThrow('ESRCH');
+  });
+
   it('reports a restart only once the child is ready, with the time taken', async () => {
     const { supervisor, events, folder } = createTestSupervisor();
     const isUp = `${folder}/up`;

@@ -1,0 +1,19 @@
+/** With more subjects than this, the worker is busy enough to benefit from V8's default settings. */
+const MAX_TUNED_SUBJECTS = 10;
+
+/**
+ * A worker with few subjects runs a lot of different code in one short burst per sample. V8's optimising compiler and
+ * parallel garbage collection then use more CPU than they save, so these flags make V8 optimise later and more cheaply.
+ */
+const COMMON_FLAGS = ['--no-turbo-inlining', '--no-parallel-scavenge', '--heap-growing-percent=100'];
+
+/** Node refuses to start with a flag that it does not know, so a major version that is not listed gets no flags. */
+const FLAGS_BY_NODE_MAJOR: Readonly<Record<number, readonly string[]>> = {
+  20: [...COMMON_FLAGS, '--interrupt-budget=135000', '--memory-reducer-single-gc'],
+  22: [...COMMON_FLAGS, '--invocation-count-for-turbofan=6000', '--memory-reducer-gc-count=1'],
+  24: [...COMMON_FLAGS, '--invocation-count-for-turbofan=6000', '--memory-reducer-gc-count=1'],
+};
+
+/** Returns the V8 flags for a worker that monitors this many subjects. */
+export const getWorkerV8Flags = (subjects: number, nodeVersion = process.versions.node): readonly string[] =>
+  subjects > MAX_TUNED_SUBJECTS ? [] : (FLAGS_BY_NODE_MAJOR[Number.parseInt(nodeVersion, 10)] ?? []);
