@@ -1,4 +1,4 @@
-import { memoize } from '../../util/memoize.js';
+import { memoize } from '../../domain/memoize.js';
 import { type Series, toSeries, Unknown } from './value.js';
 
 /** Sums the series of a `_bucket` metric, grouped by the upper bound of their bucket. */

@@ -1,5 +1,5 @@
 import { RE2JS } from 're2js';
-import { memoize } from '../../util/memoize.js';
+import { memoize } from '../../domain/memoize.js';
 import { describeType, Metric, type Series, Unknown } from './value.js';
 
 const MATCHER = /\s*([a-zA-Z_]\w*)\s*(=~|!~|!=|=)\s*(?:"((?:[^"\\]|\\.)*)"|'([^']*)')\s*(?:,|$)/y;

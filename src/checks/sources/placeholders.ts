@@ -1,5 +1,5 @@
+import { memoize } from '../../domain/memoize.js';
 import { PLACEHOLDER } from '../../playbooks/fill.js';
-import { memoize } from '../../util/memoize.js';
 import type { RequestVariant } from '../definition.js';
 import { type SourceFailure, unavailable } from './reading.js';
 

@@ -1,5 +1,5 @@
 import { type Instant, instant } from '../../../src/domain/ids.js';
-import { memoize } from '../../../src/util/memoize.js';
+import { memoize } from '../../../src/domain/memoize.js';
 import type { TikvInventory } from '../inventory.js';
 import type { PdStore } from '../state.js';
 import type { PdStoreEntry } from './pd-schemas.js';

@@ -1,6 +1,6 @@
 import type { Instant, Target } from '../../../src/domain/ids.js';
+import { memoize } from '../../../src/domain/memoize.js';
 import { type Gap, gap, type Reading } from '../../../src/domain/monitor/reading.js';
-import { memoize } from '../../../src/util/memoize.js';
 import type { ProcessStatus } from '../../shared/processes/status.js';
 import { type ClusterTimes, PROFILES } from '../profiles.js';
 import type { PdMember, Reachability, Store, TikvState } from '../state.js';

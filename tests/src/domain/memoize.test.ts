@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { memoize } from '../../../src/util/memoize.js';
+import { memoize } from '../../../src/domain/memoize.js';
 
 it('computes each result once, until the cache is full', () => {
   const computed: string[] = [];
