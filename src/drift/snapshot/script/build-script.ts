@@ -132,8 +132,10 @@ read_node() {
   local file at
   for file in "\${known_data_dirs[@]}"; do add_data_dir "$file"; done
   for file in "\${known_logs[@]}"; do add_log "$file"; done
+  # A unit's files come first, so that a new drop-in is read even if the known files reach the limit.
+  [ $runner != systemd ] || inspect_systemd
   for file in "\${known_start_files[@]}"; do add_start_file "$file"; done
-  inspect_$runner
+  [ $runner = systemd ] || inspect_$runner
   inspect_process
   [ -z "$reads_errors" ] || read_manager_log
   scan "$commands" ''
