@@ -26,7 +26,8 @@ export function listSettingSignals(
   const applies = isLimit || isDrasticCut(difference);
   return [
     ...findStrongest(clues, ({ text, label }) => {
-      const mention = measureMention(text, terms, isLimit ? [] : listWords(shortName));
+      // A service describes only its own settings. It shares words such as `tcp` with a kernel parameter by chance.
+      const mention = measureMention(text, terms, kind === 'setting' ? listWords(shortName) : []);
       return mention === 0 ? null : { points: mention * POINTS.related, reason: `${label} is about this setting` };
     }),
     ...findStrongest(clues, ({ classes }) => {

@@ -47,6 +47,7 @@ describe('a harmless change', () => {
       'panicked: bad state\nnote: run with `RUST_BACKTRACE=1` to display a backtrace',
       edited(SCRIPT, [], ['export RUST_BACKTRACE=1']),
     ],
+    ['dial tcp: connection timeout', differs('sysctl', 'net.ipv4.tcp_fin_timeout', ['60', '45'])],
     ['Corruption: bad block in the write batch', edited(CONFIG, [], ['write-batch-keys = 9'])],
     ['unknown variant `x`, expected `text` or `json`', edited(CONFIG, [], ['style = json'])],
     ['/data/app/db: Permission denied', differs('mode', '/data/app', ['0755', '0750'], { isAccessLost: false })],
