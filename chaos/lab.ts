@@ -44,8 +44,9 @@ export interface LabOptions {
 
 /**
  * The client load pattern. `growing` increases tenfold within a minute. `hot-key` sends most requests to a single key.
+ * `light` sends a small fraction of the usual requests, for a machine with few cores.
  */
-export type LoadPattern = 'steady' | 'growing' | 'hot-key';
+export type LoadPattern = 'steady' | 'light' | 'growing' | 'hot-key';
 
 /** Client request statistics for a period. */
 export interface RequestStats {

@@ -60,7 +60,7 @@ const CampaignFile = z
     transients: Share.default(0),
     /** Fraction of trials that inject a decoy fault which only resembles one of the faults in `faults`. */
     lookalikes: Share.default(0),
-    demand: z.enum(['steady', 'growing', 'hot-key']).default('steady'),
+    demand: z.enum(['steady', 'light', 'growing', 'hot-key']).default('steady'),
     parallel: z.int().min(1).max(16).default(1),
     seed: z.int().min(0).default(1),
     mostUsd: z.number().min(0).default(10),

@@ -23,7 +23,7 @@ export interface TrialSite extends Partial<Pick<LaunchedMachines, 'binaries' | '
 
 export interface SiteOptions {
   readonly type: LabSubjectType;
-  readonly campaign: Pick<Campaign, 'lab' | 'profile' | 'like' | 'programs'>;
+  readonly campaign: Pick<Campaign, 'lab' | 'profile' | 'like' | 'programs' | 'demand'>;
   /** The cluster shape that the fault requires. */
   readonly shape: Readonly<Record<string, number>>;
   readonly folder: string;
@@ -34,7 +34,7 @@ const STORES = 4;
  * Request rate of the test clients that report service quality to the operator. Separate clients, which score the
  * trial, send additional requests.
  */
-const REQUESTS_PER_SECOND = 40;
+const REQUESTS_PER_SECOND = { normal: 40, light: 4 };
 /** Starts one lab at a time. A starting lab uses all CPUs, and the labs of other trials must stay responsive. */
 const runExclusively = pLimit(1);
 const HEALTH_TIMEOUT_MS = { fast: 60_000, real: 300_000 };
@@ -52,6 +52,7 @@ export async function openSite({ type, campaign, shape, folder }: SiteOptions): 
       shape: { stores: STORES, ...like?.shape, ...shape },
       profile,
       programs,
+      requestsPerSecond: REQUESTS_PER_SECOND[campaign.demand === 'light' ? 'light' : 'normal'],
       versions: like?.versions,
     }),
   );
@@ -92,6 +93,7 @@ interface LaunchOptions extends Pick<SiteOptions, 'shape'> {
   readonly dir: string;
   readonly profile: ProfileName;
   readonly programs: NonNullable<Campaign['programs']>;
+  readonly requestsPerSecond: number;
   readonly versions: ClusterSpec['versions'] | undefined;
 }
 
@@ -104,7 +106,7 @@ async function openLocal(kind: LabType, { dir, shape, profile }: LaunchOptions):
 
 async function openMachines(
   kind: LabType,
-  { dir, shape, profile, programs, versions }: LaunchOptions,
+  { dir, shape, profile, programs, versions, requestsPerSecond }: LaunchOptions,
 ): Promise<OpenedLab> {
   const machines = await kind.machines?.();
   if (!machines) throw new MedicError('MEDIC_USAGE', 'there is no machine-based lab for this service type');
@@ -116,7 +118,7 @@ async function openMachines(
     programs,
     versions,
     leash: 'pipe',
-    requestsPerSecond: REQUESTS_PER_SECOND,
+    requestsPerSecond,
     onProgress: () => undefined,
   });
   return { ...launched, stop: () => machines.stop(dir, { atOnce: true }).then(() => undefined) };

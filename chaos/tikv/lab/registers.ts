@@ -25,6 +25,7 @@ const MAX_READ_ATTEMPTS = 5;
 /** Requests per second for each load pattern, as a function of elapsed seconds. */
 const RATES: Readonly<Record<LoadPattern, (seconds: number) => number>> = {
   steady: () => 20,
+  light: () => 4,
   'hot-key': () => 50,
   growing: (seconds) => 20 + 180 * Math.min(1, seconds / 60),
 };

@@ -2,9 +2,9 @@ import { isWithinLimit, type Tenant } from '../tenants.js';
 
 /**
  * Client traffic patterns. `growing` ramps up from 10% to 100% of the usual call rate within a minute. In `hot-key`,
- * one client makes a third of all calls.
+ * one client makes a third of all calls. `light` stays at 10% of the usual rate.
  */
-export const DEMANDS = ['steady', 'growing', 'hot-key'] as const;
+export const DEMANDS = ['steady', 'light', 'growing', 'hot-key'] as const;
 export type Demand = (typeof DEMANDS)[number];
 
 const RAMP_UP_S = 60;
@@ -22,6 +22,7 @@ const COLD_PER_SECOND = 3;
 export function getCallRate(tenant: Tenant, { is, forS }: { readonly is: Demand; readonly forS: number }): number {
   const { perSecond, key } = tenant;
   if (is === 'steady' || !isWithinLimit(tenant)) return perSecond;
+  if (is === 'light') return perSecond * 0.1;
   if (is === 'growing') return perSecond * Math.min(1, 0.1 + (0.9 * forS) / RAMP_UP_S);
   return key === HOT_TENANT_KEY ? HOT_PER_SECOND : COLD_PER_SECOND;
 }

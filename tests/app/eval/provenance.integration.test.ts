@@ -1,5 +1,5 @@
-import { execFileSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { createHash } from 'node:crypto';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from '@jest/globals';
@@ -14,7 +14,7 @@ it.each([
 ])('identifies the binary `%s` by version and hash', async (script, version) => {
   const file = join(folder, String(version));
   writeFileSync(file, `#!/bin/sh\n${script}\n`, { mode: 0o755 });
-  const sha256 = String(execFileSync('sha256sum', [file])).slice(0, 64);
+  const sha256 = createHash('sha256').update(readFileSync(file)).digest('hex');
   expect(await identifyBinaries({ server: file })).toEqual([{ name: 'server', version, sha256 }]);
 });
 
