@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { execa } from 'execa';
 import { readInstance } from '../../app/instance/process/instance.js';
+import { claimPort } from '../../app/instance/process/ports.js';
 import { pollUntil } from '../../chaos/poll-until.js';
 import { launchLab } from '../../lab/labd/launch.js';
 import { listProcessGroupPids, readTotalProcessCost } from '../process-cost.js';
@@ -30,7 +31,10 @@ export async function measureObserve(checkouts: Checkouts): Promise<Figures> {
     const lab = await launched.ready;
     await lab.waitHealthy({ deadlineMs: 120_000 });
     const pd = lab.topology().pd.map(({ clientUrl }) => clientUrl);
-    const observers = mapPair(checkouts, (checkout) => startObserver(checkout, mkdtempSync(join(folder, 'home-')), pd));
+    const start = (checkout: string, flags: readonly string[]) =>
+      startObserver(checkout, mkdtempSync(join(folder, 'home-')), ['--pd', pd.join(','), ...flags]);
+    const portFlags = await choosePortFlags();
+    const observers = { current: start(checkouts.current, []), baseline: start(checkouts.baseline, portFlags) };
     try {
       await sleep(WARM_UP_MS);
       const meters = mapPair(observers, ({ listPids }) => startMeter(listPids()));
@@ -61,9 +65,23 @@ export async function measureObserve(checkouts: Checkouts): Promise<Figures> {
   }
 }
 
-function startObserver(checkout: string, home: string, pd: readonly (string | undefined)[]) {
+/**
+ * Chooses separate ports for the baseline. Older versions lock their ports in a different way, so both observers could
+ * otherwise end up on the same Temporal server.
+ */
+async function choosePortFlags(): Promise<readonly string[]> {
+  const flags: string[] = [];
+  for (const [index, option] of ['--temporal-port', '--ui-port', '--metrics-port'].entries()) {
+    const { port, release } = await claimPort({ option, preferred: 18_000 + 200 * index });
+    release();
+    flags.push(option, String(port));
+  }
+  return flags;
+}
+
+function startObserver(checkout: string, home: string, flags: readonly string[]) {
   const medic = join(checkout, 'medic');
-  const observer = execa(medic, ['observe', '--pd', pd.join(','), '--home', home, '--reasoner', 'rules'], {
+  const observer = execa(medic, ['observe', ...flags, '--home', home, '--reasoner', 'rules'], {
     stdio: ['ignore', 'ignore', 'inherit'],
     reject: false,
     forceKillAfterDelay: false,
