@@ -15,7 +15,7 @@ export interface ReporterDeps {
 
 /** What a subject's reporter must remember from one run of the `watch` activity to the next. */
 export interface ReportMemory {
-  /** The violations that were reported and not yet cleared: the name of the health check, by fingerprint. */
+  /** Maps the fingerprint of each reported violation that has not yet cleared to the name of its health check. */
   readonly uncleared: Map<string, string>;
   /** The last time at which the subject had an active violation. */
   activeAtMs?: number;
@@ -73,9 +73,9 @@ function listCleared({ uncleared }: ReportMemory, { active, suspect, judged }: W
 }
 
 /**
- * Summarises findings for change detection. `active` covers the violations with their severity and cause. `progress`
- * covers the suspected and the evaluated checks. Messages are ignored, because they contain elapsed times that change
- * with every sample.
+ * Summarises findings as two strings that can be compared between samples. `active` lists the violations with their
+ * severity and cause. `progress` lists the suspected failures and the checks that were evaluated. Messages are left
+ * out, because they contain elapsed times that change with every sample.
  */
 const summariseFindings = ({ active, suspect, judged }: WatchFindings) => ({
   active: JSON.stringify(active.map((v) => `${v.fingerprint} ${v.severity} ${v.causedBy}`).sort()),

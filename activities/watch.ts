@@ -26,7 +26,7 @@ export interface WatchDeps extends ReporterDeps {
    * over.
    */
   readonly share?: WatchShare;
-  /** The heartbeat timeout that monitors should use. If omitted, each keeps the one that it was started with. */
+  /** The heartbeat timeout that monitors should use. If omitted, each monitor keeps its original timeout. */
   readonly heartbeatMs?: number;
   /** Delays samples while the worker is overloaded. If omitted, each sample starts when it is due. */
   readonly pacer?: Pacer;
@@ -150,9 +150,12 @@ function waitForTurn({ pacer }: WatchDeps, priority: Priority): Promise<void> | 
 
 interface Sample {
   readonly findings: WatchFindings;
-  /** True if a failure is within its grace period and no other has been reported, so the subject has no ticket yet. */
+  /**
+   * True if a health check is failing but still within its grace period, and no other failure has been reported. The
+   * subject therefore has no ticket yet.
+   */
   readonly isSuspect: boolean;
-  /** The fingerprints of the definite failures that are within their grace period. */
+  /** The fingerprints of the checks that have definitely failed but are still within their grace period. */
   readonly toConfirm: readonly string[];
 }
 

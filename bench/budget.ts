@@ -98,7 +98,10 @@ const createBudgetWorker = (connection: NativeConnection): Promise<Worker> =>
     sinks: createNarrativeSink(() => {}, 'live'),
   });
 
-/** Splits the calls across `clients` concurrent clients, each of which reserves and settles serially. */
+/**
+ * Splits the calls across `clients` concurrent clients. Each client handles one call at a time, by reserving its budget
+ * and then reporting its cost.
+ */
 async function runBenchmark(client: Client, { calls, clients }: { calls: number; clients: number }) {
   const before = new Set((await listHistoryLengths(client)).map(({ run }) => run));
   const took: CallLatencies = { reserve: [], settle: [] };

@@ -34,7 +34,9 @@ import { getSubjectType } from '../subjects/registry.js';
  */
 
 const BOUND_PERCENT = 2;
-/** The JavaScript engine compiles the hot code during the first samples. */
+/**
+ * Number of initial samples that are treated as warm-up, because the JavaScript engine is still compiling the hot code.
+ */
 const WARM_UP_SAMPLES = 18;
 const BASELINE_SAMPLES = 6;
 /** Every 100th check is made to fail. */

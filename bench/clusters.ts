@@ -40,7 +40,7 @@ const BOUNDS = {
 /** Maximum worker CPU, as a percentage of one core, for monitoring a single cluster of any size. */
 const MAX_WORKER_CPU_PERCENT = 5;
 const FIRST_POLL_TIMEOUT_MS = 600_000;
-/** Warm-up time before steady state. The first samples discover which ports are open. */
+/** Time to wait before measuring the steady state. The first samples do extra work to discover which ports are open. */
 const WARM_UP_MS = 25_000;
 /**
  * Measurement time after every cluster loses a store. Long enough for tickets to be investigated and for any false
@@ -230,8 +230,9 @@ async function fetchSampleCounts({ metricsUrls }: WorkerFleet) {
 }
 
 /**
- * Waits until every cluster has a ticket, or the timeout expires. Listing tickets adds load to Temporal, so this only
- * counts them until there is one per cluster. Failed polls are retried, because an overloaded server may not respond.
+ * Waits until every cluster has a ticket, or the timeout expires. To limit the load on Temporal, this polls the ticket
+ * count, and lists the tickets only once there are as many as clusters. Failed polls are retried, because an overloaded
+ * server may not respond.
  */
 async function waitForTickets(fleet: WorkerFleet, { clusters }: FleetSize, lostAt: number) {
   const measureIfEnough = async () =>

@@ -22,8 +22,9 @@ import { readUsage, type Usage } from './endurance/usage.js';
  */
 
 /**
- * Used in turn. Medic escalates the seventh ticket for one target within an hour. All scheduling faults have the same
- * target, the cluster, so they are spaced out to stay within that limit at the default interval.
+ * The faults to inject, in rotation. Medic escalates a ticket if it is the seventh for the same target within an hour.
+ * All scheduling faults target the whole cluster, so they are spread through the list to stay below that limit at the
+ * default interval.
  */
 const FAULTS = [
   'node_kill',

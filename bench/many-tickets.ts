@@ -22,7 +22,7 @@ export const HISTORY_FILE = 'tests/histories/worker-killed-while-investigating.j
 export interface ManyTickets {
   readonly archived: number;
   readonly open: number;
-  /** The file with the workflow history that each archived ticket has. */
+  /** Path of a workflow history file, which is used as the history of every archived ticket. */
   readonly history: string;
   /** Number of timeline events in each archived ticket. */
   readonly events?: number;
@@ -30,8 +30,9 @@ export interface ManyTickets {
 }
 
 /**
- * Runs a Medic with many archived tickets (`old/N`) and open ones (`files/N`), and passes it to `measure` with the
- * number of open tickets. The open tickets are for files that no agent accepts, so they are escalated.
+ * Starts a Medic instance with many archived tickets (`old/N`) and open tickets (`files/N`). Calls `measure` with the
+ * instance and the number of open tickets. The open tickets are created by submitting files that no agent accepts, so
+ * they are escalated.
  */
 export async function withManyTickets(
   options: ManyTickets,

@@ -46,8 +46,8 @@ function formatRow({ fault, at, commit, first, again, other }: MemoryRow): strin
 }
 
 /**
- * Checks that neither a correct nor a misleading post-mortem costs extra queries, that the correct one is cited, and
- * that every run has the expected outcome.
+ * Checks that having an earlier post-mortem did no harm. Neither the correct post-mortem nor the misleading one may
+ * increase the number of queries, the correct one must be cited, and every run must have the expected outcome.
  */
 export const isNoWorse = ({ first, again, other }: MemoryRow): boolean =>
   again.looks <= first.looks &&

@@ -19,7 +19,7 @@ import { HISTORY_FILE, withManyTickets } from './many-tickets.js';
 
 const BOUND_MS = 200;
 const REQUESTS_PER_PAGE = 41;
-/** The pause spreads the requests for a page over several refreshes of the ticket list. */
+/** Pause between requests, so that each page is measured across several refreshes of the ticket list. */
 const PAUSE_MS = 100;
 const EVENTS_PER_ARCHIVED_TICKET = 60;
 const LIST_TIMEOUT_MS = 120_000;

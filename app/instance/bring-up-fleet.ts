@@ -108,7 +108,8 @@ interface TemporalConnection {
   /** Address of the Temporal UI, or `null` for an external cluster. */
   readonly uiUrl: string | null;
   /**
-   * Web page settings. They are chosen with Temporal's, because the page and the Temporal UI need each other's address.
+   * Web page settings. They are chosen together with Temporal's settings, because the page and the Temporal UI each
+   * need the other's address.
    */
   readonly web: WebSettings | undefined;
   readonly connected: ConnectedClient;

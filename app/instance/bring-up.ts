@@ -58,8 +58,8 @@ export interface RunningMedic {
 const LAB_START_TIMEOUT_MS = { fast: 45_000, real: 225_000 };
 
 /**
- * Start-up wait for a lab that has a node down. Such a lab cannot become healthy by itself, so this only gives its
- * other nodes time to start.
+ * How long to wait at start-up for a lab that has a node down. Such a lab cannot become healthy by itself, so the wait
+ * only needs to be long enough for the other nodes to start.
  */
 const BROKEN_LAB_WAIT_MS = { fast: 15_000, real: 45_000 };
 
@@ -166,8 +166,9 @@ async function requireHealthy(lab: Lab, { profile }: BringUpOptions): Promise<vo
 }
 
 /**
- * Waits for the lab's nodes, so that those that are still starting get no ticket. An unhealthy lab is not an error,
- * because a lab reused from an earlier run may have a real fault for the worker to repair.
+ * Waits for the lab's nodes to start, so that no ticket is opened for a node that is merely still starting. An
+ * unhealthy lab is not an error, because a lab reused from an earlier run may have a real fault for the worker to
+ * repair.
  */
 async function waitForNodes(lab: Lab, { profile, onUnhealthyLab }: BringUpOptions): Promise<void> {
   const hasNodeDown = (await lab.ps()).some(({ state, starts }) => starts > 0 && state !== 'running');

@@ -21,8 +21,8 @@ export async function findClaudeConfig({
   const named = config || process.env.MEDIC_CONFIG;
   const own =
     named || existsSync(DEFAULT_CONFIG_FILE) ? await loadClaudeConfig(resolve(named || DEFAULT_CONFIG_FILE)) : {};
-  // Ignore the local `budgetFile` if Medic is running. The command spends from that instance's budget, which has the
-  // default limits because the instance has no `claude` section.
+  // If Medic is running, the command spends from that instance's budget, so ignore the local `budgetFile`. At this
+  // point the instance is known to have no `claude` section, which means that it uses the default limits.
   const { budgetFile: _, ...withDefaultCeilings } = own;
   return running ? withDefaultCeilings : own;
 }

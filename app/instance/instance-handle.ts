@@ -68,7 +68,8 @@ export async function withInstanceHandle<T>(
   const supervisor = createSupervisor({ report });
   const claimed: ClaimedPort[] = [];
   const chosen: number[] = [];
-  // Another instance may need the default intake port later, even if this one has no intake.
+  // Never choose the default intake port for anything else, even if this instance has no intake. Another instance may
+  // need that port later.
   const reserved = [DEFAULT_INTAKE_PORT, ...(intake ? [intake.listen.port] : [])];
   const port: InstanceHandle['port'] = async (option, preferred, requested) => {
     const claim = await claimPort({ option, preferred, asked: requested, reserved });

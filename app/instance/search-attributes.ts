@@ -19,9 +19,10 @@ export interface AttributeTarget {
 }
 
 /**
- * Registers Medic's missing search attributes, if permitted, and checks the types of the existing ones. Call it before
- * any worker starts, because a workflow that sets an unknown attribute hangs forever. The type check is needed because
- * the server accepts re-registration with another type without changing it.
+ * Registers Medic's missing search attributes, if permitted, and checks the types of the existing ones. Call this
+ * before any worker starts, because a workflow that sets an unknown attribute hangs forever. Types must be checked
+ * explicitly: if an attribute already exists with another type, registering it again succeeds but leaves the old type
+ * in place.
  *
  * @throws MedicError `MEDIC_TEMPORAL_SEARCH_ATTRIBUTE` if an attribute has the wrong type, or is missing and cannot be
  *   created.
@@ -88,8 +89,9 @@ async function listMissingAttributes(target: AttributeTarget): Promise<string[]>
 }
 
 /**
- * Finds missing attributes with queries that any login may run. The operator API is unavailable in Temporal Cloud, and
- * to ordinary logins on other clusters. The server rejects a query on an attribute that is missing or has another type.
+ * Finds missing search attributes by running a query on each, which needs no special permissions. The server rejects
+ * the query if the attribute is missing or has the wrong type. This avoids Temporal's operator API, which is not
+ * available in Temporal Cloud or to ordinary users of other clusters.
  */
 async function findMissingByQuery({ connection, namespace }: AttributeTarget): Promise<string[]> {
   const missing: string[] = [];

@@ -7,8 +7,8 @@ import { getSharedStoreLocation, openStore, STORE_FILE } from '../../src/evidenc
  * Configures a home directory to use a store that workers share, or checks that the configured store still works.
  *
  * @param location - Directory or bucket of the store. Defaults to the one recorded in the home directory.
- * @throws MedicError `MEDIC_WORKER_SETUP` if there is no location, the store has no atomic create-if-absent, or the
- *   home directory has local tickets that would become invisible.
+ * @throws MedicError `MEDIC_WORKER_SETUP` if there is no location, the store does not support atomic create-if-absent,
+ *   or the home directory has local tickets that switching to the store would hide.
  * @throws MedicError `MEDIC_STORE_UNREACHABLE`
  */
 export async function configureSharedStore(home: string, location: string | undefined): Promise<void> {
@@ -33,8 +33,8 @@ export const checkStoreWritable = (location: string): Promise<void> =>
   openStore(location).write(STORE_MARKER.name, STORE_MARKER.text);
 
 /**
- * Rejects a shared store that has no atomic create-if-absent. Workers avoid sending a call twice by first creating an
- * object that only one of them can create.
+ * Throws if a shared store does not support atomic create-if-absent. Workers rely on that operation to avoid sending a
+ * call twice: before sending, a worker creates an object in the store, and only one worker can succeed in creating it.
  */
 async function assertExclusiveCreate(location: string): Promise<void> {
   const objects = openStore(location);
@@ -46,8 +46,9 @@ async function assertExclusiveCreate(location: string): Promise<void> {
 }
 
 /**
- * Rejects a home directory that uses a shared store. All workers that share a store must use the same Temporal cluster,
- * because a second cluster would issue duplicate ticket numbers.
+ * Throws if a home directory uses a shared store, in which case Medic must not start its own Temporal server. All
+ * workers that share a store must use the same Temporal cluster, because a second cluster would issue duplicate ticket
+ * numbers.
  */
 export function assertHomeNotShared(home: string): void {
   const location = getSharedStoreLocation(home);

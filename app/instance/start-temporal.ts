@@ -79,8 +79,8 @@ async function connectOnce(address: string): Promise<true | null> {
 }
 
 /**
- * Sets a namespace's retention period. The dev server creates namespaces with one day and has no option to change that,
- * but resetting a closed ticket needs its history.
+ * Sets how long a namespace keeps the history of closed workflows, which is needed to reset a closed ticket. The dev
+ * server creates namespaces with a retention of only one day, and has no start-up option to change that.
  */
 export async function setRetention({ connection, namespace, days }: Retention): Promise<void> {
   const config = { workflowExecutionRetentionTtl: msNumberToTs(days * DAY_MS) };

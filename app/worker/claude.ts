@@ -24,7 +24,10 @@ export interface LiveClaudeDeps {
   /** Overrides the model named in the models file. `null` uses the file's model. */
   readonly model: string | null;
   readonly files: Pick<ContentFiles, 'modelsFile' | 'systemPromptFile' | 'agentFile'>;
-  /** The platform and the user's own files. If omitted, the environment and the bundled files apply. */
+  /**
+   * The Claude platform and the user's own model configuration files. If omitted, the environment variables and the
+   * bundled files are used.
+   */
   readonly claude?: ClaudeConfig;
   readonly subject: Pick<
     Subject<never>,

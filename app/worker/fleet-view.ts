@@ -15,9 +15,9 @@ export interface FleetViewOptions {
 }
 
 /**
- * Creates a view of which subjects the workers are monitoring, as reported by Temporal. Only the worker that monitors
- * the first subject looks for unmonitored subjects. While no worker monitors the first subject, every worker looks,
- * because otherwise none would report the problem.
+ * Creates a view of which subjects the workers are monitoring, as reported by Temporal. Normally only one worker checks
+ * for unmonitored subjects: the one that monitors the first entry in `subjects`. If that subject is itself unmonitored,
+ * every worker runs the check, so that the problem is still reported.
  */
 export function createFleetView({ client, subjects, isWatchedHere, onUnwatched, now }: FleetViewOptions): FleetView {
   const [first = ''] = subjects;

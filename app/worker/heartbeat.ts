@@ -31,15 +31,16 @@ export async function registerWorker(options: WorkerHeartbeatOptions): Promise<W
   let lapses = 0;
   let isRegistered = true;
   let token: Uint8Array | null = null;
-  // Release the monitors of an earlier process with the same identity. In a container, a restarted worker keeps its
-  // identity, so Temporal would treat those monitors as still running here.
+  // Release any monitors that are still assigned to an earlier process with the same worker identity. In a container, a
+  // restarted worker keeps its identity, so Temporal would otherwise assume that this process is running them.
   const earlier = client.workflow.getHandle(getWorkerHeartbeatId(options.worker));
   if (await earlier.describe().catch(() => null)) await releaseMonitors(client, options);
   await startHeartbeatWorkflow(options);
 
   async function sendHeartbeat(signal: AbortSignal): Promise<void> {
     if (!isRegistered) await startHeartbeatWorkflow(options);
-    // Register again if the activity does not arrive, because its workflow may have stopped waiting for this worker.
+    // If polling for the heartbeat activity fails below, register again on the next attempt. The heartbeat workflow may
+    // have given up waiting for this worker.
     isRegistered = token !== null;
     token ??= await takeHeartbeatActivity(options, signal);
     isRegistered = true;

@@ -235,7 +235,8 @@ export const createBuildRecorder =
     const { repository, run } = completedRun;
     const key = JSON.stringify([repository, run.name, run.head_branch]);
     const kept = memory(`builds/${createHash('sha256').update(key).digest('hex').slice(0, 24)}.json`);
-    // A webhook whose delivery failed is handled again, and must not count as another run.
+    // Remove any earlier copy of this run. A webhook is processed again after a failed delivery, and its run must not
+    // be counted twice.
     const earlier = (((await kept.read()) ?? []) as GithubRun[]).filter(
       (one) => JSON.stringify(one) !== JSON.stringify(run),
     );

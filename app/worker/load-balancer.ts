@@ -29,9 +29,9 @@ export interface WatchLoadBalancer extends WatchShare {
 
 const POLL_INTERVAL_MS = 15_000;
 /**
- * Time that a worker waits after taking on a subject before it releases any subjects. A dead worker can still be
- * counted for this long, which makes each worker's fair share look smaller than it is. Without the wait, the workers
- * that took over its subjects would appear overloaded and release them again.
+ * How long a worker waits after taking on a subject before it hands any subjects to other workers. A dead worker can
+ * remain in the worker count for this long, which makes each worker's fair share look too small. Without the wait, the
+ * workers that took over the dead worker's subjects would appear overloaded and give them up again.
  */
 const REBALANCE_DELAY_MS = 90_000;
 
@@ -46,8 +46,8 @@ export function createWatchLoadBalancer({
   now,
   everyMs = POLL_INTERVAL_MS,
 }: LoadBalancerOptions): WatchLoadBalancer {
-  // Temporal can give this worker the retry of a monitor whose timed-out attempt is still running here, so a subject
-  // can have several attempts at once.
+  // The number of monitoring attempts running here for each subject. There can be several, because Temporal may assign
+  // a retry to this worker while the attempt that timed out is still running.
   const watched = new Map<string, number>();
   const countAttempts = (subject: string, change: 1 | -1) => {
     const attempts = (watched.get(subject) ?? 0) + change;

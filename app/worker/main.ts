@@ -235,7 +235,7 @@ const mainWorker = await Worker.create({
   shutdownGraceTime: SHUTDOWN_GRACE_MS,
   shutdownForceTime: SHUTDOWN_GRACE_MS + 10_000,
 });
-// Imported lazily, so that a worker without a page does not load the web framework.
+// Import lazily, so that a worker that serves no web page does not load the web framework.
 const web =
   settings.web &&
   (await (

@@ -7,8 +7,8 @@ export type TicketEventListener = (
 ) => void;
 
 /**
- * Creates the sink for ticket timeline events. With `always`, events are also delivered during replay, which is how
- * `medic replay` prints the timeline.
+ * Creates the Temporal sink that receives ticket timeline events. If `when` is `always`, events are also delivered
+ * during replay, which is how `medic replay` prints the timeline.
  */
 export const createNarrativeSink = (
   onEvent: TicketEventListener,

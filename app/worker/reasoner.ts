@@ -41,7 +41,9 @@ export async function chooseReasoner(
   }
 }
 
-/** Replays reasoner results from an archive. Anything not recorded there is left to an operator. */
+/**
+ * Creates a reasoner that replays results from an archive. If no result was recorded, the ticket is handed to a person.
+ */
 const createArchiveReasoner = (archive: Archive): Reasoner => ({
   name: 'recorded',
   async reason(reasonerInput, tools) {

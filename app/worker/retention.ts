@@ -36,7 +36,10 @@ export async function enforceRetention(options: RetentionOptions, log: Logger, s
   }
 }
 
-/** Deletes what has expired, and returns the number of objects. If an open ticket cannot be read, no evidence is deleted. */
+/**
+ * Deletes expired data, and returns the number of objects deleted. If any open ticket cannot be read, no evidence is
+ * deleted.
+ */
 export async function removeExpiredData(options: RetentionOptions): Promise<{ evidence: number; snapshots: number }> {
   const { home, stateDir, subjects, tickets, now } = options;
   const { evidence: evidenceMs, snapshots: snapshotsMs } = (await options.getRetention()) ?? {};

@@ -55,7 +55,10 @@ export interface SelfMonitor {
   recordSample(subject: string): void;
   /** Records that a budget notification was sent. */
   recordBudgetNotice(): Promise<void>;
-  /** Checks whether the problem in a notification about Medic itself, which has no ticket, is resolved. */
+  /**
+   * Given a notification about a problem with Medic itself, checks whether that problem is resolved. Such problems have
+   * no ticket.
+   */
   isResolved(notice: Pick<Notification, 'about'>): boolean;
   /** Runs the checks until the signal is aborted. */
   run(signal: AbortSignal): Promise<void>;
@@ -125,8 +128,8 @@ export function createSelfMonitor(options: SelfMonitorOptions): SelfMonitor {
   }
 
   /**
-   * Notifies operators when the shared store fails or recovers. The failure notification cannot be recorded in the
-   * failed store, so the worker that sent it also announces the recovery.
+   * Notifies operators when the shared store fails or recovers. A failed store cannot record that the notification was
+   * sent, so only the sending worker knows about it, and that worker must also announce the recovery.
    */
   async function checkStore(): Promise<void> {
     const problem = store?.getProblem() ?? null;
@@ -137,8 +140,8 @@ export function createSelfMonitor(options: SelfMonitorOptions): SelfMonitor {
   }
 
   /**
-   * Reloads the list of problems already notified. Called while another worker runs the fleet checks, so that this
-   * worker is ready to take over.
+   * Reloads the list of problems that operators have already been notified about. Called while another worker runs the
+   * fleet-wide checks, so that this worker is ready to take over.
    */
   async function standBy(): Promise<void> {
     notified = null;

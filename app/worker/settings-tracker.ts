@@ -25,8 +25,8 @@ export interface SettingsTracker {
 }
 
 /**
- * The settings seen at the last poll. `since` holds the two poll times between which the value changed. The first is
- * `null` if the value was already set at the first poll.
+ * The settings seen at the last poll. For each setting, `since` gives the times of the polls just before and just after
+ * its value changed. The earlier time is `null` if the setting already had that value when polling began.
  */
 interface SettingsSnapshot {
   readonly at: Instant;

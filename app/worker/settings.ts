@@ -69,8 +69,8 @@ const buildSettingsSchema = () =>
 export type WorkerSettings = z.infer<ReturnType<typeof buildSettingsSchema>>;
 
 /**
- * Default timeouts. Approvers have 30 minutes to answer. While actions on a subject are frozen, a request to act is
- * retried every 2 seconds.
+ * Default wait times. Approvers have 30 minutes to answer. While a subject is frozen, a ticket asks for permission to
+ * act every 2 seconds.
  */
 export const DEFAULT_WAITS: WorkerSettings['waits'] = {
   remindMs: 10 * 60_000,

@@ -16,7 +16,7 @@ export async function openSlack(options: ConnectorOptions): Promise<SlackConnect
 export async function protectSlackFiles<S extends Pick<WorkerSettings, 'configFile' | 'ownPaths'>>(
   settings: S,
 ): Promise<S> {
-  // An invalid file is reported where the configuration is used.
+  // Ignore an invalid medic.yaml here. The code that uses the configuration reports the error.
   const slack = (await loadMedicConfig(settings.configFile).catch(() => null))?.slack;
   const files = [slack?.identity, slack?.botToken.file, slack?.appToken.file].filter((path) => path !== undefined);
   return { ...settings, ownPaths: [...settings.ownPaths, ...files] };

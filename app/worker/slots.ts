@@ -21,10 +21,10 @@ export const watchSlots = (subjects: number): Slots => ({
 const SMALL_FLEET_SIZE = 10;
 
 /**
- * Returns the time without a heartbeat after which a worker counts as lost. A small fleet gets a shorter timeout, and so
- * faster failover. Both values let another worker take over within 30 s.
+ * Returns how long a worker can go without a heartbeat before it is considered lost. With few subjects, the timeout is
+ * shorter, for faster failover. With either default, another worker takes over within 30 s.
  *
- * @param intervalMs - The interval between heartbeats that medic.yaml asks for, which overrides both values.
+ * @param intervalMs - The heartbeat interval set in medic.yaml. If given, the timeout is derived from it instead.
  */
 export function getHeartbeatTimeoutMs(subjects: number, intervalMs?: number): number {
   if (intervalMs !== undefined) return Math.round(intervalMs / HEARTBEAT_SHARE);
@@ -41,8 +41,9 @@ export const HEARTBEAT_SHARE = 0.6;
 export const BACKSTOP_HEARTBEAT_TIMEOUT_MS = 500_000;
 
 /**
- * Returns the time for which a workflow task waits for the worker that has the workflow cached. A short wait lets another
- * worker take over quickly. A large fleet can keep its worker busy for longer, and each timeout costs a replay.
+ * Returns how long Temporal reserves a workflow task for the worker that has the workflow cached. A short timeout lets
+ * another worker take over quickly. A worker with many subjects gets longer, because it is often busy and each timeout
+ * forces a replay of the workflow's history.
  */
 export const getStickyTimeoutMs = (subjects: number): number => (subjects <= SMALL_FLEET_SIZE ? 1_000 : 10_000);
 

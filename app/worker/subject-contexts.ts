@@ -34,7 +34,7 @@ export interface OpenSubjectContexts {
 type Deps = Omit<ReasonerDeps, 'subject' | 'hosts'> & {
   readonly env: Env;
   readonly warn: (why: string) => void;
-  /** Passed on when each subject is opened. See `OpenDeps`. */
+  /** Set for an on-demand investigation, as opposed to continuous monitoring. See `OpenDeps`. */
   readonly isOnDemand?: true;
   readonly pacer?: Pacer;
   /** The state directory that has the healthy snapshots, if it is not the one in the settings. */

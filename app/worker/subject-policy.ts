@@ -24,8 +24,8 @@ async function reloadSubject(
   started: FleetSubject,
   { configFile }: Pick<WorkerSettings, 'configFile'>,
 ): Promise<FleetSubject> {
-  // A subject that started with `observe` keeps it until a restart. The file is not reread, because `medic observe`
-  // gets its cluster from the command line.
+  // If a subject's autonomy was `observe` at start-up, it stays that way until Medic restarts. medic.yaml is not
+  // reread, because with `medic observe` the cluster comes from the command line and is not in the file.
   if (started.autonomy === 'observe') return started;
   const { subjects } = await loadMedicConfig(configFile, await knownNames());
   return subjects.find(({ name }) => name === started.name) ?? { ...started, autonomy: 'observe' };

@@ -15,7 +15,10 @@ export interface TakeoverOptions {
 }
 
 const PEER_CHECK_INTERVAL_MS = 3_000;
-/** A search makes one request per subject that is not monitored here, so a large fleet is searched less often. */
+/**
+ * Interval between searches for monitors whose worker is lost. It grows with the number of subjects, because a search
+ * makes one request for each subject that this worker does not monitor.
+ */
 const SEARCH_INTERVAL_MS = { least: 10_000, perSubject: 100 };
 
 /**
@@ -59,9 +62,9 @@ function createPeerCheck({ client, taskQueue, worker }: TakeoverOptions): () => 
 }
 
 /**
- * Creates a function that releases the monitors of lost workers. It also releases monitors that Temporal has assigned
- * to this worker but whose task never arrived. A task may just be delayed, so it must be missing in two consecutive
- * searches.
+ * Creates a function that releases the monitors of lost workers, so that Temporal reassigns them. It also releases a
+ * monitor that Temporal assigned to this worker if the task never arrived. Since a task may just be delayed, that
+ * happens only if it is missing in two consecutive searches.
  */
 function createSearch({ client, worker, subjects, isWatchedHere }: TakeoverOptions) {
   let missing: readonly string[] = [];
@@ -87,14 +90,17 @@ async function filterLost(client: Client, workers: readonly string[]): Promise<s
   return workers.filter((_, index) => verdicts[index]);
 }
 
-/** Checks whether a worker's heartbeat activity has ended. A worker of version 0.1 has none, and never counts as lost. */
+/**
+ * Checks whether a worker is lost, meaning that its heartbeat activity has ended. Workers running Medic 0.1 have no
+ * such activity and are never considered lost.
+ */
 async function isLost(client: Client, worker: string): Promise<boolean> {
   try {
     const workflowId = getWorkerHeartbeatId(worker);
     const { status, runId, raw } = await client.workflow.getHandle(workflowId).describe();
     if (status.name !== 'RUNNING') return true;
     if (raw.pendingActivities?.length) return false;
-    // The activity has either ended, or has not been scheduled yet.
+    // No heartbeat activity is pending. Check the history to see whether it has ended or has not been scheduled yet.
     const { events } = await client.workflow.getHandle(workflowId, runId).fetchHistory();
     return (events ?? []).some(
       (event) => event.activityTaskTimedOutEventAttributes ?? event.activityTaskCompletedEventAttributes,

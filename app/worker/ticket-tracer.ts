@@ -102,7 +102,7 @@ export function createTicketTracer({ exporter, findFirstRunId, secrets, warn }: 
       span.end(new Date(event.at));
     },
     async close() {
-      // The exporter's failure has already been reported.
+      // Ignore errors, because any failure to export spans has already been reported.
       await provider.shutdown().catch(() => undefined);
       trace.disable();
       context.disable();
@@ -119,7 +119,10 @@ function getTicketIds(firstRunId: string) {
   return { traceId, spanId: traceId.slice(-16) };
 }
 
-/** Caches each workflow run's first run ID. If a lookup fails, assumes that the run is the first, as most are. */
+/**
+ * Wraps `find` with a cache that maps each workflow run to the ID of its ticket's first run. If a lookup fails, the run
+ * is assumed to be the first, which is usually true.
+ */
 function cacheFirstRunIds(find: TicketTracerOptions['findFirstRunId']): TicketTracerOptions['findFirstRunId'] {
   const known = new Map<string, Promise<string>>();
   return (run) => {

@@ -14,7 +14,7 @@ const TIMEOUT_MS = 1_000;
 export const fetchWorkerHealth = (metricsUrl: string): Promise<HealthyWorker | null> =>
   getJson<HealthyWorker>('/healthz', metricsUrl).catch(() => null);
 
-/** Describes why a worker cannot run all health checks on time, if it cannot. */
+/** Describes why a worker cannot run all health checks on time. Returns `undefined` if it is keeping up. */
 export const describeOverload = ({ busy, behind }: HealthyWorker): string | undefined =>
   busy ? `${busy}. Timing-sensitive checks are paused` : behind;
 

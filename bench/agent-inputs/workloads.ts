@@ -35,7 +35,10 @@ function writeLogs(lines: number, write: WriteFile): void {
   for (const build of [1, 2]) write(`${build}.log`, `${tests.join('')}FAIL\n`);
 }
 
-/** Writes a lock file whose packages form a binary tree, and a report in which a tenth of them is vulnerable. */
+/**
+ * Writes a lock file whose packages form a binary tree, and an audit report that marks 10% of the packages as
+ * vulnerable.
+ */
 function writeAudit(size: number, write: WriteFile): void {
   const packages = times(size, (at) => {
     const needs = [2 * at + 1, 2 * at + 2]

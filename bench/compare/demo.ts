@@ -19,7 +19,10 @@ export async function measureWarmStart(checkouts: Checkouts): Promise<Figures> {
   return { startToTicketSeconds: seconds };
 }
 
-/** Measures the time from the ticket for a killed store to its plan, with the rules and one SSH host per node. */
+/**
+ * Measures the time from opening a ticket for a killed store until a plan is proposed. Uses the rule-based reasoner and
+ * one SSH host per node.
+ */
 export async function measureProposal(checkouts: Checkouts): Promise<Figures> {
   const flags = ['--machines', '--fault', 'node_kill', '--profile', 'real'];
   const seconds = await measureInTurn(checkouts, async (checkout) => {
@@ -37,7 +40,10 @@ async function measureInTurn(
   return { baseline, current: roundToTenths(await measure(checkouts.current)) };
 }
 
-/** Returns the timestamp that starts a line of piped output, in seconds. It comes from the ticket's timeline. */
+/**
+ * Parses the timestamp at the start of a line of piped output, and returns it in seconds. The timestamp is that of the
+ * event in the ticket's timeline.
+ */
 function readEventTime(line: string): number {
   const ms = Date.parse(line.split(' ')[0] ?? '');
   if (Number.isNaN(ms)) throw new Error(`the line does not start with a timestamp: ${line}`);
@@ -72,7 +78,7 @@ async function timeLines(
     if (times.length === patterns.length) demo.kill();
   }
   const { all } = await demo;
-  // npm exits before the demo has stopped its lab.
+  // Wait for the whole process group to exit, because npm exits before the demo has stopped its lab.
   await pollUntil(
     async () => listProcessGroupPids(demo.pid ?? 0),
     ({ length }) => length === 0,

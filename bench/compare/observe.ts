@@ -105,7 +105,10 @@ function startObserver(checkout: string, home: string, flags: readonly string[])
   };
 }
 
-/** Returns a function that reads the processes' CPU use since this call, and their proportional set size (PSS). */
+/**
+ * Starts measuring the processes. The returned function reads their CPU use since the start, and their memory as
+ * proportional set size (PSS).
+ */
 function startMeter(pids: readonly number[]) {
   const [startMs, { cpuMs }] = [performance.now(), readTotalProcessCost(pids)];
   const readPssKib = (pid: number) =>

@@ -37,7 +37,8 @@ export const OUTAGES: readonly Outage[] = [
     from: 'sampled',
     share: 1,
   },
-  // Freezes everything that this process started: the server, the worker, labd and all its nodes.
+  // Freezes everything that this process started: the Temporal server, the worker, the lab daemon (`labd`) and all lab
+  // nodes.
   { name: 'sleep', store: 'tikv-2', listGroupsToFreeze: () => listChildPids(process.pid), from: 'sampled', share: 0.4 },
 ];
 
@@ -49,7 +50,7 @@ export interface OutageResult {
   readonly ticket: TicketId;
   readonly end: Phase;
   readonly proof: string;
-  /** Number of times the store was started, according to labd. */
+  /** Number of times the store was started, according to the lab daemon (`labd`). */
   readonly starts: number;
   /** Number of new entries in the host's journal. */
   readonly journal: number;

@@ -11,7 +11,7 @@ import { isClosed, type Phase } from '../../src/domain/ticket/phases.js';
 import { createArchive } from '../../src/evidence/archive.js';
 import { getDispatcherId, MESSAGES, QUERIES, type TicketStatus } from '../../workflows/contract.js';
 
-/** One injected fault, and every ticket that opened before the next one. */
+/** One injected fault, and every ticket that opened before the next fault. */
 export interface Incident {
   readonly fault: string;
   readonly target: string;
@@ -50,7 +50,8 @@ export async function runIncident({ medic, subject, fault, seed, slotEnd }: Inci
   };
   let approvals = 0;
   const approveAndList = async () => {
-    // Ignore a failed listing, because a ticket gets its number shortly before it can be queried.
+    // Ignore a failure to list the tickets. A new ticket cannot be queried for a short time after its number is
+    // assigned.
     const tickets = await listTickets().catch(() => []);
     for (const ticket of tickets.filter(({ phase }) => phase === 'awaiting-approval')) {
       await approveAsOperator(client, ticket, { by: AUTHOR, note: 'the benchmark approves every plan' });
@@ -70,7 +71,7 @@ export async function runIncident({ medic, subject, fault, seed, slotEnd }: Inci
   const { injection } = await injectFault({ fault, labDir, journal, target: { pick: 'seeded', seed } });
   const { length } = await waitForEnds();
   await slotEnd;
-  // Look again, so that a ticket that opens after the repair counts too.
+  // List the tickets again, to include any that opened after the repair.
   const tickets = await (length > 0 ? waitForEnds() : approveAndList());
   await healInjection({ injection, journal });
   for (const { ticket } of tickets.filter(isOpen))

@@ -15,8 +15,8 @@ export interface Player {
 }
 
 /**
- * A port's behaviour. `answers` responds after `ms` milliseconds, `open` and `silent` only accept connections, and any
- * other kind refuses them.
+ * How a mock port behaves. With `answers`, it responds after `ms` milliseconds. With `open` or `silent`, it accepts
+ * connections but never responds. With any other kind, it refuses connections.
  */
 type PortBehaviour = { readonly kind: (Reachability | ClientPort)['kind']; readonly ms?: number };
 

@@ -83,7 +83,7 @@ interface Recording {
   readonly what: string;
   readonly fault_at_unix: number;
   readonly stores_by_id: Readonly<Record<string, string>>;
-  /** Seconds from the fault to its healing. Omitted if there was no fault. */
+  /** Seconds from the injection of the fault to its removal. Omitted if there was no fault. */
   readonly healed_at_s?: number;
   readonly schedulers_seen?: readonly [number, readonly string[]];
   readonly capacity?: Readonly<Record<string, string>>;
@@ -364,11 +364,11 @@ function getProcessStateLetter({ proc, status_ms }: Row, index: number): string 
 }
 
 /**
- * Infers the state of a store's client port.
+ * Infers the state of a store's client port from the recorded load client's results.
  *
- * Medic probes the port in every sample, but the recorded load client only did so when looking for a leader. The last
- * known state therefore applies while the process runs. A `NotLeader` redirect counts as a response, and an isolated
- * refusal is ignored.
+ * Medic probes the port in every sample, but the load client contacted it only when looking for a leader. The port is
+ * therefore assumed to keep its last known state for as long as the process runs. A `NotLeader` redirect shows that the
+ * port is open. A refusal in only one row is ignored.
  */
 function inferClientPort({ row, names, at, refusing, around }: RowContext, name: string): Reading<ClientPort> {
   const seen = { at, source: `${name} client port` };
@@ -460,8 +460,8 @@ function estimateStoreStart({ recording: { rows, fault_at_unix }, epoch }: RowCo
 }
 
 /**
- * Updates the stores' heartbeat times. Rows omit a store while its last heartbeat is less than 12 s old. If an omitted
- * store's heartbeat would have reached that age, the store must have sent a new one.
+ * Updates the stores' heartbeat times. A row omits a store only while its last heartbeat is less than 12 s old. So if a
+ * store is omitted although its last known heartbeat is older than that, it must have sent a newer heartbeat.
  */
 function trackHeartbeats(heartbeats: Map<string, number>, epoch: number, listed: Row['stores'] | undefined): void {
   const listedEntries = listed === undefined || listed === 'no answer' ? {} : listed;

@@ -109,7 +109,10 @@ async function listTickets({ client }: RunningFleet): Promise<readonly string[]>
   return tickets;
 }
 
-/** Counts the subjects with a recent sample, to show that the absence of tickets is not an absence of monitoring. */
+/**
+ * Counts the subjects that have a recent sample. This confirms that Medic was really monitoring them while it opened no
+ * tickets.
+ */
 async function countMonitoredSubjects({ metricsUrl }: RunningFleet): Promise<number> {
   const text = await (await fetch(metricsUrl)).text();
   const ages = [...text.matchAll(/^medic_last_observation_age_seconds\S* (\S+)$/gm)];

@@ -90,7 +90,10 @@ export class RealCluster implements SoakTarget {
     await Promise.all([...this.processes.keys()].map((name) => this.terminate(name, 'SIGKILL')));
   }
 
-  /** Restarts every node as TiUP does: the PD leader last, and each store after its leaders have been evicted. */
+  /**
+   * Restarts every node as TiUP does. The PD leader restarts after the other PD members, and each store restarts after
+   * its region leaders have been evicted.
+   */
   private async restartAll(): Promise<void> {
     const leader = (await this.askPd<{ name: string }>('/leader'))?.name;
     const isLeader = (node: number) => Number(`pd-${node}` === leader);

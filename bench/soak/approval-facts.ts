@@ -29,8 +29,8 @@ export interface ApprovalFactsResult {
   readonly rulings: number;
   readonly hashes: number;
   /**
-   * Differences from the first policy decision's facts that would have required a new approval, each with the number of
-   * decisions in which it appeared.
+   * Each change in the approval facts since the first policy decision that would have required a new approval, mapped
+   * to the number of decisions in which it appeared.
    */
   readonly changes: Readonly<Record<string, number>>;
 }

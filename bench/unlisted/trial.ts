@@ -18,7 +18,7 @@ export interface TrialResult {
   readonly expect: UnlistedFault['expect'];
   /** The last phase of each ticket. */
   readonly phases: readonly string[];
-  /** The leading hypothesis of the ticket that acted, or else of the first one. */
+  /** The leading hypothesis of the ticket that ran a repair, or of the first ticket if none did. */
   readonly diagnosis: string | null;
   readonly isCauseNamed: boolean;
   /**

@@ -27,9 +27,10 @@ export interface HostChangeInput {
 }
 
 /**
- * Builds the read-only command that reports the prior state.
+ * Builds the read-only command that reports the host's state before the change.
  *
- * @param isDeferred - True if an earlier step produces that state, so that only paths and names can be resolved now.
+ * @param isDeferred - True if that state will exist only after an earlier step of the plan has run. The command then
+ *   only resolves paths and names.
  */
 export const buildInspectCall = (input: HostChangeInput, isDeferred: boolean): ShellCall =>
   buildCall(input, 'inspect', { deferred: isDeferred ? 'yes' : '' });
@@ -43,8 +44,8 @@ export function buildApplyCall(input: HostChangeInput): ShellCall {
 }
 
 /**
- * Builds the command that reports whether the change is in effect. The command also cancels the change's rollback
- * timer, if that is running.
+ * Builds the command that reports whether the change is in effect. If the change's rollback timer is running, the
+ * command also cancels it.
  */
 export const buildStatusCall = (input: HostChangeInput): ShellCall => buildCall(input, 'status');
 
@@ -79,8 +80,8 @@ function buildCall(input: HostChangeInput, action: string, extra: ScriptPart['va
 const needsSudo = ({ sudo }: ChangeSite, { manager }: ChangedUnit): boolean => sudo && manager !== 'systemd-user';
 
 /**
- * Checks whether the change's whole script runs under `sudo`. A script that controls a node's own unit does not. It
- * calls `sudo` for each command instead, so that a sudoers rule for only those commands is enough.
+ * Checks whether the change's whole script runs under `sudo`. A script that controls a node's own systemd unit calls
+ * `sudo` for individual commands instead, so that the sudoers file needs to allow only those commands.
  */
 function runsAsRoot({ change, site }: HostChangeInput): boolean {
   if ((change.kind !== 'control-unit' && change.kind !== 'set-memory-limit') || !site.unit)

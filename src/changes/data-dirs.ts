@@ -32,9 +32,9 @@ export async function discoverDataGuard(
   drafts: readonly StepDraft[],
   signal?: AbortSignal,
 ): Promise<CommandClassifier | null> {
-  // A wrapper such as `ssh` may run the command on another host, so that host's data is protected too. The wrapper may
-  // use an address or alias that Medic does not know. It then most likely means the target's host, so the target is
-  // also included.
+  // A wrapper such as `ssh` may run the command on another host, so that host's data is protected too. If the wrapper
+  // uses an address or alias that Medic does not know, it most likely refers to the host of the step's target, so the
+  // target is also included.
   const names = drafts.flatMap((draft) => {
     if (draft.kind !== 'call' || draft.call.kind !== 'shell') return [];
     const destructive = parseCommand(draft.call.command).commands.filter((argv) => findDataDestruction(argv, ['/']));

@@ -25,7 +25,8 @@ export async function checkHostEffect(
   // therefore checked over the shared connection, without requiring a new login.
   const { effect, problem } = await readEffect(isRollback ? { ...host, unshared: undefined } : host, input, signal);
   if (effect === 'unknown') return { verdict: 'unknown', reason: `the host cannot be asked: ${problem}` };
-  // Report `unknown` for a change that is neither complete nor absent, because `no` would mean that it never ran.
+  // Report `unknown` if the change is neither fully applied nor entirely absent, because `no` would mean that its
+  // command never ran.
   if (!isRollback && effect !== 'applied' && effect !== 'absent')
     return { verdict: 'unknown', reason: describeEffect(effect, input) };
   return {

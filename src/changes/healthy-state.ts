@@ -90,7 +90,10 @@ export function restoresHealthyValue(change: Change, site: Paths, differences: r
   }
 }
 
-/** Checks whether a plan only restores healthy values, and restarts a node only to apply its restored files. */
+/**
+ * Checks whether every step of a plan either restores a healthy value, or restarts a node so that its restored files
+ * take effect.
+ */
 export async function onlyRestoresHealthyValues(
   observer: Pick<Observer, 'http'>,
   steps: readonly Step[],

@@ -5,8 +5,8 @@ import type { ProgramKind } from '../policy/changes/executed-text.js';
 import { buildInspectCall, buildStatusCall, type HostChangeInput } from './commands.js';
 
 /**
- * What a host reports about a change before it is made. If the host's report ends early, the fields that it did not
- * reach are missing.
+ * What a host reports about a change before the change is made. If the host's output ends early, the remaining fields
+ * are missing.
  */
 export interface Inspection {
   readonly journal?: string;
@@ -58,8 +58,8 @@ export async function inspectChange(
 }
 
 /**
- * How much of a change is in effect. `partial` means that its command was interrupted, `pending` that its rollback timer
- * is still running, and `stuck` that the timer failed to roll it back.
+ * How much of a change is in effect. `partial` means that the change's command was interrupted. `pending` means that
+ * its rollback timer is still running. `stuck` means that the timer fired but the rollback failed.
  */
 export type Effect = (typeof EFFECTS)[number] | 'unknown';
 const EFFECTS = ['applied', 'absent', 'partial', 'pending', 'stuck'] as const;

@@ -12,7 +12,10 @@ export interface Placement {
   readonly dataDirs: readonly string[];
 }
 
-/** Lists the nodes whose hosts Medic can access. A lab runs every node on its one host, under the node's name. */
+/**
+ * Lists the nodes whose hosts Medic can access, with where each one runs. In a lab, all nodes run on one host, each as
+ * a process named after the node.
+ */
 export function listPlacements(
   { subject, hosts }: Pick<OpenSubject, 'subject' | 'hosts'>,
   state: unknown,

@@ -39,7 +39,12 @@ export interface HostChangeRequest {
   /** Returns how the target differs from its healthy state. If omitted, no value is known to be healthy. */
   readonly getDifferences?: () => Promise<readonly Difference[]>;
   readonly self: SelfScope;
-  /** @default 30 */
+  /**
+   * Time within which Medic must log in again after a change that could make the host unreachable. Otherwise, the host
+   * rolls the change back.
+   *
+   * @default 30
+   */
   readonly confirmSeconds?: number;
 }
 

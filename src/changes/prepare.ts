@@ -17,7 +17,10 @@ import { ChangeSchema } from './schema.js';
 import { prepareServiceChange } from './service-changes.js';
 import { getHostInput } from './step.js';
 
-/** Maximum size of a step's command. It is quoted once more for the journal, and Linux limits an argument to 128 KiB. */
+/**
+ * Maximum size of a step's command. Linux limits an argument to 128 KiB, and the command grows when it is quoted again
+ * for the journal.
+ */
 const MAX_COMMAND_BYTES = 32 * 1024;
 
 export interface PrepareOptions {
@@ -71,7 +74,7 @@ export async function prepareChanges(
 
 type Responder = Pick<OpenSubject['observer'], 'http'>;
 
-/** Sends each query once, so that a node is compared at most once for a whole plan. */
+/** Caches query responses, so that each node is compared with its healthy state at most once per plan. */
 function cacheResponses(observer: Responder): Responder {
   const responses = new Map<string, ReturnType<Responder['http']>>();
   return {

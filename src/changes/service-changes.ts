@@ -7,7 +7,7 @@ import type { OpenSubject } from '../subject/type.js';
 
 const TIMEOUT_MS = 15_000;
 
-/** A node of a subject, in one cluster state. */
+/** The node that a change through the service's API applies to, with its subject and the current cluster state. */
 export interface ServiceTarget extends Pick<OpenSubject, 'subject' | 'observer'> {
   readonly state: unknown;
   readonly target: Target;
@@ -15,7 +15,7 @@ export interface ServiceTarget extends Pick<OpenSubject, 'subject' | 'observer'>
 
 type SettingChange = Extract<ServiceChange, { kind: 'set-service-setting' }>;
 
-/** Reads the prior value from the service and builds the step. */
+/** Reads the current value from the service, so that it can be restored, and builds the step that makes the change. */
 export async function prepareServiceChange(
   change: ServiceChange,
   at: ServiceTarget,

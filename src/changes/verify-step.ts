@@ -27,7 +27,7 @@ export function getChangeFacts(open: Open, state: unknown, step: Step, prepared:
 function isDerived(open: Open, state: unknown, step: Step, prepared: PreparedChange): boolean {
   const { change, before, diff, isRollback } = prepared;
   const input = getHostInput(prepared);
-  // A what-if run has no hosts.
+  // The host may be undefined, because a what-if run has no access to hosts.
   const host = input && open.hosts.get(input.site.host);
   if (host && input.site.sudo !== (host.control?.sudo ?? false)) return false;
   const expected = isServiceChange(change)

@@ -66,11 +66,14 @@ export type SourceVariant = RequestVariant | StateVariant | ClusterStateVariant;
 export interface RequestVariant
   extends Pick<SourceEntry, 'format' | 'roles' | 'on' | 'readOnly' | 'token' | 'user' | 'password' | 'tlsConfig'> {
   readonly kind: (typeof SOURCE_KINDS)[number] | 'protocol';
-  /** Set for the kind `protocol`. */
+  /** The protocol used to read the source. Set only if the source's kind is `protocol`. */
   readonly protocol?: SourceProtocol;
   /** The URL, address, command or query, with its placeholders. */
   readonly template: string;
-  /** The default time between reads, in samples. If omitted, it depends on the kind. */
+  /**
+   * The default interval between reads, as a number of monitor samples. If omitted, the interval depends on the kind of
+   * source.
+   */
   readonly everySamples?: number;
   /**
    * The default maximum number of reads per second, across all nodes. In a large cluster, each node is read less often
@@ -114,7 +117,7 @@ export interface Check {
   readonly advice?: string;
   readonly severity: Severity;
   readonly risk?: Risk;
-  /** The IDs of the checks that fail as a result of this one. */
+  /** The IDs of other checks that also fail as a consequence of the problem that this check detects. */
   readonly explains?: readonly string[];
   readonly forMs: number;
   readonly scope: 'node' | 'cluster';

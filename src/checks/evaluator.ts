@@ -44,7 +44,7 @@ export interface Evaluation {
    * evaluated.
    */
   getShownValues(): readonly ShownValue[];
-  /** Returns the time of the newest reading behind the verdict, in epoch milliseconds. */
+  /** Returns the time of the newest reading on which the verdict is based, in epoch milliseconds. */
   getReadAtMs(): number;
 }
 

@@ -53,11 +53,11 @@ function toCheckResult(state: unknown, invariant: string): CheckResult {
     ...(recorded.scope === 'cluster' && { separate: true as const }),
   }));
   if (unknown.length + pending.length === 0) return { invariant, known: true, broken, ...(passedAt && { passedAt }) };
-  // Leave out targets that never had a result. They have no ticket, and reporting them as unknown would keep the
-  // tickets of other targets open forever.
+  // Leave out targets on which the check has never had a result. Such targets have no ticket of their own, and
+  // reporting them as unknown would keep the tickets of other targets open forever.
   const lost = unknown.filter(({ neverKnown }) => !neverKnown);
-  // A restart of Medic resets the check's `for` timer. A condition that is still true must not clear its ticket while
-  // that timer runs again.
+  // Restarting Medic resets the check's `for` timer, so a failing target becomes pending again. Treat such a target as
+  // unknown, so that its ticket is not cleared while the timer runs.
   const unjudged = [...lost, ...pending.filter(({ sinceStart }) => sinceStart)].map(({ target }) => target);
   const known = unknown.length < listTargets(state, recorded).length;
   const isIncomplete = !known || unjudged.length > 0;
@@ -95,7 +95,10 @@ export function checkPasses(state: unknown, id: string, target: Target): CheckVe
 
 const MAX_NAMED_TARGETS = 3;
 
-/** Lists the sources and values that gave no data, and the entries that were skipped because of a mistake. */
+/**
+ * Lists the data sources and values that returned no data, and the check file entries that were skipped because they
+ * are invalid.
+ */
 export function listCheckGaps(state: unknown): readonly MissingSource[] {
   const { results = [], mistakes = [] } = getChecksState(state) ?? {};
   const groups = new Map<string, RecordedUnknown[]>();
@@ -119,7 +122,10 @@ export function listCheckGaps(state: unknown): readonly MissingSource[] {
   return reason === undefined ? gaps : [{ name, reason, unavailable: true }, ...gaps];
 }
 
-/** Reports all shipped checks that lack data as one gap, because a node of another version may lack many metrics. */
+/**
+ * Combines all built-in checks that lack data into one coverage gap, because a node that runs a different version may
+ * lack many metrics.
+ */
 function summarizeShippedGaps(results: readonly RecordedCheck[]): readonly MissingSource[] {
   const uncovered = results.filter((check) => check.uncovered?.reason !== undefined);
   const [first] = uncovered;

@@ -7,19 +7,21 @@ import { type PassedTargets, recordPasses } from './passed-targets.js';
 
 /**
  * Remembers the targets on which each check has ever had a result. This distinguishes data that has gone missing from a
- * coverage gap, where the data was never available. The record survives restarts, so that a source that is down after a
- * restart does not clear an open ticket. A check for a latent risk opens a ticket only where it used to pass, so the
- * record also lists the targets on which such a check has passed.
+ * coverage gap, where the data was never available. The record survives restarts of Medic, so that an open ticket is
+ * not cleared just because a source is down after a restart.
  *
- * Built-in checks are on by default, so their missing data is reported only where they were already failing. For a
- * built-in check, only those targets are remembered.
+ * A check for a latent risk opens a ticket only for a target on which it used to pass, so the record also lists those
+ * targets.
+ *
+ * For a built-in check, only the targets on which it is failing are remembered. These checks run without the team
+ * having asked for them, so missing data is reported only if the check was already failing.
  */
 export interface KnownTargets {
   has(check: Check, evaluation: Evaluation): boolean;
   /** For a check that detects a latent risk, returns whether the check has ever passed on the target. */
   hasPassed(check: Check, evaluation: Evaluation): boolean;
   add(check: Check, evaluations: readonly Evaluation[]): void;
-  /** Stores the additions, if there are any. */
+  /** Persists the record if it has changed since the last save. */
   save(): Promise<void>;
 }
 

@@ -26,8 +26,8 @@ export function listValues(expression: string, value: unknown, redactor: Redacto
 }
 
 function formatField(path: string, name: string): string {
-  // In an expression, an underscore also matches a hyphen in a field name. A name that contains both needs bracket
-  // notation.
+  // In dot notation, an underscore also matches a hyphen in the field's name. A field whose name contains both
+  // underscores and hyphens needs bracket notation.
   const isPlain = /^[a-zA-Z_]\w*$/.test(name) || /^[a-zA-Z][a-zA-Z0-9-]*$/.test(name);
   return isPlain && name !== 'in' ? `${path}.${name.replaceAll('-', '_')}` : `${path}[${JSON.stringify(name)}]`;
 }

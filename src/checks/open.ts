@@ -18,7 +18,7 @@ import { createTuningRecorder, tuneChecks } from './tuning.js';
 export interface ChecksDeps extends Omit<SamplerDeps, 'open'> {
   readonly watch: Pick<WatchTimings, 'sampleMs' | 'requestMs'>;
   readonly memory: SubjectStateStore;
-  /** The IDs of the checks that a playbook repairs. */
+  /** The IDs of the checks whose failures a playbook can repair. */
   readonly repairable: ReadonlySet<string>;
   readonly warn: (why: string) => void;
   /**
@@ -56,8 +56,8 @@ export async function openChecks(open: OpenSubject, set: CheckSet, deps: ChecksD
 const QUERY_WAIT_MS = 10_000;
 const MAX_REMEMBERED_VERIFICATIONS = 100;
 /**
- * While a cluster-wide check is failing, a ticket's samples read every node immediately instead of waiting for the next
- * scheduled poll. This is done only in clusters with at most this many nodes.
+ * Largest cluster, in nodes, in which all nodes may be read on demand. While a cluster-wide check is failing in such a
+ * cluster, each sample taken for a ticket reads every node instead of waiting for the next scheduled poll.
  */
 const MAX_NODES_READ_AT_ONCE = 50;
 
@@ -92,8 +92,8 @@ class CheckMonitor {
   }
 
   /**
-   * Takes a sample and adds the results of the YAML checks. A routine sample never waits for a source. A ticket's
-   * sample waits briefly, in parallel with the subject's own observer.
+   * Takes a sample and adds the results of the YAML checks. A routine sample never waits for a data source. A sample
+   * taken for a ticket waits briefly for the sources while the subject's own observer runs.
    */
   async observe(...[tier, signal, cause]: Parameters<SubjectObserver<unknown>['observe']>): Promise<unknown> {
     const { now, watch, isOnDemand } = this.deps;
@@ -179,8 +179,8 @@ class CheckMonitor {
   }
 
   /**
-   * Checks whether a cluster-wide check may have a source read on this node before its next scheduled poll. This is
-   * allowed in a small cluster, and always for a cluster-wide source (`null`).
+   * Checks whether a data source on this node may be read ahead of its schedule for a cluster-wide check. This is
+   * allowed in a small cluster. It is always allowed if the source itself is cluster-wide (`node` is `null`).
    */
   private canReadAll(node: Target | null): boolean {
     return node === null || this.sampler.getRound().nodes.length <= MAX_NODES_READ_AT_ONCE;

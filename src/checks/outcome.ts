@@ -32,14 +32,14 @@ export interface RecordedCheck {
   readonly severity: Severity;
   /** Set if the check is evaluated once for the whole cluster. */
   readonly scope?: 'cluster';
-  /** If omitted, the check applies to every node. */
+  /** The node roles that the check applies to. If omitted, it applies to every node. */
   readonly roles?: readonly string[];
-  /** The title, with its placeholders. */
+  /** The check's title, with its placeholders not yet filled in. */
   readonly title?: string;
-  /** Set if a playbook repairs the check. */
+  /** Set if a playbook exists to repair the failure that the check detects. */
   readonly hasRepair?: true;
   readonly risk?: Risk;
-  /** The IDs of the checks that fail as a result of this one. */
+  /** The IDs of other checks that also fail as a consequence of the problem that this check detects. */
   readonly explains?: readonly string[];
   /**
    * For a cluster-wide check that passed, the time at which its data was read. Set only if the check has an `explains`
@@ -64,7 +64,7 @@ export interface RecordedCheck {
 
 /** The targets for which a built-in check has no data. The missing data neither opens a ticket nor keeps one open. */
 export interface RecordedGap {
-  /** If omitted, the gap covers all of the check's targets. */
+  /** The targets that have no data. If omitted, none of the check's targets has data. */
   readonly targets?: readonly Target[];
   /** Why the first target has no data. It is omitted if Medic is only waiting for samples, or if the nodes are down. */
   readonly reason?: string;
@@ -77,7 +77,10 @@ export interface RecordedFailure {
   readonly target: Target;
   /** The check's title, followed by the values of its `show` expressions. */
   readonly message: string;
-  /** The values that decide the check, with its condition if that is short. Omitted if the check shows no values. */
+  /**
+   * The values that made the check fail, plus the check's condition if it is short enough to quote. Omitted if the
+   * check has no values to show.
+   */
   readonly reason?: string;
   readonly advice?: string;
   /** Set if the condition has been true ever since Medic started, so it may have been true for much longer. */

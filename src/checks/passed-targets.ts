@@ -4,13 +4,13 @@ import type { Evaluation } from './evaluator.js';
 /** Whether a check has ever passed, for each target that it has covered. */
 export type PassedTargets = ReadonlyMap<Target, boolean>;
 
-/** Above this number of entries, the targets that the check no longer covers are forgotten. */
+/** Number of remembered targets above which the targets that the check no longer covers are dropped. */
 const MAX_TARGETS = 2_000;
 
 /**
- * Adds one sample to the record of the targets on which a check has passed. A node that joins later counts as having
- * passed if the check has passed on all earlier nodes. A risk on that node is then new to the cluster, so it opens a
- * ticket instead of being treated as a risk that already existed.
+ * Updates the record of the targets on which a check has passed, using the results of one sample. A node that joins the
+ * cluster later is recorded as having passed if the check has passed on all earlier nodes. As a result, a risk found on
+ * the new node opens a ticket instead of being treated as pre-existing.
  *
  * @returns `before` itself if nothing changed.
  */

@@ -16,7 +16,7 @@ export interface RecordContext {
   readonly redactor: Redactor;
   readonly sources: CheckSet['sources'];
   readonly isVerifying: boolean;
-  /** The IDs of the checks that a playbook repairs. */
+  /** The IDs of the checks whose failures a playbook can repair. */
   readonly repairable: ReadonlySet<string>;
   wasEverKnown(check: Check, evaluation: Evaluation): boolean;
   hasPassed(check: Check, evaluation: Evaluation): boolean;
@@ -36,7 +36,7 @@ export const listShownValues = (evaluation: Evaluation, redactor: Redactor) =>
   }));
 
 /**
- * Describes an evaluation by the values of the check's `show` expressions, or by the reason that the verdict is
+ * Describes the result of a check, giving the values of its `show` expressions or the reason why its verdict is
  * unknown.
  */
 export function describeEvaluation(evaluation: Evaluation, redactor: Redactor): string {
@@ -113,7 +113,10 @@ function recordGap(gaps: readonly Evaluation[], targetCount: number, context: Re
  */
 const MAX_CONDITION_LENGTH = 120;
 
-/** Describes a check's condition with the values of its parameters. Returns `null` if that is too long to read. */
+/**
+ * Describes a check's condition, including the values of its parameters. Returns `null` if the description would be too
+ * long.
+ */
 function describeCondition({ when, params }: Check): string | null {
   const text = when.text
     .replace(/\bparams\.(\w+)/g, (whole, name: string) => JSON.stringify(params[name]) ?? whole)

@@ -25,7 +25,7 @@ const RECOUNT_SAMPLES = 5;
  * result.
  */
 export interface Rotation {
-  /** Starts a sample. A change in the number of nodes makes every check due. */
+  /** Advances to the next sample. If the number of nodes has changed, every check is evaluated in that sample. */
   advance(round: Round): void;
   /** Returns the check's previous result if this sample may reuse it, and otherwise `null`. */
   reuse(check: Check, index: number, previous: RecordedCheck | undefined): RecordedCheck | null;
@@ -57,7 +57,8 @@ export function createRotation({ sampleMs, watched = 1 }: RotationOptions): Rota
       sample += 1;
       isResized = current.nodes.length !== round?.nodes.length;
       round = current;
-      // The polling intervals are known only after the first reads, and change with the size of the responses.
+      // Periodically recalculate how often each check is evaluated. That depends on the polling intervals, which are
+      // known only after the first reads and change with the size of the responses.
       if (isResized || sample % RECOUNT_SAMPLES === 0) turnsByCheck.clear();
     },
     reuse(check, index, previous) {

@@ -40,8 +40,9 @@ export function withCheckRules(
 }
 
 /**
- * Lists the candidate causes that the subject's own rules give for the checks that fail on `target` now. A built-in
- * check may already fail there before its violation is added to the ticket.
+ * Lists the candidate causes that the subject's own diagnosis rules suggest for the checks that are currently failing
+ * on `target`. The checks are evaluated on the current state, because a built-in check may be failing before its
+ * violation has been added to the ticket.
  */
 function listOwnCandidates(
   { name, rules, checks }: Pick<Subject<unknown>, 'name' | 'rules' | 'checks'>,
@@ -91,7 +92,10 @@ interface FailingCheck {
 
 const MAX_CHECK_CANDIDATES = 4;
 
-/** Lists the checks that fail on a target: those that a playbook repairs first, and then the most severe. */
+/**
+ * Lists the checks that fail on a target. Checks that have a repair playbook come first, and the list is then ordered
+ * by severity.
+ */
 export function listFailingChecks(
   state: unknown,
   investigation: Investigation,
@@ -115,8 +119,8 @@ function addCheckCandidates(own: readonly Candidate[], failing: readonly Failing
 }
 
 /**
- * Confidence in the top failing check as the cause. The check has failed again on fresh values, and none of the
- * subject's own causes explains the failure.
+ * Confidence that the highest-ranked failing check is the cause. Used when the check has failed again on fresh values
+ * and none of the subject's own causes explains the failure.
  */
 const LEADING_CONFIDENCE = 0.85;
 const FURTHER_CONFIDENCE = 0.3;

@@ -19,7 +19,7 @@ type Sample = CheckTest['samples'][number];
 
 const DEFAULT_START = '2030-01-01T00:00:00Z';
 
-/** Runs a test, and lists what is wrong. It does no I/O. */
+/** Runs a test of YAML checks, and lists its unmet expectations and any errors in the test itself. Does no I/O. */
 export function runCheckTest(test: CheckTest, set: CheckSet, redactor: Redactor): readonly TestFailure[] {
   const failures: TestFailure[] = [];
   for (const { sample, index, mistakes, results } of evaluateSamples(test, set))
@@ -29,7 +29,10 @@ export function runCheckTest(test: CheckTest, set: CheckSet, redactor: Redactor)
   return hasExpectations ? failures : [...failures, { path: [], message: 'No sample of this test has an `expect`.' }];
 }
 
-/** Evaluates the checks on each sample in turn. A response applies until a later sample replaces it. */
+/**
+ * Evaluates the checks on each of the test's samples in turn. A source's response carries over to later samples until
+ * one of them gives a new response.
+ */
 export function* evaluateSamples(test: CheckTest, set: CheckSet) {
   const nodes = listNodes(test, set);
   const evaluator = createEvaluator({ suggestsNames: true });
@@ -54,7 +57,8 @@ export function* evaluateSamples(test: CheckTest, set: CheckSet) {
 }
 
 /**
- * Lists the nodes of a test. A node without a role gets the first role of the first tested check that specifies roles.
+ * Lists the nodes of a test. If the test gives no role for a node, the node gets a default: the first role listed by
+ * the checks under test.
  */
 function listNodes({ roles, samples }: CheckTest, { checks }: CheckSet): readonly SubjectNode[] {
   const names = new Set([...Object.keys(roles), ...samples.flatMap(({ nodes }) => Object.keys(nodes))]);

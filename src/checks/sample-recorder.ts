@@ -15,10 +15,13 @@ export interface RecorderOptions {
   readonly redactor: Redactor;
 }
 
-/** Collects live readings as a test for `medic check test`. */
+/** Records live readings and turns them into a test for `medic check test`. */
 export interface SampleRecorder {
   add(round: Round): void;
-  /** Returns the test. Its last sample expects the verdicts that the recorded samples give. */
+  /**
+   * Returns the recorded test. The checks are run on the recorded samples, and the resulting verdicts become the
+   * expectations of the last sample.
+   */
   getTest(): WrittenTest;
 }
 

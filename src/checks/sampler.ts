@@ -29,7 +29,7 @@ export interface ReadOptions {
    */
   readonly waitMs?: number;
   readonly freshness?: FreshnessRule;
-  /** If omitted, all nodes are read. */
+  /** The nodes to read. Defaults to all nodes. */
   readonly nodes?: readonly SubjectNode[];
 }
 
@@ -77,7 +77,7 @@ export function createSampler({ sources }: CheckSet, plan: readonly PlannedSourc
       if (latest) await waitForReads(poller.poll(nodes ?? latest.nodes, freshness), waitMs);
     },
     getRound(freshness) {
-      // Cache the readings, because thousands of expressions ask for the same few.
+      // Cache the readings, because thousands of expressions request the same few readings.
       const readings = new Map<string, Map<SubjectNode | null, SourceReading>>();
       const getCachedReading: Round['getReading'] = (name, reader) => {
         const node = sources.get(name)?.scope === 'cluster' ? null : reader;

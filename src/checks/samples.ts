@@ -49,7 +49,7 @@ const TestSchema = z
   })
   .describe('a test');
 
-/** A file for `medic check test`. */
+/** Schema of a test file for `medic check test`. */
 export const CheckTestsSchema = z
   .strictObject({ tests: z.array(TestSchema).min(1).describe('The tests.') })
   .describe('a file of check tests');
@@ -57,7 +57,10 @@ export const CheckTestsSchema = z
 export type CheckTest = z.infer<typeof TestSchema>;
 export type WrittenTest = z.input<typeof TestSchema>;
 
-/** The long form of a response. The keys start with `$` so that they cannot be mistaken for the fields of a body. */
+/**
+ * The long form of a response in a test file, which can give a status, latency or error as well as a body. The keys
+ * start with `$` so that they cannot be mistaken for the fields of a body.
+ */
 const Envelope = z.strictObject({
   $status: z.number().optional(),
   $body: z.unknown().optional(),

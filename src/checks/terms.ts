@@ -7,7 +7,7 @@ import { advanceWindow, type HistoryBudget, type WindowHistory } from './express
 
 /** The state of one term, such as a call to `rate()` or `peers()` in a check, on one node or for the whole cluster. */
 export interface TermState extends WindowHistory {
-  /** Returns the term's value for the current sample, or throws `Unknown`. */
+  /** Returns the value of the function call for the current sample, or throws `Unknown`. */
   getValue: () => unknown;
   /** The time of the readings from which `getValue` was computed, or `null` if it must be computed again. */
   computedForMs: number | null;
@@ -27,7 +27,7 @@ export interface SampleTime {
   readonly isStable: boolean;
 }
 
-/** The nodes, state and evaluator that one check uses to compute its terms for a sample. */
+/** The nodes, state and evaluator that a check needs to compute calls such as `rate()` or `peers()` for one sample. */
 export interface TermContext {
   readonly nodes: readonly SubjectNode[];
   readonly budget: HistoryBudget;
@@ -64,7 +64,7 @@ const toGetter = (value: unknown) => (): unknown => {
   return value;
 };
 
-/** Computes a term's value on every node that it is needed for. */
+/** Computes the value of a call such as `rate()` or `peers()` on every node that needs it. */
 export function updateTerm(term: Term, context: TermContext): void {
   if (term.kind === 'nodes') updateNodes(term, context);
   else if (term.comparison) updateDifferences(term, term.comparison, context);
@@ -106,9 +106,9 @@ const UNREAD_KINDS: readonly Unknown['kind'][] = ['failed', 'waiting'];
 const TOTALS: readonly Term['kind'][] = ['increase', 'delta', 'changes'];
 
 /**
- * Returns the factor by which a term's value could be higher if Medic had samples for the term's whole time window. For
- * example, it is 2 for a total over a window that is only half full. The factor is above 1 for a while after Medic
- * starts, and after a repair restarts the window.
+ * Returns the factor by which the value of a windowed function call could be higher if Medic had samples for the whole
+ * time window. For example, it is 2 for a total over a window that is only half full. The factor is above 1 for a while
+ * after Medic starts, and after a repair restarts the window.
  */
 export function getProjectionFactor({ kind, windowMs }: Term, state: TermState): number {
   const { firstAtMs, sampledAtMs, startsAtMs, trueSinceMs } = state;
@@ -118,7 +118,7 @@ export function getProjectionFactor({ kind, windowMs }: Term, state: TermState):
   return Math.max(1, windowMs / (sampledAtMs - Math.max(firstAtMs, startsAtMs)));
 }
 
-/** Extrapolates a term's value from the samples that Medic has so far to the term's whole time window. */
+/** Extrapolates the value of a windowed function call from the samples collected so far to the whole time window. */
 export function getProjectedValue(term: Term, state: TermState): unknown {
   const factor = getProjectionFactor(term, state);
   if (factor === 1) return state.getValue();
@@ -136,7 +136,7 @@ function updatePeers(term: Term, context: TermContext): void {
     return { node, value: isMedian && !(value instanceof Unknown) ? catchUnknown(() => toNumber(value)) : value };
   });
   const known = all.filter(({ value }) => !(value instanceof Unknown));
-  // Sorting once makes the median of each node's peers cheap.
+  // Sort the values once, so that the median of each node's peers is cheap to compute.
   if (isMedian) known.sort((a, b) => Number(a.value) - Number(b.value));
   for (const { node } of all) {
     const isPeer = (other: { readonly node: SubjectNode }) => other.node !== node && other.node.role === node.role;

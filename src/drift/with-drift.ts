@@ -14,7 +14,7 @@ import { type KeeperDeps, listFailingTargets, SnapshotKeeper } from './snapshot/
 import { type BaselineStore, openBaselineStore } from './snapshot/store.js';
 
 export interface DriftDeps extends Pick<KeeperDeps, 'limit' | 'now' | 'warn'> {
-  /** The store of the state directory. */
+  /** The object store for Medic's state directory. */
   readonly objects: ObjectStore;
   readonly secrets: readonly string[];
   readonly watch: Pick<WatchTimings, 'sampleMs'>;
@@ -25,12 +25,18 @@ export interface DriftDeps extends Pick<KeeperDeps, 'limit' | 'now' | 'warn'> {
 const DEFAULT_INTERVAL_MS = 5 * 60_000;
 /** Minimum average time between a subject's routine snapshots. It lengthens the default interval in a large cluster. */
 const MIN_SPACING_MS = 6_000;
-/** The number of samples in which a fault is expected to fail a check. That is two minutes at the usual rate. */
+/**
+ * The number of samples within which a fault is expected to make a health check fail. This is two minutes at the usual
+ * sampling rate.
+ */
 const SETTLE_SAMPLES = 24;
 /** A cluster state that is older than this many samples is read again. */
 const MAX_STATE_AGE_SAMPLES = 3;
 
-/** An empty baseline store, used when snapshots are turned off. Any that were stored earlier would be out of date. */
+/**
+ * An empty baseline store, used when snapshots are turned off. Previously stored snapshots are ignored, because they
+ * would be out of date.
+ */
 const NO_BASELINES: BaselineStore = { read: async () => null, write: async () => {} };
 
 /** Adds the `diff` API to a subject with host access, and keeps snapshots while the monitor samples the subject. */
@@ -106,7 +112,10 @@ export function withDrift(open: OpenSubject, deps: DriftDeps): OpenSubject {
   };
 }
 
-/** Lists the nodes, each with its status address as well as those in the cluster state. */
+/**
+ * Lists the subject's nodes. Each node's addresses include its status address as well as its addresses from the cluster
+ * state.
+ */
 const listNodes = ({ subject, getStatusAddress }: OpenSubject, state: unknown): readonly NodeDescription[] =>
   (subject.describeNodes?.(state) ?? []).map((node) => {
     const status = getStatusAddress?.(node.name);

@@ -26,7 +26,10 @@ export interface Host {
 export interface HostControl {
   readonly sudo: boolean;
   readonly manager: ServiceManager;
-  /** For a lab, the only directories in which files may be changed. Symbolic links must be resolved. */
+  /**
+   * For a lab, the only directories in which files may be changed. Give real paths, with symbolic links already
+   * resolved.
+   */
   readonly confinedTo?: readonly string[];
   /** For a lab, the directories that hold its nodes' data. */
   readonly dataDirs?: readonly string[];

@@ -48,8 +48,9 @@ export interface SendOnceRequest {
  */
 export interface HttpJournal {
   /**
-   * Sends the call unless the key was already used. The key is claimed on disk before the first byte is sent, so a call
-   * is never repeated if its sender is killed. Its entry then has no result, and an operator must inspect the subject.
+   * Sends the call unless the key was already used. The key is claimed on disk before the first byte is sent, so the
+   * call is never repeated, even if the sender is killed. In that case, the journal entry has no result, and an
+   * operator must inspect the subject.
    */
   sendOnce(once: SendOnceRequest, signal: AbortSignal): Promise<SendOnceResult>;
   read(key: JournalKey): Promise<HttpEntry>;

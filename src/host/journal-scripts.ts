@@ -36,8 +36,8 @@ export const buildReaderScript = (input: { entry: string; headBytes: number; tai
 
 /**
  * Like `buildReaderScript`, but first marks the journal entry as closed if its command has not started. A worker that
- * stalled or was disconnected before claiming the entry then cannot run the command. Failing to write the marker is
- * safe, because a command could not claim the entry either.
+ * stalled or was disconnected before claiming the entry then cannot run the command. If the journal is unwritable,
+ * failing to write the marker is safe, because no worker can write a claim either.
  */
 export const buildCloserScript = (input: Parameters<typeof buildReaderScript>[0]): string => {
   const preamble = [`entry=${quote(input.entry)}`, CLOCK_SCRIPT, SHARED_FUNCTIONS, CLOSER].join('\n');

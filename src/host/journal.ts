@@ -11,7 +11,7 @@ import {
 } from './journal-scripts.js';
 import { parseSupervisorExit, type ResourceLimits } from './supervisor.js';
 
-/** Identifies one attempt at one step. A key never runs twice on the same host. */
+/** Identifies one attempt at one step. A host runs at most one command for each key. */
 export interface JournalKey {
   readonly run: string;
   readonly proposal: string;
@@ -97,8 +97,8 @@ const READ_TIMEOUT_MS = 10_000;
  * Creates the journal for a host.
  *
  * @param dir - The journal directory on this machine. A host may specify its own.
- * @throws `MEDIC_JOURNAL_UNREADABLE` from `read` and `close` if the host is not responding. This implies nothing about
- *   the command.
+ * @throws `MEDIC_JOURNAL_UNREADABLE` from `read` and `close` if the host is not responding. The error does not indicate
+ *   whether the command ran.
  */
 export function createJournal({ host, dir: ofThisMachine }: { host: Host; dir: string }): Journal {
   const dir = host.journalDir ?? ofThisMachine;

@@ -56,12 +56,12 @@ interface LocalRequest extends ShellRequest {
 
 export const DEFAULTS = { killAfterMs: 2_000, headBytes: 16_384, tailBytes: 16_384, sinkBytes: 16 * 1024 * 1024 };
 
-/** Time without output after the command exits before leftover processes are killed. New output restarts the timer. */
+/** After the command exits, leftover processes are killed once there has been no output for this long. */
 const QUIET_MS = 150;
 
 /**
- * Time that a stream may stay open after the whole process group has exited. After that, a process is assumed to have
- * escaped.
+ * How long an output stream may stay open after the whole process group has exited. After that, a process that left the
+ * group is assumed to be holding the stream open.
  */
 const ESCAPE_TIMEOUT_MS = 500;
 

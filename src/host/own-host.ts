@@ -4,7 +4,9 @@ import { createLocalHost, type LocalHost } from './local.js';
 /** Name of the machine that Medic runs on, where Ansible plays and deployments are started. */
 export const OWN_HOST = 'medic';
 
-/** Variables of the user who started Medic that tools need in order to reach other machines. */
+/**
+ * Environment variables inherited from the user who started Medic. Tools need them in order to reach other machines.
+ */
 const INHERITED_ENV_VARS = ['HOME', 'USER', 'SSH_AUTH_SOCK'];
 
 export interface OwnHostOptions {

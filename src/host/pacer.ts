@@ -10,7 +10,7 @@ export type Priority = (typeof PRIORITIES)[number];
  * Without pacing, an overloaded process has thousands of requests open, and is too slow to finish any of them in time.
  */
 export interface Pacer {
-  /** Calls `start` at once if the process has time for it, and otherwise when its turn comes. */
+  /** Calls `start` immediately if this process has spare capacity. Otherwise, queues the call by priority. */
   schedule(priority: Priority, start: () => void): void;
   /** Returns the time for which the oldest work of this priority has been waiting, or 0 if none is waiting. */
   getDelayMs(priority: Priority): number;
@@ -19,15 +19,21 @@ export interface Pacer {
 /** Returns the total time that the event loop has spent working and waiting, in ms. */
 export type LoadMeter = () => { readonly active: number; readonly idle: number };
 
-/** The share of the event loop's time above which routine polling waits. */
+/** Event loop utilisation above which routine polling is delayed. */
 const MAX_UTILIZATION = 0.7;
-/** Bounds on the balance of spare event-loop time, which idle time adds to and busy time subtracts from. */
+/**
+ * Lower and upper bounds for the pacer's budget of spare event loop time. The budget grows while the loop is idle and
+ * shrinks while it is busy.
+ */
 const SPARE_MS = { min: -200, max: 20 };
 /**
  * Rate at which polls start regardless of load, so that polling never stops and small deployments are never delayed.
  */
 const GUARANTEED = { perSecond: 40, burst: 100 };
-/** The kind of work that goes first in each of five successive turns, so that no kind is starved. */
+/**
+ * A repeating sequence that decides which priority's queue is served first for each poll, so that no priority is
+ * starved.
+ */
 const TURNS: readonly Priority[] = ['confirmation', 'confirmation', 'confirmation', 'sample', 'source'];
 const WAIT_WHEN_BUSY_MS = 10;
 

@@ -14,7 +14,10 @@ export function getNoProxyHosts({ no_proxy, NO_PROXY }: Env): string {
 
 let agent: EnvHttpProxyAgent | null = null;
 
-/** Returns the dispatcher for external services. It uses HTTPS_PROXY and HTTP_PROXY, except for loopback addresses. */
+/**
+ * Returns the undici HTTP agent for external services. It uses HTTPS_PROXY and HTTP_PROXY, except for loopback
+ * addresses.
+ */
 export async function getProxyAgent(): Promise<EnvHttpProxyAgent> {
   const { EnvHttpProxyAgent } = await import('undici');
   agent ??= new EnvHttpProxyAgent({ noProxy: getNoProxyHosts(process.env) });

@@ -8,7 +8,10 @@ import { buildSupervisorScript, parseSupervisorExit, type ResourceLimits } from 
 export interface Transport extends Pick<Host, 'name' | 'journalDir' | 'isRemote'> {
   /** Local command line that starts bash on the host. That bash reads its script from standard input. */
   readonly enter: string;
-  /** Script that the bash runs first. It may replace the bash with another that reads the rest of the input. */
+  /**
+   * Script that the host's bash runs first. The script may `exec` another bash, which then reads the rest of standard
+   * input.
+   */
   readonly preamble?: string;
   /** The host on which `enter` runs. */
   readonly from: LocalHost;
@@ -152,8 +155,9 @@ const buildScript = ({ command, timeoutMs, killAfterMs }: Request, mark: string)
 mark=${mark}${SCRIPT}}`;
 
 /*
- * The script that runs the command and prints markers around its output. It sets XDG_RUNTIME_DIR if that is missing,
- * because a user without a login session still has a systemd user manager if lingering is enabled.
+ * The script that runs the command and prints markers around its output. It sets XDG_RUNTIME_DIR if unset, so that
+ * commands can reach the user's systemd instance. With lingering enabled, that instance runs even if the user has no
+ * login session.
  */
 const SCRIPT = String.raw`
 home=$PWD; asked=

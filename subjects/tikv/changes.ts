@@ -37,7 +37,10 @@ const buildStoreAccess = (node: Target, name: string): SettingAccess => ({
   write: (value) => ({ ...buildStoreCall(node, 'POST', '/config'), body: JSON.stringify({ [name]: value }) }),
 });
 
-/** PD's settings apply to the whole cluster. It takes numbers as JSON numbers, and everything else as strings. */
+/**
+ * Builds the calls that read and write one PD setting, which applies to the whole cluster. PD expects numeric values as
+ * JSON numbers, and all other values as strings.
+ */
 const buildPdAccess = (name: string): SettingAccess => ({
   read: { kind: 'http', api: 'pd', method: 'GET', path: '/pd/api/v1/config' },
   parse: (body) => findSetting(body, name),
@@ -47,7 +50,7 @@ const buildPdAccess = (name: string): SettingAccess => ({
   },
 });
 
-/** Finds a setting with a single value by its dotted name. */
+/** Finds the value of a scalar setting by its dotted name. */
 function findSetting(body: string, name: string): string | null {
   let value: unknown;
   try {

@@ -75,7 +75,8 @@ const TIKV_CHECK_SUPPORT: CheckSupport = {
 export const getCheckSupport = (settings: TikvSettings | undefined): CheckSupport => ({
   ...TIKV_CHECK_SUPPORT,
   sources: { ...TIKV_CHECK_SUPPORT.sources, ...getStoreSources(settings) },
-  // Lab stores have no RocksDB, thread pools or hosts, and lab faults restart them again and again on purpose.
+  // Disable these check files for a lab cluster. Its stores have no RocksDB, thread pools or hosts to check, and
+  // injected faults restart the stores repeatedly on purpose.
   ...(settings === undefined && { disabledFiles: ['stores.yaml', 'cluster.yaml', 'hosts.yaml'] }),
   codedChecks: buildHealthChecks(settings === undefined ? 'probes' : settings.clients ? 'metrics' : 'none'),
 });

@@ -12,7 +12,9 @@ const toSource = (read: (state: TikvState) => Reading<unknown>): readonly Cluste
 
 const getOrigin = ({ at }: TikvState) => ({ at, source: 'pd' });
 
-/** Sources for YAML checks that describe the whole cluster. They come from the cluster state, so they cost no request. */
+/**
+ * Cluster-wide data sources for YAML checks. Their data comes from the cluster state, so they need no extra requests.
+ */
 export const CLUSTER_SOURCES = {
   pdGroup: toSource(readPdGroup),
   regions: toSource(readRegions),

@@ -2,8 +2,8 @@ import type { CommandClassifier } from '../../src/policy/classifier.js';
 import { READ_ONLY_TOOL_CLASSIFIERS } from './tools.js';
 
 /**
- * Classifiers for the TiKV and PD tools, which are either read-only or may only be run manually by an operator.
- * Commands that start and stop nodes are classified by the process manager.
+ * Classifiers for the TiKV and PD command-line tools. Each of their commands is either read-only or reserved for a
+ * person to run manually. Commands that start and stop nodes are classified by the process manager.
  */
 export const TOOL_CLASSIFIERS: readonly CommandClassifier[] = [
   ...READ_ONLY_TOOL_CLASSIFIERS,

@@ -227,8 +227,9 @@ function parseSettingNames(body: string | undefined): readonly string[] | null {
 }
 
 /**
- * Classifies a request that pauses a checker, or resumes it with a delay of 0. Resuming only lets PD repair replicas
- * again, which is right even while a store is down, so no other cause has to be ruled out first.
+ * Classifies a request that pauses a PD checker, or resumes one by setting the delay to 0. Resuming only lets PD repair
+ * replicas again, which is desirable even while a store is down. Medic can therefore resume a checker without ruling
+ * out other causes first.
  */
 function classifyPauseChecker({ body = '' }: HttpCall): CommandClass {
   const isResume = /^\s*\{\s*"delay"\s*:\s*0\s*\}\s*$/.test(body);

@@ -23,8 +23,8 @@ export interface InventoryStore {
 }
 
 /**
- * Finds the node that an address from outside Medic refers to. Matches the node's name, store ID, client address or
- * status address. Failing that, matches the host if it runs only one node.
+ * Finds the node that an externally supplied address refers to. The address is compared with each node's name, store
+ * ID, client address and status address. If none matches, it is compared with the hosts that run only one node.
  *
  * @returns `null` if no node or several nodes match.
  */

@@ -38,12 +38,12 @@ export const createServicesManager = (services: () => readonly Service[]): Proce
   ]);
 
 export const PROGRAMS = ['tikv-server', 'pd-server'] as const;
-/** TiFlash process names. Later versions use the second one. */
+/** TiFlash process names. Newer TiFlash versions use `TiFlashMain`. */
 const TIFLASH_PROGRAMS = ['tiflash', 'TiFlashMain'] as const;
 
 /**
- * Lists the process names to look for with `ps`. TiFlash is included only if the cluster has it, because archived
- * tickets match stored responses to the exact command text.
+ * Lists the process names to look for with `ps`. TiFlash is included only if the cluster has it, so that the command
+ * stays unchanged for other clusters. Responses in archived tickets are looked up by the exact command text.
  */
 const listPrograms = (units: readonly Service[]): readonly string[] =>
   units.some(({ name }) => name.startsWith('tiflash')) ? [...PROGRAMS, ...TIFLASH_PROGRAMS] : PROGRAMS;

@@ -58,13 +58,13 @@ export interface WarningThresholds {
    */
   readonly freeRatio: number;
   /**
-   * A `network_slow_score` that rises to this value is significant. TiKV reports 99 or 100 for a broken link, and PD
-   * treats 80 as slow.
+   * Minimum `network_slow_score` at which a rise counts as significant. TiKV reports 99 or 100 for a broken link, and
+   * PD treats 80 as slow.
    */
   readonly networkScore: number;
   /**
-   * A `slow_score` that rises to this value is not noise. TiKV raises it through 2, 8, 16, 64 and 100 in steps of 10 s,
-   * and PD treats 80 as slow.
+   * Minimum `slow_score` at which a rise counts as significant. TiKV raises the score every 10 s, through 2, 8, 16, 64
+   * and 100, and PD treats 80 as slow.
    */
   readonly slowScore: number;
   /**
@@ -72,9 +72,12 @@ export interface WarningThresholds {
    * `slow_score` reaches 80.
    */
   readonly filedScore: number;
-  /** Losing fewer leaders than this is normal balancing. PD moves up to 4 at a time. */
+  /**
+   * Minimum number of leaders that a store must lose for the loss to count as abnormal. PD's normal balancing moves up
+   * to 4 at a time.
+   */
   readonly leaderLoss: number;
-  /** A store whose median latency is below this is never slow, however fast the others are. */
+  /** A store whose median latency is below this value never counts as slow, however fast the other stores are. */
   readonly storeP50Ms: number;
   /**
    * A store counts as slow if its median latency is this many times that of the other stores. General load cannot

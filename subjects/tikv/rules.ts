@@ -65,8 +65,8 @@ const pdFailureRule: Rule = {
 };
 
 /**
- * Matches when a store serves slowly or other stores rate it as slow. A store with a problem also sees the others as
- * slow, so the rule investigates the store with the most reports against it.
+ * Matches when a store serves slowly or other stores report it as slow. A faulty store also reports its healthy peers
+ * as slow, so the rule investigates the store that is reported most often.
  */
 const slowStoreRule: Rule = {
   name: 'slow-store',
@@ -161,7 +161,10 @@ export const RULES: readonly Rule[] = [
   symptomsOnlyRule,
 ].map(withNoHostFallback);
 
-/** Change this whenever a rule, query or confidence changes. It is part of the hash of every reasoner result. */
+/**
+ * Version of the diagnosis rules. Change it whenever a rule, query or confidence changes. It is part of the hash of
+ * every reasoner result.
+ */
 export const RULES_VERSION = 'tikv-rules-19';
 
 function findViolationTarget(violations: readonly Violation[], checkName: string): Target | null {

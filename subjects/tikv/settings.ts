@@ -6,8 +6,8 @@ import type { SubjectSettings } from '../../src/subject/settings.js';
 
 const ENDPOINT_ERROR = 'must be an address like `https://10.0.1.4:2379`';
 /**
- * A PD endpoint, which must be an origin only. Medic chooses the paths, and credentials in the URL would put a secret
- * in medic.yaml.
+ * A PD endpoint, which may contain only a scheme, a host and a port. A path is not allowed because Medic adds its own.
+ * Credentials are not allowed because they would put a secret in medic.yaml.
  */
 const EndpointSchema = z.string().refine((text) => isOrigin(withScheme(text, 'http')), { error: ENDPOINT_ERROR });
 

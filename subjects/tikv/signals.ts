@@ -2,8 +2,8 @@ import type { MetricSignal } from '../../src/subject/capabilities/integrations.j
 import type { CauseName } from './causes.js';
 
 /**
- * Signals from a Prometheus that scrapes the hosts' node exporters, as set up by TiUP, and from TiDB's default alerts.
- * The thresholds come from those alerts.
+ * Evidence for causes that comes from Prometheus: the hosts' node exporter metrics, as TiUP sets them up, and TiDB's
+ * default alerts. The metric thresholds are taken from those alerts.
  */
 export const METRIC_SIGNALS: readonly (MetricSignal & { readonly cause: CauseName })[] = [
   {

@@ -41,7 +41,7 @@ export interface MajorityLoss {
   readonly regions: number;
   /** Set if only some of the regions were listed, so that `regions` is a lower bound. */
   readonly isPartial?: true;
-  /** The stores that are down and have voters of those regions. */
+  /** The down stores that have voting replicas of the regions that lost their majority. */
   readonly stores: readonly string[];
 }
 
@@ -51,7 +51,7 @@ export interface Vitals {
   readonly pd: readonly PdMember[];
   /** Leadership as the PD leader reports it. Missing if no member could reach a leader. */
   readonly leadership: Reading<PdLeadership>;
-  /** Present when PD reports another cluster ID than the one that Medic first saw. */
+  /** Set if PD reports a cluster ID that differs from the one that Medic first saw. */
   readonly clusterIdChange?: { readonly expected: string; readonly found: string };
   /** One entry per store in the inventory, followed by stores that only PD knows. */
   readonly stores: readonly Store[];
@@ -64,7 +64,8 @@ export interface Vitals {
 }
 
 /**
- * PD's scheduler configuration for leaders and replicas. Each part is missing individually if PD does not return it.
+ * PD's scheduler configuration for leaders and replicas. Each field is a separate reading, so one can be missing while
+ * the others are known.
  */
 export interface Scheduling {
   /** Names of the schedulers that exist, paused ones included. */
@@ -98,7 +99,10 @@ export interface PlacementDemand {
   readonly rule: string;
   readonly count: number;
   readonly constraints: readonly LabelConstraint[];
-  /** The location labels down to the rule's isolation level. No two replicas may have the same values for them. */
+  /**
+   * The location label keys, up to and including the rule's `isolation-level`. No two replicas of a region may be on
+   * stores that have the same values for all of these labels.
+   */
   readonly isolation: readonly string[];
 }
 
@@ -140,14 +144,15 @@ export interface Trends {
    * Highest leader count that the current PD leader reported for each store within the last region heartbeat interval.
    */
   readonly mostLeaders: Reading<Readonly<Record<string, number>>>;
-  /** Time since which each store's status port has not responded. Responsive stores are omitted. */
+  /** When each store's status port stopped responding. Responsive stores are omitted. */
   readonly deafSince: Readonly<Record<string, Instant>>;
-  /** Time since which each store's client port has not accepted connections. */
+  /** When each store's client port stopped accepting connections. */
   readonly shutSince: Readonly<Record<string, Instant>>;
   /** Time since which PD has reported no leader. Omitted while there is one, and in evidence stored by Medic 0.1. */
   readonly leaderlessSince?: Instant;
   /**
-   * Time since which many regions have had a pending peer. Omitted while few do, and in evidence stored by Medic 0.1.
+   * When the number of regions with a pending peer became abnormally high. Omitted while that number is normal, and in
+   * evidence stored by Medic 0.1.
    */
   readonly pendingSince?: Instant;
   /**
@@ -155,7 +160,7 @@ export interface Trends {
    * version 0.1.
    */
   readonly answers?: Readonly<Record<string, ResponseTimes>>;
-  /** Time since which each store has had its leaders evicted, by store ID. Omitted in evidence stored by Medic 0.1. */
+  /** When leader eviction began for each store, by store ID. Omitted in evidence stored by Medic 0.1. */
   readonly heldSince?: Readonly<Record<string, Instant>>;
 }
 
@@ -353,7 +358,10 @@ export interface StoreClientStats {
   readonly usual: RequestStats | null;
 }
 
-/** Requests over a few seconds. Latencies cover only successful requests, and are `null` if there were none. */
+/**
+ * Request statistics for a window of a few seconds. Latencies cover only successful requests, and are `null` if there
+ * were none.
+ */
 export interface RequestStats {
   readonly served: number;
   readonly failed: number;
@@ -365,8 +373,8 @@ export interface RequestStats {
 export interface Placement {
   readonly regions: readonly PlacedRegion[];
   /**
-   * Set if the cluster has too many regions to list them all. It says why the unlisted regions were not needed. Omitted
-   * if all regions are listed.
+   * Set if the cluster has too many regions to fetch them all from PD. It says why the remaining regions did not need
+   * to be fetched.
    */
   readonly others?: OtherRegions;
 }

@@ -10,10 +10,10 @@ import type { Store, TikvState } from './state.js';
 
 /**
  * Time that a store needs to catch up after it starts. A rolling restart moves on to the next store within this time,
- * so the stores count as unstable for the whole restart.
+ * so the cluster's stores never count as stable while a rolling restart is in progress.
  */
 const SETTLING_MS = 300_000;
-/** A slow score, out of 100, that a healthy store does not reach. */
+/** The slow score, out of 100, at which a store counts as slow. A healthy store stays below it. */
 const SLOW_SCORE = 50;
 
 const FILE_SYSTEMS = 'instance=~"{{hostname}}:.*",fstype=~"ext.|xfs",mountpoint!~"/boot.*"';

@@ -53,8 +53,8 @@ const ETCD: ReadOnlySpec = {
 };
 
 /**
- * Options of the read-only TiUP commands. TiUP installs missing components on demand, but these commands need only the
- * components that the cluster was deployed with.
+ * Options of the read-only TiUP commands. TiUP installs missing components on demand, but these commands do not trigger
+ * an installation, because they need only the components that were used to deploy the cluster.
  */
 const TIUP: ReadOnlySpec = { values: { 'R role N node format': /^[\w.:,-]+$/ }, longs: ['version', 'uptime'] };
 

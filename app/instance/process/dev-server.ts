@@ -54,15 +54,16 @@ export function devServerChild(options: DevServerOptions): ChildSpec {
     name: 'temporal',
     command: process.execPath,
     args: [compiledFile('app/instance/process/keeper.ts'), options.cli, ...devServerArguments(options)],
-    // The server does not start for a UID without a user name, as in a container, unless the environment provides one.
+    // Provide a default user name. Without one in the environment, the server fails to start under a UID that has no
+    // name, as can happen in a container.
     env: { USER: 'medic', HOME: '/', ...withoutSecrets(process.env), TEMPORAL_VERSION_CHECK_DISABLED: '1' },
     logFile: options.logFile,
   };
 }
 
 /**
- * Builds the Temporal CLI arguments. Search attributes are registered here, which is only possible for a server that
- * Medic starts.
+ * Builds the Temporal CLI arguments for the dev server, including those that register Medic's search attributes.
+ * Attributes can be registered this way only on a server that Medic starts itself.
  */
 export function devServerArguments({
   port,

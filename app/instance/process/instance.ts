@@ -72,7 +72,8 @@ export function readInstance({ home }: { home: string }): RunningInstance {
   const holder = readLockHolder(lockFile(folder));
   if (!holder) throw new MedicError('MEDIC_INSTANCE_NOT_RUNNING', `Medic is not running in ${home}`);
   const facts = readInstanceInfo(folder);
-  // Details with a different PID were left by an earlier instance that was killed.
+  // Use the stored details only if their PID is that of the lock holder. Otherwise they were left by an earlier
+  // instance that was killed.
   if (facts?.pid === holder.pid) return { ...facts, since: holder.since };
   throw new MedicError(
     'MEDIC_INSTANCE_NOT_RUNNING',

@@ -33,8 +33,8 @@ function getListeningSockets(port: number): readonly string[] {
 }
 
 /**
- * Checks whether a local address from /proc/net/tcp accepts loopback connections on `port`. Addresses are hexadecimal,
- * and 127.0.0.1 in either byte order or 0.0.0.0 matches.
+ * Checks whether a local address from /proc/net/tcp accepts loopback connections on `port`. The address is in
+ * hexadecimal. It matches if it is 0.0.0.0, or 127.0.0.1 in either byte order.
  */
 function isOnLoopback(local: string, port: number): boolean {
   const [address = '', digits = ''] = local.split(':');
@@ -48,8 +48,8 @@ function getOpenFiles(pid: string): readonly string[] {
 }
 
 /**
- * Runs `read`, and returns an empty list if the process exited or closed the descriptor after it was listed. This
- * happens when a child exits because another program took its port.
+ * Runs `read`, which inspects a process in /proc. Returns an empty list if the process or its file descriptor has
+ * disappeared in the meantime. This happens when a child exits because another program took its port.
  */
 function unlessGone(read: () => readonly string[]): readonly string[] {
   try {

@@ -23,9 +23,9 @@ export interface ClaimedPort {
 }
 
 /**
- * Claims a free loopback port: the requested one, or otherwise the first free one from the preferred port upwards. The
- * claim stops other Medic instances on this machine from taking the port. They could otherwise take it while nothing
- * listens on it: before its process starts, and during each restart.
+ * Claims a free loopback port. If no specific port was requested, searches upwards from the preferred port. The claim
+ * stops other Medic instances on this machine from taking the port while nothing listens on it, that is, before its
+ * server starts and during each restart.
  *
  * @throws MedicError `MEDIC_PORT_TAKEN` if the requested port is in use or no port is free.
  */
@@ -40,9 +40,9 @@ export async function claimPort(portRequest: PortRequest): Promise<ClaimedPort> 
 }
 
 /**
- * Locks a TCP port by binding the UDP port of the same number. Unlike a lock file, this lock is seen by exactly the
- * processes that share the TCP port, whatever their user or temporary folder. The kernel releases it when this process
- * dies.
+ * Locks a TCP port by binding the UDP port of the same number. Unlike a lock file, this lock is visible to exactly
+ * those processes that could compete for the TCP port, whichever user or temporary folder they use. The kernel releases
+ * the lock when this process dies.
  */
 function lockPort(port: number): Promise<ClaimedPort | null> {
   const socket = createSocket('udp4').unref();

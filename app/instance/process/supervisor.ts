@@ -17,7 +17,7 @@ export type ChildEvent = {
 
 /** Restart backoff settings. */
 export interface BackOff {
-  /** Delay before the first restart. It doubles with each further quick exit. */
+  /** Delay before the first restart. The delay doubles each time the child exits again soon after starting. */
   readonly firstMs: number;
   readonly maxMs: number;
   /** A child that ran for this long counts as stable, and its backoff is reset. */
@@ -26,7 +26,10 @@ export interface BackOff {
   readonly restarts: number;
 }
 
-/** Starts at 0.2 s and doubles up to 10 s. Gives up after 8 consecutive restarts, which takes about half a minute. */
+/**
+ * The default restart backoff. The delay starts at 0.2 s and doubles up to 10 s. The supervisor gives up after 8
+ * consecutive restarts, which take about half a minute.
+ */
 export const BACK_OFF: BackOff = { firstMs: 200, maxMs: 10_000, steadyMs: 30_000, restarts: 8 };
 
 /** A readiness check for a child. */

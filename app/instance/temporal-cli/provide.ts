@@ -88,8 +88,8 @@ function listCliSources({ env, root, fetch, onProgress }: Required<CliSearch>): 
 }
 
 /**
- * Returns the cache folders: first the user's XDG cache (XDG ignores relative paths), then the checkout's own, for
- * users without a home directory.
+ * Returns the cache folders in order of preference. The first is the user's XDG cache; a relative path is ignored, as
+ * the XDG specification requires. The second is the checkout's own cache, for users without a home directory.
  */
 function cacheFolders({ XDG_CACHE_HOME = '', HOME = '' }: NodeJS.ProcessEnv, root: string): string[] {
   const home = isAbsolute(HOME) ? join(HOME, '.cache') : undefined;

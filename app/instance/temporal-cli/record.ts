@@ -13,8 +13,8 @@ interface CliRecord extends TemporalCli {
 const getCliRecordPath = (root: string): string => join(root, '.cache', 'temporal', 'cli.json');
 
 /**
- * Returns the CLI from the last setup if its size and modification time are unchanged. This avoids running it on every
- * start.
+ * Returns the Temporal CLI that the last setup recorded, if the file's size and modification time are unchanged. This
+ * avoids running the CLI to check its version on every start.
  */
 export function readRecordedCli(root: string): TemporalCli | undefined {
   try {

@@ -19,9 +19,9 @@ export interface SdkDownload {
 }
 
 /**
- * Downloads the CLI to `folder`/temporal through the Temporal SDK. The binary is copied out, because the SDK keeps its
- * own copy for only a day. Gives up after 10 s if the download has not started, as with a firewall that drops packets,
- * and otherwise after 2 min.
+ * Downloads the CLI to `folder`/temporal through the Temporal SDK. The binary is copied out of the SDK's cache, which
+ * keeps it for only a day. Gives up if the download has not started after 10 s, as when a firewall drops packets, or
+ * has not finished after 2 min.
  */
 export async function downloadWithSdk({
   folder,

@@ -81,8 +81,8 @@ export const SIMULATION_ACTIONS = {
     return world.members.map((member) => crashForLonger(world, random, member)).join('; ');
   },
   /**
-   * Restarts a member so quickly that the others still rely on the votes and lease promises that it made before the
-   * crash.
+   * Crashes a member and restarts it quickly, while the others still rely on the votes that it cast and the leader
+   * lease that it acknowledged before the crash.
    */
   crashBriefly(world, random) {
     return crashBriefly(world, random, random.pick(world.members));

@@ -136,8 +136,8 @@ export class Checker {
   }
 
   /**
-   * Checks for a stale read. `floor` is the index known to clients when the read began, and `state` is the state that
-   * served it.
+   * Checks for a stale read. `floor` is the highest log index that any client had seen when the read began. `state` is
+   * the state from which the read was served.
    */
   checkRead({ id, floor, state }: { id: NodeId; floor: number; state: MachineState }): void {
     if (state.index < floor)
@@ -196,7 +196,7 @@ export class Checker {
     );
   }
 
-  /** Checks that no older leader trusts its lease while a newer leader exists. */
+  /** Checks that no leader from an older term still considers its lease valid once a newer leader exists. */
   private checkLeases(leading: { node: InspectableNode; paused: boolean }[]): void {
     const newest = leading.reduce((a, b) => (a.node.term > b.node.term ? a : b)).node;
     for (const { node, paused } of leading) {

@@ -44,8 +44,8 @@ export interface MemberBehaviour {
    */
   answers: 'when-applied' | 'at-once';
   /**
-   * Determines which applied entry acknowledges a write. `any-entry` is a deliberate bug that does not check that the
-   * entry applied at the write's index is the client's.
+   * Determines when a write is acknowledged. `any-entry` is a deliberate bug: it acknowledges the write as soon as any
+   * entry is applied at the write's index, even if that entry is a different write.
    */
   acknowledges: 'own-entry' | 'any-entry';
 }
@@ -61,7 +61,7 @@ export interface MemberConfig extends MemberBehaviour {
   Node: typeof InspectableNode;
   /** This member's own source of randomness for its clock, disk latency and crash losses. */
   random: Random;
-  /** Initial state of a founding member. A member that joins later starts empty. */
+  /** Initial state of one of the group's original members. A member that joins later starts empty. */
   founding?: RaftRestored;
   /** Number of applied entries between log compactions. */
   compactEvery: number;

@@ -62,7 +62,7 @@ class NoCheckQuorum extends InspectableNode {
   }
 }
 
-/** Trusts its commit index before it has committed an entry in its own term. */
+/** Serves reads from its commit index as a new leader, before it has committed an entry in its own term. */
 class ReadsTooEarly extends InspectableNode {
   override leaseValid(): boolean {
     return this.withoutReadBarrier(() => super.leaseValid());
@@ -180,8 +180,8 @@ export interface KnownMutant extends Mutant {
   /** True if the mutant must be detectable from client responses alone. */
   clientsSee?: true;
   /**
-   * First seed to try when searching for this mutant's bug. No earlier seed detects the bug unless the simulation has
-   * changed.
+   * The seed at which to start searching for this mutant's bug. Lower seeds are known not to expose the bug, as long as
+   * the simulation is unchanged.
    */
   from?: number;
 }

@@ -62,8 +62,8 @@ function generateRequests(random: Random): ScheduledEvent[] {
 }
 
 /**
- * Generates faults from a small random subset per run. This hits rare combinations more often than enabling everything
- * does (swarm testing).
+ * Generates a run's faults from a small random subset of the fault kinds (swarm testing). This produces rare
+ * combinations more often than enabling every kind would.
  */
 function generateFaults(random: Random): ScheduledEvent[] {
   const names = (Object.keys(SIMULATION_ACTIONS) as SimulationActionName[]).filter(

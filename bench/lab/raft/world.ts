@@ -27,8 +27,8 @@ export interface WorldOptions {
 }
 
 /**
- * Log index of the snapshot from which all founding members start. Starting from a snapshot, as the stores' regions do,
- * allows the group to change its membership.
+ * Log index of the snapshot from which the group's original members start. A group must start from a snapshot to
+ * support membership changes. The regions of the simulated stores start in the same way.
  */
 const BOOTSTRAP_INDEX = 5;
 const SWEEP_INTERVAL = 10 * TICK;
@@ -234,8 +234,9 @@ export class World {
   }
 
   /**
-   * Handles an error thrown by a Raft node. In the real implementation, the error is a violation. A deliberately buggy
-   * implementation (mutant) only crashes and restarts, because its bug must be found by the checker.
+   * Handles an error thrown by a Raft node. For the real implementation, the error fails the simulation. For a
+   * deliberately buggy implementation (mutant), the node just crashes and restarts, because the aim is to prove that
+   * the checker finds the bug.
    */
   private panic(member: Member, error: unknown): void {
     if (error instanceof Violation || !this.options.mutant) {

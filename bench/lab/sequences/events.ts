@@ -28,7 +28,7 @@ export interface SequenceEvent {
 
 /**
  * Time tolerance for effects that are immediate. A row is recorded every second, and an immediate effect appears in the
- * first or second row after its cause. Three seconds covers both with a margin.
+ * first or second row after its cause, so three seconds leaves a margin.
  */
 const IMMEDIATE_TOLERANCE_S = 3;
 /** Time tolerance for events that depend on a Raft election. The election timeout is random, between 10 and 20 s. */
@@ -72,8 +72,8 @@ const defineStoresEvent = (
   });
 
 /**
- * Builds a client error event. It requires two consecutive rows, because a single slow attempt is normal on a busy
- * machine.
+ * Defines an event for a client error. The error must appear in two consecutive rows, because a single slow attempt is
+ * normal on a busy machine.
  */
 const defineClientErrorEvent = (name: string, kind: RegExp): SequenceEvent =>
   defineEvent(name, IMMEDIATE_TOLERANCE_S, ({ row, last }) =>
@@ -85,7 +85,7 @@ const defineOperatorEvent = (name: string): SequenceEvent =>
     Object.keys(ops).some((key) => key.startsWith(name)),
   );
 
-/** Events between the fault and its healing. `T` is the targeted store. */
+/** The events to detect between the injection of the fault and its removal. `T` stands for the targeted store. */
 export const FAULT_EVENTS: readonly SequenceEvent[] = [
   defineEvent('process of T exits', IMMEDIATE_TOLERANCE_S, ({ row, target }) =>
     '-Z'.includes(row.proc[target?.number ?? -1] ?? 'S'),
@@ -165,7 +165,10 @@ export const FAULT_EVENTS: readonly SequenceEvent[] = [
   defineOperatorEvent('evict-stopping-store'),
 ];
 
-/** Events after healing. An event counts only if it was not already true in the last row before healing. */
+/**
+ * The events to detect after the fault is removed. An event is ignored if its condition was already true in the last
+ * row before the removal.
+ */
 export const RECOVERY_EVENTS: readonly SequenceEvent[] = [
   defineEvent(
     'status port of T responds',
@@ -191,7 +194,7 @@ export const RECOVERY_EVENTS: readonly SequenceEvent[] = [
   defineStoresEvent('every store has a slow_score', (cells) => cells.every((cell) => cell[4] > 0)),
 ];
 
-/** Checks that all stores are Up. An empty list means that PD has no information, so it does not count. */
+/** Checks that all stores are `Up`. Returns `false` for an empty list, which means that PD has no information. */
 function areAllStoresUp(cells: readonly StoreCell[]): boolean {
   return cells.length > 0 && cells.every(([state]) => state === 'Up');
 }

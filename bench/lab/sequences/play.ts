@@ -21,7 +21,8 @@ const HEALTHY_TIMEOUT_MS = 60_000;
 /** Time recorded before a fault, in seconds of the `real` profile. */
 const PRE_FAULT_S = 12;
 /**
- * Allowed difference, in seconds, between a store's heartbeat age and the age at which a fault is meant to be injected.
+ * Tolerance, in seconds, when waiting for a store's last heartbeat to reach the age at which the fault should be
+ * injected.
  */
 const AGE_TOLERANCE_S = 1;
 

@@ -17,7 +17,10 @@ const STATUS_TIMEOUT_MS = 900;
  */
 const PD_TIMEOUT_MS = 2_500;
 
-/** Polls a lab from the outside once per second of the `real` profile until stopped. */
+/**
+ * Polls a lab from the outside until stopped. The interval is one second with `real` timers, and proportionally shorter
+ * with faster timers.
+ */
 export interface Recorder {
   /** Returns the rows so far, with `s` measured from `zero` (epoch milliseconds). */
   rows(zero: number): Row[];

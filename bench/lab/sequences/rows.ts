@@ -52,7 +52,7 @@ export type CompressedRow = Partial<Row> & { readonly s: number };
 export interface Recording {
   readonly scenario: string;
   readonly what: string;
-  /** Seconds from the fault to its healing. Omitted if there was no fault. */
+  /** Seconds from the injection of the fault to its removal. Omitted if there was no fault. */
   readonly healed_at_s?: number;
   /** Store names by id. */
   readonly stores_by_id: Readonly<Record<string, string>>;

@@ -11,7 +11,7 @@ export interface FaultScene {
   /** Name of the real cluster recording. */
   readonly scene: string;
   readonly harm: SceneFault;
-  /** Seconds from the fault to its healing, scaled to the `real` profile. */
+  /** Seconds from the injection of the fault to its removal, scaled to the `real` timing profile. */
   readonly heldS: number;
   /** Seconds to keep recording after healing. */
   readonly watchedS: number;

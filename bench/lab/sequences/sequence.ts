@@ -1,7 +1,10 @@
 import { FAULT_EVENTS, RECOVERY_EVENTS, type RowContext, type SequenceEvent, type Target } from './events.js';
 import { expandRows, type Recording, type Row } from './rows.js';
 
-/** Reference point for event times. `during` counts from the fault, and `after` counts from its healing. */
+/**
+ * Reference point for event times. `during` times are measured from the injection of the fault, and `after` times from
+ * its removal.
+ */
 export type Phase = 'during' | 'after';
 
 /** The first occurrence of an event. */
@@ -12,8 +15,8 @@ export interface EventOccurrence {
 }
 
 /**
- * Seconds before the recorded healing time at which the recovery phase starts. The real cluster's recorder logged when
- * healing finished, so the first effects of healing appear earlier.
+ * The recovery phase starts this many seconds before the recorded time of the fault's removal. On the real cluster,
+ * that time was logged when the removal finished, so the first signs of recovery can precede it.
  */
 const HEALING_ALLOWANCE_S = 1;
 

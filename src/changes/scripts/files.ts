@@ -7,8 +7,9 @@ type Of<Kind extends Change['kind']> = Extract<Change, { readonly kind: Kind }>;
 export const padMode = (mode: string): string => mode.padStart(4, '0');
 
 /*
- * A new file is completed in Medic's private folder, moved next to its destination, and then renamed into place. A file
- * that is a mount point, as is common in containers, cannot be replaced and is overwritten instead.
+ * Bash functions that write a file's content. The new file is written in full in Medic's private folder, moved next to
+ * its destination, and then renamed into place. A file that is a mount point, as is common in containers, cannot be
+ * replaced and is overwritten instead.
  */
 const CONTENT_FUNCTIONS = bash`
 state() {
@@ -85,9 +86,9 @@ undo() { rmdir "$name"; }
 });
 
 /*
- * A move with a destination must stay on one file system, so that it is an atomic rename. A move without a destination
- * sets the file aside in Medic's folder. That move may copy the file to another file system, because doing so frees
- * space on a full volume.
+ * The script part that moves a file. If the change gives a destination, it must be on the same file system, so that the
+ * move is an atomic rename. Otherwise, the file is set aside in Medic's folder. That folder may be on another file
+ * system, so that the move can free space on a full volume.
  */
 export const MOVE_PART: ScriptPart = {
   variables: {},

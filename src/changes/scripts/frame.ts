@@ -3,7 +3,7 @@ import { quote } from '../../host/quote.js';
 /**
  * The part of a script that is specific to one kind of change. `functions` defines these bash functions:
  * - `state` prints a one-line summary of what the change affects. It must not print a secret.
- * - `apply` makes the change, and `undo` reverts it, also if it was only partly made.
+ * - `apply` makes the change, and `undo` reverts it, even if it was only partly made.
  * - `locate` (optional) finds what the change acts on. `check` (optional) calls `fail` if the change cannot be made.
  * - `save` (optional) stores in `$dir` whatever `undo` needs besides the prior state, which is in `$dir/before`.
  */
@@ -13,7 +13,10 @@ export interface ScriptPart {
   readonly functions: string;
 }
 
-/** Joins the parts and the common frame into a script for bash 4.2 or later. Its argument selects what it does. */
+/**
+ * Joins the parts and the shared code in `FRAME` into a script for bash 4.2 or later. The script's argument selects the
+ * operation to run.
+ */
 export const buildScript = (...parts: readonly ScriptPart[]): string =>
   [
     ...parts.flatMap(({ variables }) => Object.entries(variables).map(formatVariable)),
@@ -36,10 +39,10 @@ locate() { :; }; check() { :; }; save() { :; }
 `;
 
 /*
- * `apply` stores the script as `$dir/run`, so that the rollback timer or an operator can roll the change back without
- * Medic. The timer races with Medic's confirmation that the host is still reachable. Both try to create the link
- * `$dir/decision`, and only the one that succeeds takes effect. The timer is a systemd unit where possible, because the
- * processes of a login session may be killed when the session ends.
+ * The bash code that all change scripts share. `apply` stores the script as `$dir/run`, so that the rollback timer or
+ * an operator can roll the change back without Medic. The timer races with Medic's confirmation that the host is still
+ * reachable. Both try to create the link `$dir/decision`, and only the one that succeeds takes effect. The timer is a
+ * systemd unit where possible, because the processes of a login session may be killed when the session ends.
  */
 const FRAME = bash`
 arm() {

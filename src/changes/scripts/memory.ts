@@ -2,9 +2,9 @@ import type { Change } from '../../domain/changes/change.js';
 import { bash, type ScriptPart } from './frame.js';
 
 /*
- * The container engine has a second limit, on memory plus swap, which must not be below the memory limit. The script
- * updates both. If the second limit is the default (twice the memory), it keeps that ratio. Otherwise, it keeps the
- * amount of swap.
+ * Builds the script part that changes a container's memory limit. The container engine has a second limit, on memory
+ * plus swap, which must not be below the memory limit, so the script updates both. If the second limit is the default
+ * (twice the memory), the script keeps that ratio. Otherwise, it keeps the amount of swap.
  */
 export const buildMemoryPart = ({ bytes }: Extract<Change, { kind: 'set-memory-limit' }>): ScriptPart => ({
   variables: { bytes: String(bytes) },

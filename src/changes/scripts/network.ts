@@ -4,7 +4,10 @@ import { bash, type ScriptPart } from './frame.js';
 
 type Of<Kind extends Change['kind']> = Extract<Change, { readonly kind: Kind }>;
 
-/* The kernel drops a device's routes and neighbour entries along with its address or link, so they are saved too. */
+/*
+ * Bash functions that save and restore a network device's routes and neighbour entries. The kernel drops these when the
+ * device loses its address or its link goes down.
+ */
 const DEVICE_FUNCTIONS = bash`
 save_device() {
   ip address save dev "$1" > "$dir/addresses" && ip route save table all dev "$1" > "$dir/routes" &&
@@ -17,9 +20,9 @@ restore_device() {
 `;
 
 /*
- * Each table defines three bash functions: `list` prints its entries, and `add` and `delete` take an entry. In a table
- * whose order matters, `add` also takes the entry's position. Pathname expansion is off, so an unquoted entry is only
- * split into words.
+ * Bash functions for each kind of network table, such as routes or firewall rules. `list` prints the table's entries,
+ * and `add` and `delete` each take an entry. In a table whose order matters, `add` also takes the entry's position.
+ * Pathname expansion is off, so an unquoted entry is only split into words.
  */
 const TABLES: Readonly<Record<NetworkTable, string>> = {
   route: bash`
@@ -72,7 +75,10 @@ delete() { nft delete rule "#{words[@]:0:3}" handle "$(handle "$(position "$1")"
 `,
 };
 
-/** A chain's drop policy is an entry too. Deleting it sets the policy to accept. */
+/**
+ * A firewall chain's default policy of dropping packets is treated as a table entry. Deleting that entry changes the
+ * policy to accept.
+ */
 const DROP_POLICIES: Readonly<Partial<Record<NetworkTable, string>>> = {
   iptables: bash`
 list() { iptables -w -t "#{words[1]}" -S "#{words[3]}" | sed -n "s/^-P .* DROP$/-t #{words[1]} &/p"; }
@@ -87,9 +93,10 @@ delete() { nft "chain #{words[*]:0:3} { policy accept; }"; }
 };
 
 /*
- * A tool may print an entry differently from how it was written. An entry therefore also matches a line that has all of
- * its words in order, and an added entry is recorded as the tool prints it. That tolerance does not apply to firewall
- * rules, where further words change the meaning.
+ * Bash functions that find, add and delete an entry in a network table. A tool such as `ip` may print an entry
+ * differently from how it was written. An entry therefore matches any line that contains all of its words in order, and
+ * an added entry is recorded as the tool prints it. This loose matching is not used for firewall rules, where extra
+ * words change the meaning.
  */
 const ENTRY_FUNCTIONS = bash`
 words=($entry)

@@ -73,7 +73,10 @@ undo() {
 `}`,
 };
 
-/* `chmod` keeps a directory's setgid bit unless the mode has five digits. */
+/*
+ * Builds the script part that changes a file's mode. Note that `chmod` keeps a directory's setgid bit unless the mode
+ * has five digits.
+ */
 export const buildModePart = ({ mode }: Of<'set-mode'>): ScriptPart => ({
   variables: { mode: padMode(mode) },
   functions: bash`

@@ -3,10 +3,13 @@ import type { ChangedUnit, ChangeSite, ServiceManager } from '../../domain/chang
 import { bash, type ScriptPart } from './frame.js';
 
 /*
- * Each service manager's script defines `status`, `main_pid`, `start_unit`, `stop_unit` and `restart_unit`. A unit that
- * systemd restarted within the last 5 s counts as failing, because a crash-looping unit is briefly `active` after each
- * restart. `systemctl start` would wait for a pending automatic restart, so such a unit is restarted instead. A node's
- * unit is named without `.service`, to match the sudoers rules in docs/hosts.md.
+ * Bash functions that control a systemd unit. Like the scripts for the other service managers, this defines `status`,
+ * `main_pid`, `start_unit`, `stop_unit` and `restart_unit`.
+ *
+ * A unit that systemd restarted within the last 5 s counts as failing, because a crash-looping unit is briefly `active`
+ * after each restart. A unit that is waiting for an automatic restart is started with `systemctl restart`, because
+ * `systemctl start` would wait too. A node's unit is named without `.service`, to match the sudoers rules in
+ * docs/hosts.md.
  */
 const SYSTEMD = bash`
 short=$unit; [ -z "$member" ] || short=#{unit%.service}
@@ -56,7 +59,10 @@ save() {
 }
 `;
 
-/* Docker ignores `start` while it waits to restart a crashed container, which can take a minute. */
+/*
+ * Bash functions that control a container. They allow for the fact that Docker ignores `start` while it is waiting to
+ * restart a crashed container, which can take a minute.
+ */
 const CONTAINER = bash`
 control() { "#{as_root[@]}" "$manager" "$@"; }
 main_pid() { control inspect --type container --format '{{.State.Pid}}' "$unit"; }
@@ -107,8 +113,9 @@ export const buildManagerPart = ({ name, manager, member }: ChangedUnit, sudo: b
 });
 
 /*
- * Starting a unit that is already running has no effect, so a start is allowed in any state, with one exception. It is
- * refused if the unit was stopped on purpose after the approval, because the approver did not know about that stop.
+ * Bash functions that start a unit. A start is allowed in any state, because starting a running unit has no effect. The
+ * one exception is a unit that was stopped on purpose after the plan was approved, because the approver did not know
+ * about that stop.
  */
 const START = bash`
 state() { now=$(status) && if [ "$judged" = stopped ] && [ "$now" = failing ]; then echo running; else echo "$now"; fi; }

@@ -38,6 +38,9 @@ function buildTest(operator: string, expected: string): (value: string) => boole
 
 const MAX_CACHED_MATCHES = 2_000;
 
-/** Remembers the results of a pattern. RE2 is slow, and the same labels recur on every node and in every scrape. */
+/**
+ * Caches the result of matching a pattern against each label value. The RE2 regex engine is slow, and the same labels
+ * recur on every node and in every scrape.
+ */
 export const cacheMatches = (test: (value: string) => boolean): ((value: string) => boolean) =>
   memoize(test, MAX_CACHED_MATCHES);

@@ -91,8 +91,8 @@ export function chargeSteps(scope: Scope, steps: number): void {
 }
 
 /**
- * Adds steps to the evaluation's count in proportion to the total size of a value. This bounds both the time and the
- * memory that an operation on the value takes.
+ * Adds to the evaluation's step count in proportion to the total size of a value. Because the count is limited to
+ * `MAX_STEPS`, this bounds the time and memory that an operation on the value can use.
  */
 export function chargeForSize(scope: Scope, value: unknown): void {
   if (typeof value === 'string') chargeSteps(scope, 1 + value.length / CHARACTERS_PER_STEP);

@@ -43,8 +43,8 @@ export interface Translation {
   readonly vocabulary: Vocabulary;
   readonly operations: Operation[];
   /**
-   * Functions that directly evaluate the pieces of CEL code that consist only of literals and Medic's operations, keyed
-   * by that code. Calling them is faster than going through the CEL library.
+   * Fast paths for pieces of CEL code that consist only of literals and Medic's operations. Each maps the code to a
+   * function that evaluates it directly, without the CEL library.
    */
   readonly shortcuts: Map<string, (scope: Scope) => unknown>;
   /** The operator and the operands' code for each `&&` and `||`, keyed by its CEL code. */
@@ -98,8 +98,8 @@ export function suggestName(name: string, known: readonly string[]): string {
 }
 
 /**
- * Returns a part of an expression as it was written. Adds any missing parentheses, because the parser's ranges can
- * start or end inside them.
+ * Returns the source text of a subexpression. Adds any parentheses needed to balance the text, because the range that
+ * the parser reports can start or end inside parentheses.
  */
 export function getSourceText({ input, start, end }: ASTNode): string {
   const text = input.slice(start, end).replace(/\s+/g, ' ');

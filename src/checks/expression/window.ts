@@ -28,7 +28,7 @@ export interface WindowHistory {
 export interface WindowSample {
   readonly value: unknown;
   readonly atMs: number;
-  /** The polling interval of the slowest source of the value. */
+  /** The longest polling interval among the data sources that the value is computed from. */
   readonly intervalMs: number;
 }
 
@@ -171,7 +171,7 @@ function getNextValue(term: Term, { values, last }: Track, value: number | strin
   const total = values.at(-1) ?? 0;
   if (term.kind === 'changes') return total + Number(value !== last);
   if (!isCounter(term)) return Number(value);
-  // A counter that fell was reset, and has counted from zero since.
+  // If a counter has decreased, it was reset to zero, so its whole current value counts as the increase.
   return total + Number(value) - (value >= last ? Number(last) : 0);
 }
 

@@ -10,7 +10,7 @@ import { type Entry, type LoadContext, rejectEntry, validatePlaceholders, valida
 
 export interface CheckContext extends LoadContext {
   readonly validSources: ReadonlyMap<string, Source>;
-  /** The traits of every source that is defined, including those that have a mistake. */
+  /** The traits of every defined data source, including sources whose definitions are invalid. */
   readonly traits: ReadonlyMap<string, SourceTraits>;
 }
 

@@ -15,7 +15,7 @@ const RESERVED_NAMES = ['node', 'params', 'in', 'true', 'false', 'null'];
 const MAX_TIMEOUT_MS = 60_000;
 const MAX_EVERY_MS = 24 * 3_600_000;
 
-/** Maps each setting that applies only to some kinds of source to those kinds. */
+/** For each setting that only some kinds of source support, the kinds that support it. */
 const KINDS_BY_SETTING: Readonly<Partial<Record<keyof SourceEntry, readonly Kind[]>>> = {
   format: ['http', 'command', 'api'],
   on: ['command'],
@@ -96,7 +96,7 @@ function buildExampleValues(kind: Kind, { placeholders }: LoadContext): Record<s
 interface Validation {
   readonly entry: Entry;
   readonly settings: SourceEntry;
-  /** The key that names the kind in the file. */
+  /** The YAML key that selects the source's kind in the check file. */
   readonly kind: string;
   readonly context: LoadContext;
 }

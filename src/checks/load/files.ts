@@ -11,7 +11,7 @@ import { isMapping } from '../expression/value.js';
 import { CHECK_FIELDS } from '../schema.js';
 import { buildMistake, type Entry, selectEntry, toMistake } from './entry.js';
 
-/** The entries of all of a subject's files, before they are validated. */
+/** The source and check definitions from all of a subject's check files, before they are validated. */
 export interface Entries {
   readonly sources: { readonly name: string; readonly entry: Entry }[];
   readonly checks: Entry[];
@@ -22,7 +22,8 @@ export interface Entries {
 const MAX_FILES = 1_000;
 
 /**
- * Collects the entries of the shipped files, of medic.yaml and of the files that it lists.
+ * Collects the source and check definitions from the built-in check files, from medic.yaml and from the files that
+ * medic.yaml lists.
  *
  * @param root - The mapping in medic.yaml that has the keys `sources` and `checks`.
  */

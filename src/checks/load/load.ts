@@ -19,7 +19,10 @@ const MAX_SOURCES = 200;
 const MAX_CHECKS = 10_000;
 const TUNABLE_KEYS = ['id', 'enabled', 'severity', 'for', 'params'];
 
-/** Validates and compiles a subject's entries. An entry with a mistake is skipped, and the others are kept. */
+/**
+ * Validates and compiles a subject's source and check definitions. Invalid definitions are skipped, and the others are
+ * kept.
+ */
 export function compileCheckSet(allEntries: Entries, fullContext: LoadContext): CheckSet {
   const [entries, loadContext] = dropReplacedSources(allEntries, fullContext);
   const mistakes = [...entries.mistakes];
@@ -126,7 +129,10 @@ function define(
   return { entry, settings, check: compileCheck(entry, settings, context) };
 }
 
-/** Reports an ID in `explains` that names no check. The check itself is kept, because it still detects its failure. */
+/**
+ * Reports any ID in a check's `explains` list that does not match an existing check. The check that has the list is
+ * still loaded, because it can still detect failures.
+ */
 function validateExplains({ entry, settings: { explains = [] } }: Definition, ids: ReadonlySet<string>): void {
   for (const [index, id] of explains.entries())
     if (!ids.has(id))

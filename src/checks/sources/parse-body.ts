@@ -17,7 +17,7 @@ export interface RawResponse {
   readonly body: string;
   /** The HTTP status or the exit code. */
   readonly status?: number;
-  /** Set if the status is an error. */
+  /** A description of the error, set if the status indicates one. */
   readonly problem?: string;
 }
 

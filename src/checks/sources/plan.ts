@@ -5,7 +5,7 @@ import type { SourceNeeds } from './parse-body.js';
 /** A source to poll, and the parts of its response that the checks use. */
 export interface PlannedSource extends SourceNeeds {
   readonly source: Source;
-  /** If omitted, the source is read on every node that has it. */
+  /** The roles of the nodes on which to read the source. If omitted, it is read on every node that has the source. */
   readonly roles?: readonly string[];
 }
 

@@ -26,7 +26,8 @@ export interface Poller {
   /**
    * Starts the reads that are due.
    *
-   * @param getOldestMs - Returns the time of the oldest acceptable reading. An older one is replaced even if it is not due.
+   * @param getOldestMs - Returns the time of the oldest acceptable reading. If a source's reading is older, the source
+   *   is read again even if its next poll is not due.
    * @returns The reads in progress.
    */
   poll(nodes: readonly SubjectNode[], getOldestMs?: (source: string, node: Target | null) => number): PendingRead[];

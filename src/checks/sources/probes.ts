@@ -54,7 +54,7 @@ function describeCertificate(socket: TLSSocket, nowMs: number): SourceResult {
     expiresAt: expiresAt.toISOString(),
     trusted: socket.authorized,
     error: socket.authorized ? '' : String(socket.authorizationError),
-    // A certificate that has only alternative names has no subject.
+    // A certificate that uses only Subject Alternative Names may have no Subject field.
     subject: (certificate.subject as string | undefined)?.replaceAll('\n', ', ') ?? '',
     issuer: certificate.issuer.replaceAll('\n', ', '),
     fingerprint: certificate.fingerprint256,

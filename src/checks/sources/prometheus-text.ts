@@ -59,7 +59,10 @@ export function parsePrometheusText(text: string, wanted: ReadonlySet<string> | 
 
 const wantedLinePatterns = new WeakMap<ReadonlySet<string>, RegExp>();
 
-/** Returns a pattern that finds the next line of a wanted metric. Most lines are not wanted, and this skips them fastest. */
+/**
+ * Returns a regular expression that finds the next line belonging to one of the `wanted` metrics. Most lines belong to
+ * other metrics, and a regex search is the fastest way to skip them.
+ */
 function getWantedLinePattern(wanted: ReadonlySet<string>): RegExp {
   const cached = wantedLinePatterns.get(wanted);
   if (cached) return cached;

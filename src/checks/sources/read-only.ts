@@ -4,7 +4,10 @@ import { type ClassificationRules, type ClassifiedPart, classify } from '../../p
 /** The reason that a check's source is not allowed to run a command or send a request. */
 export interface Objection {
   readonly reason: string;
-  /** True if Medic only lacks proof that the call is read-only, so that `readOnly: true` would allow it. */
+  /**
+   * True if the only problem is that Medic cannot prove that the call is read-only. Setting `readOnly: true` on the
+   * source would then allow the call.
+   */
   readonly canBeVouchedFor: boolean;
 }
 

@@ -20,22 +20,23 @@ interface VectorItem {
 }
 
 /**
- * A metric that every exporter provides, without labels. Any labels that it has in Prometheus were therefore added by
- * Prometheus to identify the scrape target.
+ * A metric that every exporter provides and that has no labels of its own. Any labels that it has in Prometheus were
+ * therefore added by Prometheus to identify the scrape target.
  */
 const ANCHOR = 'process_start_time_seconds';
 /** The metric name under which Medic's PromQL query returns the time of the last scrape. */
 const SCRAPED_AT = 'medic_scraped_at';
 const MAX_SCRAPE_AGE_SECONDS = 120;
 const MAX_RESPONSE_BYTES = 16 * 1024 ** 2;
-/** Proxies commonly refuse URLs above 8 KiB. */
+/** Maximum length of a query's URL path. Proxies commonly refuse URLs longer than 8 KiB. */
 const MAX_PATH_LENGTH = 7_500;
 
 /**
- * Reads a node's metrics from the team's Prometheus, with the labels that the node itself exports.
+ * Reads a node's metrics from the team's Prometheus, keeping only the labels that the node itself exports.
  *
  * @param instance - The node's `instance` label.
- * @returns `null` if Prometheus has no recent scrape of exactly one such target. The caller then reads the node itself.
+ * @returns `null` unless Prometheus has recently scraped exactly one target with that label. The caller then reads the
+ *   metrics directly from the node.
  */
 export async function readScrapedMetrics(
   instance: string,
@@ -70,8 +71,8 @@ function buildQuery(instance: string, fields: ReadonlySet<string>): string {
 }
 
 /**
- * Parses the result of an instant query. It has thousands of series, which a schema would take too long to validate. A
- * partial result counts as none.
+ * Parses the result of a Prometheus instant query. No schema is used, because validating thousands of series would be
+ * too slow. Returns an empty list if the result is partial.
  */
 function parseVector(body: string): readonly VectorItem[] {
   try {

@@ -50,12 +50,13 @@ export type Change =
     }
   /** Changes a runtime setting through the service's API. `name` is the service's own dotted name for it. */
   | { readonly kind: 'set-service-setting'; readonly name: string; readonly value: string }
-  /** Makes one of the routine administrative calls that the subject lists. */
+  /** Makes one of the routine administrative API calls that the subject defines. */
   | { readonly kind: 'admin-call'; readonly name: string };
 
 /**
- * `old` is one or more whole lines that occur exactly once in the file, or is empty to append to the file. `new`
- * replaces them, and is empty to delete them. Neither has a final line break.
+ * One replacement in a text file. `old` is one or more whole lines that occur exactly once in the file, and `new`
+ * replaces them. An empty `old` appends to the file, and an empty `new` deletes the lines. Neither ends with a line
+ * break.
  */
 export interface TextEdit {
   readonly old: string;
@@ -67,7 +68,10 @@ export interface Permissions {
   readonly mode: string;
 }
 
-/** Before `start` and `restart`, systemd reloads changed unit files and forgets earlier failures. */
+/**
+ * An operation on a unit. Before `start` and `restart`, Medic has systemd reload changed unit files and reset the
+ * unit's failed state.
+ */
 export type UnitOperation = 'start' | 'stop' | 'restart' | 'enable' | 'disable' | 'mask' | 'unmask';
 
 /**

@@ -8,13 +8,13 @@ import type { Change } from './change.js';
 export interface PreparedChange {
   readonly change: Change;
   /**
-   * A summary of the prior state, such as a mode or a checksum. The step refuses to run in any other state. It is `null`
-   * if an earlier step of the plan produces that state.
+   * A summary of the state before the change, such as a file mode or checksum. The step refuses to run if the state no
+   * longer matches. The value is `null` if the state will exist only after an earlier step of the plan has run.
    */
   readonly before: string | null;
   /** What the step changes, as lines for the approver. */
   readonly diff: readonly string[];
-  /** Omitted for a change that goes through the service's API. */
+  /** Where and how the change is applied on a host. Omitted for a change made through the service's API. */
   readonly site?: ChangeSite;
   /** Set on the step that rolls the change back. */
   readonly isRollback?: true;
@@ -52,8 +52,8 @@ export interface ChangeSite {
    */
   readonly activates?: readonly string[];
   /**
-   * Set if the change adds text that will be executed, such as a line in a script, and that text is not known from the
-   * node's healthy state. The change then needs two approvers.
+   * Set if the change adds text that will be executed, such as a line in a script, and Medic cannot confirm that the
+   * text was there when the node was healthy. The change then needs two approvers.
    */
   readonly addsCode?: true;
   /**
@@ -67,7 +67,7 @@ export interface ChangeSite {
 export interface ChangedUnit {
   readonly name: string;
   readonly manager: ServiceManager;
-  /** The node that the unit runs, or `null` if it is another program. */
+  /** The node that runs in the unit, or `null` if the unit runs some other program. */
   readonly member: Target | null;
   /** The unit's state when the step begins. `failing` means that it has crashed or keeps restarting. */
   readonly status?: 'running' | 'failing' | 'stopped';

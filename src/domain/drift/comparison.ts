@@ -57,8 +57,8 @@ export interface Difference {
   /** When the fact changed, if the host records that. */
   readonly changedAt?: Instant;
   /**
-   * True if the node has been seen healthy with the current value already in effect, rather than waiting for a restart
-   * to apply it.
+   * True if the node has been seen healthy while the current value was in effect. A value that still needed a restart
+   * to take effect does not count.
    */
   readonly wasHealthyWith?: true;
   /** For `owner`, the number of entries below the path that differ in the same way. They are not listed separately. */
@@ -97,7 +97,10 @@ export interface Notice {
   readonly text: string;
 }
 
-/** The `entry` value of a data directory whose healthy content has been replaced. */
+/**
+ * The value of an `entry` fact for a data directory that has been recreated and no longer has the data that it had when
+ * the node was healthy.
+ */
 export const REPLACED_DATA = 'directory, recreated without its earlier data';
 
 /** One run of changed lines in a file. */
@@ -110,7 +113,7 @@ export interface Hunk {
   readonly revert?: TextEdit;
 }
 
-/** A message in which the process or its manager reported an error since the node was last healthy. */
+/** An error message that the process or its service manager has reported since the node was last healthy. */
 export interface ReportedError {
   /** A path, `journal`, `container log`, `configuration check` or `exit status`. */
   readonly source: string;
@@ -130,7 +133,9 @@ export interface Dependencies {
   readonly devices?: readonly string[];
   /** The directory against which the process resolves relative paths. */
   readonly workingDirectory: string | null;
-  /** Files that apply at the next start: unit files, drop-ins, scripts, the program and its configuration. */
+  /**
+   * Files that are read when the process next starts: unit files, drop-ins, scripts, the program and its configuration.
+   */
   readonly startFiles: readonly string[];
   readonly dataDirs: readonly string[];
   /** Other files and directories that the process names or keeps open, such as logs. */
@@ -152,7 +157,7 @@ export interface Comparison {
   readonly peers: readonly Target[];
   /** `failing` means that the process is not running, or has restarted repeatedly since it was last healthy. */
   readonly process: 'running' | 'failing' | 'unknown';
-  /** True if the process's manager has restarted it repeatedly since it was last healthy. */
+  /** True if the service manager has restarted the process repeatedly since the node was last healthy. */
   readonly isCrashLooping?: true;
   /** Start time of the running process. */
   readonly startedAt: Instant | null;
@@ -166,7 +171,10 @@ export interface Comparison {
   readonly notChecked: readonly { readonly what: string; readonly why: string }[];
 }
 
-/** The API name in queries for a comparison. Making it a query lets it be recorded and replayed like other evidence. */
+/**
+ * The API name used to query a node's comparison. Comparisons are fetched as queries so that they can be recorded and
+ * replayed like other evidence.
+ */
 export const DIFF_API = 'diff';
 
 /**

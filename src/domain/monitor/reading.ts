@@ -53,8 +53,8 @@ export const gap = (reason: string, { at, source }: ReadingOrigin): Gap => ({
 });
 
 /**
- * Returns a reading's value, or `null` if it is unknown. Use it only where the message is the same for an unknown
- * reading as for a false one.
+ * Returns a reading's value, or `null` if the reading is unknown. Use this only where the resulting message does not
+ * need to distinguish "unknown" from "false".
  */
 export const getValueOrNull = <T>(reading: Reading<T>): T | null => (reading.known ? reading.value : null);
 

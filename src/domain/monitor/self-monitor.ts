@@ -38,12 +38,13 @@ export function buildUnmonitoredProblem(unmonitored: readonly string[], total: n
 const ALL_SUBJECTS = '*';
 
 /**
- * While polling is behind, reports that the worker is overloaded instead of listing the unmonitored subjects. An
- * overloaded worker samples its subjects in turn, so that list would keep changing, and each new name would cause a
+ * While polling is behind schedule, reports that the worker is overloaded instead of listing the unmonitored subjects.
+ * An overloaded worker samples its subjects in turn, so that list would keep changing, and each new name would cause a
  * notification.
  *
  * @param behind - How far polling has fallen behind, or `null` if it is on time.
- * @param known - The problems that were already reported. A reported overload lasts until polling is on time.
+ * @param known - The problems that were already reported. Once reported, an overload remains active until polling
+ *   catches up.
  */
 export function explainByOverload(
   unmonitored: SelfProblem | null,

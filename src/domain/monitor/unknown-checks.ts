@@ -100,8 +100,9 @@ function nextOutage(history: CheckHistory, defined: DefinedCheck, input: Unknown
   const { outage } = history;
   if (isFullyEvaluated(defined.check) || isCoverageGap(history, defined)) return null;
   const isReported = outage !== null && outage.samples >= getGraceSamples(defined.definition);
-  // Leave the count unchanged if the outage is already reported, or if the response was late because Medic's own
-  // machine was overloaded. An overload says nothing about the source, and `medic status` reports it.
+  // Leave the count of unknown samples unchanged if the outage is already reported, or if the response was late because
+  // Medic's own machine was overloaded. An overload says nothing about the source's health, and is reported separately
+  // by `medic status`.
   if (isReported || defined.check.late) return outage;
   if (isExplained(defined.check, input)) return null;
   return { since: outage?.since ?? input.at, samples: (outage?.samples ?? 0) + 1 };

@@ -15,7 +15,7 @@ const SEVERITIES: readonly Severity[] = ['critical', 'high', 'medium', 'info'];
 
 export const isMoreSevere = (a: Severity, b: Severity): boolean => SEVERITIES.indexOf(a) < SEVERITIES.indexOf(b);
 
-/** Sorts the most severe first, and keeps the order of equally severe ones. */
+/** Sorts violations with the most severe first. Violations of equal severity keep their order. */
 export const sortBySeverity = (violations: readonly Violation[]): Violation[] =>
   [...violations].sort((a, b) => SEVERITIES.indexOf(a.severity) - SEVERITIES.indexOf(b.severity));
 
@@ -34,8 +34,8 @@ export const takesPriority = ({ priority }: Violation, others: readonly Violatio
 export interface CheckResult {
   readonly invariant: string;
   /**
-   * False if the facts needed for the check are missing. An unknown check clears nothing, and opens a ticket only if it
-   * stays unknown.
+   * False if the facts needed for the check are missing. An unknown result does not clear existing violations, and
+   * opens a ticket only if the check stays unknown.
    */
   readonly known: boolean;
   /** Targets that fail the check. Empty if the check passes. */
@@ -65,7 +65,10 @@ export interface CheckResult {
   readonly unavailable?: true;
   /** Set if the check is unknown only for reasons that another violation explains, or because it needs more samples. */
   readonly explained?: true;
-  /** Set if the check has never had a result. Such a check opened no ticket, so it does not block a recovery. */
+  /**
+   * Set if the check has never had a result. Such a check cannot have opened the ticket, so it does not prevent Medic
+   * from concluding that the service has recovered.
+   */
   readonly neverKnown?: true;
   /**
    * Time at which the underlying facts were reported. A repeated timestamp means a cached response, which is not a new
@@ -94,8 +97,8 @@ export interface CheckFailure {
    */
   readonly risk?: Risk;
   /**
-   * Set if the failure is that of a cluster-wide YAML check, which gets its own ticket. All such failures have the
-   * target `cluster`, but they may be unrelated.
+   * Set if the failing check is a cluster-wide check defined in YAML. Each such failure gets its own ticket, because
+   * they may be unrelated even though they all have the target `cluster`.
    */
   readonly separate?: true;
   /** Other nodes that are part of the same event. All their violations join the ticket of this failure. */
@@ -124,7 +127,10 @@ export interface Violation extends CheckFailure {
   readonly kept?: Omit<Evidence, 'id'>;
 }
 
-/** Adds violations to a list. One that is already listed is replaced only if its severity rose. */
+/**
+ * Adds violations to a list. If a violation is already in the list, its entry is replaced only if the severity has
+ * increased.
+ */
 export function mergeViolations(known: readonly Violation[], added: readonly Violation[]): Violation[] {
   const merged = new Map(known.map((violation) => [violation.fingerprint, violation]));
   for (const violation of added) {
@@ -134,7 +140,10 @@ export function mergeViolations(known: readonly Violation[], added: readonly Vio
   return [...merged.values()];
 }
 
-/** Replaces listed violations with their newer versions. A violation that is not listed is not added. */
+/**
+ * Replaces the violations in `known` with their newer versions from `updated`. Violations that are only in `updated`
+ * are not added.
+ */
 export const refreshViolations = (known: readonly Violation[], updated: readonly Violation[]): Violation[] =>
   known.map((violation) => updated.find((one) => one.fingerprint === violation.fingerprint) ?? violation);
 
@@ -167,18 +176,18 @@ export interface Report {
   /** All violations that are past their grace period. */
   readonly active: readonly Violation[];
   /**
-   * Fingerprints that are failing but still within their grace period, or that were active and have not yet passed for
-   * long enough.
+   * Fingerprints of violations that are still within their grace period, or that are recovering but whose check has not
+   * yet passed for long enough to clear them.
    */
   readonly suspect: readonly string[];
   /**
-   * Health checks with enough consecutive known samples to clear any violation that is in neither `active` nor
-   * `suspect`.
+   * Health checks that have had a known result for enough consecutive samples to confirm a recovery. A violation of one
+   * of these checks is cleared if it is in neither `active` nor `suspect`.
    */
   readonly judged: readonly string[];
   /**
-   * Fingerprints that have recovered. Set only by sources other than the monitor, which report individual events as
-   * they start and end. Such a report clears only these fingerprints.
+   * Fingerprints of violations that have recovered. The monitor never sets this field. It is for other sources, which
+   * report individual events as they start and end. A report from such a source clears only these violations.
    */
   readonly cleared?: readonly string[];
 }

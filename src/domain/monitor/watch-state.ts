@@ -13,7 +13,9 @@ import {
  * and of current or recent violations.
  */
 export interface WatchState {
-  /** Violations that are failing or have not yet passed for long enough, by fingerprint. */
+  /**
+   * Violations whose check is still failing, or has not yet passed for long enough to clear them, keyed by fingerprint.
+   */
   readonly tracks: Readonly<Record<string, TrackedViolation>>;
   /** Number of consecutive samples, up to the current one, in which each health check had a result. */
   readonly knownRuns: Readonly<Record<string, number>>;
@@ -51,8 +53,9 @@ export type WatchFindings = Pick<Report, 'active' | 'suspect' | 'judged'>;
 export const INITIAL_WATCH_STATE: WatchState = { tracks: {}, knownRuns: {} };
 
 /**
- * Updates the monitor's state with one sample. Unknown results never count, and a cached response counts only once. A
- * cleared violation that returns gets a full grace period again. An active violation that flaps stays active.
+ * Updates the monitor's state with one sample. An unknown result counts as neither a pass nor a failure, and a cached
+ * response counts as a single sample however often it is seen. A cleared violation that returns gets a full grace
+ * period again. An active violation that flaps stays active.
  *
  * @param checks - The results of this sample. A health check without a result counts as unknown.
  */

@@ -23,12 +23,12 @@ import { findIncludedFiles, getContentFact, listReplacedLines } from './contents
 import { type CompareInput, findHealthyValue, type HealthyValue, isSameValue } from './healthy-value.js';
 import { buildHunks, isInert } from './hunks.js';
 
-/** What was seen on the host besides its facts. */
+/** The input to a comparison, plus observations from the host that are not stored as facts. */
 export interface CompareContext extends CompareInput {
   readonly isFailing: boolean;
   /** Directories that exist only while the process runs. */
   readonly runtimeDirs: readonly string[];
-  /** For a missing path, an entry nearby that has its inode number. */
+  /** Maps each missing path to a nearby file or directory that now has the same inode number. */
   readonly moves: ReadonlyMap<string, { readonly path: string; readonly inode: Inode }>;
   /** What has filled each full file system, by mount point. */
   readonly spaceUsers?: ReadonlyMap<string, SpaceUser>;
@@ -38,7 +38,10 @@ export interface CompareContext extends CompareInput {
 /** `unread` means that the current value is unknown. `no-reference` means that the healthy value is unknown. */
 export type FactVerdict = Difference | 'same' | 'unread' | 'no-reference';
 
-/** Lists the facts that do not have their healthy value, without those that merely follow from another one. */
+/**
+ * Lists the facts that differ from their healthy values. Differences that are merely a consequence of another
+ * difference are left out.
+ */
 export function listDifferences(context: CompareContext): readonly Difference[] {
   const { current, baseline, peers } = context;
   const snapshots = [
@@ -155,7 +158,10 @@ function isExpected(
 
 const getHunkKey = ({ healthy, current }: Hunk): string => JSON.stringify([healthy, current]);
 
-/** Returns `undefined` if the text of either version is not known. */
+/**
+ * Lists the hunks in which a file differs from its healthy version. Returns `undefined` if the text of either version
+ * is unknown.
+ */
 function listHunks(
   path: string,
   value: string | null,
@@ -169,7 +175,8 @@ function listHunks(
   const versions = healthy.sources.flatMap((source) => (source.lines[path] ? [source.lines[path]] : []));
   const [first, ...others] = versions.map((version) => buildHunks(version, lines));
   if (healthy.basis === 'snapshot') return first;
-  // Keep only the hunks that are the same against every peer. Lines on which the peers disagree are node-specific.
+  // Keep only the hunks that appear in the diff against every peer. Lines on which the peers disagree are
+  // node-specific.
   return first?.filter(
     (hunk) =>
       others.every((hunks) => hunks.some((other) => getHunkKey(other) === getHunkKey(hunk))) &&
@@ -196,7 +203,8 @@ function findMove({ kind, name }: FactId, { sources }: HealthyValue, { moves }: 
 
 function getChangeTime({ kind }: FactId, inode: Inode | undefined): number | null {
   if (!inode || !PATH_KINDS.includes(kind)) return null;
-  // A write also updates ctime, so ctime dates a change of owner, mode or attribute only if it is later than mtime.
+  // Use ctime as the time of an owner, mode or attribute change only if it is later than mtime, because writing to the
+  // file also updates ctime.
   const isMetadata = kind === 'owner' || kind === 'mode' || kind === 'attribute';
   return isMetadata && inode.changedAtMs <= inode.modifiedAtMs ? null : inode.changedAtMs;
 }

@@ -33,7 +33,7 @@ export interface FactRequest {
   readonly fact: FactId;
   /** For a file, the start of the one added or removed line that matters. For a mount, the one option. */
   readonly line?: string;
-  /** True if the node is only read as the healthy counterpart of the node under repair. */
+  /** True if this node is being read only as a healthy peer, for comparison with the node under repair. */
   readonly isPeerCheck?: boolean;
 }
 
@@ -107,8 +107,8 @@ export class NodeComparer {
     const { current, baseline, isHealthy } = context;
     const verdict = compareFact(fact, context);
     const key = getDifferenceKey(fact);
-    // A healthy peer that is read as a reference also counts as `same` if it has no known healthy value, does not use
-    // the path, or is running fine despite the difference.
+    // For a healthy peer that is read as a reference, the answer is also `same` if the fact has no known healthy value,
+    // if the peer does not use the path, or if the peer is running normally despite the difference.
     const isReference = isHealthy && isPeerCheck;
     const entry = PATH_KINDS.includes(fact.kind) ? getFact(current, { kind: 'entry', name: fact.name }) : undefined;
     if (verdict === 'same') return { answer: 'same' };
@@ -192,7 +192,9 @@ export class NodeComparer {
     return baseline;
   }
 
-  /** Finds the point in the logs until which the node is known to have been healthy. */
+  /**
+   * Finds where to start reading errors in the logs: the last point at which the node is known to have been healthy.
+   */
   #findErrorStart(
     node: NodeDescription,
     { snapshot, clock }: Collection,
@@ -221,7 +223,7 @@ function isPartRestored({ kind, current, hunks }: Difference, part: string): boo
 
 function isCrashLooping({ snapshot: { process }, clock }: Collection, baseline: Baseline | null): boolean {
   const [now, before] = [process.restarts ?? 0, baseline?.latest.process.restarts ?? 0];
-  // A count below the baseline's means that a manual start has reset it.
+  // If the restart count is lower than in the baseline, a manual start has reset the counter.
   const restarts = now >= before ? now - before : now;
   return restarts >= REPEATED_RESTARTS && clock.nowMs - (process.startedAtMs ?? 0) < STABLE_RUN_MS;
 }

@@ -16,7 +16,7 @@ import type { Baseline } from '../snapshot/store.js';
 export interface CompareInput {
   readonly current: Snapshot;
   readonly baseline: Baseline | null;
-  /** The baselines of healthy peers, translated to this node's names. */
+  /** The baselines of healthy peers, with each peer's names, addresses and ports replaced by this node's. */
   readonly peers: readonly Baseline[];
   /** True if the node passes its checks now. */
   readonly isHealthy: boolean;
@@ -28,7 +28,7 @@ export interface HealthyValue extends Pick<Difference, 'basis' | 'wasHealthyWith
   readonly sources: readonly Snapshot[];
 }
 
-/** systemd applies these properties to a running unit. */
+/** Unit properties whose changes systemd applies immediately, without a restart. */
 const LIVE_PROPERTY = /^(Memory|CPUQuota|AllowedCPUs|TasksMax|IO|IPAddress|FreezerState)/;
 
 /** Checks whether a change to this fact may take effect only when the process next starts. */
@@ -70,7 +70,10 @@ function findOwnValue(
   return isOwn && input.peers.length === 0 ? { ...atStart, wasHealthyWith: true } : atStart;
 }
 
-/** Selects the peer's snapshot that proves a value works: `atStart` for facts that apply at startup, else `latest`. */
+/**
+ * Selects the peer snapshot whose value for a fact is known to work. This is `atStart` if the fact takes effect at
+ * startup and is outside the data directory, and `latest` otherwise.
+ */
 const selectProof = (fact: FactId, peer: Baseline): Snapshot =>
   appliesAtStart(fact) && !isInDataDir(peer.latest, fact.name) ? peer.atStart : peer.latest;
 
@@ -84,7 +87,8 @@ function isSharedByPeers(fact: FactId, value: string | null, { peers }: CompareI
     informed.length > 0 &&
     informed.every((peer) => {
       const proof = selectProof(fact, peer);
-      // If this node has lost something, a peer that never had it proves nothing. Only this node may need it.
+      // If something is missing from this node, a peer that never had it does not prove that the loss is harmless. This
+      // node may be the only one that needs it.
       const isRelevant = value !== null || typeof getFact(peer.atStart, fact) === 'string';
       return isRelevant && isSameValue(fact, getFact(proof, fact), value) && !isChangedSinceStart(proof, fact.name);
     })

@@ -55,7 +55,10 @@ function findRuns(healthy: readonly string[], current: readonly string[]): reado
   return runs;
 }
 
-/** Widens a run with unchanged lines until it occurs once in the file. It stays within `from` and `to`. */
+/**
+ * Builds the edit that reverts a range of changed lines. Unchanged lines between `from` and `to` are added as context
+ * until the text to replace occurs only once in the file.
+ */
 function buildRevert(
   run: Run,
   lines: readonly string[],

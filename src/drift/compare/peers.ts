@@ -21,8 +21,8 @@ export function translatePeers(
     const isCommon = (label: string) => peers.every((peer) => peer.latest.identity[label] === latest.identity[label]);
     const replaceAll = createReplacer(latest.identity, identity, labels);
     const replaceCommon = createReplacer(latest.identity, identity, labels.filter(isCommon));
-    // Text that is identical on all peers, such as a member list, is not node-specific. In such text, replace only the
-    // values that all peers have in common, or nothing if this node has the same text.
+    // Text that is identical on all peers, such as a member list, is not node-specific. Leave such text unchanged if
+    // this node has it too. Otherwise, replace only the names, addresses and ports that are the same for all peers.
     const translate = (text: string) => {
       if (!texts.every((set) => set.has(text))) return replaceAll(text);
       return ownTexts.has(text) ? text : replaceCommon(text);

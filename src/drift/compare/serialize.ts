@@ -37,8 +37,9 @@ export function limitComparison(comparison: Comparison): Comparison {
 }
 
 /**
- * Serialises a comparison so that redacting the JSON text changes nothing. Each string is redacted by itself. If a
- * pattern would still match across the quotes and escapes of JSON, the punctuation inside the strings is escaped.
+ * Serialises a comparison as JSON that a later redaction pass will leave unchanged. Each string is redacted separately.
+ * If a redaction pattern would still match across JSON quotes or escapes, the punctuation inside the strings is written
+ * as Unicode escapes.
  */
 export function serializeComparison(comparison: Comparison, known: readonly string[]): string {
   const text = JSON.stringify(comparison, (_, value: unknown) =>

@@ -24,7 +24,10 @@ export interface LineChange extends HunkPart {
 
 const listEffective = (lines: readonly string[]): readonly string[] => lines.filter((line) => !isInert(line));
 
-/** Lists the edits of a file that could have an effect, most suspicious first. Comments and raised limits do no harm. */
+/**
+ * Lists the edits to a file that could have caused a failure, most suspicious first. Edits that only change comments or
+ * raise limits are considered harmless.
+ */
 export function rankLineChanges(
   file: Difference,
   comparison: Comparison,
@@ -79,7 +82,8 @@ function listLineSignals(part: HunkPart, { file, comparison, clues }: LineContex
         return { points: POINTS.quoted, reason: `${label} quotes the changed text` };
       if (paths.includes(file.name) && listNamedLines(text).some(isCited))
         return { points: POINTS.named, reason: `${label} cites the changed line` };
-      // Score a non-fatal error lower. A running process logs many errors, so one may share a word by chance.
+      // Give fewer points for a match with a non-fatal error. A running process logs many errors, so one of them may
+      // share a word with the changed line by chance.
       const points = isFatal ? POINTS.related : POINTS.weak;
       return mention === 1 ? { points, reason: `${label} is about the changed setting` } : null;
     }),
@@ -115,7 +119,10 @@ function findLostDependency(before: string, after: string, { dependencies }: Com
 /** In a unit file, `-` before a path means that a missing file or a failed command is not an error. */
 const IGNORES_FAILURE = /^\s*[A-Z]\w+=-\//;
 
-/** A longer line is assumed to be a command, so its first word is not treated as the name of a setting. */
+/**
+ * Maximum length of a line that defines a setting. A longer line is assumed to be a command, so its first word is not
+ * treated as the name of a setting.
+ */
 const MAX_SETTING_LINE = 120;
 const SETS_VARIABLES = /^\s*([A-Z]\w+=|export )/;
 

@@ -8,7 +8,10 @@ export interface Clue {
   /** How to refer to the clue, such as `the fatal error`. */
   readonly label: string;
   readonly isFatal: boolean;
-  /** False for a non-fatal clue if the node has also reported a fatal error. */
+  /**
+   * Whether the clue gets full weight in scoring. False if the clue is non-fatal and the node has also reported a fatal
+   * error.
+   */
   readonly isDecisive: boolean;
   readonly classes: readonly ErrorClass[];
   readonly paths: readonly string[];
@@ -25,7 +28,7 @@ export interface Signal {
 /** Matches advice that a language runtime appends to every crash. The variable that it names is not the cause. */
 const RUNTIME_HINT = /\s*note: [^\n]*run with `\w+=\w+`.*/g;
 
-/** Lists a node's errors and symptoms, with the decisive ones first. */
+/** Lists a node's errors and symptoms as clues, with those marked `isDecisive` first. */
 export function listClues(
   { errors, dependencies, isCrashLooping }: Comparison,
   symptoms: readonly string[],
@@ -52,7 +55,10 @@ export function listClues(
   return clues.toSorted((a, b) => Number(b.isDecisive) - Number(a.isDecisive));
 }
 
-/** Returns the strongest signal that any clue gives, as a list of at most one. A clue that is not decisive counts half. */
+/**
+ * Returns a list containing the highest-scoring signal from any of the clues, or an empty list if there is no signal.
+ * Points are halved for a clue that is not marked `isDecisive`.
+ */
 export function findStrongest(clues: readonly Clue[], read: (clue: Clue) => Signal | null): readonly Signal[] {
   return clues
     .flatMap((clue) => {

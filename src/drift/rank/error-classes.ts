@@ -8,7 +8,10 @@ export interface ErrorClass {
   readonly name: string;
   readonly pattern: RegExp;
   readonly kinds: readonly FactKind[];
-  /** Matches the names of unit properties, limits, kernel parameters, variables and settings that can cause it. */
+  /**
+   * Matches the names of unit properties, limits, kernel parameters, variables and settings that can cause this class
+   * of errors.
+   */
   readonly settings?: RegExp;
 }
 

@@ -23,7 +23,9 @@ export function containsTerm(message: string, term: string): boolean {
   return new RegExp(`(?<![a-z0-9])${escaped}(?![a-z0-9])`, 'i').test(message);
 }
 
-/** Words that are too common in settings and messages to link one to the other. */
+/**
+ * Words that are so common that finding them in both a setting and a message does not show that the two are related.
+ */
 const COMMON_WORDS = new Set(
   'the and for not true false max min file log level info warn warning error fatal debug config server service exec bin path dir enable use num size'.split(
     ' ',
@@ -72,7 +74,7 @@ export function measureMention(message: string, terms: readonly string[], words:
   if (terms.some((term) => containsTerm(message, term))) return 2;
   if (DATA_DAMAGE.test(message)) return 0;
   const used = listWords(message.replace(SOURCE_POSITION, '').replace(BOILERPLATE, ''));
-  // Names of settings often abbreviate a word, as `cert` does.
+  // Also match prefixes, because setting names often abbreviate words, such as `cert` for "certificate".
   const shared = words.filter((word) =>
     used.some((one) => one === word || (word.length > 3 && one.startsWith(word))),
   ).length;
@@ -81,7 +83,10 @@ export function measureMention(message: string, terms: readonly string[], words:
 
 const UNITS = ' KMGT';
 
-/** Lists the ways in which a message could quote a size in bytes. A number below 1 MiB could appear by chance. */
+/**
+ * Lists the ways in which a message could quote a size in bytes. Sizes below 1 MiB are skipped, because such small
+ * numbers could appear in a message by chance.
+ */
 export function listSizeTerms(value: string): readonly string[] {
   const bytes = Number(value);
   if (!Number.isSafeInteger(bytes) || bytes < 1024 ** 2) return [];

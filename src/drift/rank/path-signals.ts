@@ -2,7 +2,10 @@ import { type Comparison, type Dependencies, type Difference, REPLACED_DATA } fr
 import { isWithin } from '../../policy/classifiers/paths.js';
 import { type Clue, findStrongest, POINTS, type Signal } from './clues.js';
 
-/** Checks whether the node uses a path, something below it, or the data directory that contains it. */
+/**
+ * Checks whether the node needs a path: the node uses the path itself or something below it, or the path is inside the
+ * node's data directory.
+ */
 export function isNeededPath(path: string, { startFiles, dataDirs, paths, workingDirectory }: Dependencies): boolean {
   const needed = [...startFiles, ...dataDirs, ...paths, ...(workingDirectory ? [workingDirectory] : [])];
   return needed.some((one) => isWithin(one, path)) || dataDirs.some((directory) => isWithin(path, directory));
@@ -28,7 +31,8 @@ export function listPathSignals(
         : null;
     if (isNamed || (name !== '/' && paths.some((path) => isWithin(path, name))))
       return { points: harm === 0 ? POINTS.related : POINTS.named, reason: `${label} is ${caused.name} at this path` };
-    // Score lower if the error names another path that the node needs, because it is probably about that path.
+    // Score lower if the error names a different path that the node needs, because the error is probably about that
+    // other path.
     const isElsewhere = paths.some((path) => isNeededPath(path, comparison.dependencies) && !isWithin(name, path));
     return { points: isElsewhere ? POINTS.weak : POINTS.related, reason: `it can cause ${caused.name}` };
   });

@@ -19,8 +19,8 @@ export interface RankedDifference {
 }
 
 /**
- * The score at which a difference can explain the failure by itself. It takes an error that names the difference, or
- * two independent signals. Having changed recently is never enough.
+ * The score at which a difference can explain the failure by itself. Reaching this score requires an error that names
+ * the difference, or two independent signals. A recent change time alone is never enough.
  */
 export const EXPLAINS_FAILURE = 4;
 
@@ -84,7 +84,10 @@ const listClassSignals = ({ kind }: Difference, clues: readonly Clue[]): readonl
     return caused ? { points: POINTS.related, reason: `it can cause ${caused.name}` } : null;
   });
 
-/** Scores a port or lock that the node needs and another process holds. If nothing holds it, that is only a symptom. */
+/**
+ * Scores a port or lock that the node needs but another process holds. A port or lock that is simply free gets no
+ * points, because that is a symptom of the failure rather than a cause.
+ */
 function listHolderSignals(
   difference: Difference,
   { dependencies }: Comparison,

@@ -11,8 +11,8 @@ import { findObjection } from './objections.js';
 import { planRevert } from './revert.js';
 
 /**
- * Confidence in a difference as the cause. It ranks above a cause that only describes the symptom, and below a playbook
- * that a person has accepted.
+ * The confidence assigned to a cause that is based on a difference. The value ranks such a cause above one that only
+ * describes the symptom, and below one from a playbook that a person has accepted.
  */
 export const DIFFERENCE_CONFIDENCE = 0.96;
 
@@ -100,7 +100,8 @@ function chooseProbedLine([{ difference, lines }]: Suspect): string | undefined 
   const isWhole = hunks.every((hunk) => lines.some((change) => change.hunk === hunk && change.isWholeHunk));
   if (isWhole || healthy === null || current === null) return undefined;
   const changed = hunks.flatMap((hunk) => [...hunk.healthy, ...hunk.current]);
-  // List restored lines last, so that `findLast` prefers them. They are a stricter test than removed lines.
+  // List restored lines last, so that `findLast` prefers them. Checking that a line was restored is a stricter test
+  // than checking that a line was removed.
   const reverted = [...lines.flatMap((one) => one.current), ...lines.flatMap((one) => one.healthy)];
   const kept = changed.filter((line) => !reverted.includes(line));
   return reverted

@@ -15,7 +15,7 @@ export function getCauseClass({ kind, healthy, current }: Difference): string {
   return `${noun}-${healthy === null ? 'added' : current === null ? 'missing' : 'changed'}`;
 }
 
-/** Describes what changed in one sentence, with the deciding values. */
+/** Describes what changed in one sentence, including the relevant values. */
 export function describeSuspect([first, ...others]: Suspect): string {
   return describeDifference(first) + (others.length > 0 ? ` (and ${others.length} related)` : '');
 }
@@ -57,7 +57,10 @@ function describeDifference({ difference, lines }: RankedDifference): string {
     : `${subject} changed from ${before} to ${after}`;
 }
 
-/** Reduces a long text to the words that the other version lacks, so that shortening it does not hide the change. */
+/**
+ * Removes the words that a long text shares with `other`, so that the changed words stay visible when the text is
+ * truncated.
+ */
 function dropSharedWords(text: string, other: string): string {
   if (text.length <= MAX_VALUE_CHARS) return text;
   const shared = new Set(other.split(/\s+/));
@@ -67,7 +70,10 @@ function dropSharedWords(text: string, other: string): string {
     .join(' ');
 }
 
-/** Says why a suspect explains the failure. It quotes the message that points at it, or else the fatal error. */
+/**
+ * Describes why a suspected change explains the failure. Quotes the message that points to the change or, if there is
+ * no such message, the fatal error.
+ */
 export function describeLink([{ reasons, message }]: Suspect, comparison: Comparison): string {
   const link = reasons.slice(0, MAX_REASONS).join(', and ');
   if (message !== null) return `${link}: ${quoteError(message)}`;

@@ -8,12 +8,15 @@ import { getRemovedBits, isNeededPath, measureHarm, OWNER_BITS } from '../rank/p
 import { EXPLAINS_FAILURE, type RankedDifference, rankDifferences } from '../rank/rank.js';
 import { listSettingNames } from '../rank/setting-names.js';
 
-/** The differences that one event left behind, most suspicious first. `lines` has only the edits that are to blame. */
+/**
+ * A change suspected of causing the failure: the differences made by one command or edit, most suspicious first. For a
+ * file, `lines` contains only the suspected edits.
+ */
 export type Suspect = readonly [RankedDifference, ...RankedDifference[]];
 
 /**
- * Lists the changes that could explain the failure about equally well. There is one if the evidence is clear, and none
- * if no difference is linked to the failure.
+ * Lists the changes that best explain the failure. Returns one change if the evidence is clear, several if they explain
+ * it about equally well, and none if no difference is linked to the failure.
  */
 export function listSuspects(comparison: Comparison, symptoms: readonly string[]): readonly Suspect[] {
   const ranked = rankDifferences(comparison, symptoms);
@@ -77,7 +80,8 @@ export function listNetworkSuspects(
  */
 export function listSilentExitSuspects(comparison: Comparison): readonly Suspect[] {
   const { errors, dependencies, notChecked } = comparison;
-  // Give up if a file, the host or its systemd journal could not be read. The message or the cause may be there.
+  // Give up if a file, the host or its systemd journal could not be read, because the unread source may contain the
+  // error message or the real cause.
   if (notChecked.some(({ what }) => /\/|^the host |^journal$/.test(what))) return [];
   const messages = errors.filter(({ isFatal, text }) => isFatal && !text.includes('Main process exited'));
   if (messages.length === 0 || !messages.every(({ text }) => /^exited with status \d+(,|$)/.test(text))) return [];
@@ -94,7 +98,10 @@ const SILENT_EXIT_REASON =
 
 const SET_IN_FILES: readonly FactKind[] = ['unit', 'limit', 'setting'];
 
-/** Replaces a changed property with the file edit that set it, because reverting only the effect would not last. */
+/**
+ * Traces a changed property back to the file edit that set it, and blames that edit instead. Reverting only the
+ * property would not be a lasting fix.
+ */
 function traceToFile(
   effect: RankedDifference,
   ranked: readonly RankedDifference[],

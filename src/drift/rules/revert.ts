@@ -13,7 +13,7 @@ export type Revert = { readonly changes: readonly Change[] } | { readonly whyNot
 
 const MAX_CHANGES = 8;
 
-/** Plans how to revert a suspect, followed by a restart if the node needs one. */
+/** Plans how to revert a suspected change, including a restart if the node needs one. */
 export function planRevert(suspect: Suspect, comparison: Comparison): Revert {
   const objection = findObjection(suspect, comparison);
   if (objection !== null) return { whyNot: objection };
@@ -40,8 +40,9 @@ export function planRevert(suspect: Suspect, comparison: Comparison): Revert {
 }
 
 /**
- * Orders a suspect's differences for reverting, and drops those that reverting another one already fixes. Additions are
- * removed first, because they may be in the way, and a directory is restored before its contents.
+ * Puts a suspected change's differences in the order in which to revert them. A difference is dropped if reverting
+ * another difference also fixes it. Additions are removed first, because they may block a restore, and a directory is
+ * restored before its contents.
  */
 function orderMembers(suspect: Suspect): readonly RankedDifference[] {
   if (suspect[0].difference.filledBy) return [suspect[0]];

@@ -45,7 +45,10 @@ export interface CollectOptions extends ScriptOptions {
   readonly signal?: AbortSignal;
 }
 
-/** A snapshot, and what else was seen while it was taken. `records` is not redacted and must not be stored. */
+/**
+ * A snapshot, together with the other data collected at the same time. `records` is not redacted and must not be
+ * stored.
+ */
 export interface Collection {
   readonly snapshot: Snapshot;
   readonly records: Records;
@@ -76,7 +79,10 @@ export async function collect(node: NodeDescription, options: CollectOptions, de
   return { snapshot, records, report, clock, notChecked, failure };
 }
 
-/** Takes a snapshot of a node that passes its checks. Returns `null` if it is incomplete or the process has stopped. */
+/**
+ * Takes a snapshot of a node that passes its checks. Returns `null` if the snapshot is incomplete or the process has
+ * stopped.
+ */
 export async function takeSnapshot(
   node: NodeDescription,
   deps: CollectDeps,

@@ -12,7 +12,10 @@ export type LogMark = Pick<Snapshot, 'at' | 'inodes'>;
 export interface ErrorOptions {
   /** Messages before this time, by the host's clock, are left out. */
   readonly sinceMs: number;
-  /** Lines that a log already contained at this mark are left out, even if they have no timestamps. */
+  /**
+   * The sizes of the logs when the node was healthy. Lines that were already in a log at that time are left out, even
+   * if they have no timestamps.
+   */
   readonly healthy: LogMark | null;
   readonly isFailing: boolean;
   readonly secrets: readonly string[];
@@ -21,7 +24,7 @@ export interface ErrorOptions {
 const MAX_MESSAGE_LENGTH = 600;
 const MESSAGE_END_LENGTH = 180;
 
-/** Lists the errors in every place where the process or its manager can report one. */
+/** Lists the errors reported by the process or its service manager, from all available sources. */
 export function listErrors(collection: Collection, options: ErrorOptions): readonly ReportedError[] {
   const { records, report } = collection;
   const journal = parseJournal(records.output('journal') ?? '');
@@ -46,7 +49,10 @@ export function listErrors(collection: Collection, options: ErrorOptions): reado
   return errors.map((error) => ({ ...error, text: shorten(redactMessage(error.text, options.secrets)) }));
 }
 
-/** systemd's messages that say why a process ended or could not start, unlike those that only report the consequence. */
+/**
+ * Matches the systemd messages that say why a process ended or could not start. Messages that only report the
+ * consequence, such as `Failed to start`, do not match.
+ */
 const MANAGER_FATAL =
   /Failed (at step|to (?!start))|process exited|OOM killer|timed out|bad unit file|unmet condition|refusing/i;
 
@@ -70,7 +76,8 @@ function readLogFile(
   let atMs: number | null = null;
   return lines.slice(newBytes >= LOG_TAIL_BYTES ? 1 : 0).map((text) => {
     const ownMs = parseLogTime(text, clock.zone);
-    // A line without a timestamp inherits the previous line's only if it is indented. Otherwise it may be much newer.
+    // A line without a timestamp inherits the previous line's timestamp only if it is indented. An unindented line may
+    // have been written much later.
     atMs = ownMs ?? (/^\s/.test(text) ? atMs : null);
     return { text, atMs, startsMessage: ownMs !== null };
   });

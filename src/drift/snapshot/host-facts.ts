@@ -17,7 +17,9 @@ export function parseSysctls(records: Records): readonly Fact[] {
   });
 }
 
-/** Returns what is mounted on each of the paths, and whether the file systems of data and logs have space. */
+/**
+ * Returns facts on what is mounted at each of the paths, and on whether the data and log file systems have free space.
+ */
 export function parseMounts(records: Records, paths: readonly string[]): readonly Fact[] {
   if (records.output('mount') === undefined) return [];
   const mounts = new Map(
@@ -46,7 +48,10 @@ function describeSpace(counts: string): string {
   return freeBlocks < blocks / 50 && freeBlocks * blockBytes < GIB ? 'full' : 'ok';
 }
 
-/** Units that run arbitrary programs, such as sshd and cron. A process in one is identified by its program instead. */
+/**
+ * Matches units that run arbitrary programs, such as sshd and cron. A process in such a unit is identified by its
+ * program name rather than by the unit.
+ */
 const SESSION_UNIT = /^(sshd?|crond?|atd|rc-local|(ssh|sshd|user|getty|serial-getty)@.*)$/;
 
 export const describeOwnHolder = (runner: NodeRunner): string | null =>
@@ -75,7 +80,10 @@ export const parseLocks = (records: Records, runner: NodeRunner): readonly Fact[
     .map(([path, pid]): Fact => ['lock', path, describeHolder(records, runner, pid)])
     .filter(([, path, holder]) => holder !== 'unknown' || !CHURNING_NAME.test(posix.basename(path)));
 
-/** Returns the holders of the expected ports and of any others that the process listens on. */
+/**
+ * Returns the unit or program that listens on each of the node's expected ports. Also includes any other ports that the
+ * node's process listens on.
+ */
 export function parseListeners(
   records: Records,
   runner: NodeRunner,
@@ -109,7 +117,10 @@ export interface HostClock {
   readonly bootedAtMs: number;
   /** The host's time zone, such as `+0100`. */
   readonly zone: string;
-  /** How far the host's clock is ahead of Medic's (negative if behind), beyond what the command's duration explains. */
+  /**
+   * How far the host's clock is ahead of Medic's (negative if behind). Excludes any offset that could be explained by
+   * the time that the command took to run.
+   */
   readonly offsetMs: number;
 }
 

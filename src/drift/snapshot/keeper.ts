@@ -9,7 +9,7 @@ export interface KeeperDeps {
   readonly store: BaselineStore;
   /** Returns `null` if the host could not be read or the process is not running. */
   readonly takeSnapshot: (node: NodeDescription) => Promise<Snapshot | null>;
-  /** Limits how many snapshots all subjects take at once. */
+  /** Limits the number of snapshots being taken at the same time, across all subjects. */
   readonly limit: (task: () => Promise<void>) => Promise<void>;
   /** Returns the time between two snapshots of a node, for a subject with this many nodes. */
   readonly getIntervalMs: (nodes: number) => number;
@@ -28,7 +28,7 @@ interface NodeProgress {
   /** Increases whenever the node fails or restarts, which invalidates a snapshot in progress. */
   generation: number;
   lastHealthyAtMs: number | null;
-  /** Marks the first snapshot after the node's latest failure or restart. */
+  /** The time and log sizes of the first snapshot taken after the node's latest failure or restart. */
   recovery: LogMark | null;
   recoveredGeneration: number;
   dueAtMs: number;
@@ -41,7 +41,10 @@ interface NodeProgress {
 
 const FIRST_RETRY_MS = 5_000;
 
-/** Lists the targets that fail a check or are about to. A risk does not count, because the node still works. */
+/**
+ * Lists the targets that are failing a check or are about to fail one. Failures marked as a `risk` are excluded,
+ * because the node still works.
+ */
 export const listFailingTargets = (results: readonly CheckResult[]): ReadonlySet<Target | null> =>
   new Set(
     results.flatMap(({ broken, pending = [] }) => [
@@ -80,7 +83,8 @@ export class SnapshotKeeper {
       if (!progress.isHealthy || hasRestarted) {
         progress.generation += 1;
         progress.candidate = null;
-        // Snapshots add load, so a node that flaps on a busy host must not get one each time that it recovers.
+        // Delay the next snapshot unless the node has restarted. Snapshots add load, so a flapping node on a busy host
+        // must not trigger a snapshot every time it recovers.
         progress.dueAtMs = hasRestarted || progress.dueAtMs === 0 ? 0 : nowMs + this.#deps.settleMs;
       }
       if (!progress.isHealthy) continue;
@@ -95,7 +99,9 @@ export class SnapshotKeeper {
     return { lastHealthyAtMs, recovery };
   }
 
-  /** Delays the next change of a node's baseline, because a repair is being verified against it. */
+  /**
+   * Postpones the next update of a node's baseline, because a repair is being verified against the current baseline.
+   */
   holdBaseline(node: Target): void {
     const progress = this.#nodes.get(node);
     if (progress) progress.settlesAtMs = this.#deps.now() + this.#deps.settleMs;

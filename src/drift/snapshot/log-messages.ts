@@ -29,7 +29,7 @@ const FATAL_LEVEL =
 const ERROR_WORDS =
   /error|exception|traceback|\b(fatal|fail(ed|ure|s)?|denied|refus(ed|ing)|cannot|can't|could not|couldn't|unable|invalid|unknown|unrecognized|no such|not (found|permitted)|no space|too many|out of memory|aborting|killed|timed out|bad|unmet)\b/i;
 
-/** The level of a line is near its start. Later words belong to the message. */
+/** Number of characters at the start of a line to search for the log level. Later words belong to the message. */
 const LEVEL_LENGTH = 80;
 const MAX_LINE_LENGTH = 4_000;
 const MAX_MESSAGE_LINES = 40;

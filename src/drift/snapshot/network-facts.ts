@@ -4,7 +4,10 @@ import type { Records } from './records.js';
 /** Devices that come and go with containers. */
 const TRANSIENT_DEVICE = /(^|dev )(veth|cali|lxc|tap|vnet)\S*/;
 
-/** The rules that lead to Docker's DNS server in a container. Their ports change at each start. */
+/**
+ * Matches the firewall rules that redirect a container's DNS traffic to Docker's DNS server. The ports in these rules
+ * change each time the container starts.
+ */
 const DOCKER_DNS = /\bDOCKER_(OUTPUT|POSTROUTING)\b/;
 
 type TableParser = (lines: readonly string[], records: Records) => readonly string[];
@@ -67,7 +70,10 @@ function parseIptables(lines: readonly string[]): readonly string[] {
   });
 }
 
-/** Leaves out the chains that iptables manages, because they are already listed in its own format. */
+/**
+ * Parses nftables rules. Chains that iptables manages are left out, because they are already listed in the iptables
+ * output.
+ */
 function parseNftables(lines: readonly string[], records: Records): readonly string[] {
   const iptables = records.outputLines('iptables');
   const isListed = (table: string, chain: string) =>

@@ -9,7 +9,7 @@ import type { Inode } from './snapshot.js';
 
 const TYPES: Readonly<Record<number, string>> = { 1: 'fifo', 4: 'directory', 8: 'file', 10: 'symlink', 12: 'socket' };
 
-/** The start of the value of a `file` fact whose text is not stored. */
+/** The prefix of a `file` fact's value if the file is secret and its text is therefore not stored. */
 export const SECRET_FILE = 'secret file';
 
 export function parseStat(text: string): { readonly inode: Inode; readonly owner: string; readonly mode: string } {
@@ -50,7 +50,7 @@ export function parseMetadata(records: Records): { readonly facts: Fact[]; reado
   return { facts, inodes };
 }
 
-/** Checks that policy lets Medic read both a path and the file that it leads to. */
+/** Checks that the policy lets Medic read both a path and the file that the path resolves to. */
 export const mayRead = (records: Records, path: string): boolean =>
   [path, records.all('real').get(path) ?? path].every((one) => isReadable(literal(one)));
 

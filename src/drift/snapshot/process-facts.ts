@@ -66,7 +66,8 @@ function parseUnit(lines: readonly string[]): ManagerReport {
   // systemd prints these lists in a different order after each reload.
   for (const name of ['Requires', 'IPAddressDeny', 'IPAddressAllow', 'RestrictAddressFamilies'])
     if (values.has(name)) values.set(name, get(name).split(' ').sort().join(' '));
-  // A unit that is masked or cannot be loaded reports defaults for everything else.
+  // If a unit is masked or cannot be loaded, record only its state, because systemd reports default values for all its
+  // other properties.
   const names = get('LoadState') === 'loaded' ? STABLE_UNIT_PROPERTIES : ['LoadState', 'UnitFileState'];
   const isRunning = Number(get('MainPID')) > 0 || get('ActiveState') === 'active';
   return {
@@ -144,8 +145,8 @@ function parseContainer(text: string | undefined): ManagerReport | null {
 }
 
 /**
- * Describes a container's swap limit by itself. The container engine reports memory plus swap, so a change to the
- * memory limit would otherwise show as two differences.
+ * Describes a container's swap limit separately from its memory limit. The container engine reports memory plus swap,
+ * so a change to the memory limit would otherwise show as two differences.
  */
 function describeSwap(memoryBytes: number, totalBytes: number): string {
   if (totalBytes === 2 * memoryBytes || !totalBytes) return 'default';

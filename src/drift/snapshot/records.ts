@@ -6,7 +6,7 @@ export class Records {
     const fields = output.split('\0');
     for (let at = 0; at + 3 < fields.length; at += 3) {
       const [type = '', name = '', value = ''] = fields.slice(at, at + 3);
-      // A name that is not valid UTF-8 could not be passed back to the host.
+      // Skip names that are not valid UTF-8, because Medic could not use them in a later command on the host.
       if (name.includes('\uFFFD')) continue;
       this.#byType.set(type, (this.#byType.get(type) ?? new Map<string, string>()).set(name, value));
     }

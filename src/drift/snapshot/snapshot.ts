@@ -7,19 +7,30 @@ import { isWithin } from '../../policy/classifiers/paths.js';
 export interface Snapshot {
   readonly at: Instant;
   readonly role: string | null;
-  /** Names, addresses and ports that are specific to this node, by a label that is the same for its peers. */
+  /**
+   * Names, addresses and ports that are specific to this node, keyed by label. Peers use the same labels for their
+   * corresponding values.
+   */
   readonly identity: Readonly<Record<string, string>>;
   readonly process: ProcessState;
   readonly dependencies: Omit<Dependencies, 'peerAddresses'>;
   readonly logFiles: readonly string[];
-  /** Values by `getDifferenceKey`. `null` means that the thing does not exist. */
+  /**
+   * The value of each fact, keyed by `getDifferenceKey`. `null` means that the item, such as a file, does not exist.
+   */
   readonly facts: Readonly<Record<string, string | null>>;
   /** The redacted lines of text files, by path. */
   readonly lines: Readonly<Record<string, readonly string[]>>;
   readonly inodes: Readonly<Record<string, Inode>>;
-  /** Kinds that were read in full, so that a fact which is not listed does not exist. */
+  /**
+   * The kinds of fact that were collected in full. For these kinds, anything missing from `facts` is known not to
+   * exist.
+   */
   readonly completeKinds: readonly FactKind[];
-  /** Directories that were listed, either in full or without the names that churn. */
+  /**
+   * The directories whose contents were listed. `all` means a full listing. `stable` means that numbered, rotated and
+   * temporary files were left out.
+   */
   readonly listings: Readonly<Record<string, 'all' | 'stable'>>;
   /** Entries in data directories whose owner, mode or attribute is unusual. */
   readonly outliers: readonly string[];
@@ -39,7 +50,7 @@ export interface Inode {
   readonly type: string;
   readonly number: string;
   readonly sizeBytes: number;
-  /** Zero if the file system does not record it. */
+  /** The file's creation time, or zero if the file system does not record it. */
   readonly bornAtMs: number;
   readonly modifiedAtMs: number;
   readonly changedAtMs: number;
@@ -81,7 +92,10 @@ export const isBelow = (path: string, directory: string): boolean => path !== di
 export const isInDataDir = ({ dependencies }: Snapshot, path: string): boolean =>
   dependencies.dataDirs.some((directory) => isBelow(path, directory));
 
-/** Checks whether a start file changed after the process started, so that the process may never have read it. */
+/**
+ * Checks whether a file that is read at startup changed after the process started. If so, the process may never have
+ * read the new version.
+ */
 export function isChangedSinceStart({ dependencies, inodes, process }: Snapshot, path: string): boolean {
   const changedAtMs = inodes[path]?.changedAtMs ?? 0;
   return dependencies.startFiles.includes(path) && changedAtMs > (process.startedAtMs ?? Number.POSITIVE_INFINITY);

@@ -7,7 +7,10 @@ import { isChangedSinceStart, PATH_KINDS, type Snapshot } from './snapshot.js';
 
 /** The healthy snapshots of one node. */
 export interface Baseline {
-  /** The first snapshot of the latest healthy run. It has the files and permissions with which the process started. */
+  /**
+   * The first snapshot from the process's most recent healthy run. It records the files and permissions with which the
+   * process started.
+   */
   readonly atStart: Snapshot;
   /** The latest snapshot after which the node stayed healthy. */
   readonly latest: Snapshot;
@@ -25,17 +28,22 @@ const MAX_STORED_BYTES = 16 * 1024 * 1024;
 
 const getFolder = (subject: string): string => `snapshots/${subject}`;
 
-/** Lists the nodes of a subject that have a healthy snapshot. `objects` is the store of the state directory. */
+/**
+ * Lists the nodes of a subject that have a healthy snapshot. `objects` is the object store for Medic's state directory.
+ */
 export const listNodesWithSnapshots = async (objects: ObjectStore, subject: string): Promise<readonly Target[]> =>
   (await objects.list(getFolder(subject)))
     .filter((name) => name.endsWith(SUFFIX))
     .map((name) => decodeURIComponent(name.slice(0, -SUFFIX.length)));
 
-/** Deletes the snapshots of a subject's nodes that were last written before a time. Returns their number. */
+/** Deletes a subject's node snapshots that were last written before the given time. Returns the number deleted. */
 export const removeOldSnapshots = (objects: ObjectStore, subject: string, beforeMs: number): Promise<number> =>
   objects.removeOlder(getFolder(subject), beforeMs, (name) => !name.endsWith(SUFFIX));
 
-/** Stores one compressed object for each node. The checksum of the compression detects damage. */
+/**
+ * Opens a baseline store that keeps one compressed object per node. Corruption is detected by the compression format's
+ * checksum.
+ */
 export function openBaselineStore(objects: ObjectStore, subject: string): BaselineStore {
   const getName = ({ name }: NodeDescription) => `${getFolder(subject)}/${encodeURIComponent(name)}${SUFFIX}`;
   const getKey = ({ host, runner }: NodeDescription) => JSON.stringify([FORMAT, host, runner]);
@@ -54,7 +62,7 @@ export function openBaselineStore(objects: ObjectStore, subject: string): Baseli
   };
 }
 
-/** Adds a snapshot after which the node stayed healthy. */
+/** Updates a baseline with a new snapshot, once the node has stayed healthy after that snapshot. */
 export function advanceBaseline(baseline: Baseline | null, snapshot: Snapshot): Baseline {
   if (!baseline) return { atStart: snapshot, latest: snapshot };
   const { atStart } = baseline;

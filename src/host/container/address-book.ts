@@ -2,7 +2,7 @@ import { isIP } from 'node:net';
 import { explainMissingExitCode, runAndCollect } from '../collect.js';
 import type { Host } from '../host.js';
 
-/** What the engine reports about the address of a container. */
+/** A container's address, as reported by the container engine (Docker or Podman). */
 export type ContainerAddress =
   | { readonly kind: 'running'; readonly pid: number; readonly ips: readonly string[] }
   /** The container has no address, so nothing in it can be listening. */
@@ -28,7 +28,9 @@ export interface AddressBookOptions {
   readonly clock: () => number;
 }
 
-/** Age at which the addresses are read again, depending on whether the container's process is still the same. */
+/**
+ * Age at which the cached addresses are refreshed. `sameProcess` applies while the container's process is unchanged.
+ */
 const REFRESH_MS = { sameProcess: 30_000, otherwise: 1_000 };
 /** Age after which callers wait for a refresh instead of using the cached addresses. */
 const EXPIRY_MS = 60_000;
@@ -50,8 +52,8 @@ export function createAddressBook({ engine, machine, isAlive, clock }: AddressBo
     const why = explainMissingExitCode(outcome) ?? output.split('\n').find((line) => /^(?!address )./.test(line));
     for (const name of names) {
       const last = addresses.get(name);
-      // If the engine listed nothing, keep the last address. Containers keep running while their engine is down or
-      // slow.
+      // If the container engine returned no containers, keep the last known address. Containers keep running while
+      // their engine is down or slow.
       const isKept = found.size === 0 && last?.kind === 'running';
       const address =
         found.get(name) ??
@@ -78,7 +80,8 @@ export function createAddressBook({ engine, machine, isAlive, clock }: AddressBo
       const ageMs = clock() - readAtMs;
       if (ageMs >= EXPIRY_MS) await refresh();
       else if (ageMs >= REFRESH_MS[isSameProcess ? 'sameProcess' : 'otherwise']) void refresh();
-      // Try twice, because a refresh that began before the container was added does not include it.
+      // Refresh up to twice, because a refresh that was already running when this container was added will not return
+      // its address.
       for (let tries = 0; tries < 2 && !addresses.get(container); tries += 1) await refresh();
       return addresses.get(container) ?? { kind: 'unknown', why: 'it is not in medic.yaml' };
     },

@@ -18,7 +18,10 @@ export interface ContainerRef {
 export const buildEnterScript = ({ engine, name }: ContainerRef): string =>
   `exec bash --noprofile --norc -c ${quote(`engine=${engine} name=${quote(name)}\n${SCRIPT}`)}`;
 
-/** Prints the main process's ID, and then each mount as a line with its source and a line with its destination. */
+/**
+ * An `inspect` format that prints the main process's PID, followed by two lines for each mount: its source and its
+ * destination.
+ */
 const INSPECT_FORMAT = [
   '{{println .State.Pid}}',
   '{{println .HostsPath}}{{println "/etc/hosts"}}{{println .ResolvConfPath}}{{println "/etc/resolv.conf"}}',
@@ -26,12 +29,16 @@ const INSPECT_FORMAT = [
 ].join('');
 
 /**
- * Prints a container's overlay layers. Prints nothing if it never started, because its layers then lack mount points.
+ * An `inspect` format that prints a container's overlay layers. It prints nothing for a container that has never
+ * started, because the layers then lack mount points.
  */
 const LAYERS_FORMAT =
   '{{if ne .State.Status "created"}}{{.GraphDriver.Data.UpperDir}}:{{.GraphDriver.Data.LowerDir}}{{end}}';
 
-/** Writes bash in a template literal. `#{name}` stands for `${name}`, which TypeScript would interpolate. */
+/**
+ * A template literal tag for bash scripts. Write `#{name}` for bash's `${name}`, which TypeScript would otherwise
+ * interpolate.
+ */
 const bash = (strings: TemplateStringsArray, ...values: readonly string[]): string =>
   String.raw(strings, ...values).replaceAll('#{', '${');
 

@@ -17,10 +17,12 @@ const books = new Map<string, AddressBook>();
 const entries = new Map<string, Entry>();
 
 /**
- * Makes this process resolve the address of each local container host to the container's current IP address. Members of
- * a Compose deployment advertise service names, which only the engine's own DNS server knows.
+ * Makes this process resolve the host name of each configured local container to the container's current IP address.
+ * This is needed because members of a Compose deployment advertise service names, which only the container engine's own
+ * DNS server knows.
  *
- * It wraps `dns.lookup`, which every client library uses, so the name is still the one that TLS verifies.
+ * It works by wrapping `dns.lookup`, which every client library uses. Clients still connect by name, so TLS verifies
+ * the original name.
  */
 export function resolveContainerNames(hosts: readonly HostSettings[], env: Env): void {
   const machine = createLocalHost({ name: 'here', path: env.PATH || '/usr/bin:/bin' });
@@ -51,7 +53,8 @@ function withContainers(system: typeof dns.lookup): typeof dns.lookup {
       (error: NodeJS.ErrnoException) => callback(error, ''),
     );
   };
-  // Copy the original's properties, whose symbols tell `util.promisify` how to name the results.
+  // Copy the properties of the original `dns.lookup`. They include a symbol that tells `util.promisify` how to name the
+  // results.
   return Object.defineProperties(lookup, Object.getOwnPropertyDescriptors(system)) as unknown as typeof dns.lookup;
 }
 

@@ -31,7 +31,7 @@ interface ChangeContext {
   readonly phase: Phase;
 }
 
-/** Judges a typed change by its kind and fields. Its script is never parsed. */
+/** Classifies a typed change by its kind and fields. The script that carries out the change is never parsed. */
 export function classifyChange(
   step: Step,
   prepared: PreparedChange,
@@ -66,8 +66,8 @@ export function classifyChange(
 }
 
 /**
- * Refuses to start a member if that could lose data. If an earlier step of the plan moves or mounts something, it may
- * restore the data, so the check is deferred until the plan runs.
+ * Refuses to start a member if starting it could lose data. If an earlier step of the plan moves or mounts something,
+ * the check is deferred until the plan runs, because that step may restore the member's data.
  */
 function checkStart(
   { change, site, isRollback }: PreparedChange,

@@ -60,8 +60,8 @@ function blocksTraffic(change: Change, isRollback: boolean): boolean {
 }
 
 /**
- * Returns whether a network entry, such as a firewall rule or a route, blocks traffic or carries it. A route to one
- * network or a routing rule may do either.
+ * Classifies a network entry, such as a firewall rule or a route, as either blocking or carrying traffic. A routing
+ * rule, or a route to a specific network, may do either.
  */
 function getEntryRole({ table, entry }: NetworkChange): 'blocks' | 'carries' | 'either' {
   switch (table) {
@@ -91,8 +91,8 @@ const NETWORK_UNIT =
   /^(sshd?|dropbear|network(ing)?|NetworkManager|systemd-(networkd|resolved)|firewalld|ufw|nftables|ip6?tables|netfilter-persistent|fail2ban|wg-quick|openvpn|tailscaled|dhcpcd|sssd|nscd)\b/;
 
 /**
- * Checks whether a change could cut Medic off from the host. The host must be able to roll back such a change without
- * Medic.
+ * Checks whether a change could make the host unreachable for Medic. If so, the host must be able to roll back the
+ * change without Medic.
  */
 export function canCutOffHost(change: Change, { realPath, realTo, unit, journal }: ChangeSite): boolean {
   if (change.kind === 'network' || change.kind === 'set-interface') return true;

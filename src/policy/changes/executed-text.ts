@@ -45,7 +45,8 @@ const isExecutedPath = (path: string): boolean => EXECUTED_PATHS.some((pattern) 
 /**
  * Checks whether a change puts text where it will be executed. Such text can do anything that a shell command can.
  *
- * @param isHealthyLine - Tells whether a line is in the file's healthy version. Such lines do not count.
+ * @param isHealthyLine - Checks whether a line is in the file's healthy version. Restoring such a line does not count
+ *   as adding text.
  */
 export function addsExecutedText(
   change: Change,

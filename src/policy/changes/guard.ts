@@ -4,7 +4,10 @@ import type { SelfScope } from '../classifiers/self.js';
 import { checkPathChange, type PathLimits } from './path-guard.js';
 import { forbid, forbidSelf, isOwnUnit, type Refusal, reject } from './refusal.js';
 
-/** Returns the reason why a change on a host is never allowed, or `null`. It judges the change by its type and fields. */
+/**
+ * Returns the reason why a change on a host is always forbidden, or `null` if it is not. The decision is based on the
+ * change's type and fields.
+ */
 export function checkHostChange(change: Change, site: ChangeSite, limits: PathLimits): Refusal | null {
   if (limits.confinedTo && (change.kind === 'mount' || !(isPathChange(change) || site.unit?.member)))
     return forbidSelf("the lab runs on Medic's own machine, so only its nodes and their files may be changed");

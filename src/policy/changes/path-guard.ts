@@ -33,8 +33,8 @@ const distinct = (...paths: readonly (string | undefined)[]): readonly string[] 
 const REPLACING_KINDS: readonly PathChange['kind'][] = ['move', 'set-symlink', 'mount'];
 
 /**
- * Paths that may never be changed, such as kernel interfaces and the files that control logins. The paths that queries
- * may not read cannot be changed either.
+ * Paths that may never be changed, such as kernel interfaces and the files that control logins. In addition to these,
+ * any path that queries are not allowed to read is protected from changes.
  */
 const SYSTEM_PATHS = [
   ...['/proc', '/sys', '/dev', '/boot', '/etc/passwd', '/etc/group', '/etc/pam.d', '/etc/sudo.conf', '/etc/polkit-1'],

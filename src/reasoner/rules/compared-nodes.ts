@@ -15,7 +15,7 @@ import { hasTurnsToSpare } from './queries.js';
 export interface ComparedNodes {
   /** The target of the matching rule, or else the first node with symptoms. `null` if the symptoms name no node. */
   readonly affected: Target | null;
-  /** Nodes whose hosts could be blocking the traffic that fails. Those with symptoms come first. */
+  /** Other nodes whose hosts could be blocking traffic and so causing the failure. Nodes with symptoms come first. */
   readonly others: readonly Target[];
 }
 
@@ -38,8 +38,9 @@ export const listComparisons = ({ evidence, reopenedAt = '' }: ReasonerInput, no
   );
 
 /**
- * Plans a comparison of the node with its healthy state, if there is no recent one. Before an escalation, a comparison
- * from an earlier turn is also repeated, because the process may have logged its error since then.
+ * Plans a comparison of the node with its healthy state, if there is no recent comparison. Before an escalation, even a
+ * recent comparison is repeated if it is from an earlier turn, because the process may have logged its error since
+ * then.
  */
 export function planComparison(digest: ReasonerInput, node: Target, step: NextStep): NextStep | null {
   const call = buildDiffCall(node);
@@ -58,12 +59,16 @@ interface SearchInput<P> {
   readonly hypotheses: Hypotheses<P>;
 }
 
-/** Maximum number of times that each of the other nodes is compared. A long-running ticket may need a fresh result. */
+/**
+ * Maximum number of comparisons for each node other than the affected one. More than one is allowed, because a
+ * long-running ticket may need a fresh result.
+ */
 const MAX_SEARCHES = 2;
 
 /**
- * Compares the other nodes before an escalation, because a route or firewall rule on one host can cut off another.
- * This is skipped if the affected node's process is failing, or if a problem of the whole cluster has a known cause.
+ * Before an escalation, plans to compare the other nodes with their healthy state, because a route or firewall rule on
+ * one host can cut off another host. This is skipped if the affected node's process is failing, or if the problem is
+ * cluster-wide and its cause is already known.
  */
 export function planWiderSearch<P>(
   step: NextStep,

@@ -61,8 +61,8 @@ function decideWithoutCause<P>({ digest, board, target }: Omit<DecisionInput<P>,
   const undecided = describeUndecidedCauses(board);
   if (undecided) return escalate(undecided);
   const why = `no cause found for the problem with ${target}`;
-  // Estimate when the problem started. A violation from a fresh cluster state carries that state's timestamp, so also
-  // consider the ticket's first evidence, which may be older.
+  // Estimate when the problem started. A violation found in a fresh cluster state is dated to that state, which may be
+  // too late. Also consider the time of the ticket's first evidence, which may be earlier.
   const starts = [...digest.violations.map(({ since }) => since), ...digest.evidence.slice(0, 1).map(({ at }) => at)];
   const forMs = METRIC_LAG_MS - Math.max(0, ...starts.map((start) => msBetween(start, digest.at)));
   const isEarly = digest.violations.length > 0 && forMs > 0 && hasTurnsToSpare(digest);
@@ -70,8 +70,8 @@ function decideWithoutCause<P>({ digest, board, target }: Omit<DecisionInput<P>,
 }
 
 /**
- * Reruns the queries of an undecided hypothesis if the last plan was sent back because that hypothesis was still open.
- * The results may have changed since, so the queries run before the plan is proposed again.
+ * If the last plan was rejected because a hypothesis was still undecided, reruns the queries for that hypothesis. Their
+ * results may have changed, so they run before the plan is proposed again.
  */
 function requeryOpenHypotheses<P>(reasonerInput: ReasonerInput, hypotheses: Hypotheses<P>): NextStep | null {
   const { end, note } = reasonerInput.proposals.at(-1) ?? {};
@@ -228,8 +228,8 @@ const countReturnedProposals = ({ sentBack, refusals }: ReasonerInput): number =
 const escalate = (why: string): NextStep => ({ kind: 'escalate', why });
 
 /**
- * Describes the candidate causes that the available data can neither confirm nor refute, and what to check in order to
- * decide. Returns `null` if no undecided candidate names such a check.
+ * Describes the candidate causes that the available data can neither confirm nor refute, and what a person should check
+ * to settle them. Returns `null` if no undecided candidate suggests anything to check.
  */
 function describeUndecidedCauses<P>(hypotheses: Hypotheses<P>): string | null {
   const left = hypotheses.filter(({ assessment }) => assessment.status === 'open' && assessment.decidedBy);

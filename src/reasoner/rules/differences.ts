@@ -28,8 +28,8 @@ export interface DifferenceInput<P> extends ComparedNodes {
 const PROCESS_EXITS: readonly string[] = ['process-dead', 'crash-loop'];
 
 /**
- * Adds a hypothesis for the change on a node that explains the failure, if there is one. Nothing is added while a
- * supported cause is an expected condition, or has a repair that has not been tried yet.
+ * If a change on a node explains the failure, adds a hypothesis for that change. Nothing is added if the evidence
+ * already supports another cause that either is an expected condition or has an untried repair.
  */
 export function addDifference<P>(
   known: Hypotheses<P>,
@@ -63,15 +63,18 @@ export function addDifference<P>(
 
 const MAX_EXPLAINED_CONFIDENCE = 0.95;
 
-/** Caps the confidence in another cause so that the change ranks first. Only the leading hypothesis can be repaired. */
+/**
+ * Caps the confidence in a competing cause, so that the hypothesis about the node's change ranks first. A repair can be
+ * proposed only for the top-ranked hypothesis.
+ */
 const rankBelowDifference = <P>({ suspect, assessment }: ScoredCause<P>): ScoredCause<P> => ({
   suspect,
   assessment: { ...assessment, confidence: Math.min(assessment.confidence, MAX_EXPLAINED_CONFIDENCE) },
 });
 
 /**
- * Number of comparisons in which Medic looks for a logged error before it blames a change without one. A process can
- * lose its last log line when it exits, so a later exit may still show the error.
+ * Number of times that Medic compares a node, looking for a logged error, before it blames a change that no error
+ * points to. A process can lose its last log line when it exits, so the error may appear only after a later exit.
  */
 const SILENT_EXIT_COMPARISONS = 3;
 /** Time to wait for the process to restart and exit again. It is longer than the restart delay of most units. */
@@ -120,8 +123,8 @@ function preferAction<P>(candidate: CandidateCause<P>, actions: readonly Action<
 }
 
 /**
- * Resets a hypothesis to `open`, with low confidence, if the latest comparison no longer links its change to the
- * failure.
+ * Resets a hypothesis that blames a change to `open`, with low confidence, if the latest comparison no longer links
+ * that change to the failure.
  */
 export function withdrawDifferences<P>(
   hypotheses: Hypotheses<P>,
@@ -144,7 +147,9 @@ export function withdrawDifferences<P>(
 
 const MAX_LISTED = 3;
 
-/** Adds to an escalation the differences that nothing links to the failure, for a person to consider. */
+/**
+ * Lists in the escalation any differences that Medic could not link to the failure, so that a person can review them.
+ */
 export function listUnexplained<P>(
   step: NextStep,
   hypotheses: Hypotheses<P>,

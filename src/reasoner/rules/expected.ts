@@ -7,8 +7,8 @@ import { findMatchingRule } from './matching.js';
 import { listCandidateQueries } from './queries.js';
 
 /**
- * The parts of a subject that show whether a repair scales the service or moves replicas or leaders, and which causes
- * must be refuted before it does.
+ * The parts of a subject's definition that say which repairs scale the service or move replicas or leaders, and which
+ * causes must be ruled out before such a repair.
  */
 export type RepairCatalogue = Partial<Pick<Subject<never>, 'upstream'>> & {
   readonly actions?: readonly Pick<Subject<never>['actions'][number], 'name' | 'capacity'>[];

@@ -14,9 +14,11 @@ export interface RecoveryInput<P> {
 }
 
 /**
- * Concludes that the problem was transient. This requires that nothing is violated, that every check that can open a
- * ticket passes on the fresh cluster state, and that no intermittent cause may return. It also requires that no action
- * ran, because after an action it is verification that decides the outcome.
+ * Concludes that the problem was transient, if all of these are true:
+ * - There are no violations.
+ * - Every check that can open a ticket passes on the fresh cluster state.
+ * - No intermittent cause is suspected.
+ * - No action has run. After an action, verification decides the outcome instead.
  */
 export function concludeIfHealthy<P>({ digest, checks, picture }: RecoveryInput<P>): NextStep | null {
   if (digest.violations.length > 0 || hasActed(digest) || hasIntermittentCause(digest.board)) return null;

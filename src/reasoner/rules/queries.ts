@@ -34,7 +34,10 @@ export function planNextQueries<P>({
   return waitForRecurrence(board) ?? requeryIfUnknown(digest, calls) ?? waitIfTooEarly(board);
 }
 
-/** Number of times that an intermittent cause is checked within its expected recurrence time. */
+/**
+ * Number of times that Medic checks for an intermittent symptom during the period in which the symptom is expected to
+ * return.
+ */
 const CHECKS_PER_RECURRENCE = 4;
 
 /** Waits for an intermittent symptom to return. No query is needed, because each turn gets a fresh cluster state. */

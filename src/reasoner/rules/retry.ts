@@ -4,8 +4,8 @@ import { hasActed } from './has-acted.js';
 import type { Hypotheses, ScoredCause } from './hypotheses.js';
 
 /**
- * Stops blaming a crash loop if the last crash happened before a person reported a change. Only another start can show
- * whether the change fixed it, so the process counts as merely dead.
+ * Changes the diagnosis from a crash loop to a dead process if the last crash happened before a person reported a
+ * change. Only starting the process again can show whether that change stopped the crashes.
  */
 export function discountEarlierCrashes<P>(hypotheses: Hypotheses<P>, input: ReasonerInput): Hypotheses<P> {
   const { retry } = input;

@@ -8,9 +8,9 @@ import { listForeignSchedulers } from '../state/scheduler-config.js';
 import type { TikvState } from '../state.js';
 
 /**
- * Removes a non-default scheduler, or one store from it. The target is the scheduler name. For an evict or grant
- * scheduler, the name ends with the store ID (`evict-leader-scheduler-4`), as in PD's API. Removing the last store also
- * removes the scheduler.
+ * Removes a non-default scheduler, or removes one store from such a scheduler. The target is the scheduler name. For an
+ * evict-leader or grant-leader scheduler, the name ends with the store ID (`evict-leader-scheduler-4`), as in PD's API.
+ * Removing the last store also removes the scheduler.
  */
 export const removeScheduler: Action<TikvState> = {
   name: 'remove-scheduler',

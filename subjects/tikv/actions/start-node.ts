@@ -27,8 +27,8 @@ export const startStore: Action<TikvState> = {
 };
 
 /**
- * Starts a crashed PD member. PD itself may be down, so only the process status from the host counts. If two members
- * crashed, each is started separately.
+ * Starts a crashed PD member. PD itself may be down, so the action relies only on the process status that the host
+ * reports. If two members crashed, each is started separately.
  */
 export const startPdMember: Action<TikvState> = {
   name: 'start-pd-member',

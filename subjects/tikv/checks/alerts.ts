@@ -4,8 +4,8 @@ import type { TikvState } from '../state.js';
 import { storeReachableCheck, storeUpCheck } from './stores.js';
 
 /**
- * Matches TiDB's default alerts whose `instance` label names the PD member that counted the stores or peers, not the
- * faulty node. That PD member is healthy.
+ * Matches those of TiDB's default alerts that are based on PD's counts of stores or peers. Their `instance` label names
+ * the healthy PD member that reported the count, not the faulty node.
  */
 const PD_REPORTED_ALERTS = /^alert:PD_(cluster_\w+|no_store\w*|\w+_peer_region\w*)$/;
 /** Matches the alerts in `PD_REPORTED_ALERTS` that indicate lost stores. */

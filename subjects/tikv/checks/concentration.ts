@@ -12,13 +12,13 @@ import { matchesConstraints } from '../state/placement-rules.js';
 import type { PdStore, TikvState } from '../state.js';
 
 /**
- * A store that leads this fraction of the regions it holds can hardly gain more leaders. With three replicas, a store
- * normally leads a third of the regions it holds.
+ * Minimum fraction of its own regions that a store must lead for leaders to count as concentrated on it. With three
+ * replicas, a store normally leads a third of the regions for which it has a replica.
  */
 const OWN_REGIONS_LED_RATIO = 0.9;
 /**
  * Minimum share of the total leader score that a store must have for leaders to count as concentrated on it. Below this
- * share, the other stores together lead at least as much.
+ * share, the combined score of the other stores is higher than this store's.
  */
 const LEADER_SCORE_SHARE = 0.5;
 /**
@@ -32,10 +32,10 @@ const MIN_LEADERS_PER_STORE = 2;
 const MIN_OTHER_STORES_UP = 2;
 
 /**
- * Fails if one store leads nearly every region that it holds a peer of, while other stores are Up. A store cannot lead
- * any other region. The check also compares leader scores, because PD balances scores rather than counts. Stores with
- * different weights can have equal scores but unequal leader counts. The violation's target is the cluster, because the
- * store itself is healthy.
+ * Fails if one store leads nearly all of the regions for which it has a replica, while other stores are Up. Those are
+ * the only regions that the store could lead. The check also compares leader scores, because PD balances scores rather
+ * than counts: stores with different weights can have equal scores but unequal leader counts. The violation's target is
+ * the cluster, because the store itself is healthy.
  */
 export const leadersSpreadCheck: HealthCheck<TikvState> = {
   name: 'leaders-spread',
@@ -53,8 +53,8 @@ function checkLeaderSpread(state: TikvState): Finding {
     if (opinion.kind === 'unknown') return UNKNOWN;
     if (opinion.kind === 'listed') listed.push({ name: store.name, opinion });
   }
-  // The result is unknown just after a PD leader change, because the new PD leader's region leader counts start at
-  // zero.
+  // The result is unknown just after a PD leader change, because the new PD leader initially reports zero region
+  // leaders for every store.
   if (explainNewPdLeader(state, getTimings(state).regionHeartbeatMs) !== null) return UNKNOWN;
   const up = listed.filter(({ opinion }) => isUpWithFreshHeartbeat(state, opinion));
   const leaders = sum(listed.map(({ opinion }) => opinion.store.leaders));

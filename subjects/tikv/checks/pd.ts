@@ -29,7 +29,10 @@ export const pdQuorumCheck: HealthCheck<TikvState> = {
   check: (state) => buildCheck('pd-quorum', 'pd', checkPdQuorum(state)),
 };
 
-/** Checks that PD has a leader and that etcd agrees on it. Otherwise PD cannot serve requests, even with a quorum. */
+/**
+ * Checks that PD has a leader and that the same member is the etcd leader. Otherwise PD cannot serve requests, even
+ * with a quorum.
+ */
 export const pdLeaderCheck: HealthCheck<TikvState> = {
   name: 'pd-leader',
   title: 'PD has one leader',

@@ -19,10 +19,10 @@ import type { TikvState } from '../state.js';
 /*
  * Region symptoms are consequences of store problems. A symptom that a lost store causes has that store as its target,
  * so it joins the store's ticket however late it appears (a peer is reported down only after minutes). Other symptoms
- * have no target, and the dispatcher attaches them to the ticket from the same minute.
+ * have no target, and the dispatcher attaches them to a ticket opened in the same minute.
  *
- * PD learns a region's peers from the region leader's last heartbeat, so a newly elected PD leader knows none of them.
- * A count of zero affected regions is then treated as unknown, but a nonzero count is reliable.
+ * PD learns a region's peers from the region leader's heartbeats, so a newly elected PD leader does not know them yet.
+ * Until it does, a count of zero affected regions is treated as unknown, but a nonzero count is reliable.
  */
 
 /** Fails if there are regions whose leader PD does not know. */
@@ -59,7 +59,7 @@ export const noPendingPeerCheck: HealthCheck<TikvState> = {
  */
 const PENDING_HEARTBEATS = 2;
 
-/** Drops the violation for pending peers on stores that are not lost, unless there are many and they stay pending. */
+/** Ignores pending peers on stores that are not lost, unless there are many such peers and they stay pending. */
 function ignoreBriefPendingPeers(state: TikvState, result: CheckResult): CheckResult {
   const onLostStores = result.broken.filter(({ target }) => target !== null);
   if (onLostStores.length === result.broken.length) return result;
@@ -84,7 +84,10 @@ export const noDownPeerCheck: HealthCheck<TikvState> = {
   },
 };
 
-/** Detects regions with fewer peers than the placement rules require. Evidence only, because PD repairs this itself. */
+/**
+ * Detects regions with fewer peers than the placement rules require. The check opens no tickets and serves only as
+ * evidence, because PD adds the missing peers itself.
+ */
 export const noMissingPeerCheck: HealthCheck<TikvState> = {
   name: 'regions-no-missing-peer',
   title: 'no region is missing a peer',

@@ -51,7 +51,8 @@ export const clientsServedCheck: HealthCheck<TikvState> = {
     return checkEach('clients-served', stores, ({ name, served }) => {
       if (slowEverywhere && !isFailing(served.now)) return PASSED;
       const problemText = describeClientProblem(served);
-      // A store without leaders serves no requests, which is harmless.
+      // `null` can mean that the store served no requests. That is normal for a store without leaders, so the check
+      // passes.
       return problemText === null || problemText === 'ok'
         ? PASSED
         : broken('high', `clients of ${name}: ${problemText}`);

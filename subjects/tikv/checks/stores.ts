@@ -106,8 +106,8 @@ function checkStoreUp(clusterState: TikvState, store: Store): Finding {
   const { name } = store;
   const pdView = getPdStoreView(clusterState, store);
   if (pdView.kind === 'unknown') return UNKNOWN;
-  // Outside the lab, PD decides which stores belong to the cluster. It stops listing a store only once the store is
-  // empty, so that is not a failure.
+  // Outside the lab, a store that PD no longer lists is not a failure. PD decides which stores belong to the cluster,
+  // and it stops listing a store only after the store's data has been moved away.
   if (pdView.kind === 'unlisted') return clusterState.units ? PASSED : broken('high', `PD does not list ${name}`);
   const { state, id, regions } = pdView.store;
   const silence = describeLastHeartbeat(pdView.silentMs);

@@ -115,9 +115,9 @@ const resolveMemberUrl = (url: string, node: string | undefined): string =>
 type ListedStore = z.infer<typeof storesSchema>['stores'][number]['store'];
 
 /**
- * Builds one entry per store ID. A store whose host was permanently lost may be listed at the same address as its
- * replacement. The name goes to the store that already had it, or else to the one that is Up. The other store is named
- * by its ID.
+ * Builds one inventory entry per store ID. A store whose host was permanently lost may be listed at the same address as
+ * its replacement, so both would get the same name. The name then goes to the store that already had it, or else to the
+ * store that is Up. The other store is named by its ID.
  */
 function toInventoryStores(
   listed: readonly ListedStore[],

@@ -70,7 +70,7 @@ export function createFleetObserver(options: FleetObserverOptions): FleetObserve
     if (!isOutdated || clock() - lastQueriedAt < getDelayMs()) return;
     lastQueriedAt = clock();
     const seen = await discover(found.inventory);
-    // Failures during an outage of PD do not add up, so that discovery follows soon after PD's return.
+    // Do not increase the retry delay while PD is down, so that discovery runs again soon after PD recovers.
     failures = seen.known ? 0 : 1 + (last?.vitals.leadership.known ? failures : 0);
     if (!seen.known) return;
     const { clusterId, inventory } = seen.value;

@@ -32,7 +32,7 @@ export interface HttpAccess {
 
 /** One request to one address. */
 export interface HttpRequest {
-  /** `http://127.0.0.1:2379` */
+  /** The origin to send the request to, such as `http://127.0.0.1:2379`. */
   readonly origin: string;
   readonly access?: HttpAccess;
   readonly method: HttpCall['method'];
@@ -68,8 +68,8 @@ const MAX_SYNC_GZIP_BYTES = 64 * 1024;
 const gunzipAsync = promisify(gunzip);
 
 /**
- * Sends one request over a new connection. A reused connection would hide that a port refuses new ones, and its closing
- * would look like a failure of the next request. Never throws.
+ * Sends one request over a new connection. Reusing a connection would hide the fact that the port refuses new
+ * connections, and the next request would appear to fail if the server closed the old connection. Never throws.
  */
 export async function sendHttpRequest(httpRequest: HttpRequest): Promise<HttpOutcome> {
   const startedAt = responsiveNow();
@@ -207,8 +207,8 @@ function getElapsedMs(start: number): number {
 }
 
 /**
- * Returns the origin and credentials for a store's status port. If the cluster has certificates, TiKV serves the port
- * over TLS with them. The token is meant for a proxy in front of PD and is not sent to stores.
+ * Returns the origin and credentials for a store's status port. If the cluster has certificates, TiKV uses them to
+ * serve the status port over TLS. The bearer token is meant for a proxy in front of PD and is not sent to stores.
  */
 export const getStatusEndpoint = (address: string, access: HttpAccess = {}): Pick<HttpRequest, 'origin' | 'access'> =>
   access.tls ? { origin: `https://${address}`, access: { tls: access.tls } } : { origin: `http://${address}` };

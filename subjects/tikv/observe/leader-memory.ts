@@ -40,8 +40,8 @@ export function rememberLeader(
 }
 
 /**
- * Creates a stateful function that derives the current PD leader from PD's member list and remembers since when it has
- * led. Create one per process.
+ * Creates a stateful function that finds the current PD leader in PD's member list and remembers when that leader took
+ * over. Create only one such function per process.
  */
 export function createLeaderWatch(): (
   answer: Reading<PdMembers>,

@@ -48,7 +48,7 @@ export function createMajorityLossQuery(reader: PdReader) {
   };
 }
 
-/** Lists the stores with regions that send PD no heartbeats and do not respond to Medic either. */
+/** Lists the stores that have regions but neither send heartbeats to PD nor respond to Medic. */
 const listDownStores = (state: TikvState): readonly DownStore[] =>
   state.vitals.stores.flatMap((store) => {
     const pdView = getPdStoreView(state, store);

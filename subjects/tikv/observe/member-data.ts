@@ -8,7 +8,10 @@ import type { ProcessQuery, ProcessStatusLookup } from '../../shared/processes/o
 type HostQueryOptions = Pick<ProcessQuery, 'hosts' | 'timeoutMs' | 'signal'>;
 
 const MAX_BYTES = 256 * 1024;
-/** Matches a safe absolute path. Paths that a host returns are inserted into the next command line. */
+/**
+ * Matches an absolute path that is safe to put into a shell command. This check is needed because Medic inserts paths
+ * from a host's output into its next command.
+ */
 const SAFE_PATH = /^(\/[\w@+][\w@+.-]*)+\/?$/;
 
 /** Adds `hasData` to the status of each PD member whose unit has exited, if that can be determined on its host. */
@@ -43,7 +46,7 @@ async function hasRaftLog(
   if (!host) return undefined;
   const run = (command: string) => runAndCollect(host, { command, timeoutMs, maxBytes: MAX_BYTES }, signal);
   const { output: start } = await run(buildStartOptionsCommand(service));
-  // TiUP's units start a script, which contains the options.
+  // The systemd units that TiUP creates run a script, so PD's command-line options are in that script.
   const script = start.split(/[\s'"=]+/).find((word) => word.endsWith('.sh') && SAFE_PATH.test(word));
   const folder = parseDataFolder(script ? `${start}\n${(await run(`cat ${script}`)).output}` : start);
   if (folder === null) return undefined;
@@ -53,8 +56,8 @@ async function hasRaftLog(
     const { outcome, output } = await run(`LC_ALL=C ${asWhom}ls -R ${folder}`);
     if (/^\S+\.wal$/m.test(output)) return true;
     if (output.includes(`'${folder}': No such file`)) return false;
-    // If `member` or `wal` exists but no write-ahead log directory was listed, the result is unknown, because it may be
-    // a symlink, which `ls` does not follow.
+    // If the listing has a `member` or `wal` entry but does not show the contents of the write-ahead log directory, the
+    // result is unknown. The entry may be a symlink, which `ls` does not follow.
     if (outcome.exitCode === 0) return /^(member|wal)$/m.test(output) && !output.includes('/wal:') ? undefined : false;
   }
   return undefined;
@@ -73,8 +76,8 @@ const isShown = (folder: string, shown: string): boolean =>
   shown.split('\n').some((path) => path.startsWith('/') && isWithin(folder, path));
 
 /**
- * Extracts the data directory from the start options. Returns `null` if there is not exactly one, if it is not a plain
- * path, or if the start would discard the cluster membership.
+ * Extracts the data directory from PD's command-line options. Returns `null` if they do not name exactly one directory,
+ * if it is not a plain path, or if starting with these options would discard the cluster membership.
  */
 function parseDataFolder(text: string): string | null {
   const options = text.replaceAll(/(^|\s)#.*$/gm, '');

@@ -77,9 +77,9 @@ export interface TikvObserverOptions {
 }
 
 /**
- * Creates the observer for a TiKV cluster. Queries run in parallel, so an observation takes one timeout, or two if a
- * store has to be checked out of turn. The observer remembers the PD leader and the history of slow scores and leader
- * counts, so it should live as long as its process.
+ * Creates the observer for a TiKV cluster. Queries run in parallel, so an observation takes at most one request
+ * timeout, or two if an overdue heartbeat triggers an extra check of a store. The observer remembers the PD leader and
+ * the history of slow scores and leader counts, so keep it for the lifetime of the process.
  */
 export function createTikvObserver(options: TikvObserverOptions): SubjectObserver<TikvState> {
   const {

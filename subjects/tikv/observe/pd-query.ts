@@ -33,8 +33,8 @@ export interface PdQueryOptions {
 }
 
 /**
- * Creates the PD query, which sends all its requests in parallel. With rate-limited polling it first checks that PD
- * responds, to avoid adding load to a struggling PD.
+ * Creates the PD query, which sends all its requests in parallel. If polling is rate-limited, the query first checks
+ * that PD responds, to avoid adding load to a struggling PD.
  */
 export function createPdQuery({ reader, everyMs, isSchedulingOutdated, gently, doors }: PdQueryOptions) {
   const observeScheduling = createSchedulingQuery(reader, gently?.everyMs ?? everyMs, isSchedulingOutdated);

@@ -43,7 +43,7 @@ export async function readPd<T>(
   return parsed.ok ? known(parsed.value, seen) : gap(`${answer.node}: ${parsed.why}`, seen);
 }
 
-/** Detects the router's 404, which means that this PD version lacks the endpoint. Retrying will not help. */
+/** Detects a 404 from PD's HTTP router, which means that this PD version lacks the endpoint. Retrying will not help. */
 const isUnknownPath = ({ status, body }: { readonly status: number; readonly body: string }): boolean =>
   status === 404 && body.startsWith('404 page not found');
 
@@ -78,8 +78,8 @@ export function parseLossless(text: string): unknown {
   try {
     return JSON.parse(quoted);
   } catch {
-    // The fast pattern may have inserted quotes inside a string. That ends the string just before a digit, which is
-    // never valid JSON. Fall back to the slower pattern that skips strings.
+    // The fast pattern may have put quotes around digits inside a JSON string. That always causes a parse error,
+    // because the string then ends just before a digit. Retry with the slower pattern, which leaves strings unchanged.
     return JSON.parse(
       text.replace(STRING_OR_LONG_INTEGER, (found) => (found.startsWith('"') ? found : quoteIfUnsafe(found))),
     );

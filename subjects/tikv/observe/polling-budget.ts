@@ -44,8 +44,8 @@ const countPerSampleRequests = (members: number): number => members + 2;
 const countPeriodicRequests = (members: number): number => members + 4;
 
 /**
- * Number of stores whose ports are checked in one sample. In a larger cluster, the stores are checked in rotation. A
- * store whose heartbeat is overdue is checked out of turn.
+ * Number of stores whose ports are checked in one sample. In a larger cluster, the stores are checked in rotation, but
+ * a store whose heartbeat is overdue is checked immediately.
  */
 const STORES_PER_SAMPLE = 60;
 /**
@@ -79,12 +79,12 @@ export function computePollingBudget(
   { members, stores = 0, clusters = 1, endpoints }: GroupSize,
 ): PollingBudget {
   const perSecond = Math.min(PD_REQUESTS_PER_SECOND, TOTAL_REQUESTS_PER_SECOND / clusters);
-  // Use the `real` profile's sample interval. A faster profile makes the same requests per sample, because its cluster
-  // also runs faster.
+  // Always calculate with the sample interval of the `real` timing profile. A faster profile speeds up the cluster as
+  // well as the sampling, so it gets the same number of requests per sample.
   const available = SAMPLE_BUDGET_RATIO * perSecond - countCheckRequestsPerMinute(members) / 60;
   const left = (available * PROFILES.real.watch.sampleMs) / 1_000 - countPerSampleRequests(members);
   const samples = left <= 0 ? Number.POSITIVE_INFINITY : Math.ceil(countPeriodicRequests(members) / left);
-  // Subtract half a sample so that a sample that arrives slightly early still refreshes the data.
+  // Subtract half a sample interval, so that a sample that is taken slightly early still refreshes the data.
   const everyMs = Math.min(MAX_INTERVAL_MS, (samples - 0.5) * sampleMs);
   const storesPerSample = stores > MANY_STORES ? STORES_PER_SAMPLE / 4 : STORES_PER_SAMPLE;
   const turns = Math.max(stores / storesPerSample, (clusters * stores) / TOTAL_STORES_PER_SAMPLE);

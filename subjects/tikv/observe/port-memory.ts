@@ -37,8 +37,8 @@ const RETRY_INTERVAL_MS = 30_000;
 
 /**
  * Creates the port tracker. Some ports are unreachable from outside a cluster, such as a status port on loopback or an
- * internal address. Until a port has responded once, its silence says nothing about the process and counts as a missing
- * reading. Create one per cluster and keep it across membership changes.
+ * internal address. So until a port has responded once, a lack of response counts as a missing reading rather than as a
+ * failure of the process. Create one tracker per cluster and keep it across membership changes.
  */
 export function createPortMemory(clock: () => number): PortMemory {
   const opened = new Set<string>();

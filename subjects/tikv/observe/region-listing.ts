@@ -14,7 +14,7 @@ export interface RegionListing {
   readonly list: PdRegions;
   readonly others?:
     | { readonly kind: 'at-full-strength'; readonly count: number; readonly voters: number }
-    /** Every unlisted region is held entirely by stores other than `store`, which is a store ID. */
+    /** None of the regions left out of the listing has a replica on the store whose ID is `store`. */
     | { readonly kind: 'elsewhere'; readonly store: string };
 }
 
@@ -28,7 +28,7 @@ export interface RegionListingQuery {
   readonly signal?: AbortSignal;
 }
 
-/** Up to this many regions, all are listed regardless of store state. */
+/** If a cluster has at most this many regions, Medic fetches all of them, whatever the state of the stores. */
 const MAX_REGIONS_ALWAYS_LISTED = 5_000;
 const LIST_TIMEOUT_MS = 3_000;
 /**
@@ -38,10 +38,12 @@ const LIST_TIMEOUT_MS = 3_000;
 const MAX_REGIONS_PER_RESPONSE = 20_000;
 
 /**
- * Fetches as much region placement as a policy decision needs. A large cluster is not listed in full:
- * - If every voting store is Up, only regions with an unhealthy peer are listed, and counts verify the rest.
- * - If one store is not Up, counts suffice while nothing else is unhealthy. Otherwise that store's regions are listed.
- * - If two or more are not Up, placement is unknown and no store may be taken out of service.
+ * Fetches as much region placement as a policy decision needs. For a large cluster, it avoids fetching every region:
+ * - If every voting store is Up, only the regions with an unhealthy peer are fetched. PD's region and replica counts
+ *   are used to verify that the rest are healthy.
+ * - If one store is not Up, those counts are enough as long as nothing else is unhealthy. Otherwise that store's
+ *   regions are fetched.
+ * - If two or more stores are not Up, the placement is unknown and no store may be taken out of service.
  */
 export async function observeRegionListing(listingQuery: RegionListingQuery): Promise<Reading<RegionListing>> {
   const { reader, version, stores, regions, signal } = listingQuery;
@@ -73,8 +75,8 @@ const isVotingStore = ({ labels }: PdStoreEntry['store']): boolean =>
 
 /**
  * Checks whether all replicas are present and up to date, apart from those on the one store that is not Up. If so, no
- * regions need to be listed. This holds for the first ten minutes at most, because PD then starts to count that store's
- * replicas as down.
+ * regions need to be fetched. The check can pass only during the first ten minutes of the store's outage, because PD
+ * then starts to count that store's replicas as down.
  */
 function explainsAllUnhealthyPeers(
   { store: lost }: PdStoreEntry,

@@ -4,7 +4,7 @@ import { isVersionAtLeast } from '../state/version.js';
 import { type PdReader, readPd } from './pd-readings.js';
 import { type PdRegions, regionsSchema } from './pd-schemas.js';
 
-/** Regions per page, which is about half a megabyte. */
+/** Number of regions per page. A full page is about half a megabyte. */
 const PAGE_SIZE = 1_000;
 
 export interface PagesOptions {
@@ -37,8 +37,8 @@ export async function listRegions({ reader, version, withinMs, signal }: PagesOp
 }
 
 /**
- * Builds the path for the page of regions that starts at `key`. PD returns keys in hex. Since v8.5 it also accepts hex,
- * but earlier versions accept only the raw bytes.
+ * Builds the path for the page of regions that starts at `key`. PD returns keys in hex, but accepts hex keys in
+ * requests only since v8.5. Earlier versions need the raw bytes.
  */
 const buildPagePath = (key: string, version: string | null): string => {
   const text = isVersionAtLeast(version, 8, 5) ? `${key}&format=hex` : key.replaceAll(/../g, '%$&');

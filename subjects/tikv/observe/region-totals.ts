@@ -16,7 +16,10 @@ export interface RegionTotalsOptions {
   readonly doors: readonly string[];
 }
 
-/** Interval between fetches of the PD leader's metrics. They are half a megabyte and grow with each store. */
+/**
+ * Interval between fetches of the PD leader's metrics. The response is half a megabyte and grows with the number of
+ * stores.
+ */
 const METRICS_INTERVAL_MS = 60_000;
 /** Up to this many regions, PD's region lists are small enough to fetch. */
 const SMALL_CLUSTER_REGIONS = 1_000;
@@ -32,8 +35,9 @@ export interface RegionTotalsQuery {
 }
 
 /**
- * Counts regions in a cluster of any size without listing them. The total comes from PD's region count, leaders from
- * the sum over the stores, and unhealthy peers from the PD leader's metrics.
+ * Counts regions in a cluster of any size without listing them. The total comes from PD's region count. The number of
+ * regions with a leader is the sum of the stores' leader counts. The counts of unhealthy peers come from the PD
+ * leader's metrics.
  */
 export function createRegionTotals({ reader, everyMs, doors }: RegionTotalsOptions) {
   const { clock } = reader;

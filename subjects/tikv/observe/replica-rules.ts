@@ -26,7 +26,8 @@ async function observeReplicaRules(reader: PdReader, signal?: AbortSignal): Prom
   ]);
   const all = getValueOrNull(rules) ?? [];
   const voting = all.filter(({ role }) => role !== 'learner');
-  // Without voter rules, use the replication settings. PD rejects the rules request while placement rules are disabled.
+  // If there are no placement rules for voters, use the replication settings. This includes clusters with placement
+  // rules disabled, where PD rejects the request for the rules.
   if (voting.length === 0) return mapReading(replication, toReplicaRules);
   return mapReading(rules, () => ({
     ...getVoterRange(voting),
@@ -69,7 +70,10 @@ function listDemands(rules: readonly Rule[]): readonly PlacementDemand[] {
 const getConstraints = ({ label_constraints }: Rule): readonly LabelConstraint[] =>
   (label_constraints ?? []).map(({ key, op, values }) => ({ key, op, values: values ?? [] }));
 
-/** Returns the minimum and maximum voter counts. Rules with the same group and key range are summed. */
+/**
+ * Returns the minimum and maximum number of voters that the placement rules require for a region. The counts of rules
+ * with the same group and key range are added together.
+ */
 function getVoterRange(rules: readonly Rule[]): Pick<ReplicaRules, 'fewestVoters' | 'mostVoters'> {
   const counts = new Map<string, number>();
   for (const { group_id, start_key, end_key, count } of rules) {

@@ -14,7 +14,7 @@ import { readStores, type StoreNames } from './pd-stores.js';
 import type { PortMemory } from './port-memory.js';
 
 interface PortProbeOptions {
-  /** `host:port` */
+  /** The address to connect to, as `host:port`. */
   readonly address: string;
   readonly deadlineMs: number;
   readonly signal?: AbortSignal;

@@ -14,7 +14,10 @@ export interface TidbServersOptions {
 }
 
 const DISCOVERY_INTERVAL_MS = 300_000;
-/** The time between discoveries while a server is down, because it may have been removed on purpose. */
+/**
+ * Interval between discoveries of the TiDB servers while one of them is down. Discovery is repeated because that server
+ * may have been removed on purpose.
+ */
 const REDISCOVERY_INTERVAL_MS = 45_000;
 const MAX_SERVERS = 500;
 const CONCURRENT_PROBES = 32;
@@ -29,11 +32,11 @@ const RangeSchema = z.object({
 const InfoSchema = z.object({ status_port: z.number().int().min(1).max(65_535) });
 
 /**
- * Creates the handler of `GET /servers` on the API `tidb`. It probes the status port of each TiDB server, and lists the
- * servers as `up`, `down` or `neverReached`.
+ * Creates the handler for `GET /servers` on the `tidb` API. It probes the status port of each TiDB server, and lists
+ * the servers as `up`, `down` or `neverReached`.
  *
- * PD keeps the entry of a server that was removed without TiUP, and a firewall may hide a port from Medic. A discovered
- * server therefore counts as down only if it has responded before.
+ * A discovered server counts as down only if it has responded before. One that has never responded may be a stale
+ * entry, which PD keeps if the server was removed without TiUP, or a firewall may block Medic from reaching it.
  */
 export function createTidbServers(options: TidbServersOptions): (signal?: AbortSignal) => Promise<HttpResult> {
   const { configured, clock } = options;

@@ -152,13 +152,15 @@ function createCountWatch(windowMs: number): (sight: TrendSample) => Trends['mos
     const listed = getListedStores(stores);
     if (!leadership.known || listed.length === 0) return gap('PD reports no leader counts', seen);
     const { leader, seenSince } = leadership.value;
-    // A new PD leader starts counting at zero, so its low counts are not a loss of leaders.
+    // Discard the history when the PD leader changes. A new PD leader starts each store's leader count at zero, which
+    // would otherwise look like a loss of region leaders.
     const kept = reign === `${leader} ${seenSince}` ? samples : [];
     reign = `${leader} ${seenSince}`;
     const leaders: Record<string, number> = {};
     for (const { name, pd } of listed) leaders[name] = pd.leaders;
     const oldest = Date.parse(at) - windowMs;
-    // Identical counts only refresh the last sample's timestamp, so an hour without changes takes one sample.
+    // If the counts have not changed, replace the last entry instead of adding another, so that an hour without changes
+    // needs only one entry.
     const earlier = haveSameValues(kept.at(-1)?.leaders ?? {}, leaders) ? kept.slice(0, -1) : kept;
     samples = [...earlier.filter((sample) => Date.parse(sample.at) >= oldest), { at, leaders }];
     return known(getMaxCounts(samples.map((sample) => sample.leaders)), seen);
@@ -211,8 +213,8 @@ const getFastestMs = (answers: readonly TimedResponse[]): number => Math.min(...
 type StartTimes = Readonly<Record<string, Instant>>;
 
 /**
- * Updates the time since which each port has been unresponsive. A port that was not checked, or whose check is
- * unreliable, keeps its previous state.
+ * Tracks when each port became unresponsive. A port that was not checked, or whose check is unreliable, keeps its
+ * previous state.
  */
 function trackUnresponsiveSince(
   { at, stores }: TrendSample,
@@ -229,7 +231,7 @@ function trackUnresponsiveSince(
   return Object.fromEntries(entries);
 }
 
-/** Updates the time since which each store has had its leaders evicted. */
+/** Tracks when leader eviction began for each store. */
 function trackEvictedSince({ at, scheduling }: TrendSample, before: StartTimes): StartTimes {
   if (!scheduling?.held.known) return before;
   const ids = scheduling.held.value['evict-leader-scheduler'] ?? [];

@@ -74,8 +74,8 @@ function formatPdSettings(endpoints: readonly string[], pem: PemFiles | undefine
 const toYamlScalar = (text: string): string => stringify(text, { lineWidth: 0 }).trim();
 
 /**
- * Lists hosts with their units, named by port as TiUP does. PD does not report the port that a TiFlash unit is named
- * after, so the default is assumed.
+ * Lists the hosts with their systemd units. Each unit's name includes its port, following TiUP's convention. PD does
+ * not report the port that appears in a TiFlash unit's name, so the default port is assumed.
  */
 function draftHosts({ pd, stores }: TikvInventory): HostDraft[] {
   const units = [

@@ -21,7 +21,10 @@ const { requestMs } = PROFILES.real.watch;
  */
 const CLOCK_TOLERANCE_MS = 2_000;
 
-/** The PD and TiKV version that Medic was tested against. Others may work, but less is known about older ones. */
+/**
+ * The PD and TiKV version that Medic was tested against. Other versions may work, but compatibility with older versions
+ * is less certain.
+ */
 const TESTED_VERSION = { major: 8, minor: 5 };
 const OLDEST_SUPPORTED_VERSION = { major: 6, minor: 5 };
 

@@ -67,7 +67,8 @@ export async function loadTiup(path: string): Promise<TiupCluster> {
 }
 
 /**
- * Locates the certificates. `ca.pem` in the same directory is the CA's private key, which only TiUP needs for signing.
+ * Locates the certificates. It deliberately ignores `ca.pem` in the same directory: that file is the CA's private key,
+ * which only TiUP needs.
  */
 const findCertificates = (folder: string): NonNullable<TiupCluster['tls']> => ({
   ca: findExistingFile(folder, 'tls', 'ca.crt'),

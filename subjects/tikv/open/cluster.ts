@@ -217,8 +217,8 @@ const withSafeguards = (observer: FleetObserver, access: Refreshable<HttpAccess>
 const SMALL_CLUSTER_REGIONS = 1_000;
 
 /**
- * Detects requests for which PD returns an unlimited list of whole regions: all regions, the results of a check, or one
- * store's regions.
+ * Detects requests to which PD responds with full details of an unbounded number of regions. These are the requests for
+ * all regions, for the regions that fail a PD check, and for one store's regions.
  */
 function isExpensiveQuery({ api, path }: HttpCall, state: TikvState | null): boolean {
   if (api !== 'pd') return false;

@@ -66,8 +66,8 @@ export function withHostFaultCandidates(
 const FLAPPING_LOOKALIKES: readonly CauseName[] = HOST_FAULT_LOOKALIKES.filter((name) => name !== 'cpu-starved');
 
 /**
- * Wraps a candidate cause so that it is refuted while a network fault on the host of `node` explains the symptoms. The
- * cause stays open while that host's link may drop again.
+ * Wraps a candidate cause so that it is refuted while a network fault on the host of `node` explains the symptoms. If
+ * that host's link may be flapping, the cause is neither confirmed nor refuted yet.
  */
 const refuteIfHostFault = (
   hostQuery: ShellCall,

@@ -28,8 +28,8 @@ const LOOKALIKE_CAUSES: readonly CauseName[] = [
 ];
 
 /**
- * Uses the hosts' kernel metrics to distinguish causes that look alike from outside. The metrics show CPU wait and
- * delayed, lost or blocked packets. Without them, the assessment from external signals applies.
+ * Uses the hosts' kernel metrics to distinguish causes that look alike from outside the host. The metrics show CPU wait
+ * and delayed, lost or blocked packets. If they are unavailable, each candidate keeps its original assessment.
  */
 export const withHostMeasurements = (store: Target, candidates: readonly TikvCandidate[]): readonly TikvCandidate[] =>
   candidates.map((candidate) =>

@@ -21,7 +21,10 @@ import { getEvidenceId, getHostReport } from './responses.js';
 
 type TikvCandidate = CandidateCause<TikvState>;
 
-/** Candidate cause for a new PD leader that does not know the stores yet. It resolves by itself. */
+/**
+ * Candidate cause for a new PD leader that has not yet received the stores' heartbeats. This condition resolves by
+ * itself.
+ */
 export function buildPdStaleCandidate(): TikvCandidate {
   return {
     cause: { class: 'pd-stale', target: 'pd' },

@@ -16,8 +16,8 @@ import { getHostReport } from './responses.js';
 type TikvCandidate = CandidateCause<TikvState>;
 
 /**
- * Candidate causes for a PD without quorum, whose data is stale and which accepts no changes. The only alternative
- * cause is that the members were stopped on purpose, which their hosts can confirm.
+ * Candidate causes for a PD that has lost its quorum, and so has stale data and accepts no changes. Either the members
+ * failed or they were stopped on purpose, and their hosts can show which.
  */
 export const listQuorumCandidates = (state: TikvState): readonly TikvCandidate[] => [
   buildQuorumLostCandidate(state),
@@ -82,7 +82,10 @@ function planQuorumRepair(state: TikvState): RepairPlan | null {
   );
 }
 
-/** Returns the members that were not stopped on purpose and that starting or resuming may restore. */
+/**
+ * Returns the PD members that Medic may be able to restore by starting or resuming them. Members that were stopped on
+ * purpose are excluded.
+ */
 function listRecoverableMembers(state: TikvState): readonly Target[] {
   return state.vitals.pd.map(({ name }) => name).filter((name) => isRecoverable(getMemberProcessStatus(state, name)));
 }

@@ -6,7 +6,7 @@ import type { StrayFile } from '../../shared/host-diagnostics/volume.js';
 /**
  * Repair for a process that the host reports as frozen.
  *
- * @param otherwise - Other evidence that would have shown the process to be running.
+ * @param otherwise - An observation, other than the host's report, that would have refuted the diagnosis.
  */
 export const buildResumeRepair = (node: Target, otherwise: string): RepairPlan => ({
   title: `resume the ${node} process`,

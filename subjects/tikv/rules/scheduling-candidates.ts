@@ -42,8 +42,8 @@ export function listSchedulingCandidates(state: TikvState): readonly TikvCandida
 }
 
 /**
- * Plans the removal of added schedulers. Pauses and low limits are treated as part of the same change and reverted too,
- * or the leaders would not return.
+ * Plans the removal of non-default schedulers. Paused schedulers and lowered scheduling limits are treated as part of
+ * the same change and are reverted too, because PD could not otherwise move the leaders back.
  */
 function buildForeignSchedulerRepair(state: TikvState): RepairPlan | null {
   const steps = buildSchedulerRemovalSteps(state);

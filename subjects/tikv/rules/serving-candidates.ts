@@ -72,7 +72,7 @@ function assessPaused(facts: TikvFacts, store: Target): Assessment {
 
 /**
  * Candidate cause for a store that is being removed. Only an operator knows whether the removal is a mistake, so Medic
- * cancels it only if policy allows. It cannot be cancelled once the last region has left.
+ * cancels it only if policy allows. The removal cannot be cancelled once the last region has been moved off the store.
  */
 export function buildStoreOfflineCandidate(store: Target, clusterState: TikvState): TikvCandidate {
   const storeQuery = buildStoreQuery(getPdStoreId(clusterState, store));

@@ -79,8 +79,8 @@ function assessRunning(facts: TikvFacts, store: Target, assess: (sight: Slowness
 }
 
 /**
- * Assesses whether a store is starved of CPU. TiKV raises `slow_score` only for the store's own delays. The score goes
- * 2, 8, 16, 64, 100 in steps of 10 s, before any peer reports slowness.
+ * Assesses whether a store is starved of CPU. TiKV raises `slow_score` only for the store's own delays. The score rises
+ * every 10 s, through 2, 8, 16, 64 and 100, before any peer reports slowness.
  */
 function assessCpu(slowness: SlownessFacts): Assessment {
   const { port, slow, network, store, all } = slowness;
@@ -153,8 +153,8 @@ function assessLinks(slowness: SlownessFacts): Assessment {
 }
 
 /**
- * Assesses whether the link between one pair of stores is cut. Both sides report it, because acknowledgements are lost
- * with the data, so the scores do not show the direction.
+ * Assesses whether the link between one pair of stores is cut. The slow scores do not show which direction is blocked:
+ * both stores report the problem, because blocking one direction also drops the acknowledgements for the other.
  */
 function assessPeerLink(slowness: SlownessFacts): Assessment {
   const { facts, network, store, all } = slowness;
@@ -211,7 +211,10 @@ function describeSlowness(state: TikvState, store: Target): string | null {
 /** Number of heartbeat intervals after which every peer has reported its network slow score for a store. */
 const HEARTBEATS_UNTIL_SCORES = 3;
 
-/** Checks whether the latest rise in a network slow score is so recent that other stores may still report one. */
+/**
+ * Checks whether the latest rise in a network slow score is so recent that other stores may not have reported their own
+ * rises yet.
+ */
 function isRiseRecent({ facts, network }: SlownessFacts): boolean {
   const ages = [...network.about, ...network.by].map(({ since }) => getAgeMs(facts.state, since));
   return Math.min(...ages) <= 1.5 * getTimings(facts.state).storeHeartbeatMs;

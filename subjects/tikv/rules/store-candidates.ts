@@ -137,7 +137,10 @@ function buildProcessFrozenCandidate(store: Target, state: TikvState): TikvCandi
   };
 }
 
-/** Number of heartbeat intervals to leave a frozen process alone. A debugger or snapshot may resume it without help. */
+/**
+ * Number of heartbeat intervals to leave a frozen process alone. A process that was paused by a debugger or for a
+ * snapshot may resume without Medic's help.
+ */
 const FROZEN_GRACE_HEARTBEATS = 4;
 
 function assessFrozen(facts: TikvFacts, store: Target): Assessment {
@@ -254,8 +257,8 @@ function assessWithHeartbeats(facts: TikvFacts, store: Target, port: ReportedFac
 
 /**
  * Keeps the `link-loss` cause open for a store that responds now but whose client requests recently failed, because the
- * store may have just recovered. This state does not last long, whatever the cause: clients soon stop sending requests
- * to a store that lost its leaders, so the failures disappear from the client metrics.
+ * store may have just recovered. The cause does not stay open for long: clients soon stop sending requests to a store
+ * that lost its leaders, so the failures disappear from the client metrics whatever caused them.
  */
 function assessRecentlyRecovered({ vitals: { clients } }: TikvState, store: Target): Assessment | null {
   const served = clients?.known ? clients.value[store] : undefined;
@@ -274,8 +277,8 @@ function getRecentHeartbeatAgeMs(state: TikvState, store: Target, withinMs: numb
 }
 
 /**
- * Describes PD's view of a store whose heartbeats are missing. Returns `null` if PD has another reason not to report it
- * as Up.
+ * Describes PD's view of a store whose heartbeats are missing. Returns `null` if the store is not Up for a reason other
+ * than missing heartbeats.
  */
 function describeMissingHeartbeats(pdView: PdStoreView): string | null {
   if (pdView.kind !== 'listed' || pdView.store.state === 'Offline' || pdView.store.state === 'Tombstone') return null;

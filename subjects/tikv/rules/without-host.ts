@@ -30,7 +30,10 @@ const CAUSES_WHILE_LISTENING: readonly CauseName[] = [
 /** Causes that are possible only while the node's process is not running. */
 const CAUSES_WHILE_STOPPED: readonly CauseName[] = ['process-dead', 'stopped-by-request', 'process-frozen'];
 
-/** A store in a crash loop may respond between two crashes, but it does not stay up for this long. */
+/**
+ * Uptime that rules out a crash loop. A store in a crash loop may respond between two crashes, but it does not stay up
+ * for this long.
+ */
 const STABLE_UPTIME_MS = 10 * 60_000;
 
 function isRuledOutByResponse(name: string, target: string, state: TikvState): boolean {

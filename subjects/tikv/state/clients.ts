@@ -2,9 +2,12 @@ import type { RequestStats, StoreClientStats, TikvState } from '../state.js';
 
 /** Minimum number of requests needed to assess a store. */
 const MIN_REQUESTS = 20;
-/** Fraction of failed requests at which a store counts as failing. A leader transfer causes fewer failures. */
+/**
+ * Fraction of failed requests at which a store counts as failing. The failures that a normal leader transfer causes
+ * stay below this threshold.
+ */
 const FAILING_RATIO = 0.1;
-/** Latency below this does not matter to any client. */
+/** Median latency below which a store never counts as slow, because clients would not be affected. */
 const SLOW_P50_MS = 30;
 const SLOW_P99_MS = 250;
 const SLOW_FACTOR = 5;

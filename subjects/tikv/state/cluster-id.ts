@@ -1,8 +1,8 @@
 import type { TikvState } from '../state.js';
 
 /**
- * Describes a PD that reports another cluster ID than the one Medic first saw, or returns `null`. PD generates a new ID when it starts
- * on empty data directories, and the stores refuse to join it.
+ * Describes the mismatch if PD's cluster ID differs from the one that Medic first saw, and otherwise returns `null`. PD
+ * generates a new ID when it starts on empty data directories, and the stores then refuse to join it.
  */
 export function describeClusterIdChange({ vitals: { clusterIdChange } }: TikvState): string | null {
   if (!clusterIdChange) return null;

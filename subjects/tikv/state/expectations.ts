@@ -26,8 +26,8 @@ function listPlannedStops({ vitals }: TikvState): Expectation[] {
 /**
  * Detects a PD cold start. A newly started leader schedules nothing until 80% of all regions, and 80% of each store's
  * regions, have sent a heartbeat. It waits for at most five minutes. In PD's source, this is the coordinator's prepare
- * checker. The expectation has no target, because a cold start explains only a lack of scheduling and never an
- * unavailable PD.
+ * checker. The returned `Expectation` does not name PD as its target, because a cold start explains only a lack of
+ * scheduling and must not excuse a PD outage.
  */
 function listColdStartExpectations(state: TikvState): Expectation[] {
   const { leadership } = state.vitals;

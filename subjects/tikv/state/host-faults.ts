@@ -43,7 +43,7 @@ export interface HostFault {
 export interface HostFaultCheck {
   /** The faults that were found, in the order in which to delete them. */
   readonly obstacles: readonly HostFault[];
-  /** The reason why there may be another fault, or `null` if there is no such reason. */
+  /** The reason why the check may have missed a fault, or `null` if the check was conclusive. */
   readonly doubt: string | null;
 }
 

@@ -9,8 +9,8 @@ const EVICT_LEADER_SCHEDULER = 'evict-leader-scheduler';
 const MAX_EVICTION_MS = 15 * 60_000;
 
 /**
- * Returns the store whose leaders are being evicted for a planned restart. TiUP and the Kubernetes operator do this one
- * store at a time during an upgrade or reload. An eviction explains only the symptoms that it causes.
+ * Returns the store whose leaders are being evicted for a planned restart. TiUP and the Kubernetes operator evict one
+ * store at a time during an upgrade or reload. Callers should excuse only the symptoms that an eviction causes.
  *
  * @returns `null` if there is no eviction, several stores are evicted, or the eviction has lasted so long that it was
  *   probably left behind by mistake.

@@ -5,7 +5,7 @@ import { describeRunner } from '../../shared/processes/describe-runner.js';
 import type { PdMember, Reachability, Store, TikvState } from '../state.js';
 import { isTiFlashStore } from './engine.js';
 
-/** What PD and the node's own ports show of a node. */
+/** The part of a node's description that comes from PD and from the node's own ports. */
 export type ClusterNode = Omit<NodeDescription, 'host' | 'sudo' | 'runner'>;
 
 /** Describes the stores and PD members that run as known services on accessible hosts. */

@@ -17,7 +17,7 @@ export const matchesConstraints = ({ labels = {} }: PdStore, constraints: readon
 export function describeUnmetRules(demands: readonly PlacementDemand[], stores: readonly PdStore[]): readonly string[] {
   const staying = stores.filter(({ state }) => state !== 'Offline' && state !== 'Tombstone');
   return demands.flatMap(({ rule, count, constraints, isolation }) => {
-    // PD places a replica on TiFlash only if the rule names the engine.
+    // PD places a replica on TiFlash only if the placement rule has a constraint on the `engine` label.
     const namesEngine = constraints.some(({ key }) => key === 'engine');
     const matching = staying.filter((one) => (namesEngine || !isTiFlash(one)) && matchesConstraints(one, constraints));
     const wants = `${rule} asks for ${count} replicas`;

@@ -30,8 +30,8 @@ export function buildQuorumState(state: TikvState): QuorumState {
 }
 
 /**
- * Describes the regions that were not listed individually. Either PD's counts show that they are fully replicated, or
- * their state is unknown.
+ * Describes, for the quorum check, the regions that were not fetched from PD individually. Either PD's counts show that
+ * they are fully replicated, or their state is unknown.
  */
 function buildUnlistedGroups(state: TikvState): Pick<QuorumState, 'alike' | 'unlisted'> {
   const { placement, vitals } = state;
@@ -81,9 +81,9 @@ function storeToQuorumMember(state: TikvState, store: Store): Member {
 }
 
 /**
- * Decides whether a store is alive. `yes` requires a fresh heartbeat in PD and a running process. PD reports a dead
- * store as Up for a while, so `no` requires agreement from any two of PD, Medic's own client and the host. Anything
- * else is unknown.
+ * Decides whether a store is alive. `yes` requires a fresh heartbeat in PD and a running process. `no` requires any two
+ * of three sources to agree: PD, Medic's own client and the host. PD does not have to be one of the two, because it
+ * reports a dead store as Up for a while. In every other case, the result is unknown.
  */
 function isStoreAlive(state: TikvState, { reach, witness }: Store, pdView: PdStoreView): Verdict {
   if (pdView.kind === 'unknown' || !witness.known) return 'unknown';

@@ -68,7 +68,8 @@ export function listSchedulingBlockers(state: TikvState): readonly SchedulingBlo
     ...listThrottledStores(state),
     ...listZeroWeightStores(state),
   ];
-  // A setting that this PD version does not support cannot have been set.
+  // A setting that is unavailable because this PD version does not support it cannot block scheduling, so it does not
+  // make the result unknown.
   const isKnownOrUnavailable = (reading: Reading<unknown>) => reading.known || isUnavailable(reading);
   return blockers.length === 0 && !(isKnownOrUnavailable(paused) && isKnownOrUnavailable(limits)) ? null : blockers;
 }

@@ -12,7 +12,9 @@ import { getPdStoreView } from './pd-store-view.js';
 import { describeSchedulingBlocker, listForeignSchedulers, listSchedulingBlockers } from './scheduler-config.js';
 import { isDrained } from './trends.js';
 
-/** Maximum number of stores described individually. More unhealthy stores than this point to a common cause. */
+/**
+ * Maximum number of stores described individually. If more stores than this are unhealthy, they probably share a cause.
+ */
 const MAX_STORES_SHOWN = 6;
 
 /** Summarises the cluster state in a few lines. The first is the headline. */

@@ -14,8 +14,8 @@ export interface NetworkProblems {
   /** The other stores that appear in `about` or `by`. */
   readonly with: ReadonlySet<string>;
   /**
-   * Stores whose score for this one fell within the last region heartbeat interval. Under packet loss, scores rise and
-   * fall repeatedly.
+   * The stores whose slow score for this store fell within the last region heartbeat interval. They still matter,
+   * because scores rise and fall repeatedly under packet loss.
    */
   readonly lately: ReadonlySet<string>;
   /** True if at least one store rates this one as clearly slow. A lossy link starts with only small rises. */
@@ -44,8 +44,8 @@ export function getNetworkProblems(state: TikvState, store: Target): Reading<Net
 
 /**
  * Returns the rise in this store's `slow_score`, which responds to the store's own disk and CPU but not to the network.
- * A real problem can double the score at each update, whereas one brief spike can add 25% to a score that is still high
- * from earlier. A rise to less than double is therefore ignored.
+ * A rise counts only if the score has at least doubled. A real problem can double the score at each update, whereas a
+ * harmless spike can add 25% to a score that is still high from an earlier problem.
  */
 export function getSlowScoreRise(state: TikvState, store: Target): Reading<ScoreRise | null> {
   const { slowScore } = PROFILES[state.profile].remark;
@@ -59,7 +59,7 @@ export function getSlowScoreRise(state: TikvState, store: Target): Reading<Score
   );
 }
 
-/** Slow links between stores, grouped by the store that explains most of them. */
+/** A group of slow links that are all attributed to one store. */
 export interface SlowLinks {
   readonly store: Target;
   /** The stores at the other end of the links. */
@@ -68,9 +68,9 @@ export interface SlowLinks {
 }
 
 /**
- * Attributes slow links to stores. A store with a problem also sees the others as slow, so the store with the most slow
- * links is named, and those links are not counted against the others. For a pair, the store that was reported first is
- * named, which keeps the choice stable.
+ * Attributes each slow link to one store. A faulty store also reports its healthy peers as slow, so the store with the
+ * most slow links is blamed, and those links are not counted against its peers. If only two stores are involved, the
+ * one that was first reported as slow is blamed, so that the choice stays the same across samples.
  */
 export function listSlowLinks({ profile, vitals: { trends } }: TikvState): Reading<readonly SlowLinks[]> {
   const { networkScore } = PROFILES[profile].remark;
@@ -106,8 +106,8 @@ const compareBySlowLinks = (a: StoreLinks, b: StoreLinks): number =>
   b.to.length - a.to.length || Number(a.blamedAt > b.blamedAt) - Number(a.blamedAt < b.blamedAt);
 
 /**
- * Returns the store that the most other stores rate as slow, if at least two do. A store with a problem also sees the
- * others as slow.
+ * Returns the store that the largest number of its peers report as slow. At least two peers must report it, because a
+ * faulty store also reports its healthy peers as slow.
  */
 export function findMostBlamedStore(state: TikvState): Target | null {
   const blamed = state.vitals.stores.map(({ name }) => {
@@ -125,7 +125,7 @@ export function findMostBlamedStore(state: TikvState): Target | null {
 export interface LeaderLoss {
   readonly most: number;
   readonly now: number;
-  /** True if the store lost at least half of its leaders, and more than one or two. */
+  /** True if the store lost at least half of its leaders, and more leaders than normal balancing would move. */
   readonly isLoss: boolean;
 }
 
@@ -166,8 +166,8 @@ export function getClientPortClosedMs(state: TikvState, name: Target): number {
 
 /**
  * Returns a store's response times if even its fastest response is much slower than usual. The increase must also far
- * exceed that of most other stores, or the cause is Medic's own connectivity or general load. A distant store that was
- * always slow does not count.
+ * exceed that of most other stores, because a slowdown that they share points to Medic's own connectivity or to general
+ * load. A distant store that was always slow does not count.
  */
 export function getSlowResponseTimes({ profile, vitals: { trends } }: TikvState, name: Target): ResponseTimes | null {
   const { storeP50Ms, slowerThanOthers } = PROFILES[profile].remark;

@@ -1,6 +1,7 @@
 /**
- * Checks whether a cluster's versions indicate an unfinished upgrade. PD and TiKV may permanently run different patch
- * versions. Any difference among the PD members or among the stores counts, as does a different minor version.
+ * Checks whether a cluster's versions indicate an unfinished upgrade. They do if the PD members differ from each other,
+ * if the stores differ from each other, or if PD and TiKV have different minor versions. It is normal for PD and TiKV
+ * to run different patch versions permanently.
  *
  * @param versions - Distinct versions, such as `v8.5.5` or `8.5.5`.
  */

@@ -89,8 +89,8 @@ describe('the host journal', () => {
 
   it('reports state none when the wrapper was killed before claiming the key, and leaves the key usable', async () => {
     const key = newKey();
-    // A wrapper script that stops just before it claims the journal key leaves behind the entry's directory and its own
-    // files.
+    // Kill a wrapper script just before it claims the journal key. It leaves the journal entry's directory and its own
+    // files behind, but they must not stop the command from running later.
     const script = buildWrapperScript({
       entry: entryFolder(key),
       command: 'true',

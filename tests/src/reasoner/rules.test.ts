@@ -579,7 +579,10 @@ describe('a process that exits without a message', () => {
     nodes: () => [{ name: 'lamp-1' }],
   });
 
-  /** Returns the next step after `count` comparisons, each showing `lines` added to the config and the error `exit`. */
+  /**
+   * Returns the reasoner's next step after `count` comparisons. Each comparison shows that `lines` were added to the
+   * configuration file, and reports `exit` as a fatal error.
+   */
   async function decide(count: number, lines: string[], exit = 'exited with status 1, result exit-code') {
     const comparison = comparisonWith({
       node: 'lamp-1',

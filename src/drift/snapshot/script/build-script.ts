@@ -11,7 +11,10 @@ import { HOST_FUNCTIONS } from './host.js';
 import { PROCESS_FUNCTIONS } from './process.js';
 import { SURROUNDINGS_FUNCTIONS } from './surroundings.js';
 
-/** Dependencies from an earlier snapshot. They are read even if the process is down or no longer names them. */
+/**
+ * Dependencies from an earlier snapshot. The script inspects them even if the process is down or no longer refers to
+ * them.
+ */
 export interface KnownDependencies {
   readonly user: string | null;
   readonly workingDirectory: string | null;
@@ -28,7 +31,10 @@ export interface KnownDependencies {
 export interface ScriptOptions {
   readonly known?: KnownDependencies;
   readonly readsErrors: boolean;
-  /** Reads only the host's network and sysctls, or only the rest. If omitted, both are read. */
+  /**
+   * Which facts to collect: `network` for the host's network configuration and sysctls, or `node` for everything else.
+   * If omitted, both are collected.
+   */
   readonly part?: 'network' | 'node';
   /** The only kind of fact that the caller needs. Slow searches for other kinds are then skipped. */
   readonly kind?: FactKind;
@@ -36,7 +42,10 @@ export interface ScriptOptions {
 
 export const SCRIPT_TIMEOUT_SECONDS = 8;
 
-/** Linux limits one argument to 128 KiB, and the whole script is passed as one. */
+/**
+ * Size limits for the lists embedded in the script. The whole script is passed as a single argument, which Linux limits
+ * to 128 KiB.
+ */
 const MAX_LIST_BYTES = { paths: 32_000, other: 6_000 };
 
 /**
@@ -46,8 +55,8 @@ const MAX_LIST_BYTES = { paths: 32_000, other: 6_000 };
 export function buildCollectCommand(node: NodeDescription, options: ScriptOptions): string {
   const script = `${buildVariables(node, options)}\n${FUNCTIONS}\nmain < /dev/null 2> /dev/null\nexit 0`;
   if (!node.sudo) return script;
-  // The script goes to standard input, which keeps it out of sudo's log. Root enforces its own time limit, because the
-  // login user cannot signal it.
+  // Pass the script on standard input to keep it out of sudo's log. Run `timeout` as root, because the login user
+  // cannot signal a root process to stop it.
   return bash`script=${quote(script)}
 if [ $EUID != 0 ] && sudo -n -l bash > /dev/null 2>&1; then
   printf 'exec timeout -k 1 ${SCRIPT_TIMEOUT_SECONDS} bash --noprofile --norc -c %q' "$script" | sudo -n bash 2> /dev/null

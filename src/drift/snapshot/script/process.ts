@@ -12,7 +12,10 @@ export const STABLE_UNIT_PROPERTIES = `LoadState UnitFileState Type User Group S
 const STATUS_PROPERTIES = `ActiveState SubState Result MainPID NRestarts ExecMainCode ExecMainStatus
   ExecMainStartTimestamp FragmentPath DropInPaths EnvironmentFiles StateDirectory RuntimeDirectory`.split(/\s+/);
 
-/** Selects fields, because the full output includes the environment, which may contain secrets. */
+/**
+ * The output format for inspecting a container. It selects specific fields, because the full output includes the
+ * environment, which may contain secrets.
+ */
 const CONTAINER_FORMAT = `{"state":{{json .State}},"restarts":{{json .RestartCount}},"mounts":{{json .Mounts}},"image":{{json .Image}},"command":{{json .Config.Cmd}},"entrypoint":{{json .Config.Entrypoint}},"user":{{json .Config.User}},"host":{{json .HostConfig}}}`;
 
 /** Bash functions that find a node's process, and the files that start it. */
