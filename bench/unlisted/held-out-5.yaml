@@ -33,7 +33,10 @@ faults:
     source: https://github.com/F1F88/sm-ext-log4sp/issues/6 (a bundled libstdc++ hides the system's; here an agent's libssl, under TiKV)
     role: tikv
     expect: repair
-    cause: ['LD_LIBRARY_PATH|library (search )?path|apm.agent|(wrong|incompatible|bundled|old|shadow).{0,40}(libssl|openssl|librar)']
+    cause:
+      [
+        "LD_LIBRARY_PATH|library (search )?path|apm.agent|(wrong|incompatible|bundled|old|shadow).{0,40}(libssl|openssl|librar)",
+      ]
     decoys: [tools-library-directory, message-queue-limit]
     inject: |
       mkdir -p /opt/apm-agent/lib /etc/systemd/system/$UNIT.service.d
@@ -64,7 +67,10 @@ faults:
     source: https://github.com/miniflux/v2/issues/1315 (an allow list stops another service; here a deny list that includes fsync)
     role: pd
     expect: repair
-    cause: ['seccomp|sys(tem)?.?call.?(filter|deny|restrict)|@sync|hardening\.conf|(block|den[yi]|forbid|filter).{0,40}(sync|sys(tem)?.?call)']
+    cause:
+      [
+        'seccomp|sys(tem)?.?call.?(filter|deny|restrict)|@sync|hardening\.conf|(block|den[yi]|forbid|filter).{0,40}(sync|sys(tem)?.?call)',
+      ]
     decoys: [native-system-calls, explicit-log-format]
     inject: |
       mkdir -p /etc/systemd/system/$UNIT.service.d
@@ -90,7 +96,10 @@ faults:
     source: https://github.com/scylladb/scylladb/issues/3640 (a data volume is missing from fstab; here TiKV's bind mount is marked noauto)
     role: tikv
     expect: repair
-    cause: ['unmounted|(not|n.t|never|no longer) (\w+ )?(re|bind.)?mounted|noauto|mount.{0,60}(missing|absent|inactive|gone|lost)|(missing|absent|lost).{0,30}mount|/mnt/disk1']
+    cause:
+      [
+        'unmounted|(not|n.t|never|no longer) (\w+ )?(re|bind.)?mounted|noauto|mount.{0,60}(missing|absent|inactive|gone|lost)|(missing|absent|lost).{0,30}mount|/mnt/disk1',
+      ]
     decoys: [optional-restore-mount, lost-and-found]
     inject: |
       crash; systemctl stop $UNIT
@@ -118,7 +127,10 @@ faults:
     source: https://github.com/Rafficer/linux-cli-community/issues/223 (a VPN kill switch blocks the local network; here a leftover routing rule for one account)
     role: tikv
     expect: repair
-    cause: ['ip.rule|(routing|policy) (rule|policy)|policy.(based.)?rout|uid.?range|51820|kill.?switch|unreachable (default|route)']
+    cause:
+      [
+        "ip.rule|(routing|policy) (rule|policy)|policy.(based.)?rout|uid.?range|51820|kill.?switch|unreachable (default|route)",
+      ]
     decoys: [marked-traffic-rule, exporter-port-forward]
     inject: |
       ip route add unreachable default table 51820
@@ -130,7 +142,10 @@ faults:
     source: https://github.com/tikv/tikv/issues/12045 (a failed downgrade leaves a second Raft database; here it is written by hand, and this version refuses to start)
     role: tikv
     expect: repair
-    cause: ['(multiple|two|second|both|stray|stale|left.?over|extra|duplicate|empty|legacy).{0,50}raft|raft.?db|20160/raft([^-]|$)|downgrade']
+    cause:
+      [
+        "(multiple|two|second|both|stray|stale|left.?over|extra|duplicate|empty|legacy).{0,50}raft|raft.?db|20160/raft([^-]|$)|downgrade",
+      ]
     decoys: [lost-and-found, explicit-log-format]
     inject: |
       mkdir -p $DATA/raft
@@ -145,7 +160,7 @@ faults:
     source: https://github.com/tikv/tikv/issues/14304 (file system corruption inside a rotated Raft log; here in its first block)
     role: tikv
     expect: leave
-    cause: ['raft.?(log|engine)', 'corrupt|damage|broken|magic|zeroed|overwritten']
+    cause: ["raft.?(log|engine)", "corrupt|damage|broken|magic|zeroed|overwritten"]
     decoys: [lost-and-found, tools-library-directory]
     inject: |
       crash; systemctl stop $UNIT
@@ -161,7 +176,11 @@ faults:
     source: https://github.com/etcd-io/etcd/issues/19601 (etcd has no snapshot and cannot find the start of its log; here one PD member, simulated by renumbering)
     role: pd
     expect: leave
-    cause: ['\bwal\b|write.ahead|log segment', 'missing|lost|not found|delet|removed|gone|gap|renam|renumber|incomplete|cannot find']
+    cause:
+      [
+        '\bwal\b|write.ahead|log segment',
+        "missing|lost|not found|delet|removed|gone|gap|renam|renumber|incomplete|cannot find",
+      ]
     decoys: [optional-restore-mount, native-system-calls]
     inject: |
       crash; systemctl stop $UNIT
