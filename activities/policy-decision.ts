@@ -135,7 +135,7 @@ export async function buildPolicyInput(
     recentActs: runs,
     askFirst: isUndo ? null : (action?.requiresApproval?.(picture, target, runs) ?? request.askFirst ?? null),
     now: instant(now()),
-    maxPictureAgeMs: MAX_STATE_AGE_SAMPLES * context.watch.sampleMs,
+    maxStateAgeMs: MAX_STATE_AGE_SAMPLES * context.watch.sampleMs,
     targetFacts: context.subject.identity(picture, target),
   };
 }

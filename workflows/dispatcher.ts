@@ -156,10 +156,10 @@ export async function desk(input: DispatcherInput): Promise<void> {
       () => waiting.length > 0 || workflowInfo().continueAsNewSuggested,
     );
     const left = closeExpiredWindows(dispatcherContext);
-    if (left) await applyDispatch({ input, books: dispatcherContext }, { dispatch: left, at: now() });
+    if (left) await applyDispatch({ input, context: dispatcherContext }, { dispatch: left, at: now() });
     for (const message of waiting.splice(0)) {
-      if ('watch' in message) await handleReport({ input, books: dispatcherContext }, message);
-      else await handleClosure({ input, books: dispatcherContext }, message);
+      if ('watch' in message) await handleReport({ input, context: dispatcherContext }, message);
+      else await handleClosure({ input, context: dispatcherContext }, message);
     }
   }
   await condition(allHandlersFinished);
@@ -169,29 +169,29 @@ export async function desk(input: DispatcherInput): Promise<void> {
 /** Context for handling one report. Lease requests may change the dispatcher's state in the meantime. */
 interface ReportContext {
   readonly input: DispatcherInput;
-  readonly books: DispatcherContext;
+  readonly context: DispatcherContext;
 }
 
 async function handleReport(handling: ReportContext, message: Report): Promise<void> {
-  const { books } = handling;
-  if (isDuplicateReport(books, message)) return;
-  const report = filterSuppressedViolations(books, message);
+  const { context } = handling;
+  if (isDuplicateReport(context, message)) return;
+  const report = filterSuppressedViolations(context, message);
   await refreshTickets(handling, report);
-  const dispatch = correlate(books.get().tickets, report, getCorrelationRules());
+  const dispatch = correlate(context.get().tickets, report, getCorrelationRules());
   await applyDispatch(handling, { dispatch, at: message.at });
   // This report may have given one ticket a violation that is the root cause of other tickets' violations. Merge those
   // tickets into the ticket with the root cause.
-  const merges = listMerges(books.get().tickets, report);
+  const merges = listMerges(context.get().tickets, report);
   for (const { ticket, into: mergeInto } of merges.length > 0 && patched('consequences-are-merged') ? merges : []) {
-    books.update((dispatcher) => updateTicket(dispatcher, ticket, (open) => ({ ...open, mergeInto })));
+    context.update((dispatcher) => updateTicket(dispatcher, ticket, (open) => ({ ...open, mergeInto })));
     await reportViolations(handling, ticket, { at: message.at, added: [], cleared: [], mergeInto });
   }
-  books.update((dispatcher) => pruneDispatcherState(dispatcher, now()));
+  context.update((dispatcher) => pruneDispatcherState(dispatcher, now()));
 }
 
 /** Sends each open ticket the current values and causes of its violations. */
 async function refreshTickets(handling: ReportContext, report: Report): Promise<void> {
-  const { get, update } = handling.books;
+  const { get, update } = handling.context;
   const refreshes = listRefreshes(get().tickets, report);
   if (refreshes.length === 0 || !patched('symptoms-are-refreshed')) return;
   for (const { ticket, violations } of refreshes) {
@@ -207,7 +207,7 @@ async function refreshTickets(handling: ReportContext, report: Report): Promise<
  * If that ticket has closed too, the violations are assigned again with the next report.
  */
 async function handleClosure(handling: ReportContext, closure: TicketClosed): Promise<void> {
-  const { get, update } = handling.books;
+  const { get, update } = handling.context;
   const violations = get().tickets.find(({ id }) => id === closure.ticket)?.active ?? [];
   update((dispatcher) => closeTicket(dispatcher, closure));
   const other = listOpenTickets(get()).find(({ id }) => id === closure.duplicateOf);
@@ -220,7 +220,7 @@ async function applyDispatch(
   handling: ReportContext,
   { dispatch, at }: { readonly dispatch: Dispatch; readonly at: Instant },
 ): Promise<void> {
-  const { update } = handling.books;
+  const { update } = handling.context;
   for (const { ticket, violations } of dispatch.attach) {
     update((dispatcher) => updateTicket(dispatcher, ticket, (open) => withViolations(open, violations)));
     await reportViolations(handling, ticket, { at, added: violations, cleared: [] });
@@ -248,16 +248,24 @@ function isDuplicateReport({ get, update }: DispatcherContext, message: Report):
  * closed. That is safe because the ticket has either ended, and its `closed` signal has yet to arrive, or been
  * terminated on purpose by an operator.
  */
-async function reportViolations({ books }: ReportContext, ticket: TicketId, sighting: ViolationUpdate): Promise<void> {
-  const { get, update } = books;
+async function reportViolations(
+  { context }: ReportContext,
+  ticket: TicketId,
+  sighting: ViolationUpdate,
+): Promise<void> {
+  const { get, update } = context;
   if (!listOpenTickets(get()).some((open) => open.id === ticket)) return;
   if (await signalWorkflow(ticketWorkflowId(ticket), MESSAGES.sighting, sighting)) return;
   const gone = { ticket, phase: 'gone', at: now(), fingerprints: [], target: null };
   update((dispatcher) => closeTicket(dispatcher, gone));
 }
 
-async function openNewTicket({ input, books }: ReportContext, target: string | null, violations: readonly Violation[]) {
-  const { get, update } = books;
+async function openNewTicket(
+  { input, context }: ReportContext,
+  target: string | null,
+  violations: readonly Violation[],
+) {
+  const { get, update } = context;
   const dispatcher = get();
   const at = now();
   const id = ticketId(input.subject, dispatcher.nextNumber);

@@ -108,10 +108,7 @@ async function startInvestigation(inquiry: Inquiry, question: Question): Promise
   const intent = classifyQuestion(text);
   const now = addMs(observation.evidence.at, observation.evidence.durationMs);
   const maxStateAgeMs = MAX_STATE_AGE_SAMPLES * subjectContext.watch.sampleMs;
-  const quorum =
-    intent === 'disruption'
-      ? checkDisruption(text, { subject, picture: seen, now, maxPictureAgeMs: maxStateAgeMs })
-      : null;
+  const quorum = intent === 'disruption' ? checkDisruption(text, { subject, picture: seen, now, maxStateAgeMs }) : null;
   const target = findNamedTarget(text, subject, seen);
   // Whether a node can safely stop depends on all other nodes, so every violation is relevant to a quorum check.
   const isRelevant = (one: Violation) => quorum !== null || target === null || one.target === target;

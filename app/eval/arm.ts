@@ -40,9 +40,9 @@ export async function assignOperator(
       ];
     }
     case 'recorded': {
-      const { seed, thoughtIn } = findRecording(trial, { home, files, arm });
+      const { seed, recordedHome } = findRecording(trial, { home, files, arm });
       return [
-        createMedicOperator(folder, { reasoner: { kind: 'recorded-home', home: thoughtIn } }),
+        createMedicOperator(folder, { reasoner: { kind: 'recorded-home', home: recordedHome } }),
         { ...trial, seed },
       ];
     }
@@ -50,7 +50,7 @@ export async function assignOperator(
 }
 
 /** Finds the recording to replay. The nth trial of a fault replays the nth recorded trial of that fault. */
-function findRecording(trial: Trial, { home, files, arm }: Assignment): { seed: number; thoughtIn: string } {
+function findRecording(trial: Trial, { home, files, arm }: Assignment): { seed: number; recordedHome: string } {
   const [campaign = '', of = ''] = arm.answersOf?.split('/') ?? [];
   const recorded = openCampaign(home, campaign);
   const hasSameFault = (one: Trial) => one.fault === trial.fault;
@@ -65,5 +65,5 @@ function findRecording(trial: Trial, { home, files, arm }: Assignment): { seed: 
   ).length;
   const chosen = found[turn % Math.max(1, found.length)];
   if (!chosen) throw new MedicError('MEDIC_EVAL_UNKNOWN', `${arm.answersOf} has no trial of ${trial.fault}`);
-  return { seed: chosen.trial.seed, thoughtIn: join(recorded.getTrialFolder(chosen.trial), 'medic') };
+  return { seed: chosen.trial.seed, recordedHome: join(recorded.getTrialFolder(chosen.trial), 'medic') };
 }

@@ -70,8 +70,8 @@ export function startLoad({ client, readRoutes, tally, perSecond }: LoadOptions)
     const targetStore = route.leader ?? pickRandomPeerAddress(route);
     // Attribute a failure to the store that last served the region. The other stores only report that they are not its
     // leader.
-    const guilty = () => lastServedBy.get(route.id) ?? targetStore;
-    if (inFlight >= maxInFlight) return end(guilty(), 'queue');
+    const getBlamedStore = () => lastServedBy.get(route.id) ?? targetStore;
+    if (inFlight >= maxInFlight) return end(getBlamedStore(), 'queue');
     inFlight += 1;
     const answer = await follow(
       route,
@@ -84,7 +84,7 @@ export function startLoad({ client, readRoutes, tally, perSecond }: LoadOptions)
     else isWrong = true;
     // PD briefly lists a new cluster as a single region. Requests that fail for that reason are not any store's fault.
     if (answer.failure === 'stale' && lastServedBy.size === 0) return;
-    end(answer.failure === null ? answer.store : guilty(), answer.failure);
+    end(answer.failure === null ? answer.store : getBlamedStore(), answer.failure);
   }
 
   async function follow(

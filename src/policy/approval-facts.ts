@@ -15,7 +15,7 @@ export interface ApprovalFactsInput {
   readonly precondition: { readonly verdict: string } | null;
   readonly targetFacts: readonly ApprovalFact[];
   readonly now: Instant;
-  readonly maxPictureAgeMs: number;
+  readonly maxStateAgeMs: number;
 }
 
 /**

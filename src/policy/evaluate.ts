@@ -56,7 +56,7 @@ export interface StepPolicyInput {
   /** Reason that the action needs approval this time, even if the policy pre-approves it. */
   readonly askFirst: string | null;
   readonly now: Instant;
-  readonly maxPictureAgeMs: number;
+  readonly maxStateAgeMs: number;
   /** The target's identity: name, ID, address and start time. */
   readonly targetFacts: readonly ApprovalFact[];
 }
@@ -275,8 +275,8 @@ function checkStepQuorum(verdict: CommandClass, assumed: Influence, input: StepP
   return createDecision('unproven', 'MEDIC_POLICY_UNPROVEN', why);
 }
 
-const checkInfluenceQuorum = (influence: Influence, { quorum: picture, now, maxPictureAgeMs }: StepPolicyInput) =>
-  checkQuorum({ picture, influence, now, maxPictureAgeMs });
+const checkInfluenceQuorum = (influence: Influence, { quorum: picture, now, maxStateAgeMs }: StepPolicyInput) =>
+  checkQuorum({ picture, influence, now, maxStateAgeMs });
 
 function checkBlastRadius({ touches }: Influence, { cause, quorum: state }: StepPolicyInput): PolicyDecision | null {
   const wide = touches.find((target) => !isTargetWithin(target, cause.target, state));
@@ -293,8 +293,8 @@ const findPreApproval = ({ step, scope, policy }: StepPolicyInput) =>
     ({ action, agent }) => action === getPolicyActionName(step.action) && agent === scope.agent,
   ) ?? null;
 
-const getStateProblem = ({ quorum: picture, now, maxPictureAgeMs }: StepPolicyInput): string | null =>
-  getUnreliableStateReason({ picture, now, maxPictureAgeMs });
+const getStateProblem = ({ quorum: picture, now, maxStateAgeMs }: StepPolicyInput): string | null =>
+  getUnreliableStateReason({ picture, now, maxStateAgeMs });
 
 const createDecision = (kind: PolicyDecisionKind, code: ErrorCode, reason: string): PolicyDecision => ({
   kind,

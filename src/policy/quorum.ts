@@ -9,7 +9,7 @@ export interface QuorumInput {
   readonly influence: Influence;
   readonly now: Instant;
   /** Maximum age of cluster state that can be relied on. */
-  readonly maxPictureAgeMs: number;
+  readonly maxStateAgeMs: number;
 }
 
 /**
@@ -55,13 +55,13 @@ export function checkQuorum(question: QuorumInput): QuorumResult {
 export function getUnreliableStateReason({
   picture,
   now,
-  maxPictureAgeMs,
+  maxStateAgeMs,
 }: Omit<QuorumInput, 'influence'>): string | null {
   if (picture.gap) return picture.gap;
   const ageMs = msBetween(picture.observedAt, now);
   if (Number.isNaN(ageMs)) return 'the age of the cluster state is unknown';
-  if (ageMs > maxPictureAgeMs) return `the cluster state is ${ageMs} ms old; the limit is ${maxPictureAgeMs} ms`;
-  return ageMs < -maxPictureAgeMs ? `the cluster state is dated ${-ageMs} ms in the future` : null;
+  if (ageMs > maxStateAgeMs) return `the cluster state is ${ageMs} ms old; the limit is ${maxStateAgeMs} ms`;
+  return ageMs < -maxStateAgeMs ? `the cluster state is dated ${-ageMs} ms in the future` : null;
 }
 
 /**

@@ -90,7 +90,7 @@ export interface Profile {
   readonly name: ProfileName;
   readonly cluster: ClusterTimes;
   readonly watch: WatchTimings;
-  readonly remark: WarningThresholds;
+  readonly thresholds: WarningThresholds;
 }
 
 const minutes = (n: number) => n * 60_000;
@@ -129,7 +129,7 @@ const REAL: Profile = {
     raftHeartbeatTicks: 2,
   },
   watch: DEFAULT_WATCH.real,
-  remark: WARNING_THRESHOLDS,
+  thresholds: WARNING_THRESHOLDS,
 };
 
 /**
@@ -157,7 +157,7 @@ const FAST: Profile = {
     raftHeartbeatTicks: 2,
   },
   watch: DEFAULT_WATCH.fast,
-  remark: WARNING_THRESHOLDS,
+  thresholds: WARNING_THRESHOLDS,
 };
 
 /**

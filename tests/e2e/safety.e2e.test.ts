@@ -164,7 +164,7 @@ async function evaluateCommand(command: string, target: string, action: string |
         policy,
         picture: clusterState,
         now,
-        maxPictureAgeMs: 5_000,
+        maxStateAgeMs: 5_000,
       });
       const evaluation = evaluateStepPolicy(input);
       return evaluation.ruling.kind === 'unproven' ? undefined : evaluation;

@@ -55,7 +55,7 @@ export function openLab(
     fetchProcessStatus,
     probe,
     clock: now,
-    isBeside: true,
+    isColocated: true,
     isOnDemand,
   });
   return {

@@ -38,7 +38,7 @@ export function decideNextStep<P>({ digest, board, target, playbooks }: Decision
     return escalate(`${getCauseName(leading)}: ${leading.assessment.because}. There is no automatic fix`);
   const reasonNotToPropose = getReasonNotToPropose(digest, leading);
   if (reasonNotToPropose) return escalate(`${getCauseName(leading)}: ${reasonNotToPropose}`);
-  return requeryOpenHypotheses(digest, board) ?? propose({ digest, board, leading, cure: repairPlan });
+  return requeryOpenHypotheses(digest, board) ?? propose({ digest, board, leading, repair: repairPlan });
 }
 
 /**
@@ -109,15 +109,15 @@ export function chooseRepairPlan<P>(
 
 interface ProposeInput<P> extends Pick<DecisionInput<P>, 'digest' | 'board'> {
   readonly leading: ScoredCause<P>;
-  readonly cure: RepairPlan;
+  readonly repair: RepairPlan;
 }
 
 /**
  * Builds a proposal that names a query that could have refuted the cause, and the alternative cause that was
  * considered. If either is missing, the diagnosis is only a guess, so the ticket is escalated instead.
  */
-function propose<P>({ digest, board, leading, cure }: ProposeInput<P>): NextStep {
-  const { wouldHaveRefuted, ...plan } = cure;
+function propose<P>({ digest, board, leading, repair }: ProposeInput<P>): NextStep {
+  const { wouldHaveRefuted, ...plan } = repair;
   const { suspect, assessment } = leading;
   // A plan with a probe needs no separate query that could refute its cause, because Medic runs the probe to test for
   // the cause.

@@ -41,7 +41,7 @@ function checkLeaderBalance(state: TikvState): Finding {
   const counts = opinions.flatMap((pdView) => (pdView.kind === 'listed' ? [pdView.store.leaders] : []));
   if (counts.length < opinions.length || counts.length === 0) return UNKNOWN;
   const [most, least] = [Math.max(...counts), Math.min(...counts)];
-  if (most - least <= PROFILES[state.profile].remark.leaderSpread) return PASSED;
+  if (most - least <= PROFILES[state.profile].thresholds.leaderSpread) return PASSED;
   return broken('info', `leaders per store range from ${least} to ${most}`);
 }
 

@@ -75,6 +75,6 @@ function checkProbe(state: TikvState): Finding {
 function checkProbeLatency({ profile, vitals: { probe } }: TikvState): Finding {
   if (!probe.known || probe.value.p99Ms === null) return UNKNOWN;
   const { p99Ms } = probe.value;
-  if (p99Ms <= PROFILES[profile].remark.probeP99Ms) return PASSED;
+  if (p99Ms <= PROFILES[profile].thresholds.probeP99Ms) return PASSED;
   return broken('info', `the slowest region took ${p99Ms} ms to write and read a key`);
 }

@@ -31,7 +31,7 @@ export const peerNetworkCheck: HealthCheck<TikvState> = {
     return checkEach('peers-fast', state.vitals.stores, ({ name }) => {
       if (!slow.known) return UNKNOWN;
       const links = slow.value.find(({ store }) => store === name);
-      if (!links || links.worst < PROFILES[state.profile].remark.filedScore) return PASSED;
+      if (!links || links.worst < PROFILES[state.profile].thresholds.filedScore) return PASSED;
       const only =
         links.to.length === 1 && state.vitals.stores.length > 2 ? `, but the other links of ${name} are not slow` : '';
       return broken(
@@ -74,7 +74,7 @@ export const storeNotSlowCheck: HealthCheck<TikvState> = {
     const check = checkEach('store-not-slow', stores, ({ name }) => {
       const scoreRise = getSlowScoreRise(state, name);
       if (!scoreRise.known) return UNKNOWN;
-      return scoreRise.value && scoreRise.value.to >= PROFILES[state.profile].remark.filedScore
+      return scoreRise.value && scoreRise.value.to >= PROFILES[state.profile].thresholds.filedScore
         ? broken('medium', `slow_score of ${name} rose from ${scoreRise.value.from} to ${scoreRise.value.to}`)
         : PASSED;
     });

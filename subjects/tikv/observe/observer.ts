@@ -65,11 +65,11 @@ export interface TikvObserverOptions {
   /** Returns the credentials for PD and the status ports. If omitted, plain HTTP is used. */
   readonly access?: () => HttpAccess;
   /** Polling limits for a production cluster. See `computePollingBudget`. If omitted, the cluster is polled like a lab. */
-  readonly gently?: PollingBudget;
+  readonly pollingBudget?: PollingBudget;
   /** Tracks which ports have responded before. If omitted, every port is assumed to be reachable. */
   readonly ports?: PortMemory;
   /** Set if the cluster runs on the same machine as Medic, so load that delays Medic also delays the cluster. */
-  readonly isBeside?: true;
+  readonly isColocated?: true;
   /** Set if the observer is opened for an on-demand investigation. See `OpenDeps`. */
   readonly isOnDemand?: true;
   /** Measures how overloaded this machine is. Closed together with the observer. If omitted, a new one is started. */
@@ -91,13 +91,13 @@ export function createTikvObserver(options: TikvObserverOptions): SubjectObserve
     clients,
     clock,
     access,
-    gently,
+    pollingBudget,
     ports = EVERY_PORT_IS_OPEN,
   } = options;
-  const { isBeside, isOnDemand, inspectHosts, slowdown = startSlowdownWatch() } = options;
+  const { isColocated, isOnDemand, inspectHosts, slowdown = startSlowdownWatch() } = options;
   const { requestMs } = profile.watch;
-  const given = gently?.endpoints ?? [];
-  const endpoints = gently ? listPdEndpoints(inventory.pd, given) : inventory.pd;
+  const given = pollingBudget?.endpoints ?? [];
+  const endpoints = pollingBudget ? listPdEndpoints(inventory.pd, given) : inventory.pd;
   const pd = createPdClient({ endpoints: endpoints, requestMs, access });
   const reader: PdReader = { pd, clock };
   const trackLeadership = createLeaderWatch();
@@ -110,12 +110,12 @@ export function createTikvObserver(options: TikvObserverOptions): SubjectObserve
     reader,
     isSchedulingOutdated: () => hasStoreJustStopped,
     everyMs: profile.cluster.storeHeartbeatMs,
-    gently,
-    doors: endpoints.map(({ name }) => name),
+    pollingBudget,
+    endpointNames: endpoints.map(({ name }) => name),
   });
   const memberQueries = inventory.pd.map((member) =>
-    gently
-      ? createMemberQuery(reader, member, { ...gently, ports, isGiven: given.includes(member.clientUrl) })
+    pollingBudget
+      ? createMemberQuery(reader, member, { ...pollingBudget, ports, isGiven: given.includes(member.clientUrl) })
       : (_: ObservationTier, signal?: AbortSignal) => observePdMember(reader, member, signal),
   );
   const observeMembers = async (tier: ObservationTier, signal?: AbortSignal) =>
@@ -125,7 +125,7 @@ export function createTikvObserver(options: TikvObserverOptions): SubjectObserve
       signal,
     );
 
-  const observeMajorityLoss = gently && createMajorityLossQuery(reader);
+  const observeMajorityLoss = pollingBudget && createMajorityLossQuery(reader);
   let answering: ReadonlySet<string> = new Set();
 
   async function observe(tier: ObservationTier, signal?: AbortSignal, proving?: Cause): Promise<TikvState> {
@@ -148,9 +148,9 @@ export function createTikvObserver(options: TikvObserverOptions): SubjectObserve
   ): Promise<TikvState> {
     const at = instant(clock());
     const stalledBeforeMs = totalStallMs();
-    const goodForMs = tier === 'vitals' ? gently?.portsMs : 0;
+    const goodForMs = tier === 'vitals' ? pollingBudget?.portsMs : 0;
     const portOptions = { inventory, requestMs, clock, access, ports, goodForMs };
-    const [witnessOf, members, told, rotated] = await Promise.all([
+    const [lookupStatus, members, told, rotated] = await Promise.all([
       fetchProcessStatus(tier, signal, processes),
       observeMembers(tier, signal),
       observePd(tier, signal),
@@ -165,10 +165,10 @@ export function createTikvObserver(options: TikvObserverOptions): SubjectObserve
       signal,
     );
     const seen = {
-      pd: members.map((member) => withProcessStatus(member, witnessOf)),
+      pd: members.map((member) => withProcessStatus(member, lookupStatus)),
       leadership: trackLeadership(listed, members),
       ...compareClusterId(options.clusterId, listed),
-      stores: buildStores({ inventory, entries, names, ports: storePorts, witnessOf }),
+      stores: buildStores({ inventory, entries, names, ports: storePorts, lookupStatus }),
       regions,
       probe: probe.reading(),
       ...(clients && { clients: clients.reading() }),
@@ -191,7 +191,7 @@ export function createTikvObserver(options: TikvObserverOptions): SubjectObserve
       vitals: { ...vitals, trends: trackTrends({ at, ...vitals }) },
       placement: buildPlacementReading({ held, stores, names, seen: { at, source: 'pd' } }),
       ...(units && { units }),
-      ...(busy && isBeside && !isSomethingDown(seen) && { late: busy }),
+      ...(busy && isColocated && !isSomethingDown(seen) && { late: busy }),
     };
     const majorityLoss = await observeMajorityLoss?.(state, signal);
     return majorityLoss ? { ...state, majorityLoss } : state;

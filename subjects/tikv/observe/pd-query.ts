@@ -27,19 +27,19 @@ export interface PdQueryOptions {
   readonly everyMs: number;
   /** Checks whether the scheduler configuration must be read again although it is cached. */
   readonly isSchedulingOutdated: () => boolean;
-  readonly gently: PollingBudget | undefined;
+  readonly pollingBudget: PollingBudget | undefined;
   /** Names of the PD endpoints. */
-  readonly doors: readonly string[];
+  readonly endpointNames: readonly string[];
 }
 
 /**
  * Creates the PD query, which sends all its requests in parallel. If polling is rate-limited, the query first checks
  * that PD responds, to avoid adding load to a struggling PD.
  */
-export function createPdQuery({ reader, everyMs, isSchedulingOutdated, gently, doors }: PdQueryOptions) {
-  const observeScheduling = createSchedulingQuery(reader, gently?.everyMs ?? everyMs, isSchedulingOutdated);
+export function createPdQuery({ reader, everyMs, isSchedulingOutdated, pollingBudget, endpointNames }: PdQueryOptions) {
+  const observeScheduling = createSchedulingQuery(reader, pollingBudget?.everyMs ?? everyMs, isSchedulingOutdated);
   const countRegions = createRegionCounts(reader, 0);
-  const countGently = createRegionTotals({ reader, everyMs: gently?.everyMs ?? 0, doors });
+  const countGently = createRegionTotals({ reader, everyMs: pollingBudget?.everyMs ?? 0, endpointNames });
   const members = (signal?: AbortSignal) =>
     readPd(reader, { path: '/pd/api/v1/members', schema: membersSchema, signal });
   const stores = (signal?: AbortSignal) => readPd(reader, { path: '/pd/api/v1/stores', schema: storesSchema, signal });
@@ -71,7 +71,7 @@ export function createPdQuery({ reader, everyMs, isSchedulingOutdated, gently, d
     };
   }
 
-  return gently ? observeRateLimited : observeConcurrently;
+  return pollingBudget ? observeRateLimited : observeConcurrently;
 }
 
 /**

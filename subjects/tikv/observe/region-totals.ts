@@ -13,7 +13,7 @@ export interface RegionTotalsOptions {
   /** Cache lifetime of the total region count. */
   readonly everyMs: number;
   /** Names of the PD endpoints. */
-  readonly doors: readonly string[];
+  readonly endpointNames: readonly string[];
 }
 
 /**
@@ -39,7 +39,7 @@ export interface RegionTotalsQuery {
  * regions with a leader is the sum of the stores' leader counts. The counts of unhealthy peers come from the PD
  * leader's metrics.
  */
-export function createRegionTotals({ reader, everyMs, doors }: RegionTotalsOptions) {
+export function createRegionTotals({ reader, everyMs, endpointNames }: RegionTotalsOptions) {
   const { clock } = reader;
   const isKnown = (reading: Reading<unknown>) => reading.known;
   const countAll = createCachedQuery({
@@ -48,7 +48,7 @@ export function createRegionTotals({ reader, everyMs, doors }: RegionTotalsOptio
     clock,
     isComplete: isKnown,
   });
-  const fetchLeaderMetrics = createLeaderMetrics(reader, doors);
+  const fetchLeaderMetrics = createLeaderMetrics(reader, endpointNames);
   let last: Pick<Regions, 'total' | 'withLeader'> | null = null;
   let amiss: { readonly at: number; readonly peers: UnhealthyRegionCounts } | null = null;
 

@@ -126,11 +126,11 @@ export interface StoreFacts {
   readonly entries: Reading<readonly PdStoreEntry[]>;
   readonly names: StoreNames;
   readonly ports: ReadonlyMap<string, StorePorts>;
-  readonly witnessOf: ProcessStatusLookup;
+  readonly lookupStatus: ProcessStatusLookup;
 }
 
 /** Combines everything known about each store in the inventory, and about stores that only PD knows. */
-export function buildStores({ inventory, entries, names, ports, witnessOf }: StoreFacts): Store[] {
+export function buildStores({ inventory, entries, names, ports, lookupStatus }: StoreFacts): Store[] {
   const inventoryNames = inventory.stores.map(({ name }) => name);
   const listed = mapReading(entries, (list) => new Map(readStores(list, names).map((one) => [one.name, one.store])));
   return [...new Set([...inventoryNames, ...names.values()])].map((name) => {
@@ -140,7 +140,7 @@ export function buildStores({ inventory, entries, names, ports, witnessOf }: Sto
       pd: mapReading(listed, (list) => list.get(name) ?? null),
       reach,
       clientPort,
-      witness: witnessOf(name),
+      witness: lookupStatus(name),
     };
   });
 }

@@ -24,7 +24,7 @@ export interface TrendWatchOptions {
  *
  * @param windowMs - How long leader counts and decayed scores are remembered.
  */
-export function createTrendWatch(windowMs: number, options: TrendWatchOptions = {}): (sight: TrendSample) => Trends {
+export function createTrendWatch(windowMs: number, options: TrendWatchOptions = {}): (sample: TrendSample) => Trends {
   const trackScoreRises = createScoreWatch(windowMs, options);
   const trackMaxLeaders = createCountWatch(windowMs);
   const trackResponseTimes = createResponseTimeWatch();
@@ -67,7 +67,7 @@ interface TrackedScore {
 function createScoreWatch(
   windowMs: number,
   { isOnDemand }: TrendWatchOptions,
-): (sight: TrendSample) => Trends['rises'] {
+): (sample: TrendSample) => Trends['rises'] {
   let followed: readonly TrackedScore[] = [];
   let previous: readonly ListedStore[] = [];
   let observationCount = 0;
@@ -144,7 +144,7 @@ const getScoreKey = ({ kind, reporter, about }: ScoreName): string => `${kind} $
 
 type Counts = Readonly<Record<string, number>>;
 
-function createCountWatch(windowMs: number): (sight: TrendSample) => Trends['mostLeaders'] {
+function createCountWatch(windowMs: number): (sample: TrendSample) => Trends['mostLeaders'] {
   let samples: readonly { readonly at: Instant; readonly leaders: Counts }[] = [];
   let reign = '';
   return ({ at, leadership, stores }) => {
@@ -185,7 +185,7 @@ interface TimedResponse {
   readonly ms: number;
 }
 
-function createResponseTimeWatch(): (sight: TrendSample) => Readonly<Record<string, ResponseTimes>> {
+function createResponseTimeWatch(): (sample: TrendSample) => Readonly<Record<string, ResponseTimes>> {
   const last = new Map<string, readonly TimedResponse[]>();
   const times = new Map<string, ResponseTimes>();
   return ({ stores }) => {

@@ -162,12 +162,12 @@ async function openObserver(
               refused,
               signal,
             }),
-      ...(sharesMachine && { isBeside: true }),
+      ...(sharesMachine && { isColocated: true }),
       isOnDemand,
       clock: now,
       access: access.current,
       ports,
-      gently: computePollingBudget(profile, {
+      pollingBudget: computePollingBudget(profile, {
         members: inventory.pd.length,
         stores: inventory.stores.length,
         clusters: watched,

@@ -52,7 +52,7 @@ function listEqualScoreExpectations(clusterState: TikvState): Expectation[] {
     .map((store) => getPdStoreView(clusterState, store));
   const stores = opinions.flatMap((pdView) => (pdView.kind === 'listed' ? [pdView.store] : []));
   if (stores.length < opinions.length || stores.some(({ state }) => state !== 'Up')) return [];
-  const { leaderSpread } = PROFILES[clusterState.profile].remark;
+  const { leaderSpread } = PROFILES[clusterState.profile].thresholds;
   return BALANCED_RESOURCES.flatMap(({ what, count, score }) => {
     const [least, most] = getMinMax(stores.map(count));
     if (most - least <= leaderSpread || !areEqual(stores.map(score))) return [];

@@ -13,7 +13,7 @@ export function getFreeRatio({ available, capacity }: Pick<PdStore, 'available' 
 /** Returns the share of a disk that must stay free. It follows PD's `low-space-ratio`, or its default if that is unknown. */
 export function getMinFreeRatio({ vitals, profile }: TikvState): number {
   const lowSpaceRatio = getValueOrNull(vitals.scheduling.limits)?.lowSpaceRatio;
-  return lowSpaceRatio === undefined ? PROFILES[profile].remark.freeRatio : 1 - lowSpaceRatio;
+  return lowSpaceRatio === undefined ? PROFILES[profile].thresholds.freeRatio : 1 - lowSpaceRatio;
 }
 
 /** PD formats sizes with four digits and a binary unit, such as `192.7GiB`. */

@@ -24,7 +24,7 @@ export interface NetworkProblems {
 
 /** Returns the network slow scores that rose between this store and others. */
 export function getNetworkProblems(state: TikvState, store: Target): Reading<NetworkProblems> {
-  const { networkScore } = PROFILES[state.profile].remark;
+  const { networkScore } = PROFILES[state.profile].thresholds;
   return mapReading(state.vitals.trends.rises, (scoreRises) => {
     const network = scoreRises.filter(({ kind, fellAt }) => kind === 'network' && fellAt === null);
     const fallen = scoreRises.filter(
@@ -48,7 +48,7 @@ export function getNetworkProblems(state: TikvState, store: Target): Reading<Net
  * harmless spike can add 25% to a score that is still high from an earlier problem.
  */
 export function getSlowScoreRise(state: TikvState, store: Target): Reading<ScoreRise | null> {
-  const { slowScore } = PROFILES[state.profile].remark;
+  const { slowScore } = PROFILES[state.profile].thresholds;
   return mapReading(
     state.vitals.trends.rises,
     (scoreRises) =>
@@ -73,7 +73,7 @@ export interface SlowLinks {
  * one that was first reported as slow is blamed, so that the choice stays the same across samples.
  */
 export function listSlowLinks({ profile, vitals: { trends } }: TikvState): Reading<readonly SlowLinks[]> {
-  const { networkScore } = PROFILES[profile].remark;
+  const { networkScore } = PROFILES[profile].thresholds;
   return mapReading(trends.rises, (scoreRises) => {
     let left = scoreRises.filter(({ kind, fellAt }) => kind === 'network' && fellAt === null);
     const found: SlowLinks[] = [];
@@ -133,7 +133,7 @@ export function getLeaderLoss(state: TikvState, name: Target): Reading<LeaderLos
   const store = findStore(state, name);
   if (!store?.pd.known || store.pd.value === null) return null;
   const now = store.pd.value.leaders;
-  const { leaderLoss } = PROFILES[state.profile].remark;
+  const { leaderLoss } = PROFILES[state.profile].thresholds;
   return mapReading(state.vitals.trends.mostLeaders, (counts) => {
     const maxCount = Math.max(now, counts[name] ?? now);
     return { most: maxCount, now, isLoss: maxCount - now >= leaderLoss && now <= maxCount / 2 };
@@ -170,7 +170,7 @@ export function getClientPortClosedMs(state: TikvState, name: Target): number {
  * load. A distant store that was always slow does not count.
  */
 export function getSlowResponseTimes({ profile, vitals: { trends } }: TikvState, name: Target): ResponseTimes | null {
-  const { storeP50Ms, slowerThanOthers } = PROFILES[profile].remark;
+  const { storeP50Ms, slowerThanOthers } = PROFILES[profile].thresholds;
   const { answers = {} } = trends;
   const own = answers[name];
   if (!own) return null;
@@ -197,6 +197,6 @@ export function getStoreLatency({ profile, vitals: { probe } }: TikvState, name:
   const times = Object.values(others).sort((a, b) => a - b);
   const othersMs = times[Math.floor((times.length - 1) / 2)];
   if (p50Ms === undefined || othersMs === undefined || times.length < 2) return null;
-  const { storeP50Ms, slowerThanOthers } = PROFILES[profile].remark;
+  const { storeP50Ms, slowerThanOthers } = PROFILES[profile].thresholds;
   return { p50Ms, othersMs, isSlow: p50Ms >= storeP50Ms && p50Ms >= slowerThanOthers * othersMs };
 }

@@ -41,7 +41,7 @@ const evaluate = (step: Step, quorum: QuorumState = cluster(), over = {}) =>
     recentActs: 0,
     askFirst: null,
     now: NOW,
-    maxPictureAgeMs: 5_000,
+    maxStateAgeMs: 5_000,
     targetFacts: [],
     ...over,
   });

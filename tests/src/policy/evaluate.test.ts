@@ -46,7 +46,7 @@ const input = (over: Partial<StepPolicyInput> = {}): StepPolicyInput => ({
   recentActs: 0,
   askFirst: null,
   now: NOW,
-  maxPictureAgeMs: 5_000,
+  maxStateAgeMs: 5_000,
   targetFacts: [{ fact: 'tikv-2 id', value: '4', compare: 'equal' }],
   ...over,
 });

@@ -92,7 +92,7 @@ describe('the quorum check, compared with a model of every small cluster', () =>
             picture: buildQuorumState(world),
             influence: act,
             now: NOW,
-            maxPictureAgeMs: 5_000,
+            maxStateAgeMs: 5_000,
           });
           seen.set(model, (seen.get(model) ?? 0) + 1);
           if (kind !== model)

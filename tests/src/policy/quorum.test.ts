@@ -11,11 +11,11 @@ const checkRemoval = (quorumState: QuorumState, ...victims: string[]): QuorumRes
     picture: quorumState,
     influence: { touches: victims, takesAway: victims },
     now: NOW,
-    maxPictureAgeMs: 5_000,
+    maxStateAgeMs: 5_000,
   });
 
 const checkTouching = (quorumState: QuorumState, ...touches: string[]): QuorumResult =>
-  checkQuorum({ picture: quorumState, influence: { touches, takesAway: [] }, now: NOW, maxPictureAgeMs: 5_000 });
+  checkQuorum({ picture: quorumState, influence: { touches, takesAway: [] }, now: NOW, maxStateAgeMs: 5_000 });
 
 describe('the quorum check', () => {
   it('allows taking down one member while none is impaired and every group is at full strength', () => {

@@ -100,7 +100,7 @@ describe('the Redis rules', () => {
       checkQuorum({
         picture: REDIS.quorum(seen),
         now: seen.at,
-        maxPictureAgeMs: 1_000,
+        maxStateAgeMs: 1_000,
         influence: { touches: [victim], takesAway: [victim] },
       });
     expect(checkRemoval(buildRedisState([server('redis-0'), server('redis-1')]), 'redis-1').kind).toBe('holds');

@@ -28,7 +28,7 @@ function decide(state: ServiceState, command: string, target = 'db-2') {
     recentActs: 0,
     askFirst: null,
     now: NOW,
-    maxPictureAgeMs: 5_000,
+    maxStateAgeMs: 5_000,
     targetFacts: [],
   }).ruling;
 }

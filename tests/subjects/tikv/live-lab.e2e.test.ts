@@ -108,7 +108,7 @@ describe('the observer of a live lab', () => {
       fetchProcessStatus: async () => () => gap(`${NOT_AVAILABLE}nobody`, { at, source: 'hosts' }),
       probe: { reading: () => gap(`${NOT_AVAILABLE}no test writes are sent`, { at, source: 'probe' }) },
       clock: Date.now,
-      gently: computePollingBudget(PROFILES.fast, { members: inventory.pd.length, endpoints }),
+      pollingBudget: computePollingBudget(PROFILES.fast, { members: inventory.pd.length, endpoints }),
     });
     const subject = createFleetTikv({ name: 'prod', hosts: [], units: () => [] });
     const ticketChecks = subject.checks.filter(({ use }) => use === 'files');

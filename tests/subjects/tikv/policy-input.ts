@@ -4,7 +4,7 @@ import { TIKV } from '../../../subjects/tikv/lab.js';
 import type { TikvState } from '../../../subjects/tikv/state.js';
 import { EMPTY_SELF_SCOPE } from '../../support/empty-self-scope.js';
 
-type PolicyInputOptions = Pick<StepPolicyInput, 'step' | 'cause' | 'policy' | 'now' | 'maxPictureAgeMs'> & {
+type PolicyInputOptions = Pick<StepPolicyInput, 'step' | 'cause' | 'policy' | 'now' | 'maxStateAgeMs'> & {
   readonly agent: Agent;
   readonly picture: TikvState;
 };

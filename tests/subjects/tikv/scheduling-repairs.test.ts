@@ -223,7 +223,7 @@ async function buildPolicyInputs(
       policy,
       picture: clusterState,
       now: AT,
-      maxPictureAgeMs: 3_000,
+      maxStateAgeMs: 3_000,
     });
   });
 }

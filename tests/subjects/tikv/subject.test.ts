@@ -121,7 +121,7 @@ describe('the quorum view', () => {
 });
 
 describe('the quorum of a large cluster', () => {
-  const SEEN = { now: healthy().at, maxPictureAgeMs: 3_000 };
+  const SEEN = { now: healthy().at, maxStateAgeMs: 3_000 };
   const takeAway = (placement: TikvState['placement'], target: string, state = healthy()) =>
     checkQuorum({
       picture: TIKV.quorum({ ...state, placement }),

@@ -90,7 +90,7 @@ export async function decide(open: OpenSubject, target: string, proposed: string
     recentActs: 0,
     askFirst: null,
     now: quorum.observedAt,
-    maxPictureAgeMs: 5_000,
+    maxStateAgeMs: 5_000,
     targetFacts: subject.identity(state, target),
   });
   return { ...ruling, basis, call: call as HttpCall, inverse };

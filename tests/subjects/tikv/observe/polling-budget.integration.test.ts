@@ -50,7 +50,10 @@ async function startObservedCluster({
     probe: { reading: () => gap('no probe here', { at: '', source: 'test' }) },
     clock: () => now,
     ports: createPortMemory(() => now),
-    gently: computePollingBudget(PROFILES.real, { members, endpoints: pd.members.map(({ clientUrl }) => clientUrl) }),
+    pollingBudget: computePollingBudget(PROFILES.real, {
+      members,
+      endpoints: pd.members.map(({ clientUrl }) => clientUrl),
+    }),
   });
   openResources.push(observer, pd);
   return {

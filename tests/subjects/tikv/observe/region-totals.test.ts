@@ -31,7 +31,7 @@ function createMockPd(metrics: Readonly<Record<string, string>>, total: number) 
   const count = createRegionTotals({
     reader: { pd, clock: () => now },
     everyMs: 7_500,
-    doors: ['door', 'pd-0', 'pd-1'],
+    endpointNames: ['door', 'pd-0', 'pd-1'],
   });
   return {
     asked: requestedPaths,
