@@ -43,7 +43,7 @@ export function createProbeActivities(deps: QueryDeps): ProbeActivities {
       if ('kind' in peer) return { own, peer };
       const result = await run(peer.probe);
       if (result.showsFault === 'yes' && (await lacksPath(peer.probe.call, run)))
-        return { own, peer: notCompared(`${peer.name} does not have the same path`, result) };
+        return { own, peer: notCompared(`${peer.name} does not have the path that the probe reads`, result) };
       return { own, peer: compare(peer.name, result) };
     },
   };

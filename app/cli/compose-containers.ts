@@ -55,7 +55,7 @@ function buildProjectError(source: string, { matching, all }: Record<'matching' 
   return matching.length > 1
     ? new MedicError(
         'MEDIC_COMPOSE_UNREADABLE',
-        `${source} was started as several projects: ${list(matching)}`,
+        `${source} matches several Compose projects: ${list(matching)}`,
         'Pass one of these names to `--compose`.',
       )
     : new MedicError(

@@ -67,7 +67,9 @@ export function printScores(files: CampaignFiles, screen: Screen): void {
   const { arms, faults, voids } = scoreCampaign(files);
   for (const { arm, wins, leftAlone, falseTickets, lift } of arms) {
     const alone =
-      leftAlone.of === 0 ? '' : `; trials without a fault: the service was left alone in ${formatScore(leftAlone)}`;
+      leftAlone.of === 0
+        ? ''
+        : `; trials without a fault: the service was correctly left unchanged in ${formatScore(leftAlone)}`;
     screen.out(`${arm}: ${formatScore(wins)} passed${alone}`);
     if (falseTickets) screen.out(`${arm}: ${describeFalseTickets(falseTickets)}`);
     if (lift)

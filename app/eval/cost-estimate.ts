@@ -48,6 +48,6 @@ export async function describeCost(
     const { length } = trials.filter((trial) => trial.arm === arm.name && trial.fault !== NO_FAULT);
     usd += length * (await estimateTrialCost(arm, claude)).expectedUsd;
   }
-  const warning = usd > mostUsd ? ' Trials that do not fit under the cap will be skipped.' : '';
+  const warning = usd > mostUsd ? ' Trials that would exceed the spending cap will be skipped.' : '';
   return `Cost: about $${usd.toFixed(2)}, assuming ${CALLS_PER_TRIAL} model calls per fault. Spending is capped at $${mostUsd.toFixed(2)} (\`mostUsd\`).${warning}`;
 }

@@ -109,7 +109,8 @@ async function openMachines(
   { dir, shape, profile, programs, versions, requestsPerSecond }: LaunchOptions,
 ): Promise<OpenedLab> {
   const machines = await kind.machines?.();
-  if (!machines) throw new MedicError('MEDIC_USAGE', 'there is no machine-based lab for this service type');
+  if (!machines)
+    throw new MedicError('MEDIC_USAGE', 'this service type has no lab that runs each node on its own host');
   const launched = await machines.launch({
     dir,
     stores: shape.stores ?? STORES,

@@ -50,7 +50,7 @@ export async function toPublicError(error: Error, warn: (message: string) => voi
   if (await isNotFound(error))
     return new MedicError(
       'MEDIC_TICKET_CLOSED',
-      "Temporal no longer has this ticket's workflow, so it can only be read",
+      "Temporal no longer has this ticket's workflow, so the ticket is read-only",
     );
   warn(`a web request failed: ${error.stack}`);
   return new MedicError('MEDIC_WEB_FAILED', 'the request failed unexpectedly');

@@ -14,7 +14,7 @@ export function buildDiff(input: HostChangeInput, inspection: Inspection): reado
   return [
     ...(isRedirected ? [`the path leads to ${site.realPath}`] : []),
     ...listChangedLines(input, inspection),
-    ...(site.addsCode ? ['this adds text that will be executed, so it needs two approvers'] : []),
+    ...(site.addsCode ? ['this change adds text that the host will execute, so it needs two approvers'] : []),
     ...(site.confirmSeconds
       ? [`the host rolls this back after ${site.confirmSeconds} s unless Medic can log in again`]
       : []),
@@ -51,7 +51,7 @@ export function getWantedState({ change }: Pick<HostChangeInput, 'change'>): str
 
 function listChangedLines(input: HostChangeInput, { lines, entry }: Inspection): readonly string[] {
   const { change, site, before } = input;
-  const prior = before ?? 'as the earlier steps leave it';
+  const prior = before ?? 'determined by the earlier steps';
   switch (change.kind) {
     case 'edit-file':
       return change.edits.flatMap((edit, index) => formatEdit(edit, lines.get(index)));
@@ -64,7 +64,7 @@ function listChangedLines(input: HostChangeInput, { lines, entry }: Inspection):
     case 'control-unit': {
       const isOnlyStarted = change.operation !== getEffectiveOperation(change, site);
       const state = /start|stop/.test(change.operation) ? site.unit?.status : prior;
-      return [`${site.unit?.name} is ${state}${isOnlyStarted ? ', so it is only started' : ''}`];
+      return [`${site.unit?.name} is ${state}${isOnlyStarted ? ', so it will be started instead of restarted' : ''}`];
     }
     case 'network': {
       if (change.operation === 'delete') return [`- ${entry ?? change.entry}`];

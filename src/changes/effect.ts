@@ -24,7 +24,7 @@ export async function checkHostEffect(
   // The change may have blocked new logins, and its rollback may be the only way to restore them. A rollback is
   // therefore checked over the shared connection, without requiring a new login.
   const { effect, problem } = await readEffect(isRollback ? { ...host, unshared: undefined } : host, input, signal);
-  if (effect === 'unknown') return { verdict: 'unknown', reason: `the host cannot be asked: ${problem}` };
+  if (effect === 'unknown') return { verdict: 'unknown', reason: `the host could not be queried: ${problem}` };
   // Report `unknown` if the change is neither fully applied nor entirely absent, because `no` would mean that its
   // command never ran.
   if (!isRollback && effect !== 'applied' && effect !== 'absent')

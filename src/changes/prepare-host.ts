@@ -116,7 +116,9 @@ function findProblem(input: HostChangeInput): string | null {
   const { change, site, before } = input;
   if (before === '' || (change.kind === 'control-unit' && !site.unit?.status))
     return 'the current state cannot be read';
-  return before !== null && before === getWantedState(input) ? 'it already has that value: leave this step out' : null;
+  return before !== null && before === getWantedState(input)
+    ? 'the requested value is already set: leave this step out'
+    : null;
 }
 
 const withSuffix = (name: string): string =>

@@ -23,7 +23,7 @@ export function buildHostStep(input: HostChangeInput, target: Target, diff: read
   const undo = describeUndo(input);
   const inverse: Inverse =
     undo === null
-      ? { kind: 'none', why: 'the step only returns the unit to service, and it keeps running after a rollback' }
+      ? { kind: 'none', why: 'the step only returns the unit to service, so a rollback leaves the unit running' }
       : { kind: 'restore', describe: undo, call: buildUndoCall(input) };
   return {
     describe: describeChange(change, target),
@@ -50,7 +50,7 @@ function describeUndo({ change, site, before }: HostChangeInput): string | null 
     case 'set-symlink':
       return before === 'absent' ? `remove the link ${change.path}` : `restore the link${prior}`;
     case 'set-owner':
-      return 'restore the recorded owner of each entry';
+      return 'restore the recorded owner of each file and directory';
     case 'control-unit':
       return describeUnitUndo(change, site);
     case 'network':

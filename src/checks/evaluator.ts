@@ -221,7 +221,10 @@ class CheckRound implements TermContext {
     if (!isPartial) return undefined;
     const scope = { ...this.createScope(node), getTerm: (term: Term) => getProjectedValue(term, getState(term)) };
     return catchUnknown(() => when.evaluate(scope)) === true
-      ? new Unknown('waiting', 'the window is not full yet, but the check would fail if this trend continued')
+      ? new Unknown(
+          'waiting',
+          'the samples do not cover the whole time window yet, but the check would fail if this trend continued',
+        )
       : undefined;
   }
 

@@ -118,7 +118,7 @@ export function listCheckGaps(state: unknown): readonly MissingSource[] {
   });
   gaps.push(...summarizeShippedGaps(results));
   const [reason] = mistakes;
-  const name = 'checks that were skipped because of mistakes (run `medic check list`)';
+  const name = 'checks that were skipped because of configuration errors (run `medic check list`)';
   return reason === undefined ? gaps : [{ name, reason, unavailable: true }, ...gaps];
 }
 

@@ -159,7 +159,7 @@ function buildCheckCandidate(
       `Run \`medic check run ${check.id}\` to see the current values, then find out why they changed.`,
     assess(facts) {
       const fresh = getFreshResult(failing, facts);
-      if (!fresh) return { ...OPEN, because: `${describeFailure(failure)}; it could not be evaluated again` };
+      if (!fresh) return { ...OPEN, because: `${describeFailure(failure)}; the check could not be evaluated again` };
       if (!fresh.isFailing) return { ...REFUTED, against: [fresh.id], because: 'the check passes now' };
       const other = own.find((candidate) => takesPrecedence(candidate.assess(facts)));
       if (other)
@@ -194,7 +194,7 @@ function buildBriefFailureCandidate(failing: FailingCheck): Candidate {
       return {
         ...OPEN,
         for: fresh ? [fresh.id] : [],
-        because: fresh ? 'the check passes now' : 'there are no fresh values',
+        because: fresh ? 'the check passes now' : 'the check has not been evaluated on fresh values',
       };
     },
   };

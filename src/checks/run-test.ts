@@ -107,7 +107,8 @@ function compareVerdicts(
     const evaluations = results.get(id);
     if (!evaluations)
       return { path, message: `\`${id}\` is not a YAML check. ${suggestName(id, [...results.keys()])}` };
-    if (evaluations.length === 0) return { path, message: `${id} covers no node of this test. Set \`roles\`.` };
+    if (evaluations.length === 0)
+      return { path, message: `${id} does not apply to any node in this test. Set \`roles\`.` };
     const pairs =
       typeof expected === 'string'
         ? evaluations.map(({ target }) => [target, expected] as const)

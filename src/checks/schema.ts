@@ -25,7 +25,9 @@ const SourceSchema = z
     format: z
       .enum(['auto', 'prometheus', 'info'])
       .optional()
-      .describe('How an http, command or api response is parsed. `auto` is JSON if it is valid, and otherwise text.'),
+      .describe(
+        'How an http, command or api response is parsed. `auto` parses valid JSON as JSON, and anything else as text.',
+      ),
     scope: scope('Whether the source is read for each node (the default), or once.'),
     roles: roles('The roles of the nodes that have this source. The default is all.'),
     every: Duration.optional().describe('The time between reads, such as `30s`.'),
@@ -97,7 +99,9 @@ export const CheckSchema = z
       .describe('The default is `medium`. An `info` check opens no ticket.'),
     when: text('A CEL expression that is true while the check fails.'),
     for: Delay.optional().describe('How long `when` must stay true before the check fails, such as `2m`.'),
-    roles: roles('The roles of the nodes to check. The default is every role that has the sources.'),
+    roles: roles(
+      'The roles of the nodes to check. The default is every role for which the data sources of the check are defined.',
+    ),
     scope: scope('Whether the check is evaluated for each node, or once. By default, this is inferred from `when`.'),
     params: z
       .record(z.string().regex(/^[a-zA-Z]\w*$/), Parameter)
@@ -121,7 +125,9 @@ export const CheckSchema = z
       .array(CheckId)
       .max(50)
       .optional()
-      .describe('The IDs of checks that fail as a result of this one. Their violations join the ticket of this check.'),
+      .describe(
+        'The IDs of checks that fail as a result of this one. Their failures are added to the ticket for this check.',
+      ),
     enabled: z.boolean().optional().describe('Set to false to turn the check off.'),
   })
   .describe('a check');

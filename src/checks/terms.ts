@@ -96,7 +96,7 @@ function advanceDuration(state: TermState, condition: unknown, atMs: number): nu
 function updateNodes(term: Term, context: TermContext): void {
   const all = context.nodes.map((node) => context.evaluate(term.argument, node));
   const values = all.filter((value) => !(value instanceof Unknown));
-  const none = all[0] ?? new Unknown('absent', 'there are no such nodes');
+  const none = all[0] ?? new Unknown('absent', 'there are no nodes on which to evaluate the expression');
   const state = context.getState(term, null);
   state.getValue = toGetter(values.length > 0 ? values : none);
   state.unread = all.find((value): value is Unknown => value instanceof Unknown && UNREAD_KINDS.includes(value.kind));
@@ -164,7 +164,7 @@ function updateDifferences(term: Term, comparison: NonNullable<Term['comparison'
   // While some nodes have no value yet, a group that is too small to compare is reported as unknown. It would otherwise
   // pass only because its other nodes have not been read.
   const isIncomplete = [...groups.values()].reduce((count, { size }) => count + size, 0) < context.nodes.length;
-  const tooFew = new Unknown('waiting', 'too few peers have a value');
+  const tooFew = new Unknown('waiting', 'too few peers have reported a value to compare them');
   for (const group of groups.values()) {
     const differences = findDifferences([...group.values()], comparison.isIgnored);
     for (const [index, state] of [...group.keys()].entries())

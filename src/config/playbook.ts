@@ -139,7 +139,8 @@ export const PlaybookSchema = z
   .describe('a playbook')
   .refine(({ probe, steps }) => steps.every(({ change }) => (change === undefined) === (probe === undefined)), {
     path: ['steps'],
-    error: 'must all be `change` steps if the playbook has a `probe`, and must have no `change` step otherwise',
+    error:
+      'must all be `change` steps if the playbook has a `probe`; without a `probe`, `change` steps are not allowed',
   })
   .refine(({ probe, roles, claim }) => probe !== undefined || (roles ?? claim) === undefined, {
     error: 'needs a `probe`, because it has `roles` or `claim`',

@@ -73,7 +73,7 @@ export function withDrift(open: OpenSubject, deps: DriftDeps): OpenSubject {
     const request = parseDiffPath(path);
     if (!request) return toFailure(`the ${DIFF_API} API only has /nodes/NODE and /nodes/NODE?fact=KIND NAME`);
     const target = await findNode(request.node, signal);
-    if (!target) return toFailure(`${NOT_AVAILABLE}no host that Medic can access runs ${request.node}`);
+    if (!target) return toFailure(`${NOT_AVAILABLE}${request.node} is not on a host that Medic can access`);
     if (request.fact) keeper.holdBaseline(request.node);
     const result = await (request.fact
       ? comparer.checkFact(target, { ...request, fact: request.fact }, signal)

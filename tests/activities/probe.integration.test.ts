@@ -88,7 +88,7 @@ describe('a probe before the repair', () => {
     write('db-1/conf', '');
     const { peer, objections } = await check(shell('test -s DIR/db-1/conf', { result: 'fails' }));
     expect(objections).toEqual([]);
-    expect(peer).toMatchObject({ kind: 'not-compared', why: 'db-10 does not have the same path' });
+    expect(peer).toMatchObject({ kind: 'not-compared', why: 'db-10 does not have the path that the probe reads' });
   });
 
   it('is not compared if the query would be the same for the peer', async () => {

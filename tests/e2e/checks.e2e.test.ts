@@ -67,7 +67,7 @@ afterAll(async () => {
 
 it('repairs and verifies a windowed check with a playbook, and replays the ticket', async () => {
   const ticket = await medic.waitForProposal('web', { class: 'has-errors', target: 'web-1' });
-  expect((await medic.cli('status')).stdout).toMatch(/skipped because of mistakes.*never-known/s);
+  expect((await medic.cli('status')).stdout).toMatch(/skipped because of configuration errors.*never-known/s);
   await medic.approveUntil(ticket, 'resolved');
   const whatIf = await medic.cli('whatif', ticket, '--at', '1', '--reasoner', 'rules');
   expect(whatIf.stdout).toContain('ends as resolved');

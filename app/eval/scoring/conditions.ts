@@ -27,11 +27,14 @@ export function listConditions(
     ({ name, version, sha256 }) => `${name} ${version ?? '?'} (SHA-256 ${sha256.slice(0, 12)})`,
   );
   return [
-    ['Service', isLocal ? localPrograms : listDistinct(programs, 'not recorded, so it may have been simulated')],
+    [
+      'Service',
+      isLocal ? localPrograms : listDistinct(programs, 'not recorded, so the service may have been simulated'),
+    ],
     ...(builds.length > 0 ? [['Binaries', listDistinct(builds)] as const] : []),
     ['Hosts', HOSTS[campaign.lab]],
     ['Timers', isLocal ? TIMERS[campaign.profile] : listDistinct(timers)],
-    ['Faults', "from Medic's own catalogue, on which its rules were developed"],
+    ['Faults', "from Medic's own catalogue, which was also used to develop Medic's rules"],
     ...campaign.arms.map((arm) => [`Operator "${arm.name}"`, describeOperator(arm, trials)] as const),
     ['Commit', listDistinct(trials.map(({ commit }) => commit))],
   ];

@@ -25,7 +25,7 @@ const CRITERION_LABELS: Readonly<Record<(typeof VERDICT_CRITERIA)[number], strin
 
 const NO_CAUSE_LABELS = {
   detected: 'a ticket was opened',
-  diagnosed: 'no cause was reported, because there was none to repair',
+  diagnosed: 'no cause was reported, because nothing needed repair',
 };
 
 /** Renders the view that explains why a trial passed or failed. */

@@ -104,7 +104,7 @@ const describeZeroLatency = ({ name, before, after }: Comparison): string | null
  */
 const describeOutage = ({ name, after }: Comparison): string | null =>
   inferBadDirection(name) === -1 && after.every((value) => value === 0)
-    ? 'every value after the deploy is 0, although higher is better'
+    ? 'every value after the deploy is 0, although higher values are better for this metric'
     : null;
 
 /**

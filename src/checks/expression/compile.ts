@@ -58,7 +58,7 @@ function parse(text: string): ASTNode {
  */
 const SYNTAX_HINTS: readonly (readonly [RegExp, string])[] = [
   [/\w\{/, 'Select labels with `.where(\'type="write"\')`.'],
-  [/[[ ,]\d+[smhd] ?[\])]/, "Write a window in quotes, as in `rate(counter, '5m')`."],
+  [/[[ ,]\d+[smhd] ?[\])]/, "Put the time window in quotes, as in `rate(counter, '5m')`."],
   [/\s(?:and|or)\s|\bnot\s/i, 'Use `&&` instead of `and`, `||` instead of `or`, and `!` instead of `not`.'],
   [/\s=\s/, 'Compare with `==`.'],
   [/\d ?[KMGT]i?B\b/, "Write a size as `bytes('10GiB')`."],

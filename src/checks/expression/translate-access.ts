@@ -61,7 +61,10 @@ function translateNodeField(translation: Translation, { root, keys }: Path): str
   const fields = translation.vocabulary.nodeFields;
   const field = keys.join('.');
   if (!fields.includes(field))
-    throw new ExpressionError(`\`node\` needs one of its fields. ${suggestName(field, fields)}`, root.start);
+    throw new ExpressionError(
+      `\`node\` must be followed by the name of one of its fields. ${suggestName(field, fields)}`,
+      root.start,
+    );
   translation.isPerNode = true;
   return emit(translation, (_, { node }) => {
     const value = field === 'name' || field === 'role' ? node?.[field] : node?.parameters[field];

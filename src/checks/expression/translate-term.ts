@@ -81,7 +81,10 @@ function parseWindow(translation: Translation, node: ASTNode, { uses }: Expressi
   }
   const slow = uses.find(({ source }) => (translation.vocabulary.sources.get(source)?.everyMs ?? 0) > windowMs);
   if (slow)
-    throw new ExpressionError(`The window is shorter than the \`every\` of the source \`${slow.source}\`.`, node.start);
+    throw new ExpressionError(
+      `The time window is shorter than the polling interval (\`every\`) of the source \`${slow.source}\`.`,
+      node.start,
+    );
   return windowMs;
 }
 

@@ -155,7 +155,10 @@ function addTrack(
   budget: HistoryBudget,
 ): Track {
   if (budget.seriesLeft <= 0)
-    throw new Unknown('invalid', `the checks have reached the limit of ${MAX_HISTORY_SERIES} series with a history`);
+    throw new Unknown(
+      'invalid',
+      `the checks have reached the limit of ${MAX_HISTORY_SERIES} series for which past values are kept`,
+    );
   budget.seriesLeft -= 1;
   // Many exporters create a counter's series only when its first event occurs. A series that appears after the first
   // sample is therefore treated as having started at zero.

@@ -104,7 +104,8 @@ function compileValue(entry: Entry, path: YamlPath, compile: () => Expression, c
   try {
     const expression = compile();
     const broken = expression.uses.find(({ source }) => !context.validSources.has(source));
-    if (broken) rejectEntry(entry, path, `This check uses the source \`${broken.source}\`, which has a mistake.`);
+    if (broken)
+      rejectEntry(entry, path, `This check uses the source \`${broken.source}\`, which has a configuration error.`);
     return expression;
   } catch (error) {
     if (!(error instanceof ExpressionError)) throw error;

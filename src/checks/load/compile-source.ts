@@ -47,7 +47,7 @@ export function compileSource(name: string, entry: Entry, existing: Source | und
     rejectEntry(
       entry,
       [],
-      `There is already a source \`${name}\`. Choose another name, or set only \`every\` and \`timeout\`.`,
+      `There is already a source \`${name}\`. Choose another name, or set only \`every\` and \`timeout\` to adjust the existing source.`,
     );
   return { ...existing, everyMs: everyMs ?? existing.everyMs, timeoutMs: timeoutMs ?? existing.timeoutMs };
 }
@@ -133,7 +133,7 @@ function validateCommand(command: string, { entry, settings: { on, readOnly, sco
   if (!objection) return;
   const advice = objection.canBeVouchedFor
     ? 'If the command changes nothing, set `readOnly: true` on this source in medic.yaml.'
-    : 'A source may only read.';
+    : 'A data source must be read-only.';
   rejectEntry(entry, ['command'], `${objection.reason}. ${advice}`);
 }
 
@@ -149,7 +149,7 @@ function validateApiRequest(text: string, { entry, context: { rules } }: Validat
   if (!apis.includes(call.api))
     rejectEntry(entry, ['api'], `\`${call.api}\` is not an API of this subject. ${suggestName(call.api, apis)}`);
   const objection = findObjection(call, rules, false);
-  if (objection) rejectEntry(entry, ['api'], `${objection.reason}. A source may only read.`);
+  if (objection) rejectEntry(entry, ['api'], `${objection.reason}. A data source must be read-only.`);
 }
 
 /**

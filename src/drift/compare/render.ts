@@ -86,7 +86,7 @@ function describeDifference(difference: Difference): string {
 
 function describeChange({ kind, healthy, current, basis, hunks }: Difference): string {
   const isOwn = basis === 'snapshot';
-  if (current === null) return isOwn ? 'missing' : 'missing, but on its peers';
+  if (current === null) return isOwn ? 'missing' : 'missing, but present on its peers';
   if (healthy === null)
     return `${isOwn ? 'new' : 'not on its peers'}${current === 'present' || hunks ? '' : `, ${current}`}`;
   if (hunks && kind === 'file')

@@ -85,7 +85,7 @@ function listLineSignals(part: HunkPart, { file, comparison, clues }: LineContex
       // Give fewer points for a match with a non-fatal error. A running process logs many errors, so one of them may
       // share a word with the changed line by chance.
       const points = isFatal ? POINTS.related : POINTS.weak;
-      return mention === 1 ? { points, reason: `${label} is about the changed setting` } : null;
+      return mention === 1 ? { points, reason: `${label} appears to refer to the changed setting` } : null;
     }),
     ...findStrongest(clues, ({ classes }) => {
       const caused = classes.find(({ settings }) => keys.some((key) => settings?.test(key)));

@@ -11,7 +11,7 @@ export function listNetworkSignals(difference: Difference, comparison: Compariso
   // Halve the score if the process has exited. A network change then scores high enough to explain the failure only if
   // an error message also points to the network.
   const points = comparison.process === 'failing' ? reach / 2 : reach;
-  return points > 0 ? [{ points, reason: 'it affects traffic between the node and other members' }] : [];
+  return points > 0 ? [{ points, reason: 'the change affects traffic between the node and other members' }] : [];
 }
 
 /** The minimum MTU for IPv6. A smaller MTU is almost never deliberate. */

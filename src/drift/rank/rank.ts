@@ -69,7 +69,7 @@ function listSignals(difference: Difference, comparison: Comparison, clues: read
     case 'job':
       return difference.current === null
         ? []
-        : [...listClassSignals(difference, clues), { points: POINTS.related, reason: 'it can stop the process' }];
+        : [...listClassSignals(difference, clues), { points: POINTS.related, reason: 'this job can stop the process' }];
     case 'account':
     case 'clock':
       return [...listClassSignals(difference, clues), { points: POINTS.related, reason: 'the node depends on it' }];
@@ -98,7 +98,10 @@ function listHolderSignals(
   const isOwn = current?.replace(/\.service$/, '') === `unit ${dependencies.unit?.replace(/\.service$/, '')}`;
   if (current === null || isOwn || !isNeeded) return [];
   const points = current === 'unknown' ? POINTS.related : POINTS.named;
-  return [...listClassSignals(difference, clues), { points, reason: 'the node needs it, and something else holds it' }];
+  return [
+    ...listClassSignals(difference, clues),
+    { points, reason: 'the node needs this port or lock, but another process holds it' },
+  ];
 }
 
 const REJECTED_CONFIGURATION = /\b(invalid|bad|validate|unknown|unrecognized) (config|configuration|option|flag)\b/i;

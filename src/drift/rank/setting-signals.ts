@@ -37,7 +37,7 @@ export function listSettingSignals(
     ...(process === 'running' && isStarving(difference)
       ? [{ points: POINTS.related, reason: 'the new value is low enough to stall the process' }]
       : []),
-    { points: applies ? POINTS.related : POINTS.weak, reason: 'it applies to the process' },
+    { points: applies ? POINTS.related : POINTS.weak, reason: 'this setting affects the process' },
   ];
 }
 

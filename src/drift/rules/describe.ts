@@ -25,7 +25,8 @@ function describeDifference({ difference, lines }: RankedDifference): string {
   if (kind === 'listener' || kind === 'lock') return `${name} is held by ${current}`;
   if (kind === 'job' && current !== null)
     return `${name}, which can kill the process, was ${healthy === null ? 'added' : 'changed'}`;
-  if (current === REPLACED_DATA) return `the data of the last healthy run is missing: ${name} was emptied or replaced`;
+  if (current === REPLACED_DATA)
+    return `the data that the node had when it was last healthy is missing: ${name} was emptied or replaced`;
   if (kind === 'space')
     return `the file system at ${name} ${current === 'full' ? 'is full' : `has ${current}`}${filledBy ? `, filled by ${filledBy.path}` : ''}`;
   if (kind === 'mount' && healthy === null)

@@ -169,14 +169,14 @@ function freeSpace({ name, filledBy }: Difference, dependencies: Dependencies): 
   const { path, isNewAndClosed } = filledBy;
   return isNewAndClosed && !isNeededPath(path, dependencies) && !POSSIBLE_DATA.test(path)
     ? { changes: [{ kind: 'move', path }] }
-    : { whyNot: `${path} may still be needed where it is` };
+    : { whyNot: `${path} may still be needed and cannot safely be moved` };
 }
 
 function revertPath({ difference, lines }: RankedDifference, dataDirs: readonly string[]): Revert {
   const { kind, name: path, healthy, current, movedTo } = difference;
   const isDataMovedAway = dataDirs.includes(path) && current === null && movedTo !== undefined;
   if (dataDirs.some((directory) => isWithin(path, directory)) && !isDataMovedAway)
-    return { whyNot: "it is part of the node's data, which Medic never creates, edits or removes" };
+    return { whyNot: "the path is part of the node's data, which Medic never creates, edits or removes" };
   if (healthy === null) return { changes: [{ kind: 'move', path }] };
   if (kind === 'file' && current !== null) {
     if (!difference.hunks) return NO_TYPED_CHANGE;

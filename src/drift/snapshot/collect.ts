@@ -104,7 +104,8 @@ async function runScript(node: NodeDescription, options: CollectOptions, { hosts
   const result = host && (await runAndCollect(host, request, options.signal));
   const records = new Records(result?.output ?? '');
   const reason = result ? explainMissingExitCode(result.outcome) : 'Medic has no access to the host';
-  const failure = records.output('end') === undefined ? (reason ?? 'the collector did not finish') : null;
+  const failure =
+    records.output('end') === undefined ? (reason ?? 'the script that inspects the host did not finish') : null;
   return { records, failure, clock: parseClock(records, fromMs, now()) };
 }
 

@@ -83,7 +83,7 @@ export function createAddressBook({ engine, machine, isAlive, clock }: AddressBo
       // Refresh up to twice, because a refresh that was already running when this container was added will not return
       // its address.
       for (let tries = 0; tries < 2 && !addresses.get(container); tries += 1) await refresh();
-      return addresses.get(container) ?? { kind: 'unknown', why: 'it is not in medic.yaml' };
+      return addresses.get(container) ?? { kind: 'unknown', why: 'the container is not in medic.yaml' };
     },
   };
 }

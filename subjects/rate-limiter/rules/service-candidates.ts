@@ -136,7 +136,11 @@ function buildTooFewNodesCandidate(state: LimiterState): LimiterCandidate {
           against: evidenceIds,
         });
       if (hasNoFailedCalls(facts.state)) return refuted('no client calls are failing', { against: evidenceIds });
-      return undecided(describeRedisLoad(facts.state), "CPU usage on the nodes' hosts", { for: evidenceIds });
+      return undecided(
+        describeRedisLoad(facts.state),
+        { checkNext: "CPU usage on the nodes' hosts" },
+        { for: evidenceIds },
+      );
     },
   };
 }

@@ -127,7 +127,7 @@ export function listSlowCommandCandidates(name: Target): readonly RedisCandidate
         if (slow.length === 0)
           return undecided(
             'the slow log shows no recent slow commands',
-            `connectivity to ${name}, and CPU usage on its host`,
+            { checkNext: `connectivity to ${name}, and CPU usage on its host` },
             {
               for: evidenceIds,
             },

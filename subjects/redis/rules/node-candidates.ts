@@ -203,10 +203,9 @@ function assessWithoutHost(
   if (isRefused && CAUSES_WHILE_LISTENING.includes(name))
     return refuted(`${node} refuses connections, so no process is listening on its port`, { against: [stateId] });
   const removal = describeRemoval(state);
-  return undecided(
-    "this cause can only be checked on the node's host",
-    `the process and log of ${node} on its host${removal}`,
-  );
+  return undecided("this cause can only be checked on the node's host", {
+    checkNext: `the process and log of ${node} on its host${removal}`,
+  });
 }
 
 /**

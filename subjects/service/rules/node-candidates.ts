@@ -88,10 +88,9 @@ function getNodeFacts(facts: Facts<ServiceState>, { name, connection }: ServiceN
 function assessWithoutProcess(name: CauseName, { stateId }: Facts<ServiceState>, node: ServiceNode): Assessment {
   if (name === 'process-frozen' && node.connection.known && node.connection.value.kind === 'refused')
     return refuted(`${node.name} refuses connections`, { against: [stateId] });
-  return undecided(
-    "this cause can only be checked on the node's host",
-    `the process and log of ${node.name} on its host`,
-  );
+  return undecided("this cause can only be checked on the node's host", {
+    checkNext: `the process and log of ${node.name} on its host`,
+  });
 }
 
 const buildStartRepair = (node: Target): RepairPlan => ({

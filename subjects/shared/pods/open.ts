@@ -59,7 +59,8 @@ export async function openInPods<P>(
     }
     const repair = parseRepairCall(call);
     const workload = listWorkloads(state).find((one) => formatWorkload(one) === repair?.workload);
-    if (!repair || !workload) return respond(400, 'the call is not a repair of a workload of this subject');
+    if (!repair || !workload)
+      return respond(400, 'the request is not a supported repair for any workload of this subject');
     return executeRepair(repair, { ...context, workload, signal });
   }
 

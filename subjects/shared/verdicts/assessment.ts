@@ -27,11 +27,15 @@ export const tooEarly = (confidence: number, because: string, citedEvidence: Cit
 
 /**
  * Creates an assessment that leaves a cause open because no query available to Medic can confirm or refute it.
- * `decidedBy` describes the evidence that would settle the question.
+ * `checkNext` describes the evidence that would settle the question.
  */
-export const undecided = (because: string, decidedBy: string, citedEvidence: CitedEvidence = {}): Assessment => ({
+export const undecided = (
+  because: string,
+  { checkNext }: { readonly checkNext: string },
+  citedEvidence: CitedEvidence = {},
+): Assessment => ({
   ...buildAssessment('open', UNDECIDED_CONFIDENCE, because, citedEvidence),
-  decidedBy,
+  decidedBy: checkNext,
 });
 
 const UNDECIDED_CONFIDENCE = 0.45;

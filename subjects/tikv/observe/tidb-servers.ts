@@ -61,7 +61,12 @@ export function createTidbServers(options: TidbServersOptions): (signal?: AbortS
       return { status: null, body: '', node: null, failure: 'the TiDB servers took too long to probe' };
     reached = new Set(probes.flatMap(({ address, why }) => (why === null || reached.has(address) ? address : [])));
     if (reached.size === 0 && probes.length > 0)
-      return { status: null, body: '', node: null, failure: 'no TiDB server that PD lists has responded to Medic' };
+      return {
+        status: null,
+        body: '',
+        node: null,
+        failure: 'none of the TiDB servers listed in PD has responded to Medic',
+      };
     const listFailed = (wasReached: boolean) =>
       probes.flatMap(({ address, why }) =>
         why !== null && reached.has(address) === wasReached ? `${address}: ${why}` : [],

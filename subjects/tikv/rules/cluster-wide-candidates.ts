@@ -75,7 +75,7 @@ function assessSharedFailure(facts: TikvFacts): Assessment {
     silent > 0
       ? `heartbeats from ${silent} stores are missing at once`
       : `the stores are not responding to Medic${heartbeatSuffix}`,
-    'the network and power supply that the stores share',
+    { checkNext: 'the network and power supply that the stores share' },
     { for: getEvidenceIds(facts) },
   );
 }

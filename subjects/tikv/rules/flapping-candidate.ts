@@ -83,7 +83,7 @@ function assessLinkStability({ state }: Facts<TikvState>, node: Target, ids: Ass
   if (!links)
     return isPossiblyFlapping(state, node)
       ? assessAsIntermittent(`the host of ${node} is not responding right now`, STABLE_LINK_FACTOR * disconnectedMs)
-      : undecided(`the host of ${node} is not responding`, `\`ip -s link\` on ${node}`);
+      : undecided(`the host of ${node} is not responding`, { checkNext: `\`ip -s link\` on ${node}` });
   const lost = findUnstableLink(state, node);
   return lost
     ? assessAsIntermittent(

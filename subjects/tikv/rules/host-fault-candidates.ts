@@ -141,7 +141,7 @@ function buildHostFaultCandidate(kind: HostFaultKind, { store, node, picture, lo
       if (now.length === 0) {
         const doubt =
           checkHostFaults(facts.state, node, kind).doubt ?? explainPossibleExternalBlock(facts.state, store, kind);
-        if (doubt !== null) return undecided(`not checked: ${doubt}`, `${decides} on ${node}`);
+        if (doubt !== null) return undecided(`not checked: ${doubt}`, { checkNext: `${decides} on ${node}` });
         return refuted(`no ${what} on ${node} disrupts its traffic with other members`, { against: ids });
       }
       const owner = origin && facts.getResponse(origin);

@@ -134,5 +134,5 @@ function assessWithoutPdData(facts: TikvFacts, because: string, decidedBy: strin
   });
   if (moved.length === 0) return open(0.1, `${because}, and no leaders moved recently`);
   const names = moved.map(({ name }) => name).join(', ');
-  return undecided(`${because}, and leaders moved off ${names}`, decidedBy, { for: [facts.stateId] });
+  return undecided(`${because}, and leaders moved off ${names}`, { checkNext: decidedBy }, { for: [facts.stateId] });
 }

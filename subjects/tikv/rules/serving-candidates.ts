@@ -64,10 +64,9 @@ function assessPaused(facts: TikvFacts, store: Target): Assessment {
       `${words}, and there is no sign that the store lost its leaders while it was still sending heartbeats to PD`,
       { against },
     );
-  return undecided(
-    `${words}, and the store lost its leaders although it is running`,
-    `a connection to the client port of ${store}`,
-  );
+  return undecided(`${words}, and the store lost its leaders although it is running`, {
+    checkNext: `connectivity to the client port of ${store}`,
+  });
 }
 
 /**
@@ -136,7 +135,9 @@ export function buildDiskFullCandidate(store: Target, state: TikvState): TikvCan
       const pdStore = pd?.known ? pd.value : null;
       const ratio = pdStore ? getFreeRatio(pdStore) : null;
       if (!pdStore || ratio === null)
-        return undecided('PD does not report how much disk space is free', `\`df\` on the host of ${store}`);
+        return undecided('PD does not report how much disk space is free', {
+          checkNext: `\`df\` on the host of ${store}`,
+        });
       const message = `${store} has ${pdStore.available} of ${pdStore.capacity} free`;
       const ids = [facts.stateId, getEvidenceId(facts, storeQuery)];
       if (ratio >= getMinFreeRatio(facts.state)) return refuted(message, { against: ids });

@@ -95,7 +95,7 @@ function assessCpu(slowness: SlownessFacts): Assessment {
   if (slow)
     return undecided(
       `${describeSlowScoreRise(slow)}, but a check that needs no disk I/O is not slow (${describeStatusPort(port)})`,
-      HOST_CPU_HINT,
+      { checkNext: HOST_CPU_HINT },
       { for: all },
     );
   if (network.about.length > 1)
@@ -113,7 +113,7 @@ function assessDisk({ port, slow, store, all }: SlownessFacts): Assessment {
     return refuted(`a check that needs no disk I/O is also slow (${describeStatusPort(port)})`, { against: all });
   return undecided(
     `${describeSlowScoreRise(slow)}, while a check that needs no disk I/O is not slow (${describeStatusPort(port)})`,
-    HOST_DISK_HINT,
+    { checkNext: HOST_DISK_HINT },
     { for: all },
   );
 }
@@ -193,7 +193,7 @@ function assessUnexplained({ facts, store, port, network, all }: SlownessFacts, 
     waitedMs <= HEARTBEATS_UNTIL_SCORES * getTimings(state).storeHeartbeatMs
   )
     return tooEarly(0.4, `${message} in ${formatPreciseAge(waitedMs)}`);
-  return undecided(message, decidedBy, { for: all });
+  return undecided(message, { checkNext: decidedBy }, { for: all });
 }
 
 /**

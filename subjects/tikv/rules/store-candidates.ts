@@ -252,7 +252,10 @@ function assessWithHeartbeats(facts: TikvFacts, store: Target, port: ReportedFac
       citedEvidence,
     );
   const message = `${heartbeatText}, but the store has no leaders and its peers report it as slow`;
-  return assessRecentlyRecovered(state, store) ?? undecided(message, HOST_NETWORK_HINT, { for: [facts.stateId] });
+  return (
+    assessRecentlyRecovered(state, store) ??
+    undecided(message, { checkNext: HOST_NETWORK_HINT }, { for: [facts.stateId] })
+  );
 }
 
 /**

@@ -186,7 +186,7 @@ describe('a change to a file', () => {
     ['text that occurs twice', () => edit('conf/db.toml', 'level = "info"'), /occurs 2 times/],
     ['a missing file', () => edit('conf/none'), /does not exist/],
     ['a destination that exists', () => move('conf/current', 'conf/db.toml'), /already exists/],
-    ['no difference', () => setMode('conf/db.toml', '640'), /already has that value/],
+    ['no difference', () => setMode('conf/db.toml', '640'), /requested value is already set/],
     ['a secret', () => edit('conf/db.toml', '', 'password = "another-long-secret"'), /secret/],
     ['a path with `..`', () => ({ kind: 'move', path: '/tmp/../etc/x' }), /absolute path/],
   ])('says how to correct %s', async (_, getChange, advice) => {

@@ -36,7 +36,7 @@ describe('a mistake in a check', () => {
     ['when: metrics.x§{a="b"} > 1', '.where('],
     ["when: rate(metrics.x, §'5 minutes') > 1", 'quoted duration'],
     ["when: rate(metrics.x, §'2d') > 1", 'quoted duration'],
-    ["when: rate(lag, §'10s') > 1", 'shorter than the `every`'],
+    ["when: rate(lag, §'10s') > 1", 'shorter than the polling interval (`every`)'],
     ['when: §rate(metrics.x) > 1', 'wrong number of arguments'],
     ["when: quantile(§99, metrics.x, '1m') > 1", 'at most 1'],
     ["when: lag.matches(§'(')", 'not valid'],
@@ -107,7 +107,7 @@ describe('a mistake in a source', () => {
   it('also skips the checks that use the source, and says so', async () => {
     const set = await loadChecks('sources: { bad: { tcp: nowhere } }\nchecks: [{ id: uses-bad, when: bad.open }]');
     expect(set.checks).toEqual([]);
-    expect(set.mistakes[1]?.message).toContain('`bad`, which has a mistake');
+    expect(set.mistakes[1]?.message).toContain('`bad`, which has a configuration error');
   });
 });
 

@@ -39,7 +39,7 @@ export function createPodWatcher(refs: readonly WorkloadRef[], deps: WorkloadDep
   const { memory, now } = deps;
   const readers = refs.map((ref) => createWorkloadReader(ref, deps));
   const getOrigin = () => ({ at: instant(now()), source: 'Kubernetes' });
-  let latest: Reading<readonly Workload[]> = gap('Kubernetes has not been read yet', getOrigin());
+  let latest: Reading<readonly Workload[]> = gap('the Kubernetes API has not been queried yet', getOrigin());
   let workloads: readonly Workload[] = [];
   let pods = new Map<string, Pod>();
 

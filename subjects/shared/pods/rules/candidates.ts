@@ -91,7 +91,8 @@ export function listPodCandidates(
       ...(isProblem(pod.health) && { explainsOthers: true }),
       assess(facts) {
         const podFacts = getPodFacts(facts, pod);
-        if (!podFacts) return undecided(`pod ${pod.name} has not been read`, `\`kubectl describe pod ${pod.name}\``);
+        if (!podFacts)
+          return undecided(`pod ${pod.name} has not been read`, { checkNext: `\`kubectl describe pod ${pod.name}\`` });
         if (podFacts.pod.health.kind !== pod.health.kind || podFacts.pod.uid !== pod.uid)
           return tooEarly(0.3, `the status has just changed: ${describePod(pod)}`);
         const assessed = assess(podFacts, nodeProblem ?? '');

@@ -71,7 +71,7 @@ export function assessProbe(facts: PodFacts): Assessment {
     return supported(0.85, `the kubelet keeps restarting pod ${pod.name}: ${failure.message}`, { for: [reportId] });
   }
   if (unreadable.length > 0) return open(0.2, unreadable.join('; '));
-  return refuted('no probe has restarted the container', { against: [reportId] });
+  return refuted('the container has not been restarted for failing a probe', { against: [reportId] });
 }
 
 export function assessUnboundVolume(facts: PodFacts): Assessment {
