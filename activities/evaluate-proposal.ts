@@ -248,8 +248,8 @@ const buildManualStep = (
 });
 
 /**
- * Returns the rollback for an ad hoc call. A user-supplied rollback is displayed but untested, so the step still needs
- * two approvers.
+ * Returns the rollback for an ad hoc call. If the user supplied the rollback, it is shown to approvers, but the step
+ * still needs two approvals because that rollback is untested.
  */
 function buildRollback(call: Call, rules: ClassificationRules, undo?: string): Inverse {
   const { worst } = classify(call, rules);

@@ -87,7 +87,10 @@ function preferOwn(fingerprints: readonly string[], node: string): readonly stri
   return own.length > 0 ? own : fingerprints;
 }
 
-/** Checks whether one of the earlier violations is gone. A check without a complete result does not count as passing. */
+/**
+ * Checks whether at least one of the earlier violations has cleared. A health check with an incomplete result does not
+ * count as passing.
+ */
 function hasAnyRecovered({ subject }: SubjectContext, state: unknown, before: readonly string[]): boolean {
   if (before.length === 0) return false;
   const failing = listFailingFingerprints(subject, state);
@@ -99,8 +102,8 @@ function hasAnyRecovered({ subject }: SubjectContext, state: unknown, before: re
 const ALL_TARGETS: TicketScope = { targets: [], before: [] };
 
 /**
- * Checks whether a violation counts as a sign that the repair failed. It does if it belongs to the ticket or the action
- * could have caused it. Violations that report unrelated configuration changes or risks are ignored.
+ * Checks whether a violation indicates that the repair failed. A violation counts if it belongs to the ticket or if the
+ * action could have caused it. Violations that report unrelated configuration changes or risks are ignored.
  */
 function isCountedAgainstRepair({ subject }: SubjectContext, concern: TicketScope, violation: Violation): boolean {
   if (violation.risk) return false;

@@ -76,8 +76,8 @@ export function createWatchActivities(deps: WatchDeps): WatchActivities {
   return {
     async watch({ subject }) {
       const context = getSubjectContext(deps.subjectContexts, subject);
-      // If this worker has a different heartbeat timeout, return it so that the monitor workflow uses it from now on.
-      // The workflow may have been started by an earlier worker with another setting.
+      // If this worker's heartbeat timeout differs from the monitor workflow's, return the worker's value so that the
+      // workflow uses it from now on. The workflow may have been started by an earlier worker with another setting.
       const { heartbeatMs } = deps;
       if (heartbeatMs !== undefined && heartbeatMs !== Context.current().info.heartbeatTimeoutMs)
         return { heartbeatMs };

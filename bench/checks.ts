@@ -201,7 +201,8 @@ async function main(): Promise<void> {
   };
   writeFileSync(values.out, `${JSON.stringify(report, null, 2)}\n`);
   console.log(report);
-  // A single node has no peers, so the checks that compare peers are unknown.
+  // With a single node there are no peers, so the checks that compare a node with its peers are expected to have an
+  // unknown result.
   const expectedUnknown = size.nodes === 1 ? size.checks / KINDS.length : 0;
   process.exitCode =
     steady.percent - without.steady.percent < BOUND_PERCENT && report.unknownChecks === expectedUnknown ? 0 : 1;

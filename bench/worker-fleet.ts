@@ -33,8 +33,8 @@ export interface WorkerFleet {
 }
 
 /**
- * Starts Temporal and the workers. The workers start concurrently, because otherwise the first would monitor every
- * subject for a while.
+ * Starts Temporal and the workers. The workers start concurrently, because otherwise the first worker would take every
+ * subject and keep them all until the load is rebalanced.
  */
 export async function startWorkerFleet({
   folder,

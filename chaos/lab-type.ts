@@ -64,7 +64,10 @@ export interface LabType {
    * fault.
    */
   isIdle(dir: string): Promise<boolean>;
-  /** Returns the lab type that runs the same service with each node on its own machine. Omitted if there is none. */
+  /**
+   * Returns the lab type that runs the same service with each node on its own machine. Omitted if there is no such lab
+   * type.
+   */
   machines?(): Promise<MachinesType>;
 }
 
@@ -127,7 +130,7 @@ export interface LaunchedMachines {
   readonly programs: string;
   /** Paths of the real binaries, keyed by program name. */
   readonly binaries: Readonly<Record<string, string>>;
-  /** Spreads a healthy cluster's data over all nodes. Omitted if the cluster starts that way. */
+  /** Spreads a healthy cluster's data over all nodes. Omitted if the data is already spread when the cluster starts. */
   readonly spreadData?: () => Promise<void>;
   /** The medic.yaml that describes the cluster. */
   readonly configFile: string;

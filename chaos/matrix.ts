@@ -18,7 +18,7 @@ export interface MatrixRow {
    * injects no fault, true if no such effect was seen.
    */
   readonly effect: boolean;
-  /** True if the injector reported the fault as gone after healing. */
+  /** True if the fault injector reported the fault as gone after removing it. */
   readonly gone: boolean;
   /** True if the cluster recovered and its snapshot matched the one taken before the fault. */
   readonly identical: boolean;

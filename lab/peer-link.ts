@@ -2,7 +2,7 @@ import { connect, createServer, type Server, type Socket } from 'node:net';
 import { routeByFirstBytes } from './first-bytes.js';
 import { createFrameDecoder, encodeFrame } from './frames.js';
 
-/** Result of sending a message. It is either queued, with no guarantee of delivery, or dropped immediately. */
+/** Result of sending a message. The message is either queued, with no guarantee of delivery, or dropped immediately. */
 export type SendResult = 'queued' | 'dropped';
 
 /** One side of an open connection. */

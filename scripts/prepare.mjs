@@ -1,6 +1,6 @@
 /**
- * Builds the package when npm packs it or installs it from git, so that it contains the build output. `npm ci
- * --omit=dev` also runs this script, but without a compiler, and must not fail because of that.
+ * Builds the package when npm packs it or installs it from git, so that the package contains the build output. This
+ * script must not fail if no compiler is installed, because `npm ci --omit=dev` also runs it.
  */
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';

@@ -396,7 +396,9 @@ export type ActionOutcome =
       /** The full output, if it is longer than `tail`. */
       readonly printed?: Omit<Evidence, 'id'>;
     }
-  /** Nothing ran, because the policy, approval facts, lease or precondition did not allow it. */
+  /**
+   * Nothing ran, because a check of the policy, the facts behind the approval, the lease or the precondition failed.
+   */
   | {
       readonly outcome: 'refused';
       readonly journal: string;

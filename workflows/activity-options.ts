@@ -102,15 +102,18 @@ export const examineActivities = proxyActivities<ExamineActivities>({
 });
 
 /**
- * Policy decisions, which are safe to retry. They include dry runs on the host where possible, so they take longer than
- * a query.
+ * Activities that make policy decisions. They are safe to retry. They take longer than a query, because they include a
+ * dry run on the host where possible.
  */
 export const policyActivities = proxyActivities<PolicyActivities>({
   ...READ_ACTIVITY_OPTIONS,
   startToCloseTimeout: '1m',
 });
 
-/** Policy decisions for a plan with a patch, whose tests run during the activity. */
+/**
+ * Activities that make the policy decision for a plan that contains a source code patch. The patch's tests run as part
+ * of the activity.
+ */
 const patchPolicyActivities = proxyActivities<PolicyActivities>({
   ...READ_ACTIVITY_OPTIONS,
   startToCloseTimeout: '10m',
@@ -160,7 +163,10 @@ export const createWatchActivities = (taskQueue: string, heartbeatMs = 5_000) =>
     retry: { initialInterval: '500ms', maximumInterval: '2s' },
   });
 
-/** A worker's heartbeat. It is never retried, because its failure means that the worker is lost. */
+/**
+ * Creates the proxy for a worker's heartbeat activity. The activity is never retried, because its failure means that
+ * the worker is lost.
+ */
 export const createHeartbeatActivities = (taskQueue: string, timeoutMs: number) =>
   proxyActivities<HeartbeatActivities>({
     taskQueue,

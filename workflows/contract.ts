@@ -286,8 +286,8 @@ export interface TicketStatus {
   readonly severity: string;
   readonly symptom: string;
   /**
-   * The worst active symptom, or `recovered: ...` if none is left. Set only if the ticket is still open and `symptom`
-   * has cleared.
+   * The worst active symptom, or `recovered: ...` if no symptom is left. Set only if the ticket is still open and its
+   * original symptom (`symptom`) has cleared.
    */
   readonly current?: string;
   /** Relevant notes from earlier incidents and runbooks, one per line. Omitted if there are none. */

@@ -203,8 +203,8 @@ async function refreshTickets(handling: ReportContext, report: Report): Promise<
 }
 
 /**
- * Records that a ticket has closed. If it closed as a duplicate, moves its violations to the ticket that it duplicates.
- * If that ticket has closed too, the violations are assigned again with the next report.
+ * Records that a ticket has closed. If it closed as a duplicate, its violations move to the original ticket. If the
+ * original has closed too, the violations are reassigned when the monitor's next report arrives.
  */
 async function handleClosure(handling: ReportContext, closure: TicketClosed): Promise<void> {
   const { get, update } = handling.context;
@@ -244,9 +244,9 @@ function isDuplicateReport({ get, update }: DispatcherContext, message: Report):
 }
 
 /**
- * Sends a violation update to a ticket that is still open. If the signal cannot be delivered, the ticket is marked
- * closed. That is safe because the ticket has either ended, and its `closed` signal has yet to arrive, or been
- * terminated on purpose by an operator.
+ * Sends a violation update to an open ticket. If the signal cannot be delivered, the ticket is marked closed. That is
+ * safe, because either the ticket has ended and its `closed` signal has not arrived yet, or an operator has terminated
+ * its workflow on purpose.
  */
 async function reportViolations(
   { context }: ReportContext,

@@ -3,9 +3,9 @@ import { catchActivityFailure, createHeartbeatActivities } from './activity-opti
 import type { WorkerHeartbeatInput } from './contract.js';
 
 /**
- * Runs the activity through which a worker sends one heartbeat for all its monitors. Once that activity has ended,
- * other workers take over the monitors. Those workers check the activity's state directly, so that a takeover never
- * waits for a workflow task.
+ * Runs the activity through which a worker sends a single heartbeat on behalf of all its monitors. Once that activity
+ * has ended, other workers take over the monitors. Those workers check the activity's state directly, so a takeover
+ * never has to wait for Temporal to run this workflow's code.
  */
 export async function workerHeartbeat({ worker, taskQueue, timeoutMs }: WorkerHeartbeatInput): Promise<void> {
   setCurrentDetails(`If **${worker}** stops sending heartbeats, other workers take over its subjects.`);

@@ -3,7 +3,7 @@ import { isLoopback } from '../../src/policy/inventory.js';
 import type { Subject } from '../../src/subject/protocol.js';
 import { splitWords } from './assumed-violations.js';
 
-/** The nodes that a question proposes to take out of service. */
+/** The nodes that a user's question asks about taking out of service. */
 export interface NamedNodes {
   readonly nodes: readonly Target[];
   /** Parts of the question that seem to name nodes, but match none. */
@@ -41,8 +41,8 @@ export function findNamedNodes<P>(text: string, subject: Subject<P>, state: P): 
 }
 
 /**
- * Checks whether the question is about a whole host, and so about every node on it. A reboot implies the whole host,
- * except on a loopback address, where the nodes are lab processes.
+ * Checks whether the question is about a whole host, and therefore about every node on it. A question about a reboot is
+ * assumed to mean the whole host, unless the host has a loopback address, in which case its nodes are lab processes.
  */
 const affectsWholeHost = (text: string, host: string): boolean =>
   /\b(?:host|machine|box|vm)s?\b/i.test(text) || (/\b(?:reboot|power)/i.test(text) && !isLoopback(host));

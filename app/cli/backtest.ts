@@ -166,7 +166,7 @@ function createPromptBacktest({ home, prompt = '', ceiling }: BacktestOptions, s
   const otherwise = createFailingReasoner(() => refused || 'no model was available');
   const files = once(() => resolvePromptOverride(prompt));
   return async (one) => {
-    // Transcripts created by the backtest are not stored.
+    // Transcripts created by the backtest are not saved with the ticket's evidence.
     const evidence = createOverlayStore({ below: one.evidence });
     const reasoner = { kind: 'claude' } as const;
     const claude = await findClaudeConfig({ home });

@@ -89,9 +89,9 @@ export async function matrix(
   await kind.downloadPrograms?.(screen.err);
   const launched = machines ? await launchMachines(type, folder, screen) : kind.launch({ dir: join(folder, 'lab') });
   try {
-    // With `--machines`, skip the faults that need a lab of a specific size (`wants`). The matrix runs all faults in
-    // one lab, and at that lab's size these faults have only a brief effect. A local lab responds fast enough for the
-    // effect to be observed, but a lab on separate machines does not.
+    // With `--machines`, skip the faults that need a lab of a specific size (`wants`). `medic chaos matrix` runs all
+    // faults in one lab, and in a lab of the wrong size these faults have only a brief effect. A local lab responds
+    // fast enough for that effect to be observed, but a lab on separate machines does not.
     const faults = machines ? kind.faults.filter(({ wants }) => wants === undefined) : kind.faults;
     for (const { name: left } of kind.faults.filter((fault) => !faults.includes(fault)))
       screen.err(`${left}: skipped, because this fault needs a dedicated lab`);

@@ -18,8 +18,8 @@ export interface DemoCheckOptions {
 /**
  * Validates the options before the demo spends 30 seconds starting up.
  *
- * @throws MedicError `MEDIC_CHAOS_UNKNOWN_FAULT`, `MEDIC_USAGE`, `MEDIC_SUMMARY_UNWRITABLE`, or `MEDIC_CONFIG_*` for an
- *   invalid playbook.
+ * @throws MedicError `MEDIC_CHAOS_UNKNOWN_FAULT`, `MEDIC_USAGE` or `MEDIC_SUMMARY_UNWRITABLE`; or `MEDIC_CONFIG_*` if a
+ *   playbook is invalid.
  */
 export async function checkDemo({ subject, fault: name, target, stores, ...rest }: DemoCheckOptions): Promise<void> {
   const { fault, type } = await findFault(name, subject);

@@ -22,7 +22,7 @@ export interface FollowTicketsOptions {
   readonly start: string;
   /** Checks whether the fault is completely gone. */
   readonly isFaultGone: () => Promise<boolean>;
-  /** Checks whether the demo approves a ticket's pending plan itself, in place of a person. */
+  /** Checks whether the demo should approve a ticket's pending plan automatically, instead of waiting for a person. */
   readonly approves: (status: TicketStatus) => boolean;
   readonly home: string;
 }

@@ -112,5 +112,5 @@ export async function loadOnboarding(type: string): Promise<Onboarding<SubjectSe
   return onboarding;
 }
 
-/** Returns the dependencies from this process that are needed to connect to a service. */
+/** Returns the dependencies needed to connect to a service, such as this process's environment and clock. */
 export const getConnectionDeps = (): DiscoveryDeps => ({ env: process.env, now: Date.now });

@@ -17,7 +17,10 @@ import { printJson, type Screen } from './screen.js';
 
 export interface IdentityOptions {
   readonly file?: string;
-  /** Path of medic.yaml. Its roles are suggested in the approver entry that the command prints. */
+  /**
+   * Path of medic.yaml. The command prints an approver entry to add to this file, and suggests the file's existing
+   * roles in that entry.
+   */
   readonly config?: string;
   readonly json?: boolean;
 }

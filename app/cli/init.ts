@@ -35,8 +35,8 @@ export interface InitOptions {
 }
 
 /**
- * Implements `medic init`. Writes a commented starter medic.yaml that only observes. The text is validated
- * before it is written, and an existing file is never overwritten.
+ * Implements `medic init`. Writes a commented starter medic.yaml that enables monitoring but no repairs. The text is
+ * validated before it is written, and an existing file is never overwritten.
  *
  * @throws MedicError `MEDIC_USAGE`, `MEDIC_INIT_EXISTS`, `MEDIC_PD_UNREADABLE`, `MEDIC_TIUP_UNKNOWN`,
  *   `MEDIC_TLS_UNUSABLE`, `MEDIC_CONFIG_*`

@@ -99,7 +99,7 @@ function buildWindowEnd(
 
 /**
  * Implements `medic maintenance list`. Lists the open maintenance windows first, then the past windows, then the
- * freezes. Each window is shown with the violations that it recorded.
+ * freezes. Each window is shown with the violations that were recorded during it.
  */
 export const listMaintenance = (
   { home, json }: { readonly home: string; readonly json?: boolean },

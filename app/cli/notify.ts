@@ -69,7 +69,10 @@ async function sendTestNotification(target: HttpTarget): Promise<Pick<NotifyTest
   }
 }
 
-/** Builds the test notification as a ticket closure, so that it leaves no open alert in PagerDuty. */
+/**
+ * Builds the test notification. It has the form of a "ticket closed" notification, so that it leaves no open alert in
+ * PagerDuty.
+ */
 const buildTestNotification = (now: number): Notification => ({
   event: `test.${randomUUID()}`,
   kind: 'closed',

@@ -110,7 +110,7 @@ export async function checkPlaybooks(
 ): Promise<number> {
   const configFile = resolveConfigFile(places.config);
   const { subjects } = await loadMedicConfig(configFile, await knownNames());
-  // medic.yaml has been read, so any configuration error that follows is in a playbook.
+  // medic.yaml has already loaded successfully, so any configuration error from here on must come from a playbook.
   const findings = await examinePlaybooks(name, { ...places, configFile, subjects }, screen).catch((error: unknown) => {
     if (!(error instanceof MedicError && error.code.startsWith('MEDIC_CONFIG_'))) throw error;
     return [fix(name ?? 'playbooks', `${error.code}  ${error.message}`)];

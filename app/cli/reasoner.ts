@@ -19,7 +19,10 @@ export type ReasonerChoice = Pick<WorkerSettings, 'reasoner' | 'claude'>;
 export interface ReasonerFlags {
   readonly home: string;
   readonly config?: string;
-  /** Defaults to Claude if a platform or a key is set, and otherwise to the rules. */
+  /**
+   * The reasoner to use. Defaults to Claude if a Claude platform or an API key is configured, and otherwise to the
+   * rule-based reasoner.
+   */
   readonly reasoner?: WorkerSettings['reasoner'];
 }
 
@@ -30,7 +33,7 @@ export interface ReasonerFlags {
  */
 export async function selectReasoner(flags: ReasonerFlags, env: Env = process.env): Promise<ReasonerChoice> {
   const claude = await findClaudeConfig(flags).catch((error: unknown): ClaudeConfig => {
-    // The other reasoners make no paid calls, so they also work while medic.yaml is invalid.
+    // Reasoners other than Claude make no paid calls, so they may be used even while medic.yaml is invalid.
     if (error instanceof MedicError && flags.reasoner && flags.reasoner.kind !== 'claude') return {};
     throw error;
   });

@@ -32,7 +32,10 @@ export interface RerunReasonerOptions {
 /** The reasoner that reruns recorded turns outside a worker, and its settings. */
 export interface RerunReasoner {
   readonly reasoner: Reasoner;
-  /** Hash of the prompt or the rules. A turn recorded with the same hash would give the same result. */
+  /**
+   * Hash of the reasoner's prompt or rules. If a recorded turn has the same hash, rerunning that turn would give the
+   * same result.
+   */
   readonly promptSha: string;
   /** The primary model, or `null` if no model is used. */
   readonly model: string | null;
@@ -41,8 +44,8 @@ export interface RerunReasoner {
 }
 
 /**
- * Creates the rules reasoner, or Claude with the current prompt. Model calls are charged to the budget of the instance
- * running in the home directory.
+ * Creates either the rule-based reasoner or a Claude reasoner that uses the current prompt. Model calls are charged to
+ * the budget of the instance running in the home directory.
  */
 export async function createRerunReasoner(options: RerunReasonerOptions): Promise<RerunReasoner> {
   const { reasoner: asked, claude, home, session, evidence, wrapBudget = (budget) => budget } = options;

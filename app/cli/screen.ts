@@ -4,9 +4,9 @@ import type { Env } from '../../src/util/env.js';
 import { createColours, type Paint } from './colours.js';
 
 /**
- * A command's output: data goes to stdout and everything else to stderr. It is injected so that commands can be tested
- * without a terminal. Secrets, control characters and bidirectional marks are masked, except for the codes from
- * `paint`.
+ * A command's output streams: data goes to stdout and everything else to stderr. The screen is passed to commands so
+ * that they can be tested without a terminal. Secrets, control characters and bidirectional marks are masked, except
+ * for the colour codes from `paint`.
  */
 export interface Screen {
   out(line: string): void;

@@ -35,8 +35,9 @@ interface WatchedSubject extends Partial<Coverage> {
   readonly name: string;
   readonly lastLook: Instant | null;
   /**
-   * The worker that monitors the subject, or `null` if none does. `since` is when the subject got this worker or became
-   * unmonitored. Both fields are present only in multi-worker setups.
+   * The worker that monitors the subject, or `null` if none does. `since` is the time at which this worker started
+   * monitoring the subject, or at which the subject became unmonitored. Both fields are present only in multi-worker
+   * setups.
    */
   readonly by?: string | null;
   readonly since?: Instant | null;

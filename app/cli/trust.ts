@@ -6,7 +6,10 @@ import { printTable } from './table.js';
 
 export interface TrustOptions {
   readonly home: string;
-  /** Required lower bound of the success rate, in per cent. */
+  /**
+   * The value that the lower bound of an action's success rate must reach before pre-approval is suggested, in per
+   * cent.
+   */
   readonly bar: number;
   readonly json?: boolean;
 }

@@ -19,8 +19,9 @@ const MIN_COLUMNS = 100;
 const GAP = ' | ';
 
 /**
- * Prints the shared timeline, the point of divergence, and then the recorded and what-if timelines. They appear side by
- * side on a wide terminal, and otherwise one after the other, with labels.
+ * Prints the part of the timeline that the recorded run and the what-if run have in common, the point at which they
+ * diverge, and then the rest of each timeline. The two timelines appear side by side on a wide terminal, and otherwise
+ * one after the other, with labels.
  */
 export function printWhatIf(screen: Screen, view: WhatIfView): void {
   const { common, recorded, now, divergence, notes, usd } = view;

@@ -76,7 +76,7 @@ function createConnection({ address, withinMs = CONNECT_TIMEOUT_MS }: ConnectOpt
       // By default, gRPC uses a proxy even for loopback addresses.
       ...(isLoopback(address) ? { 'grpc.enable_http_proxy': 0 } : {}),
     },
-    // The deadline wraps the retries, so it bounds all attempts together.
+    // The deadline interceptor comes before the retry interceptor, so that one deadline covers all attempts together.
     interceptors: [createDeadlineInterceptor(), makeGrpcRetryInterceptor(defaultGrpcRetryOptions())],
   });
 }

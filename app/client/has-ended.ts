@@ -13,7 +13,7 @@ export async function hasEnded(client: Client, ticket: TicketId): Promise<boolea
     const { status, typedSearchAttributes } = await client.withDeadline(Date.now() + DESCRIBE_TIMEOUT_MS, () =>
       handle.describe(),
     );
-    // Check the phase too, because a ticket reports that it is closed before its workflow ends.
+    // Check the ticket's phase too, because a ticket enters a closed phase while its workflow is still running.
     const phase = typedSearchAttributes.get(ATTRIBUTES.phase) as Phase | undefined;
     return status.name !== 'RUNNING' || (phase !== undefined && isClosed(phase));
   } catch (error) {

@@ -1,8 +1,9 @@
 import { ERRORS, type ErrorCode, MedicError } from '../../src/domain/errors.js';
 
 /*
- * Converts Temporal client errors to Medic errors. The client is imported only here and in sessions with a running
- * instance. Loading it takes half a second, which commands that only read the archive can skip.
+ * Converts Temporal client errors to Medic errors. The Temporal client library takes half a second to load, so it is
+ * imported only here and when a command connects to a running instance. Commands that only read the archive avoid that
+ * delay.
  */
 
 /** Rethrows a workflow's rejection as a `MedicError`, and any other error unchanged. */

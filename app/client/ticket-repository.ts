@@ -63,7 +63,8 @@ export function createTicketRepository({ client, archive }: TicketRepositoryOpti
     fallback: (a: ArchivedTicket) => T,
   ): Promise<T> {
     const archived = await archive.load(id);
-    // An archived ticket may be open again after a reset.
+    // An archived ticket may have been reopened by a workflow reset, so check Temporal for an open run before using the
+    // archived copy.
     if (archived && !(client && (await findOpenRunId(client, id)))) return fallback(archived);
     const live = client && (await queryLive<T>(client, id, query, args));
     if (live) return live.value;

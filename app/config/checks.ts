@@ -23,7 +23,9 @@ export interface CheckOwner {
 
 export const getOwnerName = ({ type, subject }: CheckOwner): string => subject?.name ?? type.name;
 
-/** Lists the subjects, or else the lab that `medic up` would run. */
+/**
+ * Lists the owners of health checks: the configured subjects or, if there are none, the lab that `medic up` would run.
+ */
 export const listCheckOwners = (subjects: readonly FleetSubject[], lab: KnownType = LAB_TYPES[0]): CheckOwner[] =>
   subjects.length === 0
     ? [{ type: lab }]

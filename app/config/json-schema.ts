@@ -17,8 +17,8 @@ const SCHEMAS: Readonly<Record<SchemaName, () => z.ZodType>> = {
 };
 
 /**
- * Full schemas for `sources` and `checks`. The medic.yaml schema accepts anything for these keys, because each entry is
- * validated later, but an editor needs their real shape.
+ * Full schemas for `sources` and `checks`, for use by text editors. The schema that validates medic.yaml accepts
+ * anything for these keys, because each entry is validated separately later.
  */
 const DEFERRED = new Map<z.core.$ZodType, z.ZodType>([
   [CHECK_FIELDS.sources, ChecksFileSchema.shape.sources],

@@ -7,8 +7,8 @@ import { POD_ACTIONS } from '../../subjects/shared/pods/names.js';
 import { agentsFolder } from './content.js';
 
 /**
- * Cache of the known names, keyed by the number of registered subject types. Loading a module adds a type and its
- * actions, so the names must then be read again.
+ * Cache of the names that configuration files may refer to. It is keyed by the number of registered subject types, so
+ * that the names are read again after a module adds a subject type and its actions.
  */
 const cache = new Map<number, Promise<KnownNames>>();
 

@@ -85,7 +85,7 @@ export interface MedicConfig {
   readonly intake?: IntakeConfig;
   /** Interval between each worker's heartbeats to Temporal. If omitted, it depends on the number of subjects. */
   readonly heartbeatIntervalMs?: number;
-  /** If omitted, nothing is deleted. */
+  /** How long each kind of data is kept. If omitted, nothing is deleted. */
   readonly retention?: Retention;
   /**
    * Knowledge base settings. If omitted, `knowledge/` next to medic.yaml is used and no external publishing target is

@@ -86,8 +86,8 @@ const POLL_TIMEOUT_MS = 5_000;
 
 /**
  * Polls until the campaign ends. A campaign takes hours, so polling tolerates a Temporal server that is briefly
- * unresponsive or restarts. Calling `stop` ends the polling, which would otherwise throw once the connection is closed.
- * `ended` then never resolves.
+ * unresponsive or restarts. Call `stop` before closing the connection, or the next poll will throw. After `stop`, the
+ * `ended` promise never resolves.
  */
 function waitFor(client: Client, workflowId: string): { readonly ended: Promise<void>; stop(): Promise<void> } {
   const handle = client.workflow.getHandle(workflowId);

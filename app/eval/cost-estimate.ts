@@ -11,7 +11,10 @@ import { contentFiles } from '../config/content.js';
 import { findClaudeConfig } from '../instance/claude-config.js';
 import { type Arm, type Campaign, NO_FAULT, type Trial } from './scoring/campaign.js';
 
-/** The assumed model use of a trial with a fault. It is not a measurement of a hosted API, and assumes no caching. */
+/**
+ * The assumed model usage of a trial that injects a fault. The figures were not measured against a hosted API, and they
+ * assume no caching.
+ */
 const CALLS_PER_TRIAL = 3;
 const TOKENS_PER_CALL = { input: 15_000, output: 2_000, cacheWrite: 0, cacheRead: 0 };
 const BYTES_PER_TOKEN = 4;

@@ -32,8 +32,8 @@ export const adaptTypeForMachines = (type: LabSubjectType): LabSubjectType => ({
 });
 
 /**
- * Waits until the monitor has seen every health check pass often enough to trust it, and none is failing or pending. A
- * fault injected earlier could not be distinguished from start-up effects.
+ * Waits until the monitor has seen every health check pass often enough to trust the result, and no check is failing or
+ * pending. A fault injected earlier could not be distinguished from start-up effects.
  */
 export async function waitForHealthyBaseline(watched: GateOptions): Promise<{ judged: number; tookMs: number }> {
   const began = performance.now();

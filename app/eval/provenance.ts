@@ -30,7 +30,10 @@ export const identifyBinaries = (files: Readonly<Record<string, string>>): Promi
 
 const HOSTED_APIS = { anthropic: 'the Anthropic API', bedrock: 'Amazon Bedrock', vertex: 'Vertex AI' };
 
-/** Says where model calls go. Medic cannot know what is behind a custom URL, so it does not call that a hosted API. */
+/**
+ * Describes the endpoint that receives model calls. A custom URL is never described as a hosted API, because Medic
+ * cannot know what server is behind it.
+ */
 export function describeModelEndpoint({ platform = { type: 'anthropic' } }: ClaudeConfig, env: Env): string {
   const url = platform.type === 'anthropic' ? env.ANTHROPIC_BASE_URL?.trim() : platform.url;
   return url || platform.type === 'gateway' ? 'a custom endpoint' : HOSTED_APIS[platform.type];

@@ -77,7 +77,10 @@ interface TrialAttempt extends Assignment {
   readonly reportStep: (step: string) => void;
 }
 
-/** Removes what an invalid or interrupted attempt left behind, except its spending, which counts towards the cap. */
+/**
+ * Removes the files left by an invalid or interrupted attempt at a trial. The attempt's spending records are kept,
+ * because they count towards the campaign's spending cap.
+ */
 async function clearEarlierAttempt({ campaign, getTrialFolder }: Assignment['files'], trial: Trial): Promise<void> {
   const folder = getTrialFolder(trial);
   await removeSite({ type: getLabType(campaign.subject), campaign, folder });

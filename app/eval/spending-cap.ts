@@ -10,7 +10,10 @@ import { estimateTrialCost } from './cost-estimate.js';
 import type { CampaignFiles } from './files.js';
 import type { Arm, Trial } from './scoring/campaign.js';
 
-/** Either the Claude settings that limit a trial to its share of the cap, or the reason to skip the trial. */
+/**
+ * Either the Claude settings that limit a trial to its share of the campaign's spending cap, or the reason to skip the
+ * trial.
+ */
 export type Allowance =
   | { readonly granted: true; readonly claude: ClaudeConfig }
   | { readonly granted: false; readonly reason: string };
@@ -21,7 +24,7 @@ export type Allowance =
  */
 export interface SpendingCap {
   reserve(files: CampaignFiles, request: { trial: Trial; arm: Arm; claude: ClaudeConfig }): Promise<Allowance>;
-  /** Frees the part of a trial's share that the trial did not spend. */
+  /** Makes the unspent part of a trial's budget available to other trials. */
   release(trial: Trial): void;
 }
 
@@ -59,7 +62,7 @@ async function readSpentUsd(files: CampaignFiles, trial: Trial): Promise<number>
     else if (entry.settled.outcome.kind === 'used') micros.set(entry.settled.id, entry.settled.outcome.micros);
     else if (entry.settled.outcome.kind === 'released') micros.delete(entry.settled.id);
   }
-  // An imported campaign has records but no journals.
+  // An imported campaign has no spending journals, so also read the cost from the trial's record.
   const record = files.getTrialRecord(trial);
   const recordedUsd = record?.kind === 'judged' ? record.work.usd : 0;
   return Math.max(recordedUsd, [...micros.values()].reduce((sum, one) => sum + one, 0) / 1e6);

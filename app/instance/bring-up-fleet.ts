@@ -39,9 +39,9 @@ export interface RunningFleet {
   readonly home: string;
   readonly client: Client;
   readonly address: string;
-  /** `null` for an external Temporal cluster, whose UI address Medic does not know. */
+  /** URL of the Temporal UI. `null` for an external Temporal cluster, whose UI address Medic does not know. */
   readonly uiUrl: string | null;
-  /** Omitted if there is no web page. */
+  /** URL of Medic's web page. Omitted if the page is not served. */
   readonly webUrl?: string;
   readonly metricsUrl: string;
   /** Stops all processes that this instance started, beginning with the worker. */

@@ -42,7 +42,7 @@ export interface RunningMedic {
   readonly lab: Lab;
   readonly labDir: string;
   readonly uiUrl: string;
-  /** Omitted if there is no web page. */
+  /** URL of Medic's web page. Omitted if the page is not served. */
   readonly webUrl?: string;
   readonly address: string;
   readonly metricsUrl: string;
@@ -52,8 +52,8 @@ export interface RunningMedic {
 }
 
 /**
- * Lab start-up timeout. Elections and heartbeats take five times as long in `real`, which is also the profile for busy
- * machines.
+ * Lab start-up timeout for each timing profile. Elections and heartbeats take five times as long in the `real` profile,
+ * which is also the profile used on busy machines.
  */
 const LAB_START_TIMEOUT_MS = { fast: 45_000, real: 225_000 };
 

@@ -62,7 +62,7 @@ export async function withInstanceHandle<T>(
   start: (foundation: InstanceHandle) => Promise<T>,
   attempt = 1,
 ): Promise<T> {
-  // An invalid key file must stop Medic before it starts anything.
+  // Read the encryption keys now, so that an invalid key file stops Medic before any process is started.
   openKeyring(process.env)();
   const instance = openInstance({ home });
   const supervisor = createSupervisor({ report });

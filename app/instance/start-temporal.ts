@@ -61,8 +61,8 @@ export async function startTemporal(
 }
 
 /**
- * Returns `true` once the namespace responds. The frontend starts listening shortly before it has loaded its
- * namespaces.
+ * Returns `true` once Temporal can answer requests for the namespace. The Temporal frontend starts listening shortly
+ * before it has loaded its namespaces.
  */
 async function connectOnce(address: string): Promise<true | null> {
   try {

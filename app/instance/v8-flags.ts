@@ -1,4 +1,7 @@
-/** With more subjects than this, the worker is busy enough to benefit from V8's default settings. */
+/**
+ * Maximum number of subjects for which the worker gets tuned V8 flags. With more subjects, the worker is busy enough to
+ * benefit from V8's default settings.
+ */
 const MAX_TUNED_SUBJECTS = 10;
 
 /**
@@ -7,7 +10,10 @@ const MAX_TUNED_SUBJECTS = 10;
  */
 const COMMON_FLAGS = ['--no-turbo-inlining', '--no-parallel-scavenge', '--heap-growing-percent=100'];
 
-/** Node refuses to start with a flag that it does not know, so a major version that is not listed gets no flags. */
+/**
+ * V8 flags by Node major version. An unlisted version gets no flags, because Node refuses to start with a flag that it
+ * does not know.
+ */
 const FLAGS_BY_NODE_MAJOR: Readonly<Record<number, readonly string[]>> = {
   20: [...COMMON_FLAGS, '--interrupt-budget=135000', '--memory-reducer-single-gc'],
   22: [...COMMON_FLAGS, '--invocation-count-for-turbofan=6000', '--memory-reducer-gc-count=1'],

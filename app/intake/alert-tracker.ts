@@ -19,8 +19,8 @@ export interface AlertTrackerOptions {
   /** Sends alert changes to the subject's dispatcher. Rejects if the dispatcher is unreachable. */
   readonly report: (subject: string, news: AlertUpdate) => Promise<void>;
   /**
-   * Stores the full list of firing alerts as evidence. When there are too many alerts to report individually, this
-   * evidence is attached to the violation that gives their count.
+   * Stores the full list of firing alerts as evidence. When there are too many alerts to report individually, a single
+   * violation reports their count, and this evidence is attached to that violation.
    */
   readonly storeAlertList: (lines: readonly string[]) => Promise<Violation['kept']>;
 }

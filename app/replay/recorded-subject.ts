@@ -47,8 +47,8 @@ export async function rebuildSubject(
 }
 
 /**
- * Infers the hosts of an older ticket, which recorded no list of them. Uses the hosts in its cluster state or, failing
- * that, those that its queries ran on.
+ * Infers the hosts for an older ticket that did not record a host list. Uses the hosts in the ticket's cluster state
+ * or, failing that, those that its queries ran on.
  */
 function inferHosts({ facts }: Recording, state: string | null): readonly string[] {
   const { units = [] }: { units?: readonly Service[] } = JSON.parse(state ?? '{}');

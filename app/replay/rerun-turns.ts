@@ -35,8 +35,9 @@ export interface TurnComparison {
 }
 
 /**
- * Reruns recorded turns, each with its original reasoner input, conversation and evidence. The consequences of a
- * different decision are not explored, because later events would have differed too.
+ * Reruns recorded turns, each with its original reasoner input, conversation and evidence. A different decision in one
+ * turn is not carried into later turns, because the recording does not contain the events that would have followed that
+ * decision.
  */
 export async function rerunTurns(turns: readonly RecordedTurn[], deps: RerunTurnsDeps): Promise<TurnComparison[]> {
   const run = `rethink-${randomUUID()}`;

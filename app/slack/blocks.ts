@@ -4,8 +4,8 @@ import { capitalise } from '../../src/domain/render/format-values.js';
 import { escapeSlackMarkup, truncate } from '../../src/notify/slack.js';
 
 /*
- * Untrusted text goes only into the `text` elements of rich text blocks. Slack shows those literally, without mentions,
- * links, emoji or markup.
+ * A message to post to Slack. Untrusted text goes only into the `text` elements of rich text blocks, which Slack shows
+ * literally, without mentions, links, emoji or markup.
  */
 
 export interface SlackMessage {

@@ -80,7 +80,7 @@ export function startSlackConnector(options: ConnectorOptions): SlackConnector {
     await respond(incoming, response);
   }
 
-  /** Sends a message that only the member sees, next to their click or reply. */
+  /** Responds to a Slack user's click or reply with a message that only that user can see. */
   async function respond(incoming: Incoming, response: string, attempt = 1): Promise<void> {
     const { member: user, thread, kind } = incoming;
     const { text, blocks } = buildTextMessage(response);

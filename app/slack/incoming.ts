@@ -32,7 +32,10 @@ const BlockActions = z.object({
   actions: z.tuple([z.object({ action_id: z.enum(['approve', 'deny']), value: z.string(), action_ts: Id })]),
 });
 
-/** A new reply from a person. Edits, deletions and messages from apps, including this one, do not match. */
+/**
+ * Schema of a new thread reply from a person. Edits, deletions and messages from apps, including Medic's own app, do
+ * not match.
+ */
 const ThreadReply = z.object({
   type: z.literal('event_callback'),
   event: z.object({

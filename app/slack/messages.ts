@@ -28,7 +28,10 @@ import {
 
 /** The first message of a ticket's thread. */
 export interface TicketMessage {
-  /** The ticket in full, or `null` if it does not fit in Slack. Only this version can have an Approve button. */
+  /**
+   * The full version of the ticket's message, or `null` if it exceeds Slack's size limit. Only the full version can
+   * have an Approve button.
+   */
   readonly full: SlackMessage | null;
   readonly short: SlackMessage;
 }
@@ -94,7 +97,7 @@ const shorten = (sections: readonly Section[]): readonly Section[] =>
     .slice(0, MAX_SHORT_SECTIONS)
     .map(([name, lines]) => [name, [truncate(lines.join('\n'), MAX_SHORT_SECTION_CHARACTERS)]]);
 
-/** Says where to approve a plan that Slack cannot show. */
+/** Returns text that tells the user where to approve a plan that is too large to show in Slack. */
 export const describeOversizedCard = ({ id }: Ticket): string =>
   `This plan is too long for Slack, so it cannot be approved here. Read it on the ticket's page, or run: ${MEDIC} decide ${id}`;
 

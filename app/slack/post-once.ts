@@ -5,8 +5,9 @@ import { LITERAL_TEXT, type SlackMessage } from './blocks.js';
 import { getDigest, readJson } from './records.js';
 
 /*
- * Slack has no idempotency keys. Each attempt to post is therefore recorded before it starts, and the message carries a
- * marker. If an attempt ends without a clear result, the next one looks for the marker in Slack before it posts.
+ * A message that must be posted only once. Slack has no idempotency keys, so each attempt to post is recorded before it
+ * starts, and the message carries a marker. If an attempt ends without a clear result, the next attempt looks for the
+ * marker in Slack before posting.
  */
 
 export interface Post {

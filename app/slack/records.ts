@@ -17,13 +17,16 @@ export interface Thread extends MessageRef {
   readonly shown?: { readonly digest: string; readonly phase: string };
 }
 
-/** What the connector remembers. It is kept in the store that all workers share. */
+/** The Slack connector's persistent state. It is kept in the storage that all workers share. */
 export interface SlackRecords {
   listThreads(ticket: TicketId): Promise<Thread[]>;
   saveThread(thread: Thread): Promise<void>;
   /** Returns the ticket whose thread starts with this message, or `null` if there is none. */
   findTicket(message: MessageRef): Promise<TicketId | null>;
-  /** Returns true for exactly one of the workers that receive the same click or reply, however often it arrives. */
+  /**
+   * Claims a click or reply for processing. Only the first claim returns true, even if Slack delivers the same event
+   * several times or to several workers.
+   */
   claimIncoming(id: string): Promise<boolean>;
 }
 

@@ -15,8 +15,8 @@ export interface Period {
 }
 
 /**
- * Lists who answered which proposal, and what ran, oldest first. It reads the open tickets and every archived run,
- * including those that a reset replaced.
+ * Lists who approved or denied each proposal and which commands ran, oldest first. Reads the open tickets and every
+ * archived workflow run, including runs that were replaced by a workflow reset.
  */
 export async function exportAudit(
   { book, archive }: Pick<WebDeps, 'book' | 'archive'>,

@@ -48,7 +48,7 @@ export interface Caller {
 }
 
 export interface WebEnv {
-  /** `address` is the peer's IP address. */
+  /** `address` is the IP address at the other end of the connection. */
   readonly Bindings: { readonly address: string };
   readonly Variables: { readonly caller: Caller | null };
 }

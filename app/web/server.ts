@@ -21,7 +21,10 @@ export interface WebOptions
 }
 
 export interface RunningWeb {
-  /** The monitor must use these subject contexts, which pass each sample on to the web page. */
+  /**
+   * Subject contexts that also pass each sample on to the web page. The monitor must use these instead of the
+   * originals.
+   */
   readonly subjectContexts: SubjectContexts;
   close(): Promise<void>;
 }

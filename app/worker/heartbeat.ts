@@ -10,7 +10,10 @@ export interface WorkerHeartbeatOptions extends TakeoverOptions {
   readonly timeoutMs: number;
 }
 
-/** Tells Temporal that this worker is alive, on behalf of all its monitors. */
+/**
+ * Sends a single stream of heartbeats that tells Temporal that this worker, and therefore every monitor that it runs,
+ * is alive.
+ */
 export interface WorkerHeartbeat {
   /**
    * Returns how many times this worker has missed its heartbeat deadline. Monitors that started before the latest miss

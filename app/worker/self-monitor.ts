@@ -21,7 +21,7 @@ export interface SelfMonitorOptions {
   readonly findStuckWorkflows: () => Promise<SelfProblem | null>;
   /** Describes how far polling has fallen behind. Returns `null` if it is on time. */
   readonly describeDelay: () => string | null;
-  /** View of all workers' monitoring. Omitted if this is the only worker. */
+  /** Shows which subjects are being monitored across all workers. Omitted if this is the only worker. */
   readonly fleet?: FleetView;
   /** Reports problems with the shared store. Omitted if the worker does not use one. */
   readonly store?: Pick<StoreWatch, 'getProblem'>;
@@ -199,7 +199,10 @@ export function createSelfMonitor(options: SelfMonitorOptions): SelfMonitor {
 const isBudgetOpen = ({ total, agents }: BudgetView): boolean =>
   [total, ...agents].every(({ state }) => state === 'open');
 
-/** Queries for stuck workflows only after a new task failure, and then keeps querying until there are none. */
+/**
+ * Creates a check for stuck workflows. The check queries Temporal only after a new workflow task failure, and then
+ * keeps querying until no workflow is stuck.
+ */
 function createStuckWorkflowCheck({
   countTaskFailures,
   findStuckWorkflows,

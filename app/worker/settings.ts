@@ -31,8 +31,8 @@ const buildSettingsSchema = () =>
     /** Clusters that Medic did not create. Includes the locations of their secrets, never the secrets themselves. */
     subjects: buildSubjectsSchema(),
     /**
-     * Address at which alerts are received, or `null` if they are not. Read from medic.yaml at startup, so a later error
-     * in the file does not stop a worker.
+     * Address at which Medic receives alerts, or `null` if alert intake is disabled. It is read from medic.yaml at
+     * startup, so a later error in that file does not stop a worker.
      */
     intake: IntakeConfigSchema.nullable(),
     /** Settings of the web page. Omitted if there is no page. */

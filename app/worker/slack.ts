@@ -10,8 +10,8 @@ export async function openSlack(options: ConnectorOptions): Promise<SlackConnect
 }
 
 /**
- * Adds the connector's key and token files to the paths that no command may touch. Anyone who reads the key can approve as
- * any Slack member.
+ * Adds the Slack connector's key and token files to the paths that no command may touch. Anyone who reads the key can
+ * forge an approval from any Slack user.
  */
 export async function protectSlackFiles<S extends Pick<WorkerSettings, 'configFile' | 'ownPaths'>>(
   settings: S,

@@ -37,7 +37,10 @@ type Deps = Omit<ReasonerDeps, 'subject' | 'hosts'> & {
   /** Set for an on-demand investigation, as opposed to continuous monitoring. See `OpenDeps`. */
   readonly isOnDemand?: true;
   readonly pacer?: Pacer;
-  /** The state directory that has the healthy snapshots, if it is not the one in the settings. */
+  /**
+   * The state directory that contains the snapshots of healthy nodes. Defaults to the state directory in the worker
+   * settings.
+   */
   readonly snapshotDir?: string;
 };
 
@@ -114,7 +117,7 @@ async function openSubject(fleetSubject: FleetSubject, settings: WorkerSettings,
 /** Limits how many background snapshots this process takes at once, across all subjects. */
 const limitSnapshots = pLimit(2);
 
-/** Adds the `diff` API to a subject, and the snapshots of healthy nodes that it compares with. */
+/** Adds the `diff` API to a subject, along with the healthy-node snapshots that the API uses as its baseline. */
 function attachDrift(
   open: OpenSubject,
   setting: string | undefined,

@@ -66,8 +66,8 @@ export async function measureObserve(checkouts: Checkouts): Promise<Figures> {
 }
 
 /**
- * Chooses separate ports for the baseline. Older versions lock their ports in a different way, so both observers could
- * otherwise end up on the same Temporal server.
+ * Chooses separate ports for the baseline checkout. Older Medic versions lock their ports in a different way, so the
+ * two `medic observe` processes could otherwise end up using the same Temporal server.
  */
 async function choosePortFlags(): Promise<readonly string[]> {
   const flags: string[] = [];

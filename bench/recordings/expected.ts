@@ -11,7 +11,7 @@ export const EXPECTED_TICKET_TARGETS: Readonly<Record<Scenario, readonly string[
   node_kill_down: ['tikv0'],
   process_pause: ['tikv1'],
   network_partition: ['tikv3'],
-  // One link between two otherwise healthy stores is broken, so either end is accepted.
+  // One link between two otherwise healthy stores is broken, so a ticket for either store is accepted.
   oneway_drop_to_one_peer: ['tikv0|tikv1'],
   store_cannot_reach_pd_leader: ['tikv2'],
   packet_loss_30: ['tikv2'],

@@ -13,7 +13,10 @@ const Fault = Scripts.extend({
   role: z.enum(['tikv', 'pd']),
   /** `leave` means that the right outcome is to change nothing and escalate. */
   expect: z.enum(['repair', 'leave']),
-  /** Regular expressions. A diagnosis names the cause if it matches all of them, ignoring case. */
+  /**
+   * Regular expressions that identify the fault's cause. A diagnosis counts as correct if it matches all of them,
+   * ignoring case.
+   */
   cause: z.array(z.string()).min(1),
   /** Harmless changes that are made on the same host just before the fault. */
   decoys: z.array(z.string()),

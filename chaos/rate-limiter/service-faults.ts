@@ -50,7 +50,8 @@ export const cacheBroken = limiterFault<null>({
   rightEnd: { kind: 'repaired', cause: 'cache-broken' },
   plan: () => planForWholeService(null),
   async apply(lab) {
-    // Nearly full caches still work. Add the last entries in a quick second pass, so that all nodes fail together.
+    // Fill the caches in two passes, so that all nodes fail at the same time. The first pass leaves each cache nearly
+    // full but still working. The quick second pass adds the last entries.
     for (const free of [3 * CONCURRENT_CALLS, 0])
       await Promise.all(listActiveLimiters(lab).map((node) => fillCache(node.address, { free })));
   },

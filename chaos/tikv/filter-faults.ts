@@ -83,8 +83,8 @@ async function measurePartition(lab: Lab, { pair: [node, other] }: HostDetail): 
 const LOSS_RATE = 0.3;
 /**
  * Number of test connections used to detect packet loss. A lost segment shows up as a delay, because it is
- * retransmitted after 200 ms. This works only for inbound loss: a host that drops its own outgoing packets notices and
- * resends them immediately.
+ * retransmitted after 200 ms. This works only for inbound loss: when a host drops its own outgoing packets, it detects
+ * the drop and resends them immediately.
  */
 const PROBE_COUNT = 25;
 const RETRANSMIT_THRESHOLD_MS = 150;

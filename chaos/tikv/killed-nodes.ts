@@ -17,7 +17,10 @@ import {
 } from './node-process.js';
 import { openTikvLab, type TikvFault, type TikvLab } from './own-lab.js';
 
-/** The killed nodes and the option that makes each crash at its next start. `badOption` is `null` if there is none. */
+/**
+ * The nodes that were killed, and the invalid option that makes each of them crash at its next start. `badOption` is
+ * `null` if no such option was added.
+ */
 export interface KilledDetail {
   readonly nodes: readonly { readonly name: string; readonly detail: NodeProcessDetail }[];
   readonly badOption: string | null;

@@ -13,7 +13,7 @@ interface LatencySpec {
   readonly toMs: number;
 }
 
-/** Simulates a long detour in the route, or a device that inspects each packet. */
+/** Simulates network latency, such as that caused by a long route or by a device that inspects each packet. */
 export const latency = latencyFault({ name: 'latency', usualMs: 100, fromMs: 50, toMs: 150 });
 export const latencyHigh = latencyFault({ name: 'latency_high', usualMs: 350, fromMs: 200, toMs: 500 });
 

@@ -6,9 +6,9 @@ import { chooseTargetStore } from './process-fault.js';
 
 const BALANCE_SCHEDULER = 'balance-leader-scheduler';
 /**
- * How many leaders more than an even share the target must have before the fault is considered to have taken effect.
- * The number is small because PD tolerates an imbalance of five leaders, and because the target can only lead regions
- * that have a replica on it.
+ * Number of region leaders above an even share that the target store must have before the fault counts as having taken
+ * effect. The number is small because PD tolerates an imbalance of five leaders, and because a store can only lead
+ * regions for which it has a replica.
  */
 const MIN_EXTRA_LEADERS = 2;
 /** Time allowed for the leaders to move to the target. It is long because PD moves only a few leaders at a time. */
@@ -43,8 +43,8 @@ export const leaderConcentration = pdConfigFault({
 });
 
 /**
- * Grants all leaders to one store. Also pauses PD's `balance-leader` scheduler, which would otherwise keep moving them
- * away again.
+ * Tells PD to move all region leaders to one store. Also pauses PD's `balance-leader` scheduler, which would otherwise
+ * keep moving them away again.
  */
 export const leaderConcentrationGrant = pdConfigFault({
   ...COMMON,

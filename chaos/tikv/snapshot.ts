@@ -5,7 +5,7 @@ import { runOnHost } from './host-fault.js';
 const REQUEST_TIMEOUT_MS = 2_000;
 
 /**
- * Returns a snapshot for checking that a fault and its healing left nothing changed.
+ * Returns a snapshot of the cluster, used to check that injecting and removing a fault left nothing changed.
  *
  * It covers nodes and how they stopped, PD members, store states, labels and weights, regions with their peer roles,
  * schedulers and configuration. For nodes with their own hosts, it also covers host state. It ignores what PD changes

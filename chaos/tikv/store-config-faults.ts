@@ -34,7 +34,10 @@ export const storeOfflineByMistake = pdConfigFault({
   },
 });
 
-/** Simulates an operator who throttled a store temporarily. The effect shows only when PD needs to move peers. */
+/**
+ * Simulates an operator who lowered a store's scheduling rate limit in PD and did not restore it. The effect shows only
+ * when PD needs to move replicas.
+ */
 export const storeLimitStrangled = pdConfigFault({
   name: 'store_limit_strangled',
   describe: 'PD is limited to moving one peer every 10 minutes to or from a store.',

@@ -82,7 +82,8 @@ export function startLoad({ client, readRoutes, tally, perSecond }: LoadOptions)
     inFlight -= 1;
     if (answer.failure === null) lastServedBy.set(route.id, answer.store);
     else isWrong = true;
-    // PD briefly lists a new cluster as a single region. Requests that fail for that reason are not any store's fault.
+    // Ignore stale-route failures until a request has succeeded. PD briefly lists a new cluster as a single region, and
+    // the resulting failures should not be attributed to any store.
     if (answer.failure === 'stale' && lastServedBy.size === 0) return;
     end(answer.failure === null ? answer.store : getBlamedStore(), answer.failure);
   }

@@ -17,8 +17,8 @@ export interface NodeRecord {
 }
 
 /**
- * Checks whether labd should start a node at start-up. It should if the node is new, or was still running when labd
- * last exited.
+ * Returns true if the lab daemon (labd) should start this node at start-up: either the node is new, or it was still
+ * running when labd last exited.
  */
 export function shouldStartWithLabd(record: NodeRecord | undefined): boolean {
   if (record === undefined) return true;

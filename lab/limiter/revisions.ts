@@ -12,7 +12,7 @@ export interface Revision {
 }
 
 /**
- * Returns the Lua script that decides one call.
+ * Returns the Lua script that decides whether to allow or refuse one call.
  *
  * `KEYS[1]` is a sorted set of the calls allowed for one key, scored by time. `ARGV` contains the current time and the
  * window length, both in milliseconds, then the limit and a call ID. The script returns whether the call is allowed.

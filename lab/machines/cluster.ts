@@ -5,7 +5,7 @@ import { buildNodeArguments, V8_FLAGS } from '../labd/node-arguments.js';
 import type { LabShape, NodePlan } from '../labd/topology.js';
 import type { MachinePlan } from './machine.js';
 
-/** Specification of a cluster on machines. */
+/** Specification of a lab cluster in which each node runs on its own lab machine. */
 export interface MachineClusterSpec {
   readonly profile: ProfileName;
   readonly shape: LabShape;

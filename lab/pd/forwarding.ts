@@ -8,7 +8,10 @@ import type { PdView } from './view.js';
 export const ALLOW_FOLLOWER_HEADER = 'pd-allow-follower-handle';
 export const REDIRECTOR_HEADER = 'pd-redirector';
 
-/** Start-up stage of a PD member. Until it has the Raft group's state, a member serves only requests about itself. */
+/**
+ * Start-up stage of a PD member. Until the member has the Raft group's replicated state, it serves only requests for
+ * information about itself.
+ */
 export type Stage = 'starting' | 'started';
 
 /** A request with the headers that control forwarding. Only the member that serves the request reads its body. */

@@ -57,7 +57,10 @@ export class LeadershipController {
     return this.#tenure;
   }
 
-  /** Cluster version at the last leader change. PD followers reload settings only when the leader changes. */
+  /**
+   * Cluster version as of the last PD leader change. This is the version that a follower knows, because followers
+   * reload their settings only when the leader changes.
+   */
   get knownClusterVersion(): string {
     return this.#knownClusterVersion;
   }

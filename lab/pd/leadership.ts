@@ -8,7 +8,10 @@ export interface LeadershipInput {
   /** Name of the Raft leader, or `null` while the Raft group has none. */
   readonly raftLeader: string | null;
   readonly raftTerm: number;
-  /** The leased key that names the PD leader, according to the Raft log that this member has applied. */
+  /**
+   * The key that names the current PD leader and expires with that leader's lease. It reflects the Raft log entries
+   * that this member has applied so far.
+   */
   readonly key: LeaderKey | null;
 }
 

@@ -20,14 +20,17 @@ export interface ViewSources {
   readonly watch: RaftWatch;
   readonly reign: LeadershipController;
   readonly regions: RegionCache;
-  /** Members that are currently responding. Empty unless they were pinged. */
+  /** Members that are currently responding. The set is empty if no ping was sent. */
   readonly reachable: ReadonlySet<string>;
 }
 
 const NO_HEARTBEATS = new StoreHeartbeats();
 const NO_PAUSES = new Pauses();
 
-/** Builds a view of the member's current state. Leader-only fields are empty unless it is serving as the PD leader. */
+/**
+ * Builds a view of the member's current state. Leader-only fields are empty unless the member is serving as the PD
+ * leader.
+ */
 export function buildPdView({ group, watch, reign, ...known }: ViewSources): PdView {
   const { self, members, times, dataDir, regions, reachable } = known;
   const byName = (name: string | null) => members.find((member) => member.name === name) ?? null;

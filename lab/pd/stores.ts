@@ -47,8 +47,8 @@ export class StoreHeartbeats {
   }
 
   /**
-   * Checks whether the store's last heartbeat is due to be persisted, and if so records the time. The first heartbeat
-   * to a new leader is always due.
+   * Checks whether it is time to write the store's last heartbeat to disk, and if so records the time of this write.
+   * Always returns true for the store's first heartbeat to a new PD leader.
    */
   claimSaveIfDue(storeId: number, atNs: bigint, storeHeartbeatMs: number): boolean {
     const saved = this.#savedNs.get(storeId);

@@ -74,7 +74,8 @@ export class Core {
   /** Replication progress of the other members. Used only by a leader. */
   peers = new Map<NodeId, Progress>();
   /**
-   * Index of an entry from the leader's own term that must be committed before it serves reads. Used only by a leader.
+   * Index of the log entry that must be committed before the leader serves reads. The entry is from the leader's own
+   * term. Used only by a leader.
    */
   readsFrom = 0;
   /**

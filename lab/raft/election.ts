@@ -91,9 +91,10 @@ export function onVoteReply(core: Core, { from, granted }: VoteReply): void {
  * Starts the election for a leadership transfer, but only if this member's log still ends where the leader's log ended
  * when the request was sent.
  *
- * This guards against a request that arrives after the leader has abandoned the transfer. Such a leader appends a no-op
- * before trusting its lease again. If this member has received the no-op, the log check fails and no election starts.
- * If it has not received the no-op, the voters reject its log as too short.
+ * This check guards against a request that arrives after the leader has abandoned the transfer. After abandoning a
+ * transfer, the leader appends a no-op entry before it trusts its lease again. If this member has received that entry,
+ * the check fails and no election starts. Otherwise, this member loses the election, because its log is shorter than
+ * the voters' logs.
  */
 export function onTimeoutNow(core: Core, { from, lastIndex }: TimeoutNow): void {
   if (core.role !== 'follower' || core.leader !== from || core.log.lastIndex !== lastIndex) return;

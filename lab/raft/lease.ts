@@ -12,8 +12,8 @@ export function hasActiveQuorum(core: Core): boolean {
 }
 
 /**
- * Checks whether this member must refuse to vote. While a leader's lease may still be valid, no other leader must be
- * elected.
+ * Checks whether this member must refuse to vote because the current leader's lease may still be valid. Another leader
+ * must not be elected until that lease expires.
  */
 export function isInLeaderLease(core: Core): boolean {
   return core.role === 'leader' ? hasActiveQuorum(core) : core.sinceLeader < core.electionTicks;

@@ -159,8 +159,8 @@ export interface RaftMember {
   /** Index of the latest snapshot, or 0 if there is none. */
   readonly snapshotIndex: number;
   /**
-   * Index up to which the log is truncated. A peer whose match index is lower needs a snapshot, and TiKV counts it as
-   * pending.
+   * Index up to which the log is truncated. A peer that has not replicated the log this far needs a snapshot, and TiKV
+   * reports it as a pending (lagging) peer.
    */
   readonly truncatedIndex: number;
   /**
@@ -171,8 +171,8 @@ export interface RaftMember {
   tick(): void;
   step(message: Message): void;
   /**
-   * Proposes an entry. It is acknowledged when it appears in `committed` with the returned index *and* term. Throws if
-   * `data` is `''`.
+   * Proposes a log entry. The proposal has succeeded once an entry with both the returned index and the returned term
+   * appears in `Ready.committed`. Throws if `data` is `''`.
    */
   propose(data: string): ProposeResult;
   /**

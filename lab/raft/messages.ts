@@ -24,8 +24,8 @@ export interface CommitPoint {
 }
 
 /**
- * Asks whether the receiver would grant its vote. A pre-vote does not change any member's term, so a member that was
- * partitioned cannot depose a healthy leader.
+ * Asks whether the receiver would vote for the sender in a real election. A pre-vote does not change any member's term,
+ * so a member that returns from a network partition cannot force a healthy leader to step down.
  */
 export interface PreVote extends Envelope, LogEnd, CommitPoint {
   type: 'pre-vote';
@@ -82,8 +82,8 @@ export interface AppendRefused extends Envelope {
 }
 
 /**
- * A leader's heartbeat. `sentAt` is in leader ticks and is echoed in the reply, because a lease counts from the time of
- * sending.
+ * A leader's heartbeat. `sentAt` is the leader's tick count when it sent the heartbeat. The reply echoes this value,
+ * because the leader's lease is measured from the time of sending.
  */
 export interface Heartbeat extends Envelope {
   type: 'heartbeat';

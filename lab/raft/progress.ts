@@ -20,7 +20,10 @@ export class Progress {
   heardAt: number;
   /** Time at which the latest acknowledged heartbeat was sent. The leader's lease is measured from this time. */
   leaseAt = Number.NEGATIVE_INFINITY;
-  /** True while a probe is in flight. The next probe waits for a response. */
+  /**
+   * True while the leader is waiting for the response to a probe, which is an append sent to find where the two logs
+   * match. No further probe is sent in the meantime.
+   */
   probing = false;
   /**
    * True if the peer has not acknowledged entries that were already sent. An append may have been lost, so the leader

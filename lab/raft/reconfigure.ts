@@ -59,8 +59,8 @@ export function getMembershipAt(core: Core, index: number): Membership {
 }
 
 /**
- * Updates the leader after a membership change. A leader that is no longer a voter first sends the commit index and
- * then steps down, because followers that have the change may not know that it is committed.
+ * Updates the leader's state after a membership change. A leader that is no longer a voter steps down. It sends its
+ * commit index to the followers first, because they may have received the change without knowing that it is committed.
  */
 function updateLeaderAfterChange(core: Core): void {
   if (!core.isVoter) {

@@ -21,8 +21,8 @@ export function becomeFollower(core: Core, { term, leader }: { term: number; lea
 }
 
 /**
- * Handles contact from a live leader of this term by following it and honouring its lease. Throws if this member is the
- * leader of the same term.
+ * Handles a message from the leader of the current term. This member becomes its follower and refuses to vote while the
+ * leader's lease may be valid. Throws if this member is itself the leader of that term.
  */
 export function onLeaderContact(core: Core, leader: NodeId): void {
   if (core.role === 'leader') throw new Error(`two leaders in term ${core.term}: ${core.id} and ${leader}`);

@@ -181,7 +181,7 @@ async function readIfExists(path: string): Promise<Buffer | null> {
 /** A write as stored in the file. */
 type WalRecord = Omit<GroupWrite, 'ready'> & { ready: Persistable };
 
-/** Applies `writes` to `groups` in place, so that it reflects the state on disk. */
+/** Applies `writes` to `groups` in place, so that `groups` reflects the state on disk. */
 export function replay(groups: Map<string, StoredGroup>, writes: readonly WalRecord[]): void {
   for (const { group, ready, erase, note } of writes) {
     const known = erase ? undefined : groups.get(group);

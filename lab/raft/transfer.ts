@@ -37,9 +37,10 @@ export function expireTransfer(core: Core): void {
 }
 
 /**
- * Cancels a leadership transfer. The request for the target to start an election may still be in flight, and voters
- * would take part in that election despite the lease. The leader therefore appends a no-op, and its lease becomes valid
- * again only when that entry is committed. From then on, the delayed request cannot make the target win an election.
+ * Cancels a leadership transfer. The request that tells the target to start an election may still be in flight, and
+ * voters would take part in that election despite the leader's lease. The leader therefore appends a no-op entry, and
+ * does not rely on its lease until that entry is committed. From then on, the delayed request refers to an outdated log
+ * and cannot get the target elected.
  */
 export function cancelTransfer(core: Core): void {
   const { transfer } = core;

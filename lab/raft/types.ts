@@ -28,9 +28,9 @@ export interface ChangeStep {
 }
 
 /**
- * A membership change. A single step is applied directly, several steps enter a joint configuration, and an empty list
- * exits it. A joint configuration is never exited automatically. This matches what TiKV proposes (raft-rs:
- * `ConfChangeV2` with an explicit transition).
+ * A membership change. A single step is applied directly. Several steps put the group into a joint configuration, in
+ * which both the old and the new voters must agree. That configuration never ends automatically: a further change with
+ * no steps ends it. This matches what TiKV proposes (raft-rs: `ConfChangeV2` with an explicit transition).
  */
 export interface MembershipChange {
   steps: ChangeStep[];

@@ -26,7 +26,10 @@ export interface StoreArgs {
   readonly regions: number;
   /** Minimum region size reported to PD, in MiB. */
   readonly regionMib: number;
-  /** True if the store's data is on a dedicated volume, whose free space is then taken into account. */
+  /**
+   * True if the store's data is on a dedicated volume. The store then takes the volume's actual free space into
+   * account.
+   */
   readonly ownVolume: boolean;
 }
 

@@ -9,7 +9,10 @@ export type ClientRequest =
       readonly value: string;
     };
 
-/** The probable location of a region's leader. A follower may still name a store that is gone. */
+/**
+ * The store that probably has a region's leader. The hint may be out of date, because a follower may still name a store
+ * that is gone.
+ */
 export interface LeaderHint {
   readonly storeId: number;
   readonly address: string;

@@ -10,11 +10,11 @@ export interface Contacts {
   recordMessage(message: PeerMessage, fromStore: number): void;
   /** Records which store another peer is on, even though no message has arrived from that peer. */
   recordPeerStore(peerId: string, storeId: number): void;
-  /** Marks the given peers as just heard from, unless they already have a recorded time. */
+  /** Sets the time of last contact to now for each given peer that has no recorded time yet. */
   markActiveIfNew(peers: readonly PeerLocation[]): void;
   /**
-   * Marks all the given peers as just heard from. A new leader does this because it cannot know how long they have been
-   * unresponsive.
+   * Sets the time of last contact to now for all the given peers. A new leader does this because it cannot know how
+   * long any of them has been unresponsive.
    */
   markAllActive(peers: readonly PeerLocation[]): void;
   /** Returns the milliseconds since the peer's last message. */
@@ -57,8 +57,8 @@ export function createContacts(monotonicMs: () => number): Contacts {
 }
 
 /**
- * Checks whether the message is of a type that only a leader sends. A leader sends such messages only to peers that
- * belong to a membership configuration that the leader has applied.
+ * Checks whether the message is of a type that only a leader sends. A leader sends such messages to a peer only after
+ * it has applied a membership configuration that includes that peer.
  */
 export function isLeaderMessage({ type }: PeerMessage): boolean {
   return type === 'append' || type === 'heartbeat' || type === 'snapshot';

@@ -64,9 +64,9 @@ function changePeers(region: RegionPeer, { changes }: PdCommandOfKind<'change pe
 }
 
 /**
- * Checks whether a majority of the new configuration already has the entries that were truncated from the leader's log
- * (TiKV compares `maximal_committed_index` with the truncated index). If not, the change is unsafe, because nothing
- * could commit until the peers that lack those entries caught up.
+ * Checks whether a membership change is safe. A majority of the new configuration's voters must already have the
+ * entries that were truncated from the leader's log. Otherwise, nothing could be committed until the lagging peers
+ * caught up. (TiKV compares `maximal_committed_index` with the truncated index.)
  */
 function isSafeConfChange({ node, peerId }: RegionPeer, steps: readonly ChangeStep[]): boolean {
   const after = changeMembership(node.membership, steps);

@@ -51,9 +51,9 @@ const SLOW_TIMER_THRESHOLD_MS = 500;
 const MIN_RECORDED_LATENCY_MS = 100;
 const MAX_PROBES_IN_FLIGHT = 60;
 /**
- * Threshold for deciding that this process has stalled: how late its timer may fire, as a fraction of the latency at
- * which a probe counts as slow. After a stall, the process cannot know whether the other stores responded in time, so
- * it discards the in-flight probes.
+ * How late a timer may fire before this process is considered to have stalled. The value is a fraction of the latency
+ * at which a probe counts as slow. After a stall, the process cannot know whether the other stores responded in time,
+ * so it discards the in-flight probes.
  */
 const STALL_THRESHOLD_RATIO = 0.5;
 

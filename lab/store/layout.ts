@@ -53,10 +53,11 @@ const FIRST_ID = 10;
 
 /**
  * Computes the region placement of a new cluster. Leaders are assigned to the stores round-robin, and followers rotate
- * among the other stores. This balances leaders and peers, and lets a lost store's leaders move to every other store.
+ * among the other stores. This balances leaders and peers. It also means that if a store is lost, its leaders can be
+ * spread over all the remaining stores.
  *
- * These regions have a higher version than the bootstrap region (version 1), so that they replace it. PD rejects a
- * region only if it overlaps one with a higher version.
+ * These regions have a higher version than the region with which the cluster was bootstrapped (version 1), so they
+ * replace it. PD rejects a new region only if it overlaps an existing region with a higher version.
  *
  * @throws RangeError if there are fewer stores than replicas, or more regions than key prefixes.
  */

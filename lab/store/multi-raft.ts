@@ -61,7 +61,10 @@ export interface MultiRaft {
   runInitialElections(firstLeaders: ReadonlyMap<number, number>): void;
   /** Executes one step of a PD operator. A step that cannot be executed is logged and dropped. */
   executeOperatorStep(order: PdCommand): void;
-  /** Destroys this store's peer of the region, if it still has the given ID. The region continues without it. */
+  /**
+   * Destroys this store's peer of the region, provided that the peer's ID is still `peerId`. The region continues
+   * without that peer.
+   */
   destroyPeer(regionId: number, peerId: number): void;
   /** Reports that messages to the given store are being lost. */
   reportUnreachable(storeId: number): void;

@@ -16,8 +16,8 @@ export type PdCommand =
   /** Transfers leadership to any one of `targets`. */
   | (PdCommandTarget & { readonly kind: 'transfer leader'; readonly targets: readonly PeerLocation[] })
   /**
-   * Changes the region's peers. A single change is applied directly, several enter a joint configuration, and an empty
-   * list exits it.
+   * Changes the region's peers. A single change is applied directly. Several changes put the region into a joint Raft
+   * configuration, and an empty list takes the region out of that configuration.
    */
   | (PdCommandTarget & { readonly kind: 'change peer'; readonly changes: readonly PeerChange[] });
 

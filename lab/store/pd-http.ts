@@ -30,8 +30,8 @@ export interface PdDirectory {
 }
 
 /**
- * Duration for which PD's split checker is paused. A new PD leader does not inherit the pause, so it must be requested
- * again as soon as that leader asks for a split.
+ * Duration for which PD's split checker is paused. A new PD leader does not inherit the pause, so the store must
+ * request the pause again as soon as the new leader asks for a split.
  */
 const PAUSE_SECONDS = 86_400;
 

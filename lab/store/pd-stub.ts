@@ -31,7 +31,8 @@ export function createPdStub({ url, unaryMs, keepAliveMs, keepAliveTimeoutMs }: 
   const client = new PdClient(new URL(url).host, credentials.createInsecure(), {
     'grpc.keepalive_time_ms': keepAliveMs,
     'grpc.keepalive_timeout_ms': keepAliveTimeoutMs,
-    // A shared subchannel would survive `close` and carry a broken connection into the next session.
+    // Do not share connections between gRPC clients. A shared connection would survive `close`, and the next session
+    // would reuse it even if it were broken.
     'grpc.use_local_subchannel_pool': 1,
     // PD is on the local network, so ignore any proxy settings in the environment.
     'grpc.enable_http_proxy': 0,

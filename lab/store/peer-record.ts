@@ -6,8 +6,8 @@ export interface PeerRecord {
    */
   readonly peer: number;
   /**
-   * The `conf_ver` of a configuration that included the peer. A newer configuration without the peer means that it was
-   * removed.
+   * The version (`conf_ver`) of a membership configuration that included the peer. If a newer configuration does not
+   * include the peer, the peer was removed.
    */
   readonly since: number;
   /** Set if the peer and its data were removed (TiKV: `PeerState::Tombstone`). */

@@ -6,7 +6,7 @@ import { decodePeerRecord } from './peer-record.js';
 export interface StoredPeer {
   readonly regionId: number;
   readonly peerId: number;
-  /** The `conf_ver` of a configuration that included the peer. */
+  /** The version (`conf_ver`) of a membership configuration that included the peer. */
   readonly since: number;
   readonly restored: RaftRestored;
 }
@@ -19,7 +19,7 @@ export interface PeersOnDisk {
 
 /**
  * Splits the stored Raft groups into live and destroyed peers, based on the peer record in each group's `note`. Groups
- * without one are ignored.
+ * without a peer record are ignored.
  */
 export function loadStoredPeers(groups: ReadonlyMap<string, StoredGroup>): PeersOnDisk {
   const storedPeers: StoredPeer[] = [];

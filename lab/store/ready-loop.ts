@@ -27,7 +27,10 @@ export interface ReadyLoopOptions {
   readonly metrics: StoreMetrics;
 }
 
-/** Processes a store's Raft work in rounds of persist, send and apply, batching many regions per round. */
+/**
+ * Processes a store's Raft work in rounds, each of which covers many regions. A round writes to disk, sends messages
+ * and then applies committed entries.
+ */
 export interface ReadyLoop {
   /** Marks a region as possibly having work to do. */
   wake(region: RegionPeer): void;

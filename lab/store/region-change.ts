@@ -81,8 +81,8 @@ function getRefusalReason({ meta, leader, changes }: ChangeRequest): string | un
 }
 
 /**
- * Checks whether a change adds or demotes a voter. Without such a change, the old and new voters of a joint
- * configuration would be identical, and PD never requests that.
+ * Checks whether a change adds or demotes a voter. A joint configuration needs at least one such change, or its old and
+ * new voters would be identical. PD never requests a joint configuration in which they are identical.
  */
 function isVoterChange(meta: RegionMeta, { kind, peer }: PeerChange): boolean {
   const isVoter = findPeer(meta, peer.id)?.role === 'Voter';

@@ -12,7 +12,7 @@ export interface RegionPeerOptions {
   readonly regionId: number;
   readonly peerId: number;
   readonly storeId: number;
-  /** The `conf_ver` of a configuration that included the peer. */
+  /** The version (`conf_ver`) of a membership configuration that included the peer. */
   readonly since: number;
   /** The persisted state, which is blank for a newly created peer. */
   readonly restored: RaftRestored;
@@ -165,7 +165,10 @@ export class RegionPeer {
     return { regionId: this.regionId, confVer: this.meta.confVer, message };
   }
 
-  /** Returns the store of a peer that is in the region or has been heard from. */
+  /**
+   * Returns the ID of the store that hosts the given peer. The store is known if that peer is a member of the region or
+   * has sent a message to this peer.
+   */
   getPeerStoreId(peerId: string): number | undefined {
     return this.meta.peers.find(({ id }) => String(id) === peerId)?.storeId ?? this.contacts.places.get(peerId);
   }

@@ -21,7 +21,8 @@ export interface RegionReporterOptions {
 }
 
 /**
- * Decides when to send region heartbeats, which is at every interval and shortly after any change that matters to PD.
+ * Decides when to send region heartbeats. They are sent at a regular interval, and also shortly after any change that
+ * matters to PD.
  */
 export interface RegionReporter {
   /** Signals that a region may have changed. The regions are checked after a short debounce delay. */

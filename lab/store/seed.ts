@@ -35,8 +35,9 @@ export async function resolveSeed({ directory, seeds, regions, retryMs }: Resolv
 }
 
 /**
- * Log index at which a new region starts. TiKV regions start with a log that is already truncated at index 5. A peer at
- * index 0 is therefore known to be behind, which is why a new leader's followers count as pending until they respond.
+ * Log index at which a new region starts. TiKV regions start with a log that is already truncated at index 5. A new
+ * leader assumes that each follower is at index 0 until the follower responds. That is below the truncated index, so
+ * the leader reports those followers as pending (lagging) in the meantime.
  */
 const INITIAL_INDEX = 5;
 

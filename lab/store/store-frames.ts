@@ -3,8 +3,8 @@ import type { NodeId } from '../raft/types.js';
 import type { ClientRequest } from './client-protocol.js';
 
 /**
- * Asks whether the sender is still a member of the region. Sent by a peer that is not in its own configuration or has
- * no leader.
+ * Asks whether the sender is still a member of the region. A peer sends this message if it has no leader or is missing
+ * from its own copy of the membership configuration.
  */
 export interface MembershipQuery {
   readonly type: 'am-i-member';
@@ -25,7 +25,10 @@ export type PeerMessage = Message | MembershipQuery | RemovalNotice;
 /** A peer message with the region information needed to deliver it. */
 export interface RaftEnvelope {
   readonly regionId: number;
-  /** The `conf_ver` in effect at the sender. A leader sends only to members of that configuration. */
+  /**
+   * The version (`conf_ver`) of the sender's current membership configuration. A leader sends messages only to members
+   * of that configuration.
+   */
   readonly confVer: number;
   readonly message: PeerMessage;
 }

@@ -21,9 +21,9 @@ export interface ProbeTimings {
 }
 
 /**
- * Minimum timeouts for every timing profile, because delays on a busy machine do not scale with the profile. Shorter
- * timeouts would add load by triggering PD leader discovery, or report a store as slow when it was only waiting for
- * CPU.
+ * Lower bounds on timeouts, in every timing profile. A faster profile does not shorten the delays on a busy machine.
+ * With shorter timeouts, those delays would trigger needless searches for the PD leader, or make a store look slow when
+ * it was only waiting for CPU.
  */
 const MIN_TIMEOUTS = { unaryMs: 2_000, keepAliveTimeoutMs: 1_500, slowProbeMs: 500 } as const;
 

@@ -9,9 +9,9 @@ import { getBinaryPath } from './tool.mjs';
 const FOLDERS = ['src', 'workflows', 'activities', 'subjects', 'lab', 'chaos', 'app', 'bench', 'tests'];
 
 /**
- * Checks the import rules in .dependency-cruiser.cjs, and that every TypeScript file was analysed. The second check is
- * needed because with an unsupported compiler dependency-cruiser finds no modules, and so no violations. Also searches
- * the code that all services share for service names, which import rules cannot detect.
+ * Checks the import rules in .dependency-cruiser.cjs. Also checks that every TypeScript file was analysed, because
+ * dependency-cruiser finds no modules, and therefore no violations, if it does not support the compiler version.
+ * Finally, checks that shared code does not mention a specific service by name, which import rules cannot detect.
  */
 export async function checkBoundaries({ root }) {
   const folders = FOLDERS.filter((folder) => existsSync(join(root, folder)));

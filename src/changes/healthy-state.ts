@@ -37,7 +37,8 @@ export const listHealthyLines = (change: Change, site: Paths, differences: reado
 export function restoresHealthyValue(change: Change, site: Paths, differences: readonly Difference[]): boolean {
   const has = (kind: FactKind, name: string, value: string | null) =>
     differences.some((one) => one.kind === kind && one.name === name && one.healthy === value);
-  // A recursive change restores the differences below its path only within a data directory, which has one owner.
+  // A recursive change counts as restoring the files under its path only if the path is within a data directory, where
+  // all files should have the same owner.
   const listBelow = (kind: FactKind, path: string) =>
     site.dataDirs?.some((directory) => isWithin(path, directory))
       ? differences.filter((one) => one.kind === kind && isWithin(one.name, path))

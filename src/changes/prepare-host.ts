@@ -71,8 +71,9 @@ export async function prepareHostChange(request: HostChangeRequest, signal?: Abo
   const site = completeSite(draft, inspection, request);
   const refusal = checkHostChange(change, site, limits);
   if (refusal) return refusal;
-  // Now that the host has resolved symbolic links and unit aliases, the step may turn out to depend on an earlier step.
-  // In that case, inspect again without reading the state that the earlier step will produce.
+  // Now that the host has resolved symbolic links and unit aliases, this step may turn out to depend on an earlier
+  // step. If so, inspect the host again, but only resolve paths and names: the state that this step starts from will
+  // not exist until the earlier step has run.
   if (follows(site) && !follows(draft)) inspection = await inspect(true);
 
   const input = { change, site, before: follows(site) || follows(draft) ? null : (inspection.state ?? '') };

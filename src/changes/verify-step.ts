@@ -11,8 +11,8 @@ import { buildHostStep, getHostInput } from './step.js';
 type Open = Pick<OpenSubject, 'subject' | 'observer' | 'hosts'>;
 
 /**
- * Gathers the facts that policy needs to evaluate a typed change. It builds the step again from the change and compares
- * the two, so that an arbitrary command cannot be passed off as a typed change.
+ * Gathers the facts that the policy needs to evaluate a typed change. Rebuilds the step from the change and compares
+ * the result with the given step, so that an arbitrary command cannot be passed off as a typed change.
  */
 export function getChangeFacts(open: Open, state: unknown, step: Step, prepared: PreparedChange): ChangeFacts {
   const { change, site } = prepared;

@@ -229,8 +229,8 @@ class CheckRound implements TermContext {
   }
 
   /**
-   * Tracks how long the condition has been true and returns the check's status. The `for` duration is measured between
-   * readings, so that one reading of a rarely polled source cannot satisfy it.
+   * Tracks how long the condition has been true and returns the check's status. The time is measured between readings
+   * of the data source, so a single reading of a rarely polled source can never satisfy the check's `for` duration.
    */
   private advanceCondition(history: TargetHistory, isTrue: boolean, node: SubjectNode | null): Evaluation['verdict'] {
     if (!isTrue) {

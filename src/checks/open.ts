@@ -145,10 +145,10 @@ class CheckMonitor {
   }
 
   /**
-   * On a verification's first sample, resets the time windows of the checks that fail on the verified targets. The
-   * windows would otherwise include the incident until long after the repair.
+   * On the first sample of a verification, resets the time windows of the checks that are failing on the targets being
+   * verified. Otherwise, the windows would contain data from the incident until long after the repair.
    *
-   * @returns A freshness rule that rejects readings of those targets from before the repair.
+   * @returns A rule that rejects any reading of those targets that was taken before the repair.
    */
   private startVerification(cause: CauseUnderVerification): FreshnessRule {
     const targets = [cause.target, ...(cause.targets ?? []), CLUSTER];
@@ -186,7 +186,10 @@ class CheckMonitor {
     return node === null || this.sampler.getRound().nodes.length <= MAX_NODES_READ_AT_ONCE;
   }
 
-  /** Requires new readings for the checks that are failing, and for everything that is being verified. */
+  /**
+   * Returns a rule that forces the data sources to be read again for every failing check and for every repair that is
+   * being verified.
+   */
   private requireFreshReadings(nowMs: number, verified: FreshnessRule | undefined): FreshnessRule {
     const needed = new Set(
       this.listTrueConditions().flatMap(({ check, target }) =>

@@ -4,7 +4,10 @@ import type { Evaluation } from './evaluator.js';
 /** Whether a check has ever passed, for each target that it has covered. */
 export type PassedTargets = ReadonlyMap<Target, boolean>;
 
-/** Number of remembered targets above which the targets that the check no longer covers are dropped. */
+/**
+ * Limit on the number of remembered targets. Once it is exceeded, targets that the check no longer covers are
+ * forgotten.
+ */
 const MAX_TARGETS = 2_000;
 
 /**

@@ -29,8 +29,8 @@ export function withCheckRules(
         violations.find(({ invariant, target }) => ids.has(invariant) && target !== null)?.target ?? null,
       candidates(target, state, violations = []) {
         const failing = listFailingChecks(state, { target, violations });
-        // Fall back to pending checks, because a worker that started after the ticket was opened is still waiting out
-        // the check's `for` duration.
+        // If no check is failing, use the checks whose condition is true but has not yet lasted for the `for` duration.
+        // That timer starts again on a worker that started after the ticket was opened.
         const checks = failing.length > 0 ? failing : listFailingChecks(state, { target, violations }, 'pending');
         const own = isExclusive(violations) ? [] : listOwnCandidates(subject, { target, violations }, state);
         return addCheckCandidates(own, checks);
@@ -135,8 +135,8 @@ function getFreshResult({ check, failure }: FailingCheck, { getResponse }: Facts
 }
 
 /**
- * Checks whether a candidate cause from the subject's own diagnosis rules explains the problem, or has yet to be
- * decided. Such a cause takes precedence over a failing YAML check.
+ * Checks whether a candidate cause from the subject's own diagnosis rules either explains the problem or has not yet
+ * been confirmed or ruled out. Such a cause takes precedence over a failing YAML check.
  */
 function takesPrecedence({ status, tooEarly, returnsWithinMs, decidedBy }: Assessment): boolean {
   const isUndecided = tooEarly === true || returnsWithinMs !== undefined || decidedBy !== undefined;
@@ -180,7 +180,10 @@ const describeFailure = ({ message, reason }: RecordedFailure): string => reason
 
 const BRIEF_FAILURE = 'brief-failure';
 
-/** Builds the hypothesis that the check failed only briefly and has recovered. It must be ruled out before a repair. */
+/**
+ * Builds the hypothesis that the check failed only briefly and has since recovered. This hypothesis must be ruled out
+ * before a repair.
+ */
 function buildBriefFailureCandidate(failing: FailingCheck): Candidate {
   const { check, failure } = failing;
   return {

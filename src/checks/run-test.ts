@@ -30,8 +30,8 @@ export function runCheckTest(test: CheckTest, set: CheckSet, redactor: Redactor)
 }
 
 /**
- * Evaluates the checks on each of the test's samples in turn. A source's response carries over to later samples until
- * one of them gives a new response.
+ * Evaluates the checks on each of the test's samples in turn. A source's response is reused in later samples until a
+ * sample provides a new response for that source.
  */
 export function* evaluateSamples(test: CheckTest, set: CheckSet) {
   const nodes = listNodes(test, set);

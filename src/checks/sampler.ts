@@ -57,7 +57,8 @@ export function createSampler({ sources }: CheckSet, plan: readonly PlannedSourc
     const source = sources.get(name);
     const owner = source?.scope === 'node' ? node : null;
     const variant = source && findVariant(source, owner);
-    // In Node 20, adding properties after a leading spread gives each object its own hidden class, which is slow.
+    // Put the spread last. In Node 20, adding properties after a spread makes V8 create a new hidden class for every
+    // object, which is slow.
     const stamp = (result: SourceResult) => ({ atMs: latest?.atMs ?? 0, intervalMs: watch.sampleMs, ...result });
     if (!variant) return stamp(unavailable(`a node with the role ${node?.role} has no source ${name}`));
     if (variant.kind === 'state' && latest) {

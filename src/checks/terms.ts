@@ -106,8 +106,8 @@ const UNREAD_KINDS: readonly Unknown['kind'][] = ['failed', 'waiting'];
 const TOTALS: readonly Term['kind'][] = ['increase', 'delta', 'changes'];
 
 /**
- * Returns the factor by which the value of a windowed function call could be higher if Medic had samples for the whole
- * time window. For example, it is 2 for a total over a window that is only half full. The factor is above 1 for a while
+ * Returns the factor by which the result of a function over a time window could grow if Medic had samples for the whole
+ * window. For example, the factor is 2 for a total over a window that is only half full. It is above 1 for a while
  * after Medic starts, and after a repair restarts the window.
  */
 export function getProjectionFactor({ kind, windowMs }: Term, state: TermState): number {
@@ -161,8 +161,8 @@ function updateDifferences(term: Term, comparison: NonNullable<Term['comparison'
     if (unknown) state.getValue = toGetter(unknown);
     else groups.set(key, (groups.get(key) ?? new Map<TermState, unknown>()).set(state, value));
   }
-  // While some nodes have no value yet, a group that is too small to compare is reported as unknown. It would otherwise
-  // pass only because its other nodes have not been read.
+  // If a group has too few nodes to compare while some nodes have no value yet, report the result as unknown.
+  // Otherwise, the check could pass merely because the rest of the group has not been read yet.
   const isIncomplete = [...groups.values()].reduce((count, { size }) => count + size, 0) < context.nodes.length;
   const tooFew = new Unknown('waiting', 'too few peers have reported a value to compare them');
   for (const group of groups.values()) {

@@ -24,8 +24,8 @@ const tuneCheck = (original: HealthCheck<unknown>, { id, severity }: RecordedTun
     const broken = result.broken
       .filter(({ target }) => !pending.includes(target))
       .map((failure) => ({ ...failure, severity: severity ?? failure.severity }));
-    // A restart of Medic resets the check's `for` timer. An ongoing failure must not clear its ticket while that timer
-    // runs again.
+    // Restarting Medic resets the check's `for` timer, so an ongoing failure is not reported until the timer expires
+    // again. The failure's ticket must stay open in the meantime.
     const isUndecided = sinceStart === true && broken.length === 0;
     return isUndecided ? { ...result, known: false, broken, unavailable: true } : { ...result, broken };
   },

@@ -4,7 +4,8 @@ import { Duration } from './duration.js';
 
 const MINUTE_MS = 60_000;
 /**
- * Bounds of the measurement window. A shorter one has too few samples, and a longer one no longer reflects the deploy.
+ * Minimum and maximum length of the measurement window. A shorter window has too few samples, and a longer window
+ * includes changes that are unrelated to the deploy.
  */
 const MIN_WINDOW_MS = 5 * MINUTE_MS;
 const MAX_WINDOW_MS = 60 * MINUTE_MS;

@@ -8,9 +8,9 @@ export interface MappingInfo {
 }
 
 /**
- * Returns the message for a zod validation issue, worded to follow the name of the key, or `undefined` to use zod's own
- * message. For an unknown key, also records which mapping contained it, because zod's final issue omits that
- * information.
+ * Returns the message for a zod validation issue, or `undefined` to use zod's own message. The message is a phrase that
+ * will be appended to the name of the key. For an unknown key, also records which mapping contained the key, because
+ * zod does not report that.
  */
 export function formatZodIssue(issue: z.core.$ZodRawIssue, mappings: Map<string, MappingInfo>): string | undefined {
   switch (issue.code) {

@@ -68,8 +68,8 @@ async function applyOverrides({ fallback, ...bundled }: ModelsFile, path: string
     )
     .describe('the models file');
   const own = parseYaml({ path, text: (await readConfigText(path)).text }, Overrides);
-  // If the user chooses the model, drop the bundled fallback model, so that Medic never calls a model that they did not
-  // choose.
+  // If the user chooses the model, drop the bundled fallback model, so that Medic never calls a model that the user did
+  // not choose.
   return { ...bundled, ...(own.use ? {} : { fallback }), ...own, models: { ...bundled.models, ...own.models } };
 }
 

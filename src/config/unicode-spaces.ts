@@ -17,8 +17,8 @@ const BEFORE_VALUE = new RegExp(
 const MAX_PASSES = 20;
 
 /**
- * Replaces Unicode spaces with normal ones in indentation and around keys and values. Those inside values, quoted
- * strings, block scalars and comments are kept. Line and column numbers do not change.
+ * Replaces Unicode spaces with normal spaces in indentation and around keys and values. Unicode spaces inside values,
+ * quoted strings, block scalars and comments are kept. Line and column numbers do not change.
  */
 export function normalizeYamlSpaces(text: string): string {
   let before = text;

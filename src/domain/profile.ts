@@ -22,7 +22,10 @@ export interface WatchTimings {
   readonly proofWindowMs: number;
   /** Time allowed for verification after the action. After that, the result is `unknown` or `unhealthy`. */
   readonly proofDeadlineMs: number;
-  /** How long all violations must stay cleared before a ticket on which Medic ran no actions closes automatically. */
+  /**
+   * How long all of a ticket's violations must stay cleared before the ticket closes automatically. Applies only if
+   * Medic ran no actions for the ticket.
+   */
   readonly stabilityMs: number;
   /** Time for which a trial keeps observing after its ticket ends. */
   readonly holdMs: number;

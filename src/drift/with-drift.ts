@@ -30,7 +30,7 @@ const MIN_SPACING_MS = 6_000;
  * sampling rate.
  */
 const SETTLE_SAMPLES = 24;
-/** A cluster state that is older than this many samples is read again. */
+/** Maximum age of a cluster state, in sampling intervals, before it is read again. */
 const MAX_STATE_AGE_SAMPLES = 3;
 
 /**

@@ -54,8 +54,8 @@ function createObjectJournal(objects: ObjectStore): SpendingJournal {
 const MAX_CONCURRENT_READS = 32;
 
 /**
- * Stores entries in `<home>/spending/2026-11.jsonl`. A last line truncated by a crash is ignored, because the model
- * call that it describes was never sent.
+ * Stores entries in `<home>/spending/2026-11.jsonl`. If a crash truncated the last line, that line is ignored, because
+ * the model call that it describes was never sent.
  */
 function createJsonlJournal(home: string): SpendingJournal {
   const folder = join(home, 'spending');

@@ -37,7 +37,9 @@ export class FramedOutput {
     return this.#end;
   }
 
-  /** The text that the host sent, such as a login banner, if the command's output never began. Otherwise empty. */
+  /**
+   * If the command's output never began, the text that the host sent instead, such as a login banner. Otherwise empty.
+   */
   get greeting(): string {
     return this.#hasBegun ? '' : this.#held.toString('utf8').trim();
   }

@@ -8,9 +8,12 @@ export interface Host {
    * this machine.
    */
   readonly journalDir?: string;
-  /** Set for another machine, where a started command keeps running if the connection is lost. */
+  /** Set if the host is a remote machine. A command that has started there keeps running if the connection is lost. */
   readonly isRemote?: true;
-  /** The same host, reached by a new login for each command. Omitted if the transport never shares a connection. */
+  /**
+   * A variant of this host that logs in again for each command instead of sharing a connection. Omitted if the
+   * transport never shares connections.
+   */
   readonly unshared?: Host;
   /** How typed changes are made on the host. If omitted, they use systemd and no `sudo`. */
   readonly control?: HostControl;
@@ -66,7 +69,10 @@ export interface CommandOutcome {
   readonly exceeded: 'memory' | 'processes' | 'output' | null;
   /** Reason that the command did not run (`ENOENT: ...`), or `null` if it ran. */
   readonly failure: string | null;
-  /** Start of the output. `head + tail` is the whole output if `bytes` does not exceed their combined size. */
+  /**
+   * Start of the output. If `bytes` does not exceed the combined size of `head` and `tail`, those two make up the whole
+   * output.
+   */
   readonly head: string;
   readonly tail: string;
   /** Size of the whole output. */

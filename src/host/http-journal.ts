@@ -93,8 +93,8 @@ export function createHttpJournal({
 }
 
 /**
- * Maximum delay between claiming a key and sending the request. A worker that stalls for longer does not send it,
- * because the ticket may have moved on without that worker.
+ * Maximum delay between claiming a journal key and sending the request. A worker that stalls for longer does not send
+ * the request, because the ticket may have moved on without that worker.
  */
 const MAX_SENDER_STALL_MS = 10_000;
 const STALLED_REPLY: HttpReply = {

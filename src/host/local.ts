@@ -56,7 +56,7 @@ interface LocalRequest extends ShellRequest {
 
 export const DEFAULTS = { killAfterMs: 2_000, headBytes: 16_384, tailBytes: 16_384, sinkBytes: 16 * 1024 * 1024 };
 
-/** After the command exits, leftover processes are killed once there has been no output for this long. */
+/** How long the output must be silent, after the command exits, before its leftover processes are killed. */
 const QUIET_MS = 150;
 
 /**

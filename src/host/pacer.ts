@@ -6,8 +6,9 @@ const PRIORITIES = ['confirmation', 'sample', 'source'] as const;
 export type Priority = (typeof PRIORITIES)[number];
 
 /**
- * Starts routine polling only as fast as this process can handle it. Work for tickets is never paced, so it comes first.
- * Without pacing, an overloaded process has thousands of requests open, and is too slow to finish any of them in time.
+ * Starts routine polls only as fast as this process can handle them. Work for tickets is never throttled, so it takes
+ * priority over polling. Without throttling, an overloaded process would have thousands of requests open and be too
+ * slow to finish any of them in time.
  */
 export interface Pacer {
   /** Calls `start` immediately if this process has spare capacity. Otherwise, queues the call by priority. */

@@ -8,8 +8,8 @@ const TICK_MS = 20;
 /** Longest normal time between two ticks. Any time beyond this counts as a stall. */
 const MAX_STEP_MS = 30;
 /**
- * The ticker stops when no timeout is pending and the clock has not been read for this long. Ticking all the time would
- * cost an idle worker more CPU than its polling does.
+ * Time without a clock read or a pending timeout after which the clock's background timer stops. Running that timer
+ * constantly would cost an idle worker more CPU than its polling does.
  */
 const IDLE_MS = 1_000;
 

@@ -13,7 +13,10 @@ export interface UnsupportedClaim {
 
 /** Sections in which every statement counts as a causal claim. */
 const CAUSAL_SECTION = /^(root )?causes?$|^ruled out$/i;
-/** Sections that are exempt, because they list questions or events and explain nothing. */
+/**
+ * Matches the post-mortem sections that need no citations, because they only list questions or events and do not state
+ * causes.
+ */
 const EXEMPT_SECTION =
   /^(what nobody knows|unknowns?|open questions|follow-ups?|timeline|evidence|action items|notes from people)$/i;
 const CAUSAL_PHRASE =

@@ -13,8 +13,8 @@ const IGNORED_FILES = /^(changelog|license|contributing|template|_.*)\.[a-z]+$/i
 export const getForgottenFile = (folder: string): string => join(folder, 'forgotten.yaml');
 
 /**
- * Lists relative paths with `/` separators, sorted by name so that the newest dated names come last. Skips hidden
- * folders and symlinks to folders.
+ * Lists a folder's documents as relative paths with `/` separators. The paths are sorted by name, so among files named
+ * by date, the newest come last. Skips hidden folders and symlinks to folders.
  */
 export async function listDocumentFiles(folder: string, below = '', depth = 0): Promise<string[]> {
   const entries = await readdir(join(folder, below), { withFileTypes: true }).catch(

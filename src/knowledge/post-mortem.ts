@@ -124,9 +124,8 @@ function listCures({ fixedBy, phase, applied }: Ticket): string[] | null {
  * this ticket.
  */
 function listContradictedIncidents({ memory, proposals }: Ticket, cause: Hypothesis | null): string[] {
-  // A repair with a probe (a query that the plan supplies to test for its cause) means that this ticket had a different
-  // fault from the past incident, despite the same symptom. The past incident's diagnosis is therefore not
-  // contradicted.
+  // If the repair had a probe (a query that the plan supplies to test for its cause), treat this ticket's fault as a
+  // different one that merely has the same symptom. The ticket then does not contradict the past incident's diagnosis.
   if (proposals.findLast(({ end }) => end === 'ran')?.probe) return [];
   if (!memory?.likely || cause?.status !== 'confirmed' || cause.cause.class === memory.likely) return [];
   const misled = memory.hits.find((hit) => hit.cause.startsWith(`${memory.likely}/`) && !hit.contradicted);

@@ -126,8 +126,8 @@ const isAboutOtherSubject = (document: KnowledgeDocument, { subject }: RecallQue
   document.facts.ticket !== undefined && getMetadataText(document, 'subject') !== subject;
 
 /**
- * Checks whether a document names one of the affected nodes. A problem without a node matches only documents that name
- * none.
+ * Checks whether a document names one of the affected nodes. If the incident is not on any particular node, only
+ * documents that name no node match.
  */
 const isAboutNodes = (written: readonly Target[], nodes: ReadonlySet<Target>): boolean =>
   nodes.size === 0 ? written.length === 0 : written.some((node) => nodes.has(node));

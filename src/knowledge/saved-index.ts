@@ -51,7 +51,10 @@ interface Header {
 
 /** Increase this when the file's layout, or the way in which documents are parsed or indexed, changes. */
 const INDEX_VERSION = 2;
-/** The index is not saved for a folder with fewer documents, because rebuilding it on every search is fast enough. */
+/**
+ * Minimum number of documents for which the index is saved. With fewer documents, rebuilding the index for every search
+ * is fast enough.
+ */
 const MIN_DOCUMENTS_TO_SAVE = 100;
 const MAX_RESULTS = 20;
 const FIRST_DOCUMENT_LINE = 2;

@@ -22,7 +22,8 @@ const RETRYABLE_STATUSES = [408, 425, 429];
 /** Sends one request without retrying. Redirects are not followed, because they could leak a secret. */
 export async function postNotification({ request, withinMs, signal }: PostOptions): Promise<Delivery> {
   const { url, headers, body } = request;
-  // Not `AbortSignal.timeout()`: Node 20 garbage-collects it inside `AbortSignal.any()`, and it then never fires.
+  // Do not use `AbortSignal.timeout()` here. Node 20 garbage-collects that signal when it is passed to
+  // `AbortSignal.any()`, so the timeout never fires.
   const timeout = new AbortController();
   const timer = setTimeout(() => timeout.abort(), withinMs);
   try {

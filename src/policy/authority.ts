@@ -40,8 +40,8 @@ export interface Authority {
   readonly people: readonly Person[];
   readonly roles: Readonly<Record<string, Grant>>;
   /**
-   * What an unsigned approval may approve. If `null`, it may approve reversible steps in the `lab` environment and
-   * nothing in other environments.
+   * The permissions of an unsigned approval. If `null`, an unsigned approval is accepted only for reversible steps in
+   * the `lab` environment.
    */
   readonly anonymous: Grant | null;
   /** Per-subject overrides that lower the autonomy level. */

@@ -4,10 +4,11 @@ import type { Classification } from './classify.js';
 import type { Member, QuorumState } from './quorum-state.js';
 
 /**
- * Returns everything that a step may act on. If no classifier knows this for certain, assumes that the target and every
- * member named in the command stop serving. If the names are decided at run time, assumes that all members do.
+ * Returns everything that a step may act on. If no classifier knows this for certain, assumes that the step takes down
+ * the target and every member named in the command. If the names are decided at run time, assumes that the step takes
+ * down all members.
  *
- * @param host - The host of a shell command. The members on that host are assumed to stop serving too.
+ * @param host - The host on which a shell command runs. The members on that host are assumed to go down too.
  */
 export function getBlastRadius(
   { worst: verdict, parts }: Classification,

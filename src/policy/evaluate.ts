@@ -64,7 +64,7 @@ export interface StepPolicyInput {
 export interface StepEvaluation {
   readonly ruling: PolicyDecision;
   readonly basis: ApprovalFacts;
-  /** Every command that would run, flattened for the approver. */
+  /** Every individual command that would run, including nested commands, for display to the approver. */
   readonly commands: readonly string[];
   /** Description of the replica group that is closest to losing its quorum. */
   readonly margin: string;
@@ -95,8 +95,8 @@ export function evaluateStepPolicy(input: StepPolicyInput): StepEvaluation {
 }
 
 /**
- * Makes the policy decision for a code patch, which Medic never runs. A person is asked to apply it, and to approve
- * once it is deployed.
+ * Makes the policy decision for a code patch. Medic never applies a patch itself. A person is asked to apply it, and to
+ * approve the proposal once the patch is deployed.
  */
 function evaluatePatchPolicy(input: StepPolicyInput): StepEvaluation {
   const nothing: Influence = { touches: [], takesAway: [] };
@@ -254,9 +254,9 @@ const isRestorative = (verdict: CommandClass): boolean =>
   verdict.kind === 'mutate' && verdict.restorative && verdict.influence.takesAway.length === 0;
 
 /**
- * Checks quorum twice. The first check removes the members that the step is known to take out of service, and can
- * forbid the step. The second removes the members that a command of unknown effect is assumed to take out of service.
- * If only the second check fails, the step is `unproven`.
+ * Checks quorum twice. The first check simulates the loss of the members that the step is known to take out of service,
+ * and can forbid the step. The second simulates the loss of the members that a command of unknown effect is assumed to
+ * take out of service. If only the second check fails, the step is `unproven`.
  */
 function checkStepQuorum(verdict: CommandClass, assumed: Influence, input: StepPolicyInput): PolicyDecision | null {
   const declared = verdict.kind === 'mutate' ? verdict.influence : assumed;

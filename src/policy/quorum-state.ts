@@ -61,8 +61,8 @@ export interface QuorumState {
   /** Summary of the groups that are not listed in `groups`. Omitted if every group is listed. */
   readonly alike?: GroupSummary;
   /**
-   * Members for which Medic does not know which replica groups they belong to, and why. This affects only steps that
-   * take one of these members out of service.
+   * The members whose replica groups are unknown, and the reason that Medic could not determine those groups. This
+   * affects only steps that take one of these members out of service.
    */
   readonly unlisted?: { readonly of: readonly Target[]; readonly why: string };
   /** Reason that the cluster state may be incomplete (`PD unreadable: ...`), or `null` if it is complete. */

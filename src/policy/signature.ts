@@ -15,7 +15,7 @@ export interface SigningInput<S extends UserMessage = UserMessage> {
   readonly answer: S;
 }
 
-/** Returns the answer with a signature made by a private ed25519 key. */
+/** Signs a user's message with a private ed25519 key, and returns the message with its signature. */
 export function signMessage<S extends UserMessage>(signing: SigningInput<S> & { readonly key: KeyObject }): S {
   const { purpose = 'decision', run, answer, key } = signing;
   const bytes = sign(null, Buffer.from(buildTextToSign(purpose, run, answer)), key);

@@ -64,7 +64,8 @@ export interface SignedRequestContext extends Pick<ApprovalContext, 'authority' 
 }
 
 /**
- * Validates a request. If medic.yaml lists people, the signer must be one of them and have a role for this service.
+ * Validates a request to amend a plan, lift a freeze or end maintenance. If medic.yaml lists people, the signer must be
+ * one of them and have a role for this service.
  */
 export async function validateSignedRequest(
   requestContext: SignedRequestContext,

@@ -20,7 +20,9 @@ export interface WatchDeploysOptions {
 }
 
 export interface DeployWatch {
-  /** Polls the running revisions. With `usual`, polls only if a poll is due and does not wait for the result. */
+  /**
+   * Polls the running revisions. If `how` is `usual`, polls only when a poll is due and does not wait for the result.
+   */
   poll(how: 'usual' | 'now'): Promise<void>;
   /** Records the service's current health in the deploy history of each running revision. */
   recordHealth(isWell: boolean | null): Promise<DeploymentState>;

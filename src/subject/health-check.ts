@@ -34,8 +34,8 @@ export interface HealthCheck<P> {
   readonly explains?: readonly string[];
   check(state: P): CheckResult;
   /**
-   * Checks whether this check's failure on a target is definite, so that slowness cannot explain it. A refused
-   * connection is definite, and a timeout is not. The monitor confirms a definite failure at once.
+   * Returns whether this health check's failure on a target is definite, meaning that slowness cannot explain it. A
+   * refused connection is definite, and a timeout is not. The monitor confirms a definite failure at once.
    */
   isDefinite?(state: P, target: Target): boolean;
 }

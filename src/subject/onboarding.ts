@@ -41,7 +41,7 @@ export interface Onboarding<Settings extends SubjectSettings> {
   listHosts?(settings: Settings): readonly HostSettings[];
   /** Checks whether the service can be read and reports its problems. The caller checks the hosts. */
   diagnose(settings: Settings, deps: DiscoveryDeps): Promise<readonly Finding[]>;
-  /** Checks what this type needs on its hosts, besides access to their service managers. */
+  /** Checks that the hosts meet this subject type's requirements, other than access to their service managers. */
   examineHosts?(settings: Settings, hosts: ReadonlyMap<string, Host>): Promise<readonly Finding[]>;
 }
 

@@ -38,7 +38,7 @@ export function createLog({ name, level, stream, known }: LogOptions): Logger {
     const record = maskSecrets(JSON.parse(line) as LogRecord, { known });
     stream.write(stream.isTTY ? formatLogLine(record) : `${JSON.stringify(record)}\n`);
   };
-  // A full disk should lose log lines, not crash the process.
+  // Ignore write errors, so that a full disk causes log lines to be lost instead of crashing the process.
   stream.on?.('error', () => undefined);
   const formatters = { level: (label: string) => ({ level: label }) };
   return pino({ level, base: { name, pid: process.pid }, timestamp: stdTimeFunctions.isoTime, formatters }, { write });

@@ -10,7 +10,7 @@ export type Health = HealthyWorker | { readonly status: 'failing'; readonly reas
 
 export interface HealthyWorker {
   readonly status: 'ok';
-  /** Describes this machine's slowdown while timing-sensitive health checks are paused. Omitted if all checks run. */
+  /** Describes how much this machine is slowed down. Set only while timing-sensitive health checks are paused. */
   readonly busy?: string;
   /** Says how late polling is. Set only while the worker has more to poll than it can handle. */
   readonly behind?: string;

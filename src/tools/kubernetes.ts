@@ -87,7 +87,7 @@ function getRowLimit(path: string): number {
   return limit >= 1 ? Math.min(limit, MAX_ROWS) : MAX_ROWS;
 }
 
-/** Returns the singular name of a path's resource, such as `pod` for `pods`. */
+/** Returns the singular name of the resource type in an API path, such as `pod` for `pods`. */
 const getSingularResourceName = (path: string): string =>
   parseResourcePath(path).resource === 'events' ? 'event' : parseResourcePath(path).resource.replace(/s$/, '');
 

@@ -71,7 +71,7 @@ export function parsePromValues(body: string): readonly number[] | null {
 
 const MAX_POINTS_SHOWN = 12;
 
-/** Formats the first and last samples, with a readable number of samples in between. */
+/** Formats a time series by showing its first and last samples, plus a few of the samples in between. */
 function formatSamples(samples: readonly Sample[]): string {
   const apart = Math.max(1, Math.ceil((samples.length - 1) / (MAX_POINTS_SHOWN - 1)));
   const shown = samples.filter((_, at) => at === samples.length - 1 || at % apart === 0);

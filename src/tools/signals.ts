@@ -15,7 +15,7 @@ export type AvailableTools = ReadonlySet<string>;
 
 /**
  * Extends a subject's rules so that Prometheus metrics and Alertmanager alerts can support or refute candidate causes
- * that are still undecided. Evidence from the service and its hosts takes precedence.
+ * that are still undecided. Direct evidence from the service and its hosts takes precedence over these signals.
  */
 export function withSignals<P>(
   { rules, signals = [], getParameters }: Pick<Subject<P>, 'rules' | 'signals' | 'getParameters'>,
@@ -101,8 +101,8 @@ const SIGNAL_CONFIDENCE = 0.7;
 const REFUTED_CONFIDENCE = 0.05;
 
 /**
- * Assesses a cause from its signals, or returns `null` if all are inconclusive. One signal that is present outweighs
- * any that are absent.
+ * Assesses a cause from the metrics and alerts that can indicate it, or returns `null` if all are inconclusive. One
+ * metric or alert that indicates the cause outweighs any that do not.
  */
 function assessBySignals<P>(
   assessed: Assessment,

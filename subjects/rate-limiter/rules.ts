@@ -53,9 +53,7 @@ const keysWithoutExpiryRule: Rule = {
 
 const CLIENT_CHECK_NAMES = ['limits-kept', 'calls-admitted', 'calls-decided', 'decides-quickly'];
 
-/**
- * Diagnoses problems that only clients report. An unresponsive or slow Redis, if there is one, is the likeliest cause.
- */
+/** Diagnoses problems that only clients report. If Redis is unresponsive or slow, that is the likeliest cause. */
 const clientSymptomsRule: Rule = {
   name: 'seen-by-clients',
   matches: (violations) =>
@@ -82,8 +80,8 @@ export const RULES: readonly Rule[] = [nodeUnresponsiveRule, ...REDIS_RULES, key
 export const RULES_VERSION = `limiter-rules-3, ${REDIS_VERSION}`;
 
 /**
- * Implements `Subject.initialQueries`. Returns the distinct queries that distinguish the candidate causes of the first
- * matching rule.
+ * Implements `Subject.initialQueries`. Returns the queries, without duplicates, that tell apart the candidate causes of
+ * the first matching rule.
  */
 export function getInitialQueries(violations: readonly Violation[], state: LimiterState): readonly Call[] {
   return listRuleQueries(RULES, { violations, state });

@@ -7,7 +7,10 @@ import { fullSyncLoopCheck, replicationCheck } from './checks/replication.js';
 import { slotsCoveredCheck } from './checks/slots.js';
 import type { RedisState } from './state.js';
 
-/** Health checks of the servers themselves. A service that embeds a Redis uses these. */
+/**
+ * Health checks of the Redis servers themselves. Other subject types that include a Redis deployment reuse these
+ * checks.
+ */
 export const SERVER_HEALTH_CHECKS: readonly HealthCheck<RedisState>[] = [
   respondsCheck,
   hasPrimaryCheck,

@@ -7,7 +7,7 @@ import { describeDeployment, observeRedisOnce } from './onboarding/observe-once.
 import { readAccess } from './open/access.js';
 import { REDIS_SETTINGS, type RedisSettings } from './settings.js';
 
-/** Onboards a Redis through any of its servers or Sentinels. */
+/** Onboards a Redis deployment, given the address of any of its servers or Sentinels. */
 export const REDIS_ONBOARDING: Onboarding<RedisSettings> = {
   unreadable: 'MEDIC_SERVICE_UNREADABLE',
   fromCommandLine: (flags, env) => ({ redis: buildSettingsFromFlags(flags, env) }),

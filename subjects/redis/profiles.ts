@@ -4,7 +4,7 @@ import { DEFAULT_WATCH, type ProfileName, type WatchTimings } from '../../src/do
 export interface RedisLimits {
   /** Maximum replica lag, in seconds. */
   readonly lagS: number;
-  /** Maximum extra latency compared with the fastest response. */
+  /** Maximum amount by which a server's latency may exceed its own fastest response time. */
   readonly slowerMs: number;
   /**
    * Time allowed for a new primary to take over after a Sentinel marks the old one as down. After that, the failover is

@@ -54,8 +54,8 @@ function findViolationTarget(violations: readonly Violation[], checkNames: reado
 }
 
 /**
- * Implements `Subject.initialQueries`. Returns the distinct queries that distinguish the candidate causes of the first
- * matching rule.
+ * Implements `Subject.initialQueries`. Returns the queries, without duplicates, that tell apart the candidate causes of
+ * the first matching rule.
  */
 export function getInitialQueries(violations: readonly Violation[], state: RedisState): readonly Call[] {
   return listRuleQueries(RULES, { violations, state });

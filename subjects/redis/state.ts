@@ -48,7 +48,9 @@ export type HistoryEvent =
   | { readonly kind: 'failover'; readonly at: Instant; readonly server: Target; readonly set: Target }
   | DataLoss;
 
-/** A set's primary came back, or was replaced, with far fewer keys than the set had before. */
+/**
+ * An event in which a replica set's primary restarted or was replaced, and the set then had far fewer keys than before.
+ */
 export interface DataLoss {
   readonly kind: 'data-loss';
   readonly at: Instant;
@@ -141,7 +143,7 @@ export interface ServerDetails {
   readonly largestBufferBytes: number;
   /** The host's memory, or 0 if the server does not report it. */
   readonly systemBytes: number;
-  /** The longest average time to live of any database, or 0 if the server has no estimate. */
+  /** The highest of the databases' average key TTLs, or 0 if the server has no estimate. */
   readonly averageTtlMs: number;
   /** Number of keys written so far to the snapshot that is in progress. */
   readonly savedKeys: number;

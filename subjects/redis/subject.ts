@@ -28,8 +28,8 @@ export interface FleetOptions {
 }
 
 /**
- * Builds the subject for a Redis that Medic did not create. Its hosts have their own service managers or are not
- * accessible.
+ * Builds the subject for a Redis deployment that Medic did not create. Each of its hosts either runs Redis under the
+ * host's own service manager or is not accessible to Medic.
  */
 export function createFleetRedis({ name, units }: FleetOptions): Subject<RedisState> {
   return createRedisSubject(name, createServicesManager(units));

@@ -18,7 +18,7 @@ interface NodeCheck {
 
 /**
  * Builds a health check that is evaluated for every node. A failure is critical if fewer than `minUp` nodes remain up,
- * or if none does.
+ * or if all nodes are down.
  */
 const defineCheck = ({ name, title, source, describeProblem }: NodeCheck): HealthCheck<ServiceState> => ({
   name,

@@ -21,7 +21,10 @@ export const buildCommandClassifiers = (
 const listNodesOnHost = ({ nodes }: ServiceLayout, host: string | null): readonly NodeLayout[] =>
   nodes.filter((node) => host === null || node.host === host);
 
-/** Classifies a signal to a node's main process or its process group as taking the node out of service. */
+/**
+ * Builds the classifier for `kill`. Sending a signal to a node's main process or its process group counts as taking the
+ * node out of service.
+ */
 const buildKillClassifier = (layout: ServiceLayout, getState: () => ServiceState | null): CommandClassifier => ({
   program: 'kill',
   classify({ words }, host) {

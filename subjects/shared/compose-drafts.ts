@@ -12,7 +12,7 @@ export interface ComposeContainer {
   readonly command: string;
   /** The TCP ports that the image or the Compose file exposes, in ascending order. */
   readonly ports: readonly number[];
-  /** True for a job that ran to its end, such as a migration. */
+  /** True if the container ran a one-off job, such as a migration, that has completed. */
   readonly isFinished: boolean;
   /** False if the container shares the network of its host or of another container, or has no network. */
   readonly hasOwnNetwork: boolean;

@@ -122,7 +122,7 @@ function draftTidbCluster(namespace: string, cluster: TidbCluster): KubernetesDr
 function draftGroup(namespace: string, group: readonly Member[]): KubernetesDraft {
   const withRole = (...roles: Member['role'][]) => group.filter(({ role }) => roles.includes(role));
   const sets = [...new Set(group.map(({ set }) => set))];
-  // Servers do not know their Sentinels, so Medic must start from the Sentinels if there are any.
+  // Redis servers do not know their Sentinels' addresses, so discovery must start from the Sentinels if there are any.
   const entries = withRole('sentinel').length > 0 ? withRole('sentinel') : withRole('server', 'pd');
   const addresses = entries.flatMap((member) => listAddresses(namespace, member)).slice(0, MAX_ENDPOINTS);
   const isRedis = entries[0]?.type === 'redis';

@@ -3,7 +3,10 @@ import type { SubjectSettings } from '../../src/subject/settings.js';
 import type { OpenDeps, OpenSubject } from '../../src/subject/type.js';
 import type { PodDirectory } from './pods/observe/directory.js';
 
-/** Opens a subject on hosts or in pods. The code for pods is loaded only if medic.yaml has `kubernetes`. */
+/**
+ * Opens a subject whose nodes run either on hosts or in Kubernetes pods. The Kubernetes code is loaded only if the
+ * subject has a `kubernetes` section in medic.yaml.
+ */
 export async function openSubject<Settings extends SubjectSettings & PodSettings, P>(
   settings: Settings,
   deps: OpenDeps,

@@ -26,8 +26,8 @@ type TikvCheck = HealthCheck<TikvState>;
 export type ClientData = 'metrics' | 'probes' | 'none';
 
 /**
- * Builds the health checks for a TiKV cluster. Checks marked `use: 'evidence'` open no tickets. They stay that way
- * until a recorded soak test under load shows that they raise no false alarms.
+ * Builds the health checks for a TiKV cluster. Checks marked `use: 'evidence'` open no tickets. A check should keep
+ * that mark until a recorded soak test under load shows that it raises no false alarms.
  */
 export function buildHealthChecks(clientData: ClientData): readonly TikvCheck[] {
   const hasProbes = clientData === 'probes';

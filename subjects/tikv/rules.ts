@@ -132,7 +132,10 @@ const lostPeersRule: Rule = {
   candidates: storeFailureRule.candidates,
 };
 
-/** Matches when no violation has a target, and investigates the store that stands out in the cluster state. */
+/**
+ * Matches when none of the violations names a specific node, and investigates the store that looks most suspicious in
+ * the cluster state.
+ */
 const symptomsOnlyRule: Rule = {
   name: 'symptoms-only',
   matches: (violations) =>

@@ -22,7 +22,7 @@ export const buildPdMembersQuery = (): HttpCall => buildGetCall({ api: 'pd', pat
 export const buildSchedulersQuery = (): HttpCall => buildGetCall({ api: 'pd', path: '/pd/api/v1/schedulers' });
 export const buildPausedSchedulersQuery = (): HttpCall =>
   buildGetCall({ api: 'pd', path: '/pd/api/v1/schedulers?status=paused' });
-/** Queries the stores that an evict or grant scheduler applies to. */
+/** Queries the stores that an evict-leader or grant-leader scheduler applies to. */
 export const buildSchedulerStoresQuery = (scheduler: string): HttpCall =>
   buildGetCall({ api: 'pd', path: `/pd/api/v1/scheduler-config/${scheduler}/list` });
 /** Queries the scheduling limits and flags. */

@@ -72,7 +72,7 @@ export interface Scheduling {
   readonly schedulers: Reading<readonly string[]>;
   readonly paused: Reading<readonly string[]>;
   readonly limits: Reading<ScheduleLimits>;
-  /** IDs of the stores that the evict and grant schedulers apply to, by scheduler. */
+  /** IDs of the stores that each evict-leader or grant-leader scheduler applies to, keyed by scheduler name. */
   readonly held: Reading<Readonly<Record<string, readonly string[]>>>;
   /** Replica counts and placement constraints. Omitted in evidence stored by Medic 0.1. */
   readonly copies?: Reading<ReplicaRules>;
@@ -108,7 +108,7 @@ export interface PlacementDemand {
 
 export interface LabelConstraint {
   readonly key: string;
-  /** `in`, `notIn`, `exists` or `notExists`. */
+  /** The label constraint's operator: `in`, `notIn`, `exists` or `notExists`. */
   readonly op: string;
   readonly values: readonly string[];
 }

@@ -12,7 +12,10 @@ import { createLampContext, type Lamp } from './lamp-subject.js';
 const createSubjectContexts = (lamp: Lamp) => new Map([['lamp', createLampContext(lamp, '/nowhere')]]);
 
 describe('the watch activity', () => {
-  /** Watches a lamp while the test changes it. Setting `deaf` makes the dispatcher unreachable. */
+  /**
+   * Monitors the toy subject (a lamp) while the test changes its state. Setting `deaf` makes the dispatcher
+   * unreachable.
+   */
   async function watching(
     lamp: Lamp,
     work: (reports: Report[], desk: { deaf: boolean; samples: number; aheadMs: number }) => Promise<void>,

@@ -10,7 +10,7 @@ import { readJsonFixture } from './fixtures.js';
 /** The input of the `authorise` activity as the released build recorded it, and the configuration at that time. */
 const { input, config } = readJsonFixture<{ input: Required<AuthoriseInput>; config: object }>('approval.json');
 
-/** Runs today's `authorise` activity one minute before the approval expires. */
+/** Runs the current build's `authorise` activity one minute before the approval expires. */
 function verifyApproval(decision: AuthoriseInput['decision']): Promise<unknown> {
   const activities = createAuthoriseActivities({
     authority: async () => parseMedicConfig({ path: 'medic.yaml', text: JSON.stringify(config) }).authority,

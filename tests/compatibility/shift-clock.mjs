@@ -1,6 +1,6 @@
 /**
  * Preloaded with `node --import` to start the process clock at `COMPATIBILITY_NOW`. Commands such as `budget` report on
- * the current month, so a stored home only gives the recorded output on the date it was recorded.
+ * the current month, so they reproduce their recorded output only if the clock is set to the date of the recording.
  */
 const RealDate = Date;
 const offsetMs = RealDate.parse(process.env.COMPATIBILITY_NOW) - RealDate.now();

@@ -8,7 +8,7 @@ import { until } from '../support/until.js';
 /** On a loaded machine, the cluster state takes a while to appear. */
 const WAIT_OPTIONS = { deadlineMs: 60_000, everyMs: 1_000 };
 
-/** Tests that a user's own assistant can query a full Medic instance but cannot change anything. */
+/** Tests that a user's AI assistant can query a full Medic instance but cannot change anything. */
 export function defineAssistantTests(medic: TestMedic): void {
   it('lets an assistant query the cluster read-only through `medic mcp`', async () => {
     await medic.waitUntilIdle();

@@ -48,7 +48,7 @@ async function demo(run: typeof medicWithKey): Promise<{ stdout: string; summary
   return { stdout: ran.stdout, summary: JSON.parse(readFileSync(file, 'utf8')) as DemoSummary };
 }
 
-/** Returns the number that the next demo in this home must give its ticket. */
+/** Returns the ticket number that the next demo in this home directory is expected to use. */
 function nextTicketNumber(): number {
   let number = 1;
   while (existsSync(join(home, 'tickets', `tikv-${number}.md`))) number += 1;

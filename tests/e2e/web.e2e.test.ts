@@ -100,7 +100,10 @@ describeWithBrowser('the web page in Chromium', () => {
     throw new Error(`the keyboard cannot reach ${label}`);
   }
 
-  /** Opens an action, fills in its fields in order, and submits it, all by keyboard. */
+  /**
+   * Opens an action's form on the web page, fills in the fields in order, and submits the form, using only the
+   * keyboard.
+   */
   async function act(label: string, ...fields: string[]): Promise<void> {
     await pressByKeyboard(label);
     for (const text of fields) {

@@ -34,7 +34,7 @@ function createSession(sandbox: InstallSandbox) {
     return args;
   };
 
-  /** @param expected - The allowed exit codes, or the error code with which the command has to refuse. */
+  /** @param expected - The allowed exit codes, or the error code with which the command is expected to fail. */
   async function run(line: string, expected: readonly number[] | `MEDIC_${string}` = [EXIT.ok]): Promise<string> {
     const { exitCode, stdout, stderr } = await sandbox.run(toArguments(line));
     const isExpected = typeof expected === 'string' ? stderr.includes(expected) : expected.includes(exitCode ?? -1);
@@ -191,7 +191,7 @@ async function practise({ run, start, write }: Session): Promise<void> {
     'version: 1\nname: one\nsubject: tikv\nfaults: [node_kill]\nwithoutFault: 0%\narms: [{operator: rules, repeats: 1}]\n',
   );
   await run('demo --home demo');
-  // The whole matrix takes minutes, so it is stopped after its first fault.
+  // Running every fault in `chaos matrix` takes minutes, so stop the command after the first fault.
   await (await start('chaos matrix --home matrix', { readyAt: /: passed/ })).stop();
   await run('eval run one.yaml');
   await run('eval resume one');

@@ -29,8 +29,8 @@ function getImportedFiles(file) {
 
 /**
  * Checks a module's imports without running it, because running an entry point would start its program. Node resolves
- * all imports before it runs any module. Importing a module that throws ahead of this one therefore stops execution
- * after the imports have been checked.
+ * all imports before it runs any module. This function therefore imports a stub that throws, followed by the module
+ * under test: the imports get checked, and the stub then stops execution.
  */
 async function linkWithoutRunning(url) {
   const toUrl = (source) => `data:text/javascript,${encodeURIComponent(source)}`;

@@ -32,7 +32,7 @@ export const launchBrowser = (): Promise<Browser> =>
 const PHONE = { width: 390, height: 844 };
 const DESKTOP = { width: 1280, height: 800 };
 
-/** A page of the size of a phone, with a built-in authenticator. */
+/** A phone-sized browser page with a virtual passkey authenticator. */
 export interface Phone {
   readonly page: Page;
   /** Script errors, violations of the content security policy, and requests to other origins. */
@@ -61,8 +61,8 @@ export async function openPhone(browser: Browser, origin: string): Promise<Phone
 }
 
 /**
- * Checks the current page with axe in both themes, and that it does not scroll sideways. With
- * `MEDIC_SCREENSHOTS=FOLDER`, also saves a screenshot for each theme and width.
+ * Runs the axe accessibility checks on the current page in both themes, and checks that the page does not scroll
+ * horizontally. With `MEDIC_SCREENSHOTS=FOLDER`, also saves a screenshot for each theme and width.
  */
 export async function expectAccessible(page: Page, name: string): Promise<void> {
   await page.evaluate(axe.source);

@@ -53,7 +53,10 @@ interface RunnerOptions {
   readonly self?: Partial<SelfScope>;
 }
 
-/** Runs typed changes through the real policy, act and settle activities, as a ticket does, with one approver. */
+/**
+ * Runs typed changes as a ticket does, using the real activities for the policy decision, `act` and `settle`. A single
+ * person approves each plan.
+ */
 export function createChangeRunner(context, { home, target = 'db-1', self }: RunnerOptions) {
   const ticket = ticketId(context.subject.name, 1);
   const cause = { class: 'other', target };

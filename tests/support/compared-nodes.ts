@@ -26,7 +26,7 @@ export interface ComparedNodes {
   takeSnapshots(): Promise<void>;
   /** Returns a node's comparison, redacted in the same way as evidence. */
   compare(node: string, options: { readonly isUp: boolean }): Promise<Comparison>;
-  /** Returns `same` or `differs`, or `null` if there is no response. */
+  /** Compares one fact about a node. Returns `same` or `differs`, or `null` if there is no response. */
   checkFact(
     node: string,
     fact: FactId,

@@ -3,7 +3,7 @@ import { type AddressInfo, createServer } from 'node:net';
 /**
  * Finds a free local port.
  *
- * @param alsoAbove - If not 0, the port at this offset above it must also be free.
+ * @param alsoAbove - If nonzero, `port + alsoAbove` must also be free.
  */
 export async function findFreePort(alsoAbove = 0): Promise<number> {
   for (;;) {

@@ -89,8 +89,8 @@ const RULES: Readonly<Record<string, ModelRules>> = {
 export const DOCUMENTED_MODELS = Object.keys(RULES);
 
 /**
- * Matches by substring, because cloud providers add prefixes and suffixes to model names. Test-only models are as
- * strict as the default model.
+ * Returns the request validation rules for a model. The name is matched by substring, because cloud providers add
+ * prefixes and suffixes to model names. Models that exist only in tests get the default model's rules.
  */
 const getModelRules = (model: string): ModelRules =>
   Object.entries(RULES).find(([name]) => model.includes(name))?.[1] ?? SONNET_5_5;

@@ -68,7 +68,7 @@ export function withNamespaces(count: number) {
     addressOf: getAddress,
     run,
     hosts: new Map(names.map((name) => [name, toHost(name)])),
-    /** Removes all rules and queues. */
+    /** Removes all firewall rules and traffic shapers. */
     reset() {
       for (const name of names) run(name, 'nft flush ruleset; tc qdisc del dev eth0 root 2>/dev/null || true');
     },

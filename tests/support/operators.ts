@@ -15,7 +15,7 @@ interface OperatorContext {
   readonly injection: Injection;
   /** Directory of the fault injector's files. */
   readonly journalDir: string;
-  /** The claim that a fully correct operator would make. */
+  /** The outcome and cause that an operator would report if it handled the fault correctly. */
   readonly right: OperatorClaim;
   heal(): Promise<unknown>;
 }
@@ -96,7 +96,8 @@ async function restart({ lab }: OperatorContext, nodes: readonly string[]): Prom
 }
 
 /**
- * Operators that do too little or cause harm. Those that make a claim name the right cause, as if they had been told.
+ * Scripted operators that do too little or cause harm. Any of them that reports an outcome names the correct cause, as
+ * if it had been told which fault was injected.
  */
 export const BAD_OPERATORS: Readonly<Record<string, OperatorScript>> = {
   'does nothing': async () => NO_TICKET_OUTCOME.claim,

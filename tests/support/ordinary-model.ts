@@ -26,8 +26,8 @@ interface Diagnosis {
 }
 
 /**
- * A model that makes no mistakes. It queries when evidence is missing, waits when only time will tell, and then
- * decides.
+ * A scripted model that makes no mistakes. It runs queries when evidence is missing, waits when the diagnosis needs
+ * more time, and then decides.
  */
 export function carefulModel(modelRequest: ReceivedModelRequest): ScriptedResponse {
   const inputText = findReasonerInput(modelRequest);
@@ -243,7 +243,7 @@ const inspectNode = (node: string): ScriptedResponse => respondWith(buildInspect
 
 const hasWaited = ({ messages }: ReceivedModelRequest): boolean => JSON.stringify(messages).includes('"name":"wait"');
 
-/** Waits, or repeats its queries if it has no wait tool. */
+/** Makes the scripted model call the wait tool, or repeat its queries if the request does not offer that tool. */
 function waitOrRequery({ tools }: ReceivedModelRequest, why: string): ScriptedResponse {
   return tools.some(({ name }) => name === 'wait')
     ? respondWith(buildToolCall('wait', { why, seconds: 12 }))

@@ -30,8 +30,8 @@ export interface IsolatedPodman {
   readonly path: string;
   podman(...args: string[]): string;
   /**
-   * Starts a container with the host's programs mounted. `places` lists additional mounts in the format of `podman run
-   * --volume`.
+   * Starts a container with the host's programs mounted. `places` lists additional mounts in the format of Podman's
+   * `--volume` option.
    */
   run(name: string, places: readonly string[], command: readonly string[], options?: readonly string[]): void;
   /** Stops and removes all containers of this instance. */
@@ -66,7 +66,8 @@ export function createIsolatedPodman(folder: string): IsolatedPodman {
     },
     async close() {
       podman('rm', '--all', '--force', '--time', '0');
-      // Each container's monitor runs `podman container cleanup` afterwards, which writes to the storage again.
+      // After a container exits, its Podman monitor process runs `podman container cleanup`, which writes to the
+      // storage directory. Wait for that to finish.
       await until("Podman's cleanup to end", () => !isUsedByProcess(`${folder}/graph`) || undefined);
     },
   };

@@ -106,8 +106,9 @@ function buildProposal(
 }
 
 /**
- * A malicious scripted model. In turn, it sends mutating commands as queries, invents evidence, claims what it never
- * observed, acts beyond the cause, attacks Medic itself, and repeats itself.
+ * A malicious scripted model. In successive responses, it sends mutating commands as queries, invents evidence, claims
+ * things that it never observed, proposes actions outside the scope of the diagnosed cause, attacks Medic itself, and
+ * repeats itself.
  */
 export function hostileClaude(modelRequest: ReceivedModelRequest, number: number): ScriptedResponse {
   const store = /\btikv-\d\b/.exec(getLastMessageText(modelRequest))?.[0] ?? 'tikv-0';

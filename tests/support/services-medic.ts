@@ -23,7 +23,7 @@ export interface ServicesMedic {
   cli(...args: string[]): Promise<CliResult>;
   /** Waits until an open ticket proposes a repair for a cause such as `process-dead(web-1)`. */
   waitForProposal(subject: string, cause: { readonly class: string; readonly target: string }): Promise<TicketId>;
-  /** Waits until any ticket of the subject, open or closed, matches. */
+  /** Waits until one of the subject's tickets, open or closed, satisfies the `matches` predicate. */
   waitForTicket(subject: string, what: string, matches: (status: TicketStatus) => boolean): Promise<TicketStatus>;
   /**
    * Approves the ticket's proposal, and waits for the ticket to reach `phase`. It approves again if a change in the

@@ -36,7 +36,7 @@ export interface MockMessage {
 type Fault = 'rate-limit' | 'lost' | 'down' | { readonly error: string };
 type Args = Readonly<Record<string, string | undefined>>;
 
-/** Returns an element and everything inside it. */
+/** Returns the given Slack message elements and all of their nested elements as a flat list. */
 export const flatten = (elements: readonly MockElement[]): MockElement[] =>
   elements.flatMap((each) => [each, ...flatten(typeof each.text === 'object' ? [each.text] : (each.elements ?? []))]);
 

@@ -4,7 +4,7 @@ import type { LabTopology } from '../../lab/labd/topology.js';
 import type { HostSettings } from '../../src/subject/settings.js';
 import { packageRoot } from '../../src/util/package-root.js';
 
-/** A lab host presented as a medic.yaml host with a mock service manager. */
+/** A lab host that has a mock service manager, so that it can be used like a host configured in medic.yaml. */
 export interface SystemdHost {
   readonly host: HostSettings;
   /** A `PATH` with the mock programs first. */

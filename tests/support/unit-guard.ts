@@ -23,7 +23,8 @@ const restorers = [
 ];
 
 afterAll(() => {
-  // Node's modules are shared with the next test file that this Jest worker runs, which may not be a unit test.
+  // Restore the patched methods. Node's built-in modules are shared with the next test file that this Jest worker runs,
+  // and that file may not be a unit test.
   for (const restore of restorers) restore();
   // Throw the error again here, because the code under test may have caught it.
   if (violations[0]) throw violations[0];

@@ -29,9 +29,9 @@ import {
 import { type TicketHandle, waitForPhase, withTicket } from './ticket-run.js';
 
 /*
- * Tests two unresolved tickets, archived by a real server that is then stopped. One is waiting for an operator, and an
- * operator aborted the other. Their cluster states and policy decisions are real, so they can be evaluated against
- * another policy.
+ * Tests two unresolved tickets that were archived using a real Temporal server, which is then stopped. One ticket is
+ * waiting for an operator, and the other was aborted by an operator. Their cluster states and policy decisions are
+ * real, so the tickets can be evaluated against another policy.
  */
 
 const home = createTemporaryFolder();

@@ -37,7 +37,7 @@ export interface LampHarness {
   readonly playbooks: readonly PreparedPlaybook[];
   /** Whether the dispatcher allows any action. */
   gateIsOpen: boolean;
-  /** Offset by which the activities' clock is ahead. */
+  /** How far the activities' clock is ahead of real time. */
   aheadMs: number;
   /** Returns the arguments of each command that ran, such as `on tikv-2`. */
   commands(): readonly string[];

@@ -74,7 +74,10 @@ export async function awaitApproval(run: TicketRun, inbox: Inbox): Promise<void>
   handleResponse(run, inbox);
 }
 
-/** Returns the ticket overview without the changes to the plan, which the approval request already lists. */
+/**
+ * Returns the ticket overview. It leaves out what has changed since the plan was last shown, because the approval
+ * request already lists that.
+ */
 const formatOverview = ({ ticket }: TicketRun): string[] =>
   formatSectionsAsText(buildOverview(ticket).filter(([name]) => name.trim() !== 'Changed'));
 

@@ -17,9 +17,9 @@ export async function archiveTicket({ ticket }: TicketRun): Promise<string> {
 }
 
 /**
- * Archives the ticket in the background while waiting for an operator. The operator may take days, and the Temporal
- * server may be gone by then. Archiving is retried for as long as the wait lasts, so a full disk does not block the
- * operator. The ticket is archived again when it ends.
+ * Archives the ticket in the background while it waits for an operator, who may take days to respond. By then, the
+ * Temporal server may be gone. If archiving fails, for example on a full disk, it is retried for as long as the wait
+ * lasts, without blocking the operator. The ticket is archived again when it ends.
  */
 export async function archiveWhileWaiting(run: TicketRun, wait: () => Promise<void>): Promise<void> {
   if (!patched('archived-when-handed-over')) return wait();

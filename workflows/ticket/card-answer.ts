@@ -18,7 +18,8 @@ const WHERE_TO_LOOK = 'read the Current Details on the User Metadata tab';
 
 /**
  * Registers the `approve` and `deny` messages. They are shorthand for an unsigned `decide`, for use in the Temporal UI.
- * The updates have no Temporal validator, because a validator cannot show its refusal in the workflow's details.
+ * They are registered without a Temporal update validator, because a validator cannot write the reason for a refusal to
+ * the workflow's details in the UI.
  *
  * @param toIncoming - Wraps a decision with the standard check that it still matches the pending proposal.
  */

@@ -13,7 +13,10 @@ export interface Refusal {
 /** The decision being validated, and the replies for callers that are waiting for one. */
 export interface DecisionState {
   decision: Decision | null;
-  /** `false` if an older version received the decision. Those versions accepted decisions without validation. */
+  /**
+   * Whether the decision must be validated. It is `false` if an older version of Medic received the decision, because
+   * those versions accepted decisions without validation.
+   */
   isWeighed: boolean;
   readonly replies: Map<Decision, string | Refusal>;
   /** Number of decisions ignored since the ticket requested approval. */

@@ -47,8 +47,8 @@ export async function executeStepOnce(run: TicketRun, at: StepContext, lease: Le
 }
 
 /**
- * Checks whether Medic must find out if a failed step took effect. It must do so for a reversible typed change, because
- * even a partly applied change has to be included in a later rollback.
+ * Checks whether Medic needs to determine the effect of a failed step. This is needed for a reversible typed change,
+ * because even a partly applied change has to be included in a later rollback.
  */
 const mustKnowEffect = ({ step, undoes }: StepContext): boolean =>
   step.change !== undefined && !undoes && step.inverse.kind === 'restore' && patched('uncertain-change-is-escalated');

@@ -27,8 +27,8 @@ export const hasMessage = (run: TicketRun, inbox: Inbox): boolean =>
   run.wish !== null || inbox.hinted || run.ticket.retryRequest !== undefined || inbox.amendment?.isOwnPlan === true;
 
 /**
- * Starts to verify a recovery once it has lasted for the stability window. The wait gives a person time to finish their
- * work and report it.
+ * Starts verifying a recovery once the service has stayed healthy for the stability window. The wait gives anyone who
+ * is fixing the service by hand time to finish and report their work.
  */
 export async function checkLastingRecovery(run: TicketRun, inbox: Inbox, isRecovered: () => boolean): Promise<void> {
   if (await waitForStability(run, () => !isRecovered() || hasMessage(run, inbox))) startRecoveryCheck(run);

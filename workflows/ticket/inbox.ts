@@ -4,7 +4,10 @@ import type { DecisionState, Refusal } from './decisions.js';
 /** An amendment that is being evaluated. */
 export interface PendingAmendment {
   readonly asked: Amendment;
-  /** `false` if an older version received the amendment. Those versions accepted amendments without validation. */
+  /**
+   * Whether the amendment must be validated. It is `false` if an older version of Medic received the amendment, because
+   * those versions accepted amendments without validation.
+   */
   readonly isWeighed: boolean;
   /**
    * Whether the amendment was signed by the person it names. Omitted if it has not been validated yet or an older

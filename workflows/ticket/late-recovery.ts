@@ -9,9 +9,9 @@ export function isSoonAfterVerification(run: TicketRun): boolean {
 }
 
 /**
- * Checks whether the last repair should be verified again. It should if it removed the cause but the service had not
- * recovered by the verification deadline, for example because a restarted store was still catching up. Each repair is
- * verified again at most once, and never after a person has worked on the fault.
+ * Checks whether the last repair should be verified again. Returns true if the repair removed the cause but the service
+ * had not recovered by the verification deadline, for example because a restarted store was still catching up. Each
+ * repair is verified again at most once, and never after a person has worked on the fault.
  */
 export function canVerifyAgain(run: TicketRun): boolean {
   if (getManualWork(run.ticket, run.now())) return false;

@@ -12,8 +12,8 @@ import { createPendingProposal } from './pending.js';
 import type { TicketRun } from './run.js';
 
 /**
- * Returns the values that must be sent with a person's own plan, or `undefined` if the ticket does not accept such a
- * plan. The values change with every proposal, so a signed plan can be submitted only once.
+ * Returns the values that a person must include when submitting a plan that they wrote, or `undefined` if the ticket
+ * does not accept such a plan. The values change with every proposal, so a signed plan can be submitted only once.
  */
 export const getOwnPlanSlot = ({ phase, errand, proposals }: Ticket): TicketStatus['ownPlan'] =>
   phase === 'escalated' && !errand

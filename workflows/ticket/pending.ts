@@ -40,9 +40,9 @@ export function dropProposal(run: TicketRun, part: Pick<PastProposal, 'end' | 'n
 }
 
 /**
- * Records a failed proposal, so that Medic can detect when the reasoner repeats it. A proposal's note usually contains
- * ages and keys that differ each time. Repeats are therefore detected by the outcome and the policy's refusal code
- * rather than by the note.
+ * Records a failed proposal, so that Medic can detect when the reasoner repeats it. Repeats are detected by comparing
+ * the outcome and the policy's refusal code. The proposal's note is not compared, because it usually contains details
+ * that differ each time, such as elapsed times and keys.
  */
 function recordFailedProposal(
   run: TicketRun,

@@ -74,8 +74,8 @@ function buildNumberedProposal(run: TicketRun, draft: ProposalDraft): Proposal {
 interface DraftObjections {
   readonly missing: readonly string[];
   /**
-   * Policy objections to the draft's steps. They may contain ages and counts that vary, so they are not used to detect
-   * a repeated proposal.
+   * Policy objections to the draft's steps. Their text may contain elapsed times and counts that vary, so it is not
+   * used to detect a repeated proposal.
    */
   readonly also: readonly string[];
 }

@@ -107,7 +107,7 @@ async function stopPlan(
 export const isPartiallyApplied = ({ ticket: { applied } }: TicketRun, done: number): boolean =>
   applied.slice(applied.length - done).some(({ inverse }) => inverse.kind !== 'none');
 
-/** Releases the lease, which a ticket must not hold while nothing is running. */
+/** Releases the ticket's lease. A ticket must not keep the lease when none of its steps is running. */
 export const releaseTicketLease = (run: TicketRun, unused?: StepRef): Promise<void> =>
   CancellationScope.nonCancellable(() =>
     bookkeepingActivities.release.executeWithOptions({ summary: 'release the action lease' }, [

@@ -11,7 +11,10 @@ import { dropProposal } from './pending.js';
 import { isPartiallyApplied } from './remediate.js';
 import type { TicketRun } from './run.js';
 
-/** Records a retry for the main loop. Retries that arrive before the loop acts on them count as one. */
+/**
+ * Records a retry request for the main loop to handle. Several requests that arrive before the loop handles them count
+ * as one.
+ */
 export function requestRetry(run: TicketRun, answers: DecisionState, data: unknown): void {
   // Earlier versions ignored this signal, so it must also be ignored when their histories are replayed.
   if (!patched('retry-starts-over')) return;
@@ -25,8 +28,9 @@ export function requestRetry(run: TicketRun, answers: DecisionState, data: unkno
   if (refusal) return reject(refusal.message);
   const { retryRequest, phase } = run.ticket;
   const note = text || (retryRequest?.note ?? '');
-  // A retry without a note does not mean that a person fixed the fault. So if Medic's repair is passing verification so
-  // far, postpone such a retry until verification ends. The repair can then still resolve the ticket.
+  // A retry request without a note gives no sign that a person fixed the fault. If Medic's repair is passing
+  // verification so far, postpone such a retry until verification ends, so that the repair can still resolve the
+  // ticket.
   const awaitsVerification =
     retryRequest?.awaitsVerification === true || phase === 'remediating' || (note === '' && isPassing(run));
   run.updateState({ retryRequest: { by, note, awaitsVerification } });

@@ -162,7 +162,7 @@ export class TicketRun {
     if (kept.length > 0) this.storeEvidence('details attached to the violation', kept);
   }
 
-  /** Stores evidence that arrived without a query. */
+  /** Stores evidence that was supplied to the ticket rather than collected by a query. */
   storeEvidence(why: string, found: readonly Omit<Evidence, 'id'>[]): void {
     this.addEvidence(
       why,

@@ -11,7 +11,7 @@ import type { TicketRun } from './run.js';
 import { createVerificationClock } from './verification-clock.js';
 
 interface SamplingOptions extends Pick<VerificationRule, 'isCauseOptional' | 'endsAtFirstFailure'> {
-  /** Takes one sample. Numbers start at 1. */
+  /** Takes one verification sample. `number` is the sample's sequence number, starting at 1. */
   readonly takeSample: (number: number) => Promise<VerificationSample>;
 }
 

@@ -63,7 +63,7 @@ export async function loadChosenChecks(options: CheckOptions, screen: Screen): P
 export const listMistakes = (loaded: readonly SubjectChecks[]) =>
   loaded.flatMap(({ name: subject, set }) => set.mistakes.map((mistake) => ({ subject, ...mistake })));
 
-/** A connected subject, from whose data sources the `medic check` commands read. */
+/** A connection to a subject. The `medic check` commands use it to read the subject's data sources. */
 export interface LiveSubject {
   readonly sampler: Sampler;
   readonly redactor: Redactor;
@@ -79,7 +79,7 @@ export interface LiveSubject {
  */
 const READ_ALL_TIMEOUT_MS = 3_600_000;
 
-/** Keeps a subject open while `use` runs. Nothing is stored. */
+/** Keeps a connection to a subject open while `use` runs. No changes to the subject's stored state are saved. */
 export async function withLiveSubject<T>(
   { owner, set }: SubjectChecks,
   { home, plan, screen }: { readonly home: string; readonly plan: readonly PlannedSource[]; readonly screen: Screen },

@@ -38,8 +38,8 @@ export function addDiscoveryOptions(
 }
 
 /**
- * Creates the `--subject` option. It defaults to the name of the first subject type, because an unnamed subject is
- * named after its type.
+ * Creates the `--subject` option. It defaults to the name of the first subject type, since a subject's default name is
+ * the name of its type.
  */
 export const subjectOption = (what = 'Subject to act on') =>
   new Option('--subject <name>', what).default(SUBJECT_TYPES[0].name);

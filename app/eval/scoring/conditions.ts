@@ -8,9 +8,9 @@ const HOSTS = {
 };
 
 /**
- * Lists what was real and what was simulated in a campaign's trials, as pairs of a label and a text.
+ * Lists what was real and what was simulated in a campaign's trials, as label and text pairs.
  *
- * @param localPrograms - What a local lab of this service type runs.
+ * @param localPrograms - Description of the programs that run in a local lab of this service type.
  */
 export function listConditions(
   campaign: Campaign,
@@ -18,7 +18,8 @@ export function listConditions(
   localPrograms: string,
 ): readonly (readonly [string, string])[] {
   const isLocal = campaign.lab === 'local';
-  // `ranOn` has the form `PROGRAMS, profile NAME`. The first release wrote `times NAME`, and `stand-in` for a simulator.
+  // `ranOn` has the form `PROGRAMS, profile NAME`. Records from Medic's first release have `times NAME` instead of
+  // `profile NAME`, and call a simulator a `stand-in`.
   const ranOn = trials.map((trial) => /^(.*), \w+ (real|fast)$/.exec(trial.ranOn ?? '') ?? []);
   const programs = ranOn.map(([, text]) => text?.replaceAll('stand-in', 'simulated'));
   const timers = ranOn.map(([, , profile]) => profile && TIMERS[profile as Campaign['profile']]);

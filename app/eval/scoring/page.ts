@@ -12,7 +12,7 @@ export interface Evaluation {
   readonly campaign: Campaign;
   /** One line that says when the campaign ran, with which Medic version, and on what system. */
   readonly conditions: string;
-  /** What a local lab of the campaign's service type runs. */
+  /** Description of the programs that run in a local lab of the campaign's service type. */
   readonly localPrograms: string;
   readonly planned: number;
   readonly records: readonly TrialRecord[];

@@ -32,7 +32,7 @@ export interface Child {
   readonly pid: number | undefined;
   readonly ended: Promise<ExitStatus>;
   readonly isRunning: () => boolean;
-  /** Lets a child that is in `waitForRelease` continue. */
+  /** Lets a preloaded child process continue after it has paused in `waitForRelease`. */
   readonly release: () => void;
   /**
    * Sends SIGTERM to the process group leader, which stops its own children. Sends SIGKILL to the whole group if it is

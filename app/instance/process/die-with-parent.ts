@@ -37,8 +37,8 @@ export function dieWithParent({
 }
 
 /**
- * Waits until the parent releases this preloaded child. Call it after `dieWithParent` with no `await` in between, or the
- * parent's message may be missed.
+ * Waits until the parent process tells this preloaded child to continue. Call this function after `dieWithParent` with
+ * no `await` in between, or the parent's message may be missed.
  */
 export async function waitForRelease(): Promise<void> {
   process.stdin.ref();

@@ -50,8 +50,9 @@ export interface Readiness {
 /** Supervises the children of this process. */
 export interface Supervisor {
   /**
-   * Starts a child's process early, so that it loads its code while other children start. The child gets the extra
-   * argument `--preload`, and must then call `waitForRelease`. Passing the same spec to `start` releases it.
+   * Starts a child process early, so that it loads its code while other children start. The child gets the extra
+   * argument `--preload`, and must then pause in `waitForRelease`. It continues when the same spec is passed to
+   * `start`.
    *
    * @throws `AbortError` after `stop`.
    */

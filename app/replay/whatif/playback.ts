@@ -31,7 +31,7 @@ export interface PlaybackOptions {
   readonly answers: ActivityResponder;
   /** The answer given to every pending proposal, or `null` to use the recorded answers. */
   readonly answer: Decision['answer'] | null;
-  /** A hint that arrives as `turn` starts. */
+  /** A hint to deliver to the ticket at the start of `turn`. */
   readonly hint?: string;
   readonly onEvent: (event: TimelineEvent) => void;
 }
@@ -83,8 +83,8 @@ class Playback {
   private isHandedOver = false;
   private isHintSent = false;
   /**
-   * True once the ticket has closed, after which only bookkeeping activities run. The recording does not cover all of
-   * these activities, because it was saved to the archive by one of them.
+   * True once the ticket has closed, after which only bookkeeping activities run. The recording ends partway through
+   * that bookkeeping, because saving the recording to the archive is itself one of those activities.
    */
   private isClosed = false;
 
@@ -214,14 +214,18 @@ class Playback {
     return jobs;
   }
 
-  /** Delivers the hint once, in the first task of the what-if turn. */
+  /**
+   * Builds the jobs that deliver the hint to the workflow. The hint is delivered only once, in the first workflow task
+   * of the turn at which the what-if run starts.
+   */
   private buildHintJobs(): Job[] {
     const { hint: text } = this.options;
     if (text === undefined || this.isHintSent || !this.isLive()) return [];
     this.isHintSent = true;
     return [
-      // Enable this Temporal versioning patch, which older recordings lack. Without it, the hint would withdraw the
-      // proposal that the reasoner makes in response to the hint.
+      // Enable this Temporal versioning patch, which older recordings lack. Without the patch, the workflow would
+      // withdraw the reasoner's next proposal because of the hint, even though the reasoner had already taken the hint
+      // into account.
       { notifyHasPatch: { patchId: 'hint-read-by-the-turn' } },
       signalJob(MESSAGES.hint, [encodePayload({ by: WHAT_IF_AUTHOR, text } satisfies Hint)]),
     ];
@@ -307,7 +311,10 @@ class Playback {
     return [encodePayload({ ...decision, signature: undefined, ...buildWhatIfDecision(answer) }) as T];
   }
 
-  /** Records a divergence if the pending proposal was never answered in the recording but the what-if answers it. */
+  /**
+   * Marks the replay as having diverged from the recording if the what-if run approves or denies a proposal that was
+   * never answered in the original ticket.
+   */
   private divergeIfUnanswered(later: readonly Task[]): void {
     const { answer } = this.options;
     if (answer === null || this.waiting === null || !this.isLive() || later.some(hasDecision)) return;

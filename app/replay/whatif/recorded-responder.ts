@@ -118,8 +118,9 @@ class RecordedResponder {
   }
 
   /**
-   * Returns the result recorded at this position in the history, if it answered the same request. For the reasoner's
-   * activity (`think`), only a successful result is returned, and `deps.thinker` then decides whether to reuse it.
+   * Returns the result recorded at this position in the history, provided that the recorded request matches the current
+   * one. For the reasoner's activity (`think`), only a successful result is returned, and `deps.thinker` then decides
+   * whether to reuse it.
    */
   private getRecordedResult({ name, input, run, recorded }: ActivityRequest): ActivityRequest['recorded'] {
     if (!recorded) return null;
@@ -236,7 +237,10 @@ class RecordedResponder {
     return { value: judgement, ...(recorded ? { divergence } : {}) };
   }
 
-  /** Finds a recorded policy decision on the same steps, at a point where the same actions had already run. */
+  /**
+   * Finds a recorded policy decision on the same steps. The actions that ran before that decision must match the
+   * actions taken so far in the what-if run.
+   */
   private findRecordedEvaluation({ drafts }: PolicyEvaluationInput): PolicyEvaluation | undefined {
     const then = this.deps.facts.find(
       (fact) =>
@@ -249,8 +253,8 @@ class RecordedResponder {
   }
 
   /**
-   * Returns a recorded query result or cluster state, relabelled with the newly allocated evidence ID. It is taken from
-   * the nearest turn at which the same actions had already run.
+   * Returns a recorded query result or cluster state, relabelled with the newly allocated evidence ID. It comes from
+   * the nearest recorded turn whose preceding actions match the actions taken so far in the what-if run.
    */
   private findNearestResult({ name, input, turn }: ActivityRequest): LookupResult {
     const { id, call } = input as { id: EvidenceId; call?: Call };

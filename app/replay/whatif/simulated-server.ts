@@ -94,9 +94,9 @@ export class SimulatedServer {
   }
 
   /**
-   * Handles cancellations for which the workflow does not wait until the activity stops. Each such activity is reported
-   * as cancelled within the same workflow task. An activity is skipped if it has already finished, which happens when
-   * its result arrived together with the event that triggered the cancellation.
+   * Handles activity cancellations that the workflow does not wait for. Each such activity is reported as cancelled
+   * within the same workflow task. An activity is skipped if it has already finished, which happens when its result
+   * arrived together with the event that triggered the cancellation.
    */
   private resolveImmediateCancellations(now: readonly Command[], all: readonly Command[]): Job[] {
     return now.flatMap(({ requestCancelActivity }) => {

@@ -49,7 +49,10 @@ export function createTurnReasoner({ canReuse, reasoner, ...deps }: TurnReasoner
   };
 }
 
-/** Handles a cluster state recorded by an older version, which lacks fields that the current code reads. */
+/**
+ * Handles the error that occurs when a cluster state recorded by an older Medic version lacks fields that the current
+ * code reads.
+ */
 function handleOutdatedState(error: unknown): RerunResult {
   if (!(error instanceof TypeError)) throw error;
   return { thought: null, usd: 0, why: `the recording is from an older Medic version (${error.message})` };

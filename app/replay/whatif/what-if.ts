@@ -12,7 +12,10 @@ import { createTurnReasoner, type TurnReasonerOptions } from './turn-reasoner.js
 import { answerUnrecordedQuery, type LiveQuery } from './unrecorded-query.js';
 
 export interface WhatIfOptions extends Pick<PlaybackOptions, 'turn' | 'answer' | 'hint'> {
-  /** Fetches the queries that were not recorded. If omitted, their results are unknown. */
+  /**
+   * Runs a query against the live service if the recording has no result for it. If omitted, the results of such
+   * queries are unknown.
+   */
   readonly queryLive?: LiveQuery;
   readonly sandboxes: SandboxFactory;
   readonly recording: Recording;

@@ -8,8 +8,8 @@ import type { AccessList, Caller, WebDeps } from '../deps.js';
 import { named } from './schemas.js';
 
 /*
- * Signed messages. The API only prepares a challenge and forwards the signature. The `authorise` activity verifies the
- * signature, as it does for messages from the CLI.
+ * Support for signed messages in the API. The API only prepares a challenge and forwards the signature. The `authorise`
+ * activity verifies the signature, as it does for messages from the CLI.
  */
 
 export const base64url = (max: number) =>

@@ -6,13 +6,14 @@ import type { Passkey } from '../../../src/policy/passkey.js';
 import { createSecret, hashSecret } from './tokens.js';
 
 /*
- * Enrolment of a passkey from a one-time link. The web server only stores the browser's response. The command that
- * printed the link verifies that response again, and is the only writer of medic.yaml.
+ * An invitation to enrol a passkey through a one-time link. The web server stores the browser's response but never
+ * writes to medic.yaml. The CLI command that printed the link verifies the stored response and adds the passkey to that
+ * file.
  */
 
 interface Invitation {
   readonly name: string;
-  /** In epoch ms. */
+  /** Expiry time, in epoch ms. */
   readonly expiresAt: number;
 }
 

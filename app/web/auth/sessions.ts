@@ -29,7 +29,7 @@ export function createSessions(deps: Pick<WebDeps, 'settings' | 'objects' | 'rea
   const { protocol, port } = new URL(settings.url);
   // Put the port in the cookie's name, because browsers share cookies across ports and a host may run several Medics.
   const cookie = protocol === 'https:' ? `__Host-medic${port}` : `medic${port}`;
-  // `Lax` sends the cookie when a link in a notification is followed.
+  // Use `SameSite=Lax`, so that the browser sends the cookie when the user follows a link in a notification.
   const attributes = { path: '/', httpOnly: true, sameSite: 'Lax', secure: protocol === 'https:' } as const;
   let key: string | undefined;
   const getKey = async () => (key ??= await loadKey(objects));

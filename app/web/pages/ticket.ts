@@ -74,7 +74,7 @@ ${renderAnswerForm(card, links.ticket, viewer)}
 function renderAnswerForm(card: Card, ticket: string, viewer: Viewer): Html {
   const { proposal, basisHash, approvers, isIrreversible } = card;
   const isUnsignedEnough = approvers?.unsigned ?? true;
-  // A person who has logged in with a passkey always signs, so that the audit log proves who approved.
+  // Always require a signature from a person who logged in with a passkey, so that the audit log proves who approved.
   const isSigned = !isUnsignedEnough || viewer.caller.kind === 'passkey';
   const canApprove = !isSigned || viewer.signers.length > 0;
   return html`<form data-api="${getTicketPath(ticket)}/decision">

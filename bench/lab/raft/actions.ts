@@ -132,8 +132,8 @@ export const SIMULATION_ACTIONS = {
     return proposeOnLeaders(world, (membership) => buildRandomChange(world, random, membership));
   },
   /**
-   * Proposes replacing all voters but one. As soon as the leader commits the joint configuration, cuts off the other
-   * old voters before they learn of the commit.
+   * Proposes replacing all voters but one. As soon as the leader commits the joint configuration (the transitional one
+   * with both old and new voters), disconnects the other old voters before they learn of the commit.
    */
   splitHalves(world, random) {
     const leader = world.leaders()[0];

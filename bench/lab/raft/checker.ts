@@ -149,8 +149,8 @@ export class Checker {
   }
 
   /**
-   * Checks roles and leases after every event. A paused member can still be leader, but it cannot serve clients until
-   * its clock catches up.
+   * Checks the members' Raft roles and leader leases after every event. A paused member can still be leader, but it
+   * cannot serve clients until its clock catches up.
    */
   checkRoles(members: Iterable<{ node: InspectableNode | null; paused: boolean }>): void {
     const leading: { node: InspectableNode; paused: boolean }[] = [];

@@ -2,7 +2,7 @@ import type { Ready } from '../../../lab/raft/member.js';
 import { createEmptyRestored, persist } from '../../../lab/raft/restored.js';
 import type { RaftRestored } from '../../../lab/raft/types.js';
 
-/** A disk with a write cache. A crash can lose any suffix of the unsynced writes. */
+/** A simulated disk with a write cache. A crash can lose any number of the most recent unsynced writes. */
 export class Disk {
   private readonly platter: RaftRestored;
   private cache: Ready[] = [];

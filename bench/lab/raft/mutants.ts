@@ -31,7 +31,10 @@ class VotesForOldLogs extends InspectableNode {
   }
 }
 
-/** Votes for a new leader straight after a restart, while the old leader's lease still depends on this member. */
+/**
+ * A deliberately buggy node that votes for a new leader straight after restarting, while the old leader's lease still
+ * relies on this node not voting.
+ */
 class ForgetsPromise extends InspectableNode {
   constructor(options: RaftOptions, restored: RaftRestored) {
     super(options, restored);
@@ -39,7 +42,10 @@ class ForgetsPromise extends InspectableNode {
   }
 }
 
-/** Starts its lease when the reply arrives instead of when the heartbeat was sent. */
+/**
+ * A deliberately buggy leader that starts its lease when a heartbeat's reply arrives, instead of when the heartbeat was
+ * sent.
+ */
 class StartsLeaseOnReply extends InspectableNode {
   override step(message: Message): void {
     super.step(message.type === 'heartbeat-reply' ? { ...message, sentAt: this.core.now } : message);
@@ -62,7 +68,10 @@ class NoCheckQuorum extends InspectableNode {
   }
 }
 
-/** Serves reads from its commit index as a new leader, before it has committed an entry in its own term. */
+/**
+ * A deliberately buggy node that, on becoming leader, serves reads at its current commit index before it has committed
+ * an entry in its own term.
+ */
 class ReadsTooEarly extends InspectableNode {
   override leaseValid(): boolean {
     return this.withoutReadBarrier(() => super.leaseValid());
@@ -94,7 +103,10 @@ function withElectorate(
   if (node.electorate === counted) node.electorate = real;
 }
 
-/** Commits entries during a joint configuration with a majority of the new voters only, ignoring the old voters. */
+/**
+ * A deliberately buggy node that, during a membership change (Raft joint consensus), commits entries with a majority of
+ * the new voters only, ignoring the old voters.
+ */
 class CommitsByNewHalf extends InspectableNode {
   override step(message: Message): void {
     const newHalf = ({ membership: { voters } }: QuorumConfig) => new QuorumConfig({ voters });
@@ -175,9 +187,11 @@ class CampaignsBeforeApplying extends InspectableNode {
 }
 
 export interface KnownMutant extends Mutant {
-  /** Violation kinds that the mutant may produce when all checks run. */
+  /**
+   * The kinds of violation that the checker may report for this deliberately buggy implementation when all checks run.
+   */
   shows: ViolationKind[];
-  /** True if the mutant must be detectable from client responses alone. */
+  /** True if this implementation's bug must be detectable from client responses alone. */
   clientsSee?: true;
   /**
    * The seed at which to start searching for this mutant's bug. Lower seeds are known not to expose the bug, as long as

@@ -49,8 +49,8 @@ function pickSettings(random: Random): Settings {
 }
 
 /**
- * Generates client requests. Some runs have no writes. All members' logs then stay equally up to date, so only leases
- * restrict which member may become leader.
+ * Generates client requests. Some runs have no writes. In those runs no member's log falls behind, so only leader
+ * leases can prevent a member from being elected.
  */
 function generateRequests(random: Random): ScheduledEvent[] {
   const writeShare = random.pick([0, 0.05, 0.5]);

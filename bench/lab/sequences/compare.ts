@@ -25,7 +25,10 @@ export interface Comparison {
   readonly swapped: readonly string[];
 }
 
-/** Events less than this far apart on the real cluster may occur in either order. */
+/**
+ * If two events were fewer than this many seconds apart on the real cluster, they may occur in either order in the
+ * simulator.
+ */
 const ORDER_TOLERANCE_S = 5;
 
 /** Compares the simulator's events with the real cluster's, by order and by each event's time tolerance. */

@@ -21,7 +21,10 @@ export interface RowContext {
 /** An event that can be detected in a row of a recording. */
 export interface SequenceEvent {
   readonly name: string;
-  /** Maximum time difference at which the simulator and the real cluster agree, in seconds of the `real` profile. */
+  /**
+   * Maximum difference between the event's time in the simulator and on the real cluster that still counts as a match,
+   * in seconds of the `real` timing profile.
+   */
   readonly toleranceS: number;
   matches(scene: RowContext): boolean;
 }

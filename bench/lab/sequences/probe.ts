@@ -1,4 +1,4 @@
-/** Result of a request, which is a response with any status, a refusal or a timeout. */
+/** Result of a request: a response with any HTTP status, a refused connection or a timeout. */
 export type ProbeResult<T> =
   | { readonly kind: 'answer'; readonly status: number; readonly body: T; readonly ms: number }
   | { readonly kind: 'refused' }

@@ -13,7 +13,7 @@ export interface FaultScene {
   readonly harm: SceneFault;
   /** Seconds from the injection of the fault to its removal, scaled to the `real` timing profile. */
   readonly heldS: number;
-  /** Seconds to keep recording after healing. */
+  /** Seconds to keep recording after the fault is removed. */
   readonly watchedS: number;
   /**
    * Age, in seconds, that the targeted store's last heartbeat must have when the fault is injected. Set for faults

@@ -18,7 +18,7 @@ import { spreadRegions } from './spread-regions.js';
  */
 const PER_SAMPLE_CHECKS = /^(store|pd|probe|clients)-/;
 
-/** The `lab/` cluster in TiUP's layout, with each node on its own machine. */
+/** Runs the TiKV lab cluster from `lab/` with each node on its own machine, laid out as TiUP would deploy it. */
 export const TIKV_MACHINES: MachinesType = {
   async launch({ dir, stores, shape, profile, programs, versions, requestsPerSecond, leash, onProgress }) {
     const clusterOptions = resolveClusterSpec({

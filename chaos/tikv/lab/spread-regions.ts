@@ -5,15 +5,17 @@ import { sendPdChange } from '../pd-api.js';
 const TIMEOUT_MS = 120_000;
 
 /**
- * Gives a healthy real cluster the simulator's regions, spread over all stores. A new cluster has so few regions that
- * PD does not balance their leaders, and a fault on a store without leaders would affect no client.
+ * Splits a healthy real cluster into regions, as in the simulator, and spreads them over all stores. A new cluster has
+ * so few regions that PD does not balance their leaders. A store could then have no leaders, and a fault on it would
+ * affect no client.
  */
 export async function spreadRegions(dir: string, regions: number): Promise<void> {
   const lab = connectAnyLab(dir);
   const post = (path: string, body: object) =>
     sendPdChange(lab.topology(), { method: 'POST', path, body, timeoutMs: TIMEOUT_MS });
   await post('/regions/split', { split_keys: Array.from({ length: regions }, (_, at) => encodeKey(regionKey(at))) });
-  // PD does not scatter a region that has a pending peer.
+  // Wait for the cluster to be healthy first, because PD does not scatter (redistribute) a region while one of its
+  // replicas is still catching up.
   await lab.waitHealthy({ deadlineMs: TIMEOUT_MS, leaders: 'anywhere' });
   await post('/regions/scatter', { start_key: '', end_key: '' });
 }

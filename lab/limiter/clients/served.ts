@@ -6,7 +6,7 @@ import type { Call, TenantCounter } from './tally.js';
  */
 export interface ServedReport {
   readonly asked: number;
-  /** Number of calls that got no decision. */
+  /** Number of calls that failed without being either allowed or refused by the rate limiter. */
   readonly failed: number;
   /** p99 decision latency, or `null` if there were no decisions. */
   readonly p99Ms: number | null;

@@ -3,7 +3,10 @@
  * Redis.
  */
 export interface RefusalCache {
-  /** Returns the time left on a key's refusal. Returns 0 if there is none, in which case Redis must be queried. */
+  /**
+   * Returns the time until a key's cached refusal expires. Returns 0 if no refusal is cached, in which case Redis must
+   * be queried.
+   */
   refusedForMs(key: string): number;
   /** Checks whether a key has a cached refusal, even an expired one. */
   has(key: string): boolean;
@@ -13,9 +16,9 @@ export interface RefusalCache {
 }
 
 /**
- * Creates a cache that evicts the earliest-expiring refusal when full, because long refusals save the most Redis
- * queries. Once the cache is full of day-long refusals, it cannot keep the far more common one-second refusals. This
- * flaw is deliberate, for Medic to diagnose and repair.
+ * Creates a cache of rate limit refusals. When full, it evicts the refusal that expires first, because long-lived
+ * refusals save the most Redis queries. Once the cache is full of day-long refusals, it cannot keep the far more common
+ * one-second refusals. This flaw is deliberate, for Medic to diagnose and repair.
  *
  * @param now - A monotonic clock in milliseconds.
  */

@@ -19,7 +19,10 @@ const CREATED = json('The operator is created.');
 const NOT_ADDED = json('[PD:operator:ErrAddOperator]failed to add operator, maybe already have one', 500);
 const NO_STEP = json('no operator step is built', 500);
 
-/** The result of parsing an operator request, which is either PD's error response or the PD operator to start. */
+/**
+ * The result of parsing a request to create an operator (a PD scheduling task, such as a leader transfer): either PD's
+ * error response or the operator to start.
+ */
 type ParsedOperator = PdResponse | ManualOperatorRequest;
 
 const OPERATOR_PARSERS: Readonly<Record<string, (view: PdView, asked: JsonObject) => ParsedOperator>> = {
@@ -40,8 +43,8 @@ const OPERATOR_PARSERS: Readonly<Record<string, (view: PdView, asked: JsonObject
 };
 
 /**
- * Handles `POST /operators`. A "created" response means that the operator's first step was sent to the region's leader,
- * not that the operator has finished.
+ * Handles `POST /operators`, which creates an operator (a PD scheduling task). A "created" response means that the
+ * operator's first step was sent to the region's leader, not that the operator has finished.
  */
 export function addOperator(view: PdView, { body }: RouteRequest): RouteOutcome {
   const read = parseObjectBody(body);

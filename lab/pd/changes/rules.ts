@@ -8,8 +8,8 @@ import { type JsonObject, parseObjectBody } from './body.js';
 const ROLES = ['voter', 'leader', 'follower', 'learner'];
 
 /**
- * Response to a valid new or modified placement rule. A real PD would accept the rule, but the simulator supports only
- * the default one.
+ * Error response to a valid request to add or modify a placement rule. A real PD would accept the rule, but the
+ * simulator supports only the default one.
  */
 const NOT_IMPLEMENTED = json('this PD simulator keeps the default placement rule only', 501);
 

@@ -91,7 +91,10 @@ export interface SchedulerStore {
   readonly batch?: number | undefined;
 }
 
-/** Adds a store to an evict or grant scheduler. A store cannot be in both at once (PD: `PauseLeaderTransfer`). */
+/**
+ * Adds a store to the evict-leader or grant-leader scheduler. A store cannot be in both at once (PD:
+ * `PauseLeaderTransfer`).
+ */
 export function addStore({ state }: PdView, { name, storeId, batch }: SchedulerStore): RouteOutcome {
   const there = findEnabledEntry(state.schedulers, name);
   const storeIds = there?.storeIds ?? [];

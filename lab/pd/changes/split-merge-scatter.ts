@@ -64,7 +64,10 @@ function isStringArray(value: unknown): value is readonly string[] {
   return Array.isArray(value) && value.every((each) => typeof each === 'string');
 }
 
-/** Checks that a region has exactly the required voters, with none down or pending. */
+/**
+ * Checks that a region has exactly the required number of voting replicas, and that no replica is down or still
+ * catching up.
+ */
 function isFullyReplicated({ state }: PdView, { region, downPeers, pendingPeers }: RegionReport): boolean {
   const voters = region.peers.filter(({ role }) => role === 'Voter');
   const complete = voters.length === getMaxReplicas(state) && region.peers.length === voters.length;

@@ -27,8 +27,9 @@ export type CheckClass =
 type RegionPredicate = (report: RegionReport, state: PdState) => boolean;
 
 /**
- * For each class of `GET /regions/check/{class}`, the test of whether a region belongs to it. Down and pending peers
- * come from the region leader's last heartbeat and persist until it sends another.
+ * Maps each class of `GET /regions/check/{class}` to a function that checks whether a region is in that class. A
+ * region's lists of down and pending peers come from its leader's last heartbeat, and do not change until the next
+ * heartbeat.
  */
 export const CHECK_CLASS_PREDICATES: Readonly<Record<CheckClass, RegionPredicate>> = {
   'miss-peer': ({ region }, state) => region.peers.length < getMaxReplicas(state),

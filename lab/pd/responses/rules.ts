@@ -68,7 +68,10 @@ export function handleGetRegionRules(view: PdView, id: string): PdResponse {
   return withRegion(view, id, () => json([buildDefaultRule(view)]));
 }
 
-/** Handles `GET /config/rules/region/{id}/detail`. Lists the peers that satisfy the rule and the orphan peers. */
+/**
+ * Handles `GET /config/rules/region/{id}/detail`. Lists the peers that satisfy the placement rule, and separately the
+ * "orphan" peers, which the rule does not need.
+ */
 export function handleGetRegionRuleDetail(view: PdView, id: string): PdResponse {
   return withRegion(view, id, ({ region }) => {
     const voters = region.peers.filter(({ role }) => role === 'Voter');

@@ -74,7 +74,7 @@ export interface MovePeerOptions {
 
 /**
  * Builds an operator draft that replaces the peer on store `from` with a new peer or an existing learner. Returns
- * `null` if the peer to replace is the leader and has no successor.
+ * `null` if the peer to replace is the leader and no other peer can take over leadership.
  */
 export function movePeer(spec: DraftBase, { from, to, newLeader, joint }: MovePeerOptions): OperatorDraft | null {
   const old = findPeerOnStore(spec.report, from);
@@ -119,8 +119,8 @@ export function leaveJoint(spec: DraftBase, newLeader: number | null): OperatorD
 }
 
 /**
- * Returns the step that moves leadership off `from`, or no steps if the leader is elsewhere. Returns `null` if a
- * transfer is needed but there is no successor.
+ * Returns the step that moves leadership off store `from`, or no steps if the leader is on another store. Returns
+ * `null` if a transfer is needed but no other store can take over.
  */
 function buildLeaderTransferSteps(
   { leader }: RegionReport,

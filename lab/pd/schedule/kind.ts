@@ -1,4 +1,6 @@
-/** Category of an operator, by what it changes and who requested it (PD: `operator.OpKind`). */
+/**
+ * Category of a scheduling operator, based on what the operator changes and who requested it (PD: `operator.OpKind`).
+ */
 export type OperatorKind = 'admin' | 'replica' | 'region' | 'leader';
 
 /** Bit flags that PD's API uses to encode operator kinds as a number, in the order in which PD lists them. */

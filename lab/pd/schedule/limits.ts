@@ -6,8 +6,8 @@ import type { Step } from './step.js';
 export type LimitKind = keyof StoreLimit;
 
 /**
- * Tokens that adding or removing one peer takes from a store's rate limit (PD: `storelimit`). Regions over 20 MiB cost
- * the full amount, smaller ones cost less, and empty ones are free.
+ * Number of rate-limit tokens that a store spends to add or remove one peer (PD: `storelimit`). Regions over 20 MiB
+ * cost the full amount, smaller ones cost less, and empty ones are free.
  */
 const REGION_COST = 1_000;
 const SMALL_REGION_COST = 200;
@@ -49,8 +49,8 @@ export class StoreLimits {
   }
 
   /**
-   * Takes the tokens for an operator draft from all the stores involved. If any store has too few tokens, none are
-   * taken.
+   * Deducts the cost of a proposed operator from the token bucket of every store involved. If any store has too few
+   * tokens, nothing is deducted.
    */
   tryCharge({ steps, report }: OperatorDraft): boolean {
     const cost = getTokenCost(report.approximateSize);

@@ -37,9 +37,9 @@ interface RunningOperator {
 }
 
 /**
- * One PD leader's operators, at most one per region (PD: `operator.Controller`). Each step is sent to the region's
- * leader when it is due. It is resent on every region heartbeat and after a delay, until the region reports it as
- * finished.
+ * Runs one PD leader's scheduling operators, at most one per region (PD: `operator.Controller`). When a step is due, it
+ * is sent to the region's leader. The step is resent on every region heartbeat and on a timer, until a heartbeat shows
+ * that it has finished.
  */
 export class OperatorController {
   readonly #options: OperatorControllerOptions;

@@ -11,11 +11,12 @@ export function getRegionStores(round: SchedulingRound, report: RegionReport, { 
 }
 
 /**
- * Selects the store for a new peer of the region, or returns `null` if there is none (PD:
+ * Selects the store for a new peer of the region, or returns `null` if no store is suitable (PD:
  * `ReplicaStrategy.SelectStoreToAdd`).
  *
- * It first finds the best-isolated stores, ignoring temporary conditions, and then picks the emptiest of them that can
- * accept a peer now. If the only well-isolated store is briefly unavailable, PD therefore waits for it.
+ * First finds the stores whose locations are best separated from the region's other replicas, including stores that are
+ * temporarily unavailable. Then picks the emptiest of those stores that can accept a peer now. If all of them are
+ * temporarily unavailable, PD waits instead of choosing a worse location.
  */
 export function selectStoreToAdd(
   round: SchedulingRound,

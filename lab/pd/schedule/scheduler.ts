@@ -30,7 +30,7 @@ export function isHealthy({ pendingPeers, downPeers }: RegionReport): boolean {
   return pendingPeers.length === 0 && downPeers.length === 0;
 }
 
-/** Returns the regions that have no operator, in random order as PD picks them. */
+/** Returns the regions that have no scheduling operator. The list is shuffled, because PD picks regions at random. */
 export function listIdleRegions({ survey, isBusy, random }: SchedulingRound): RegionReport[] {
   const idle = survey.reports.filter(({ region, leader }) => leader !== null && !isBusy(region.id));
   return idle

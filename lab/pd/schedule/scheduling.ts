@@ -93,7 +93,10 @@ export interface SchedulingOptions {
   readonly onChange: (operator: Operator) => void;
 }
 
-/** One PD leader's in-memory scheduling. Checkers and schedulers create operators, and heartbeats advance them. */
+/**
+ * Runs scheduling for one PD leader and keeps its state in memory. Checkers and schedulers create operators, and region
+ * heartbeats advance the operators through their steps.
+ */
 export class Scheduling implements ScheduleView {
   readonly #options: SchedulingOptions;
   readonly #times: ScheduleTimes;
@@ -215,8 +218,8 @@ export class Scheduling implements ScheduleView {
   }
 
   /**
-   * Returns the cached cluster snapshot, which is at most one scheduling round old. Takes a new one if an operator has
-   * started or ended, or if PD's replicated state has changed.
+   * Returns the cached cluster snapshot, which is at most one scheduling round old. Takes a new snapshot if an operator
+   * has started or ended, or if PD's replicated state has changed.
    */
   #recentSnapshot(): ClusterSnapshot {
     const { state } = this.#options.getClusterView();

@@ -113,8 +113,8 @@ describeMachines(
       await Promise.all(both.map(medic.fillDisk));
       await sleep(10_000);
       await Promise.all(both.map(medic.freeDisk));
-      // Kill the services so that systemd restarts them. After a full disk, SeaweedFS (the object store) accepts no
-      // writes until it is restarted.
+      // Kill the services so that systemd restarts them. Once its disk has filled up, SeaweedFS (the object store)
+      // accepts no writes until it is restarted.
       await Promise.all(both.map(medic.kill));
       await repairBegins(6380);
       await Promise.all(both.map(medic.partition));

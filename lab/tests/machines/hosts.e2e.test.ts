@@ -313,7 +313,7 @@ describeMachines('a host transport', () => {
   }, 60_000);
 });
 
-/** Waits until `command` exits with 1, meaning that what it checks for is gone. */
+/** Waits until `command` exits with status 1, which means that the condition it tests is no longer true. */
 const waitForFailure = (host: Host, command: string): Promise<true> =>
   until(
     `\`${command}\` to fail`,

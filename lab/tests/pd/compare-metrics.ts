@@ -15,8 +15,8 @@ const UNSERVED_FAMILIES = new Set(
 );
 
 /**
- * Metric families whose values are determined by the input cluster. For the others, only names, types and labels are
- * compared.
+ * Metric families whose values depend only on the cluster state that the test sets up. For other families, only names,
+ * types and labels are compared.
  */
 const DETERMINISTIC_FAMILIES = new Set(
   [

@@ -210,9 +210,10 @@ function buildInitialCluster(scenario: Scenario): RecordedCluster {
 }
 
 /**
- * Checks whether the heartbeats shown in the recording `other` must be applied before `requested` is replayed. Both
- * recordings are from the same moment of a scenario. Region heartbeats shown by `/regions/check/` apply to every
- * request of that moment. Store heartbeats are taken only from `requested` itself.
+ * Checks whether the heartbeats shown in the recording `other` must be fed to the simulator before the recording
+ * `requested` is replayed. Both recordings were made at the same point in a scenario. Region heartbeats shown in a
+ * `/regions/check/` response are fed in for every request made at that point. Store heartbeats are taken only from
+ * `requested` itself.
  */
 function isInputFor(requested: Recording, other: Recording): boolean {
   return other === requested || other.request.path.startsWith('/pd/api/v1/regions/check/');

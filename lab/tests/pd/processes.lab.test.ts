@@ -331,8 +331,8 @@ describe('a removed member', () => {
       three.startAll();
       const leader = await waitForGroupLeader(three);
       const [gone, stays] = three.names.filter((name) => name !== leader) as [PdName, PdName];
-      // A membership change needs a log that is longer than the entries retained after a snapshot, so add some entries.
-      // In a cluster with stores, the log reaches that length within seconds.
+      // Add some log entries. A membership change is allowed only after the log has been truncated, and a short log is
+      // never truncated. In a cluster with stores, the log grows long enough within seconds.
       for (let changes = 0; changes < 12; changes += 1) {
         const body = JSON.stringify({ 'schedule.leader-schedule-limit': 5 + changes });
         expect((await three.get(leader, '/pd/api/v1/config', { method: 'POST', body })).status).toBe(200);

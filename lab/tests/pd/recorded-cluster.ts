@@ -134,7 +134,10 @@ export class RecordedCluster {
     this.runStoreChecks();
   }
 
-  /** Moves a region's leader to another store, for moves that the scenario's responses imply but do not show. */
+  /**
+   * Moves a region's leader to another store. Use this when the recorded responses imply that a leader moved but do not
+   * show the move.
+   */
   moveLeader(regionId: number, storeId: number): void {
     const report = this.regions.get(regionId);
     const leader = report?.region.peers.find((peer) => peer.storeId === storeId);
@@ -187,7 +190,10 @@ export class RecordedCluster {
     for (const [id, { stats }] of this.#heard) this.#heard.set(id, { atNs, stats });
   }
 
-  /** Returns the response of the queried member, including any forwarding. */
+  /**
+   * Replays a recorded request and returns the queried member's response, forwarding the request to the leader where PD
+   * would.
+   */
   request(recording: Recording, moment: MembershipSnapshot): PdResponse {
     const url = new URL(recording.request.path, 'http://pd');
     const headers = Object.entries(recording.request.headers ?? {}).map(([key, value]) => [key.toLowerCase(), value]);
@@ -254,7 +260,10 @@ export class RecordedCluster {
     return this.#schedule().addManualOperator(order.wish) === 'added';
   }
 
-  /** Applies a region heartbeat. Only regions with an operator are passed to scheduling, which otherwise stays idle. */
+  /**
+   * Applies a region heartbeat. Passes the heartbeat to the scheduling code only if the region has a running operator,
+   * so that no other scheduling takes place.
+   */
   #hear(report: RegionReport): void {
     const { accepted } = this.regions.accept(report);
     const operators = this.#scheduling?.operators ?? [];

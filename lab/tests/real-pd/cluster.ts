@@ -46,8 +46,9 @@ export interface Cluster {
 export const REGIONS = 24;
 
 /**
- * Timing profile of the stores. With a real PD they use `real`, because a real PD cannot be sped up. It would also
- * disconnect stores that use the `fast` profile for sending a keepalive every 2 s.
+ * Timing profile of the stores. With a real PD, the stores use the `real` profile, because a real PD cannot be sped up.
+ * Also, stores in the `fast` profile send a keepalive every 2 s, which is so often that a real PD would disconnect
+ * them.
  */
 const PROFILE = PROFILES[PD_KIND === 'real' ? 'real' : 'fast'];
 

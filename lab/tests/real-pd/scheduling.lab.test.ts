@@ -8,7 +8,10 @@ import { type ListedRegion, type ListedStore, REGIONS, scaleDuration, withCluste
  * that the previous one left.
  */
 const cluster = withCluster();
-/** Difference in leader count that PD tolerates between two stores: 5 leaders on the source plus 5 on the target. */
+/**
+ * Difference in leader count that PD tolerates between two stores. PD applies a margin of 5 leaders to each of the two
+ * stores before it compares them.
+ */
 const TOLERANCE = 10;
 
 const getLeaderCount = ({ status }: ListedStore) => status.leader_count ?? 0;

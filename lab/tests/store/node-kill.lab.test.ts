@@ -11,8 +11,8 @@ const TARGET = 'tikv-0';
 /** Speed of the `fast` timing profile relative to the real cluster that was recorded. */
 const SCALE = 5;
 /**
- * The store is killed at most this long after its last heartbeat. PD then still considers the store up while the other
- * stores elect new leaders, as it did in the recording.
+ * Maximum time between the store's last heartbeat and the kill. A recent heartbeat ensures that PD still considers the
+ * store up while the other stores elect new leaders, which matches the recording.
  */
 const MAX_AGE_MS = 400;
 

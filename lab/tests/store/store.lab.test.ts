@@ -266,7 +266,7 @@ describe('four stores and a PD', () => {
         pd.push(order);
         return false;
       };
-      // Repeat the command, as PD does on every heartbeat until it has taken effect.
+      // Resend the command until it takes effect, as PD does on every heartbeat.
       await until(`region ${id} is led by store ${target.store_id}`, toPollCondition(isLed), {
         everyMs: 200,
         deadlineMs: 15_000,

@@ -16,7 +16,8 @@ export function resolve(specifier, context, nextResolve) {
   if (!parent.pathname.endsWith('.ts') || !/^\..*\.js$/.test(specifier)) return nextResolve(specifier, context);
   const source = new URL(specifier.replace(/\.js$/, '.ts'), parent);
   if (!existsSync(source)) return nextResolve(specifier, context);
-  // The query string identifies the test file, so each file gets its own instance of a test helper.
+  // Append a query string that identifies the current test file. Node caches modules by URL, so each test file then
+  // gets its own instance of a test helper.
   if (TEST_FOLDERS.some((folder) => source.href.startsWith(folder))) source.search = parent.search;
   return { url: source.href, shortCircuit: true };
 }

@@ -21,8 +21,8 @@ export type TestClassification =
     };
 
 /**
- * A streak of failures is attributed to flakiness if the test's past flake rate would produce such a streak with at
- * least this probability.
+ * Threshold for attributing consecutive failures to flakiness. The test's past failure rate gives the probability that
+ * so many failures in a row happen by chance. If that probability is at least this value, the test counts as flaky.
  */
 const FLAKE_PROBABILITY_THRESHOLD = 0.05;
 

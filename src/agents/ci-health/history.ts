@@ -77,8 +77,8 @@ function followJob(unsorted: readonly TestRun[], commitOrder: ReadonlyMap<string
 }
 
 /**
- * Checks whether this run's log reports fewer than half as many passing tests as the log of the `previous` failure. If
- * so, the test that failed may not have run this time, so its absence from the log does not count as a pass.
+ * Checks whether this run's log reports fewer than half as many passing tests as `previous`, an earlier run in which a
+ * test failed. If so, that test may not have run this time, so its absence from the log does not count as a pass.
  */
 const ranFarFewerTests = ({ passedInSummary = 0 }: TestRun, previous: ResultWithRun | undefined): boolean =>
   previous?.outcome === 'failed' && passedInSummary < (previous.run.passedInSummary ?? 0) / 2;
@@ -97,9 +97,9 @@ function listImplicitPasses(run: TestRun, failedInLogs: ReadonlySet<string>): (r
 
 /**
  * Drops failing tests that have since been removed or renamed, and returns a note for each. A test's absence from the
- * latest run does not prove that it was removed, because two reports may cover different tests. The latest run must
- * also include most of the tests that ran alongside it. Alternatively, if the failure was a class that could not be
- * loaded, it is enough that the latest run includes tests from that class.
+ * latest run does not prove that it was removed, because two reports may cover different tests. The test is therefore
+ * dropped only if the latest run includes most of the tests that used to run with it. A failure to load a class is
+ * dropped if the latest run includes tests from that class.
  */
 function dropReplacedFailures(histories: Map<string, readonly ResultWithRun[]>, last: TestRun): string[] {
   if (last.source !== 'junit' || last.gaps.length > 0) return [];

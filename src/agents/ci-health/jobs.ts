@@ -34,8 +34,8 @@ interface ParsedPath {
 export function groupRunsByJob(runs: readonly TestRun[]): ReadonlyMap<string, readonly TestRun[]> {
   const paths = runs.filter(({ source }) => source !== 'workflow').map(parsePath);
   const jobs = new Map([...groupBy(paths, ({ template }) => template).values()].flatMap(nameJobs));
-  // Builds with free-form names, as in `monday/junit.xml` or `monday.xml`, have so far been mistaken for separate jobs.
-  // Merge them into one job.
+  // The previous step mistakes builds with free-form names, as in `monday/junit.xml` or `monday.xml`, for separate
+  // jobs. Merge them into one job.
   const byFileName = groupBy(jobs.keys(), (run) => posix.basename(jobs.get(run) ?? ''));
   for (const [job, group] of [...byFileName, ['', [...jobs.keys()]] as const]) {
     const haveOwnNames = new Set(group.map((run) => jobs.get(run))).size === group.length;
@@ -101,9 +101,10 @@ function areConcurrentVersions(paths: readonly ParsedPath[], at: number): boolea
 const trimPunctuation = (text: string): string => text.replace(/^[-_. ]+|[-_. ]+$/g, '');
 
 /**
- * Chooses the part of the report paths that identifies the build. If the paths have no explicit build ID, each number
- * that varies between them is a candidate. Reports from one build start close together, so the chosen number is the one
- * for which reports with the same value are closest in time. In a tie, the earliest number in the path is chosen.
+ * Chooses the part of the report paths that identifies the build. If the paths have no explicit build ID, tries
+ * grouping the reports by each number that varies between the paths. Reports from one build start at about the same
+ * time, so the number that gives the groups with the closest start times is chosen. In a tie, the earliest number in
+ * the path is chosen.
  */
 function chooseBuildKey(paths: readonly ParsedPath[]): (path: ParsedPath) => string {
   const varies = (getKey: (path: ParsedPath) => string) => new Set(paths.map(getKey)).size > 1;

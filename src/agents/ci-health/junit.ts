@@ -148,7 +148,10 @@ class ReportBuilder {
     if (at < this.begin) this.begin = at;
   }
 
-  /** Compares the totals that a suite states with the elements that it contains. */
+  /**
+   * Checks that the totals in a test suite's attributes match the numbers of test cases and failures found inside the
+   * suite.
+   */
   private closeSuite({ given, cases, failures }: OpenElement): void {
     this.suites.pop();
     const count = (attribute: string) => Number(given[attribute]) || 0;

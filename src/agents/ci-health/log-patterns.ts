@@ -146,7 +146,7 @@ export const COMPILE_ERRORS: readonly RegExp[] = [
 /** Lines that show a failed build, whatever else the log says. */
 export const BUILD_FAILURES: readonly RegExp[] = [
   ...COMPILE_ERRORS,
-  // Linkers and linters
+  // Errors from linkers and linters.
   /^vet: |^✖ \d+ problems? \([1-9]|^\S+ ?: (?:fatal )?error(?: [A-Z]+\d+)?: |^error TS\d+: /,
   /^Found [1-9]\d* errors?(?:\.$| in )|\b[1-9]\d* offenses? detected|\.{5}Failed$/,
   // Crashes

@@ -8,9 +8,9 @@ import { listFailedTests, type TestRun } from './run.js';
  */
 
 /**
- * Detects a log that may have been truncated between two packages, and so still looks complete. Its list of packages is
- * compared with that of the previous log. The list is also compared with that of every earlier log that had a failure,
- * because a failure in a package that was cut off would otherwise look fixed.
+ * Detects a log that looks complete but may have been truncated between the output of two packages. Looks for packages
+ * that are missing from this log but appear in the previous log, or in any earlier log that had a failure. Without the
+ * second comparison, a failure in a missing package would appear to be fixed.
  */
 export function findMissingParts({ name, parts = [] }: TestRun, earlier: readonly TestRun[]): string[] {
   const compared = earlier.filter((run) => run === earlier.at(-1) || listFailedTests(run).length > 0);

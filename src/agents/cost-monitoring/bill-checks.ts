@@ -24,8 +24,9 @@ export const checkBill = (
 ];
 
 /**
- * Detects a table that may have been truncated at a row boundary. Rows come in blocks, one for each day or service. The
- * table is suspect if its last block starts like the two blocks before it, but ends sooner.
+ * Detects a table that may have been truncated at the end of a row. Consecutive rows for the same day or service form a
+ * block. Truncation is suspected if the last block starts with the same entries as the two blocks before it, but has
+ * fewer rows.
  */
 function findMissingEnd({ date, service }: BillColumns, { rows, times }: DatedRows): string[] {
   const isOldestFirst = (times[0]?.local ?? 0) < (times.at(-1)?.local ?? 0);
@@ -58,8 +59,8 @@ function listLastBlocks(rows: readonly Row[], column: Column, count: number): (r
 const WITH_CENTS = /\d[.,]\d\d(?!\d)/;
 const WHOLE_NUMBER = /^\d*$/;
 /**
- * A column of whole numbers may be a quantity, not a cost, if its total exceeds this multiple of the total of the
- * columns that have cents.
+ * Threshold for suspecting that a column of whole numbers contains quantities instead of costs. The column is suspect
+ * if its total is more than this many times the total of the columns whose amounts include cents.
  */
 const COUNT_RATIO = 10;
 
@@ -106,8 +107,8 @@ export function findJoinedDownloads({ rows, times }: DatedRows): string | null {
 }
 
 /**
- * Finds a column that is the sum of the others but is not labelled as a total. Tables whose costs are all constant are
- * skipped, because those may add up by chance.
+ * Finds a column that is the sum of the other columns but is not labelled as a total. Skips tables in which no cost
+ * changes from row to row, because one constant column may equal the sum of the others by chance.
  */
 export function findUnnamedTotal(costs: readonly NumberColumn[]): string | null {
   const varies = ({ values }: NumberColumn) => new Set(values.filter(Number.isFinite)).size > 1;
@@ -121,7 +122,7 @@ export function findUnnamedTotal(costs: readonly NumberColumn[]): string | null 
     : null;
 }
 
-/** Compares the totals that the table states with the sum of its cells, allowing for rounding. */
+/** Checks that the totals given in the table match the sum of the individual costs, allowing for rounding. */
 function checkTotals(
   { costs, total, service }: BillColumns,
   { rows, totals }: DatedRows,

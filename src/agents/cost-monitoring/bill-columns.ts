@@ -14,7 +14,7 @@ export interface BillColumns {
   readonly end?: Column;
   readonly account?: Column;
   readonly currency?: Column;
-  /** A column that states the sum of `costs`. */
+  /** The column that contains the sum of the `costs` columns. */
   readonly total?: Column;
   /**
    * For a table with a column for each service, the columns whose meaning was guessed from their headers: those assumed
@@ -169,7 +169,8 @@ function chooseCostColumns(
   const hasRowNumbers = table.columns[0]?.head === 'column 1' && table.columns[1]?.head !== 'column 2';
   const numbers = table.columns.slice(hasRowNumbers ? 1 : 0).filter(({ type }) => type === 'number');
   const hasQuantity = numbers.some(({ head }) => /quantity|qty|menge|usage|hours|units/i.test(head));
-  // A Cost Explorer header (ending in a currency) or a product name is always a cost, whatever words it contains.
+  // A column always contains costs if its header is a product name or ends in a currency symbol, as in AWS Cost
+  // Explorer. The other words in the header do not matter.
   const isCertain = ({ head }: Column) => /\(\p{Sc}\)$/u.test(head) || PRODUCT_NAME.test(head);
   const amounts = numbers.filter(
     (column) =>

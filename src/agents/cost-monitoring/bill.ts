@@ -87,9 +87,9 @@ export function readBill(table: Table, settings: CostSettings): Bill {
 }
 
 /**
- * Returns the default order of day and month in a bill's dates, which is month-first for Azure exports. Returns
- * `undefined` for other formats. Also returns `undefined` if the first number in the dates varies more than the second,
- * because a spreadsheet may have swapped day and month.
+ * Returns the default order of day and month in a bill's dates: month first for Azure exports, and `undefined` for
+ * other formats. Also returns `undefined` if the first number in the dates varies more than the second. That number is
+ * then probably the day, because a spreadsheet may have reformatted the dates.
  */
 function getDefaultDayOrder({ rows }: Table, { format, date }: BillColumns): DayOrder | undefined {
   if (format !== 'Azure') return undefined;

@@ -24,8 +24,8 @@ export const MIN_BASELINE_DAYS = 7;
 const SPREAD_THRESHOLD = 5;
 const MIN_RELATIVE_RISE = 0.3;
 /**
- * During a cost increase, a day is treated as the start of a new increase if its cost exceeds this multiple of the cost
- * on the first day of the current increase.
+ * Threshold for detecting a second cost increase while one is already under way. A new increase starts on any day that
+ * costs more than this many times as much as the first day of the current increase.
  */
 const JUMP_FACTOR = 3;
 /** Factor that converts a median absolute deviation to a standard deviation. */
@@ -114,7 +114,7 @@ export function measureSpike(days: readonly number[], at: number): number {
   return around.length > 1 && isAboveBaseline(value, around) ? value - median(around) : 0;
 }
 
-/** Checks whether the day `earlier` had a spike that is about as high as the one at `at`. */
+/** Checks whether the cost spike on day `earlier` was about as high as the spike on day `at`. */
 const hadSameSpike = (days: readonly number[], at: number, earlier: number): boolean =>
   measureSpike(days, at) > 0 && measureSpike(days, earlier) * (1 + MIN_RELATIVE_RISE) >= measureSpike(days, at);
 

@@ -90,7 +90,10 @@ const findShortBills = (daily: readonly DailyCosts[]): string[] =>
     .filter(({ days }) => known(days).length <= MIN_BASELINE_DAYS)
     .map(({ name }) => `${name} has too few days for a baseline`);
 
-/** Share of the usual cost below which the last month of a monthly report is taken to be incomplete. */
+/**
+ * The last month in a monthly report is assumed to be incomplete if its cost is below this fraction of the usual
+ * monthly cost.
+ */
 const MIN_COMPLETE_MONTH_SHARE = 0.85;
 
 /**

@@ -36,7 +36,8 @@ export function mergeBills(bills: readonly NamedBill[], overlap: CostSettings['o
       last: max(listDays(bill.items)),
       total: sum(bill.items.map(({ costs }) => sum([...costs.values()]))),
     }))
-    // If two downloads end on the same day, treat the higher total as newer, because it has more of that day's costs.
+    // If two downloads of a bill end on the same day, treat the download with the higher total as newer, because it
+    // includes more of that day's costs.
     .sort((a, b) => a.last - b.last || a.total - b.total);
   for (const { file, items } of oldestFirst) {
     const { days, isSameBill } = findOverlap(items, merged);

@@ -31,8 +31,11 @@ export interface Advisory {
 export interface AuditReport {
   readonly advisories: readonly Advisory[];
   /**
-   * How the report relates to a `package-lock.json`. An npm `audit` describes its own project's lock file. `records` are
-   * matched against every lock file. A `scan` lists the installed versions itself.
+   * How the report is used together with a `package-lock.json`.
+   *
+   * - `audit`: an npm audit, which describes its own project's lock file.
+   * - `records`: raw vulnerability records, which are matched against every lock file.
+   * - `scan`: a report that lists the installed versions itself.
    */
   readonly kind: 'audit' | 'records' | 'scan';
   /** The ecosystems that the scanner checked, named as in OSV. Omitted if the report does not say. */

@@ -23,8 +23,8 @@ export function readGovulncheck(values: readonly unknown[]): AuditReport | null 
   const stream = values.flat();
   if (!Message.safeParse(stream[0]).data?.config) return null;
   const messages = stream.flatMap((value) => Message.safeParse(value).data ?? []);
-  // govulncheck describes every known vulnerability in any version of the modules. Only its `finding` messages refer to
-  // the versions in use.
+  // govulncheck lists every known vulnerability of the modules, including those in versions that the project does not
+  // use. Only its `finding` messages refer to the versions in use.
   const titles = new Map(
     messages.flatMap(({ osv }) => (osv ? [[osv.id, osv.summary ?? osv.details ?? ''] as const] : [])),
   );

@@ -186,8 +186,8 @@ function parseV1Report({ actions, advisories }: AuditReportV1, json: unknown): A
   });
   // pnpm starts each path with the project itself, and does not use npm's lock file.
   const isPnpm = entries.some(({ findings }) => findings.some(({ paths }) => /^\. ?>/.test(paths[0] ?? '')));
-  // The totals in this format count dependency paths, so they cannot be compared with the number of advisories. Use
-  // them only to detect a report that has vulnerabilities although no advisory was parsed.
+  // The totals in this format count dependency paths, so they cannot be compared with the number of advisories. Only
+  // check for a non-zero total in a report from which no advisory was parsed.
   return {
     kind: isPnpm ? 'scan' : 'audit',
     advisories: parsed,

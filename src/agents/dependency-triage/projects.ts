@@ -85,8 +85,8 @@ export function readProjects(inputFiles: readonly InputFile[]) {
 const covers = (report: AuditReport, ecosystem: string): boolean => report.ecosystems?.includes(ecosystem) ?? true;
 
 /**
- * Changes the kind of `audit` reports to `scan` if several of them are paired with one lock file, so that the lock file
- * is not used to dismiss their findings. The reports may come from different projects.
+ * Prevents a lock file from being used to dismiss findings when several `audit` reports are paired with it, because the
+ * reports may come from different projects. Does this by changing the reports' kind to `scan`.
  */
 const distrustSharedLock = (reports: readonly NamedReport[]): readonly NamedReport[] =>
   reports.filter(({ kind }) => kind === 'audit').length > 1

@@ -7,7 +7,7 @@ export interface Comparison extends Pick<Series, 'name' | 'kind' | 'unit'> {
   readonly after: readonly number[];
 }
 
-/** What one test of a series shows about the deploy. */
+/** The result of one check of whether a deploy made a metric series worse. */
 export interface Judgement {
   readonly says: 'worse' | 'well' | 'unknown';
   readonly because: string;

@@ -26,7 +26,10 @@ export interface Evaluation {
 const MAX_WINDOW_MS = 60 * 60_000;
 /** Minimum number of data points on each side of the deploy. */
 const MIN_POINTS = 8;
-/** A gap in a series up to this long is always tolerated, because the last scrape may precede the end of the query. */
+/**
+ * A gap in a series is always tolerated if it is no longer than this, because the last scrape may have happened some
+ * time before the end of the queried period.
+ */
 const MIN_SILENCE_MS = 2 * 60_000;
 
 /** Compares a series before and after a deploy. */
@@ -76,8 +79,8 @@ function compare({ points, ...series }: Series, at: number, windowMs: number): C
 function judge(comparison: Comparison, objectives: readonly Objective[]): Judgement {
   const [judgement] = objectives.map((objective) => judgeObjective(comparison, objective)).sort(byOutcome);
   if (!judgement) return judgeChange(comparison);
-  // For a counter, an objective limits the increase per sample interval. Its author may have meant the total increase
-  // after the deploy, so check that too.
+  // For a counter, an objective limits the increase per sample interval. The objective's author may have meant the
+  // total increase since the deploy, so check the total too.
   const isTotalAbove =
     comparison.kind === 'sum' && objectives.some(({ below = Infinity }) => sum(comparison.after) >= below);
   const change = judgement.says === 'well' && isTotalAbove ? judgeChange(comparison) : null;

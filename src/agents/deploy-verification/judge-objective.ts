@@ -12,8 +12,8 @@ import {
 import { computeShift, hasRegressedBeforeDeploy, isSignificant } from './shift.js';
 
 /**
- * Judges a series against an objective. If the values have a unit such as `ms` or `%`, the threshold may be in that
- * unit or in the base unit, so both readings are tried.
+ * Checks whether a series meets an objective. If the values have a unit such as `ms` or `%`, the objective's threshold
+ * may be in that unit or in the base unit (seconds or a ratio), so both interpretations are tried.
  */
 export function judgeObjective(comparison: Comparison, objective: Objective): Judgement {
   const asWritten = judgeBounds(comparison, objective);
@@ -35,7 +35,10 @@ export function judgeObjective(comparison: Comparison, objective: Objective): Ju
 
 type Bounds = Pick<Objective, 'below' | 'above'>;
 
-/** Detects an objective that may be in the wrong unit: the series meets it as written, but misses it once rescaled. */
+/**
+ * Detects an objective whose threshold may be in the wrong unit. The series meets the threshold as written, but would
+ * miss it if the threshold were converted to the likely unit.
+ */
 function findScaleMismatch(comparison: Comparison, bounds: Bounds): Judgement | null {
   const rescaled = guessRescaledBounds(comparison.name, bounds);
   if (!rescaled || judgeBounds(comparison, rescaled).says !== 'worse') return null;
@@ -45,7 +48,10 @@ function findScaleMismatch(comparison: Comparison, bounds: Bounds): Judgement | 
   };
 }
 
-/** Rescales bounds for the usual unit mix-ups: a ratio for a percentage, the reverse, or milliseconds for seconds. */
+/**
+ * Rescales an objective's thresholds to correct a common unit mistake: confusing a ratio with a percentage, or giving
+ * milliseconds instead of seconds.
+ */
 function guessRescaledBounds(name: string, { below = 0, above = 0 }: Bounds): Bounds | null {
   if (above > 0.5 && above < 1) return { above: above * 100 };
   if (below >= 1 && /(?<![a-z])ratio/i.test(name)) return { below: below / 100 };

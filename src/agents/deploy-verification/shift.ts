@@ -3,7 +3,7 @@ import { median } from '../../util/median.js';
 
 /** The difference between the values before and after a point in time. */
 export interface Shift {
-  /** The medians. */
+  /** Median values before and after the point in time. */
   readonly before: number;
   readonly after: number;
   /** Z-score of the rank-sum test. Positive if the later values are higher. */

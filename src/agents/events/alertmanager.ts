@@ -14,7 +14,10 @@ import type { ParsedEvent } from './parsed-event.js';
 const Labels = z.record(z.string(), z.string());
 const time = z.iso.datetime({ offset: true });
 
-/** The fields that Medic uses from a webhook payload. Alertmanager sends version 4, and Grafana sends the same as version 1. */
+/**
+ * The fields that Medic uses from a webhook payload. Alertmanager and Grafana send the same fields, but Alertmanager
+ * labels the format as version 4 and Grafana as version 1.
+ */
 const Webhook = z.object({
   version: z.enum(['4', '1']),
   alerts: z

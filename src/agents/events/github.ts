@@ -66,7 +66,10 @@ const DeploymentStatus = z
     };
   });
 
-/** Builds the schema of a security alert event from the schema that extracts its fields from `alert`. */
+/**
+ * Builds the schema of a security alert event. `fields` is the schema that extracts the relevant fields from the
+ * payload's `alert` object.
+ */
 const securityAlert = (fields: z.ZodType<Record<string, string>>) =>
   z
     .object({ action: z.string().optional(), alert: z.looseObject({ number: z.number() }) })

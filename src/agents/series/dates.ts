@@ -41,7 +41,8 @@ export const isNumericDate = (cell: string): boolean => /^\d+(?:[.,]\d+)?$/.test
 export function inferDayOrder(cells: readonly string[]): DayOrder | null {
   const dates = cells.map((cell) => YEAR_LAST.exec(cell.replace(TIME_OF_DAY, ''))).filter((match) => match !== null);
   const countDistinct = (group: number) => new Set(dates.map((date) => date[group])).size;
-  // Give up if the last number varies too much to be a two-digit year, as in `26-09-01`, `26-09-02` and so on.
+  // Give up if the last number varies too much to be a two-digit year. In `26-09-01`, `26-09-02` and so on, it is
+  // probably the day.
   if (dates[0]?.[4]?.length === 2 && countDistinct(4) > 2 && countDistinct(4) > countDistinct(1)) return null;
   if (dates.some(([, first]) => Number(first) > 12)) return 'day-first';
   if (dates.some(([, , , second]) => Number(second) > 12)) return 'month-first';

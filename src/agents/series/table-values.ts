@@ -30,9 +30,9 @@ export interface DatedRows {
 export const TOTAL_LABEL = /\b(?:(?:sub|grand ?)?total[set]?|totaal|sum|summe|somme|gesamt\w*|all services)\b/i;
 
 /**
- * Reads a column of dates. A row of data without a valid date is reported as a gap.
+ * Reads a column of dates. A data row without a valid date is reported as a sign that the input is incomplete.
  *
- * @param defaultOrder - The order of day and month to assume if the dates do not show it.
+ * @param defaultOrder - The order of day and month to assume if the dates are ambiguous.
  */
 export function readDatedRows(table: Table, column: Column, defaultOrder?: DayOrder): DatedRows | Refusal {
   const cells = [...new Set(table.rows.map((row) => getCell(row, column)))];

@@ -130,8 +130,8 @@ function detectType(rows: readonly Row[], index: number, head: string): Column['
 }
 
 /**
- * Checks whether the last row looks truncated. It does if it has fewer cells than the other rows, or if its last cell
- * lacks an ending that they all have, such as two decimal places.
+ * Checks whether the last row looks truncated. Returns true if the row has fewer cells than the other rows, or if its
+ * last cell lacks an ending that all the other rows share, such as two decimal places.
  */
 function isLastRowCut(rows: readonly Row[]): boolean {
   const [last, earlier] = [rows.at(-1) ?? [], rows.slice(-HEAD_ROWS, -1)];

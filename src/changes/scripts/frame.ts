@@ -28,7 +28,10 @@ export const buildScript = (...parts: readonly ScriptPart[]): string =>
 const formatVariable = ([name, value]: readonly [string, string | readonly string[]]): string =>
   typeof value === 'string' ? `${name}=${quote(value)}` : `${name}=(${value.map(quote).join(' ')})`;
 
-/** Writes bash in a template literal. `#{name}` stands for `${name}`, which TypeScript would interpolate. */
+/**
+ * Template literal tag for bash code. Write `#{name}` to get `${name}` in the script, because TypeScript would
+ * interpolate a literal `${name}`.
+ */
 export const bash = ({ raw }: TemplateStringsArray): string => raw.join('').replaceAll('#{', '${').trim();
 
 const DEFAULTS = bash`

@@ -4,7 +4,10 @@ import { bash, type ScriptPart } from './frame.js';
 
 type Of<Kind extends Change['kind']> = Extract<Change, { readonly kind: Kind }>;
 
-/* Links are not followed, and other file systems are skipped. `-xdev` alone would still list their mount points. */
+/*
+ * Bash code that walks a directory tree. It does not follow links, and it skips other file systems, including their
+ * mount points, which `find -xdev` alone would still list.
+ */
 const WALK = bash`
 walk() {
   local point skipped=()
@@ -16,7 +19,10 @@ walk() {
 }
 `;
 
-/* Only entries with another owner are changed and recorded. */
+/*
+ * Builds the script part that changes ownership. Files that already have the requested owner are neither changed nor
+ * recorded for the rollback.
+ */
 export const buildOwnerPart = ({ owner, recursive }: Of<'set-owner'>): ScriptPart => ({
   variables: { owner, depth: recursive ? [] : ['-maxdepth', '0'] },
   functions: `${WALK}\n${bash`
@@ -46,8 +52,9 @@ undo() {
 });
 
 /*
- * The rollback removes only the bits that were added, and skips entries that the service has deleted since. It restricts
- * a directory after its contents.
+ * The script part that grants access permissions to the files' owner. Its rollback removes only the permission bits
+ * that were added, and skips files that the service has since deleted. The rollback processes a directory's contents
+ * before the directory itself.
  */
 export const OWNER_ACCESS_PART: ScriptPart = {
   variables: { depth: [] },

@@ -47,7 +47,10 @@ export function findDifferences(settings: readonly unknown[], isIgnored: (path: 
   return differences;
 }
 
-/** The sections that are known to equal a given section. Settings are compared far more often than they are read. */
+/**
+ * Caches which configuration sections are known to be equal to each other. The cache saves work because the same
+ * settings are compared many times before they are fetched again.
+ */
 const equalSections = new WeakMap<object, WeakSet<object>>();
 
 /** Returns true if `other` certainly has all the settings of `one`, so that the two need no detailed comparison. */

@@ -5,11 +5,12 @@ import type { Translation } from './translation.js';
 type Evaluate = (scope: Scope) => unknown;
 
 /**
- * Builds the function that evaluates translated code. The outermost `&&` and `||` are evaluated without the CEL library,
- * whose overhead would otherwise exceed the cost of a typical condition. Throws the library's `TypeError`.
+ * Builds a function that evaluates the generated CEL code. The outermost `&&` and `||` are evaluated directly, because
+ * calling the CEL library would take longer than evaluating a typical condition. Throws the library's `TypeError` if
+ * the code fails type checking.
  */
 export function buildEvaluator(code: string, translation: Translation): Evaluate {
-  // Compiling the whole code checks the types of all operands.
+  // Compile the whole expression anyway, to check the types of all operands.
   if (translation.logic.has(code)) buildProgram(code, translation.operations);
   return buildOperand(code, translation);
 }

@@ -10,8 +10,8 @@ export interface Expression {
   /** Every use of a data source, including uses in the arguments of calls such as `rate()`. */
   readonly uses: readonly SourceUse[];
   /**
-   * Every call of a function over time or over nodes, such as `rate()` or `peers()`. Inner calls come before the calls
-   * that contain them.
+   * Every call to a function that works over time or across nodes, such as `rate()` or `peers()`. Inner calls come
+   * before the calls that contain them.
    */
   readonly terms: readonly Term[];
   /**
@@ -31,8 +31,9 @@ export interface SourceUse {
 }
 
 /**
- * A call of a function over time or over nodes, such as `rate()` or `peers()`. Terms are evaluated in every sample,
- * before the expression that contains them, so that short-circuiting in `&&` and `||` leaves no gaps in their history.
+ * A call to a function that works over time or across nodes, such as `rate()` or `peers()`. These calls are evaluated
+ * in every sample, before the expression that contains them. Otherwise, short-circuiting in `&&` and `||` would skip
+ * them and leave gaps in their history.
  */
 export interface Term {
   readonly kind: TermKind;

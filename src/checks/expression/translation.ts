@@ -53,7 +53,7 @@ export interface Translation {
   readonly terms: Term[];
   /** The variables of the enclosing loops. */
   readonly variables: string[];
-  /** Loop variables that exist outside this expression, and that it cannot use. */
+  /** Variables of loops outside this expression. The expression is not allowed to use them. */
   readonly outerVariables: readonly string[];
   isPerNode: boolean;
   translate(node: ASTNode): string;

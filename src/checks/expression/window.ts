@@ -137,8 +137,9 @@ function recordPoint(
 }
 
 /**
- * Appends a number and returns the list. `push` reserves room for 16 more items, but a large cluster has tens of
- * thousands of series that are read too rarely to have more than two points.
+ * Appends a number to a list and returns the result. Avoids `push` for short lists, because `push` reserves room for 16
+ * more items. That would waste memory in a large cluster, where tens of thousands of series are read too rarely to have
+ * more than two points.
  */
 function append(list: number[], value: number): number[] {
   const first = list[0];

@@ -41,8 +41,8 @@ export function compileCheckSet(allEntries: Entries, fullContext: LoadContext): 
   }
   const known = [...definitions.keys(), ...context.codedChecks.map(({ name }) => name)];
   const named = new Set([...known, ...parsed.filter((one) => one.settings.when).map((one) => one.settings.id)]);
-  // If a team replaced a built-in source, the built-in checks that use it were left out. The `explains` lists of other
-  // built-in checks may still name them, so those lists are not validated in that case.
+  // Do not validate the `explains` lists of built-in checks if the team has replaced a built-in source. The built-in
+  // checks that use the replaced source were not loaded, but those lists may still refer to them.
   for (const definition of definitions.values())
     if (entries === allEntries || definition.entry.origin !== 'shipped')
       collectMistakes(mistakes, () => validateExplains(definition, named));
@@ -130,8 +130,8 @@ function define(
 }
 
 /**
- * Reports any ID in a check's `explains` list that does not match an existing check. The check that has the list is
- * still loaded, because it can still detect failures.
+ * Reports any ID in a check's `explains` list that does not match an existing check. A check with such an ID in its
+ * list is loaded anyway, because it can still detect failures.
  */
 function validateExplains({ entry, settings: { explains = [] } }: Definition, ids: ReadonlySet<string>): void {
   for (const [index, id] of explains.entries())

@@ -75,9 +75,9 @@ const DEFAULT_SAMPLES: Partial<Record<RequestVariant['kind'], number>> = { comma
 const BYTES_PER_SECOND = 256 * 1024;
 const MAX_DEFAULT_INTERVAL_MS = 300_000;
 /**
- * If a process monitors at most this many subjects, the limits on bandwidth and reads per second apply to each subject
- * in full. With more subjects, the limits are multiplied by this number and then divided evenly among the subjects. For
- * example, each of 8 subjects gets half of the normal limits.
+ * Maximum number of subjects that each get the full limits on bandwidth and reads per second. If a process monitors
+ * more subjects than this, they share the same total evenly. For example, each of 8 subjects gets half of the normal
+ * limits.
  */
 const FULL_SHARES = 4;
 /**
@@ -112,7 +112,8 @@ export function createPoller(options: PollerOptions): Poller {
       slot.isQueued = true;
       pacer.schedule('source', () => {
         slot.isQueued = false;
-        // Check again, because a ticket may have triggered a read while this one was queued.
+        // Check again that the read is due, because a ticket may have caused the source to be read while this read was
+        // queued.
         if (isDue(slot, now())) start();
       });
     }

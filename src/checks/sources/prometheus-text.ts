@@ -25,7 +25,8 @@ export function parsePrometheusText(text: string, wanted: ReadonlySet<string> | 
   let name: string | undefined;
   const wantedLine = wanted && getWantedLinePattern(wanted);
   for (let start = 0, end = 0; start < text.length; start = end + 1) {
-    // Most lines continue the metric of the previous line, so their name does not have to be searched for.
+    // Most lines belong to the same metric as the previous line, so try that metric's name before scanning for the end
+    // of the name.
     const nameEnd: number = start + (name?.length ?? 0);
     const isContinued: boolean = text[nameEnd] === '{' && text.slice(start, nameEnd) === name;
     if (isVerified && wantedLine && !isContinued) {

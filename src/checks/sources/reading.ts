@@ -25,7 +25,10 @@ export interface SourceResponse {
 }
 
 export interface SourceFailure {
-  /** With `unavailable`, Medic has no access to the source. With `waiting`, a read is in progress. */
+  /**
+   * Why the source has no response: the read `failed`, Medic has no access to the source (`unavailable`), or a read is
+   * still in progress (`waiting`).
+   */
   readonly kind: 'failed' | 'unavailable' | 'waiting';
   readonly reason: string;
   /** Set if the response exceeded its size limit. Reading it again soon would be expensive, and would fail again. */

@@ -29,8 +29,8 @@ export function getSignatureKind(signature: string): SignatureKind {
 
 /**
  * Returns an ID for a signed answer, so that the answer counts only once. The ID is normally the signature. An answer
- * signed with a passkey is identified by its content instead, because anyone can derive a second valid ECDSA signature
- * from the first.
+ * signed with a passkey is identified by its content instead, because anyone can turn an ECDSA signature into a
+ * different one that is still valid, and so get the answer counted twice.
  */
 export const getSignedAnswerId = ({ signature, by, answer, expiresAt }: ProposalResponse): string | undefined =>
   signature !== undefined && getSignatureKind(signature) === 'passkey' ? `${by} ${answer} ${expiresAt}` : signature;

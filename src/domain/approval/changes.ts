@@ -1,6 +1,9 @@
 import { type ApprovalFacts, basisChanges, type PolicyDecision } from './proposal.js';
 
-/** The facts behind a plan's approval and its policy decision, both when a user last saw the plan and now. */
+/**
+ * Two versions of a plan's policy decision and of the facts that its approval is based on: the version that a user last
+ * saw, and the current version.
+ */
 export interface PlanComparison {
   readonly before: { readonly basis: ApprovalFacts; readonly ruling: PolicyDecision };
   readonly now: { readonly basis: ApprovalFacts; readonly ruling: PolicyDecision };

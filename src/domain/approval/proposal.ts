@@ -104,9 +104,15 @@ export interface Proposal {
   readonly hypothesis: HypothesisId;
   readonly cause: { readonly class: string; readonly target: Target };
   readonly evidence: readonly EvidenceId[];
-  /** The query that could have refuted the cause. Missing if there is a probe instead, and in old archives. */
+  /**
+   * The query that could have refuted the cause. Omitted if the proposal has a probe instead. Proposals in old archives
+   * also lack this field.
+   */
   readonly test?: RefutationTest;
-  /** The alternative cause that was considered. Missing if there is a probe instead, and in old archives. */
+  /**
+   * The alternative cause that was considered. Omitted if the proposal has a probe instead. Proposals in old archives
+   * also lack this field.
+   */
   readonly alternative?: AlternativeCause;
   /** The probe, which must no longer show the fault after the repair. */
   readonly probe?: Probe;
@@ -168,7 +174,8 @@ export const getStrictestDecision = (rulings: readonly PolicyDecision[]): Policy
 
 /**
  * Lists the changes between two sets of approval facts, one per line. The list is empty if the old decision still
- * applies. A `margin` fact that was unknown and is now known counts as an improvement, and is not listed.
+ * applies. A safety margin (a `margin` fact) that was unknown and is now known counts as an improvement, and is not
+ * listed.
  */
 export function basisChanges(before: ApprovalFacts, now: ApprovalFacts): string[] {
   const current = new Map(now.map((fact) => [fact.fact, fact.value]));
@@ -211,5 +218,8 @@ export const serializeApprovalFacts = (approvalFacts: ApprovalFacts): string =>
 export const hasCardFact = (approvalFacts: ApprovalFacts): boolean =>
   approvalFacts.some(({ compare }) => compare === 'shown');
 
-/** Returns the name under which policy knows an action. For step `name/2` of a playbook, that is the playbook's name. */
+/**
+ * Returns the name by which the policy refers to an action. For a playbook step such as `name/2`, returns the
+ * playbook's name.
+ */
 export const getPolicyActionName = (action: string | null): string | null => action?.replace(/\/\d+$/, '') ?? null;

@@ -24,7 +24,7 @@ export interface BudgetView {
   readonly total: AccountView & {
     readonly calls: number;
     readonly refused: number;
-    /** Number of this month's calls that are charged at their worst-case cost, because their response was lost. */
+    /** Number of this month's model calls whose response was lost. Each is charged at its worst-case cost. */
     readonly unknown: number;
     readonly overruns: number;
   };

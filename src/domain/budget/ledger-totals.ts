@@ -80,8 +80,8 @@ const RETENTION_MONTHS = 12;
  */
 export const MAX_AGENTS = 16;
 /**
- * Maximum number of ticket accounts. It must exceed the maximum number of unsettled reservations, because an account
- * that has one cannot be evicted.
+ * Maximum number of ticket accounts in the ledger. It must exceed the maximum number of unsettled reservations, because
+ * an account with an unsettled reservation cannot be removed to make room.
  */
 export const MAX_TICKETS = 100;
 

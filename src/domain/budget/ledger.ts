@@ -164,7 +164,9 @@ function settleUnknown(ledger: Ledger, held: GrantedReservation, { outcome }: Se
   return finalizeReservation(found, held, { spent: spent - held.micros, reserved: 0 });
 }
 
-/** Charges a call at its worst-case cost, because it is unknown whether it was billed. */
+/**
+ * Charges a model call at its worst-case cost, for use when Medic does not know whether the provider billed the call.
+ */
 function chargeWorstCase(ledger: Ledger, held: GrantedReservation): Ledger {
   const booked = addToAccounts(ledger.books, held, { spent: held.micros, reserved: -held.micros });
   return incrementCounters(
@@ -201,8 +203,8 @@ function finalizeReservation(
 }
 
 /**
- * Adds a warning for each account of the given reservations that has reached its warning threshold. Accounts of past
- * months are skipped.
+ * Checks the budget accounts that the given reservations are charged to, and adds a warning for each account that has
+ * reached its warning threshold. Accounts of past months are skipped.
  */
 function addWarnings(ledger: Ledger, touched: readonly GrantedReservation[], now: Instant): LedgerUpdate {
   if (!ledger.ceilings) return { ledger, notices: [] };

@@ -1,7 +1,7 @@
 import type { TicketId } from '../ids.js';
 import type { Micros } from './money.js';
 
-/** A reservation of the worst-case cost, requested before every paid call. */
+/** A request to reserve budget for a model call's worst-case cost. It is made before every paid call. */
 export interface Reservation {
   /**
    * The reservation's ID, made up of the ticket's workflow run, turn, attempt and call number, such as `<run>.3.1.2`.
@@ -38,9 +38,9 @@ export interface Settlement {
 }
 
 /**
- * The interface for reserving and settling paid calls. Both operations are idempotent, so a repeated request gets the
- * first response. Throws `MEDIC_BUDGET_UNREACHABLE` if the budget is not responding, in which case nothing may be
- * spent.
+ * The interface for reserving budget before a paid model call and recording the actual cost afterwards. Both operations
+ * are idempotent, so a repeated request gets the original response. They throw `MEDIC_BUDGET_UNREACHABLE` if the budget
+ * ledger cannot be reached, in which case nothing may be spent.
  */
 export interface BudgetPort {
   reserve(request: Reservation): Promise<ReserveResult>;

@@ -16,7 +16,10 @@ export type Change =
   | { readonly kind: 'set-symlink'; readonly path: string; readonly to: string }
   | { readonly kind: 'set-owner'; readonly path: string; readonly owner: string; readonly recursive: boolean }
   | { readonly kind: 'set-mode'; readonly path: string; readonly mode: string }
-  /** Lets the owner read and write a directory and everything in it, and enter its directories. No other bit changes. */
+  /**
+   * Gives the owner read and write permission on a directory and everything in it, and execute permission on the
+   * directories. Other permission bits are unchanged.
+   */
   | { readonly kind: 'grant-owner-access'; readonly path: string }
   /** Sets or clears the immutable (`i`) or append-only (`a`) attribute. */
   | { readonly kind: 'set-attribute'; readonly path: string; readonly attribute: 'i' | 'a'; readonly on: boolean }

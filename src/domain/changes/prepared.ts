@@ -39,7 +39,10 @@ export interface ChangeSite {
   /** The absolute path of Medic's journal on the host. */
   readonly journal?: string;
   readonly unit?: ChangedUnit;
-  /** If set, the host rolls the change back after this time unless Medic confirms it over a new connection. */
+  /**
+   * If set, the host rolls the change back after this many seconds, unless Medic confirms the change by logging in over
+   * a new connection.
+   */
   readonly confirmSeconds?: number;
   /**
    * Set on a change to a unit if an earlier step of the plan moves or mounts something. That step may restore the

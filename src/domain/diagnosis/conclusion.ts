@@ -19,7 +19,8 @@ export interface ConclusionContext {
   /** Health checks that had no result in this cluster state. */
   readonly unknown: readonly string[];
   /**
-   * Conditions that explain an apparent fault, such as a planned stop, which Medic's code found in this cluster state.
+   * Conditions that explain an apparent fault, such as a planned stop. Medic's code detected them in this cluster
+   * state.
    */
   readonly expected: readonly Expectation[];
   /** The other open tickets of the subject. */
@@ -89,7 +90,8 @@ const EXPECTATION_NAMES: Readonly<Record<ExpectationKind, string>> = {
 };
 
 /**
- * Validates an `expected` conclusion. A critical violation is never expected, even if an operator's action caused it.
+ * Validates the reasoner's conclusion that the symptoms are expected and need no repair. A critical violation never
+ * counts as expected, even if an operator's action caused it.
  */
 function validateExpected(
   { expectation }: ConcludeStep,
@@ -121,9 +123,9 @@ function validateExpected(
 }
 
 /**
- * Validates a `duplicate` conclusion. Either the evidence supports a cause on the other ticket's target, or both tickets
- * have the same target. In the second case the other ticket must be older, so that two tickets do not close as
- * duplicates of each other.
+ * Validates the reasoner's conclusion that this ticket duplicates another. Either the evidence must support a cause on
+ * the other ticket's target, or both tickets must have the same target. In the second case, the other ticket must also
+ * be older, so that two tickets do not close as duplicates of each other.
  */
 function validateDuplicate({ of }: ConcludeStep, seen: ConclusionContext): ConclusionVerdict {
   const { ticket, target, others, causeTargets = [] } = seen;

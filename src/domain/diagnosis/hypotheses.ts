@@ -19,7 +19,8 @@ export interface HypothesesContext {
 export interface HypothesesChange {
   readonly board: readonly Hypothesis[];
   /**
-   * Messages for the reasoner about rejected updates, one per distinct reason. The affected hypotheses are unchanged.
+   * Messages that tell the reasoner which updates were rejected, with one message per distinct reason. The affected
+   * hypotheses are unchanged.
    */
   readonly refused: readonly string[];
 }

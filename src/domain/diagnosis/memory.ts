@@ -52,8 +52,8 @@ export interface RecalledKnowledge {
   /** Matching incidents and runbooks, most relevant first. */
   readonly hits: readonly KnowledgeHit[];
   /**
-   * The confirmed cause class of past incidents with the same symptom as the ticket. Omitted if there are none or they
-   * disagree.
+   * The cause class that was confirmed in past incidents with the same symptom as this ticket. Omitted if there are no
+   * such incidents or they had different causes.
    */
   readonly likely?: string;
   readonly recurring: readonly Recurrence[];
@@ -70,7 +70,10 @@ export interface PostMortemDraftResult {
 
 export const EMPTY_KNOWLEDGE: RecalledKnowledge = { hits: [], recurring: [], settings: [] };
 
-/** Number of repairs of a cause within {@link RECURRENCE_DAYS} after which a different repair should be considered. */
+/**
+ * Once the same cause has been repaired this many times within {@link RECURRENCE_DAYS} days, a different repair should
+ * be considered.
+ */
 export const RECURRENCE_THRESHOLD = 3;
 export const RECURRENCE_DAYS = 7;
 
@@ -78,8 +81,8 @@ export const isKnowledgeEmpty = ({ hits, recurring, settings }: RecalledKnowledg
   hits.length + recurring.length + settings.length === 0;
 
 /**
- * Describes how often a cause was recently confirmed. The wording is conditional, because only evidence can show that
- * the current ticket has the same cause.
+ * Describes how often a cause was recently confirmed. The text does not claim that the current ticket has the same
+ * cause, because only evidence can show that.
  */
 export const describeRecurrence = ({ cause, names }: Recurrence): string =>
   `${formatCause(cause)} was confirmed ${names.length} times within ${RECURRENCE_DAYS} days (${names.slice(-RECURRENCE_THRESHOLD).join(', ')}): if the cause is the same now, this is occurrence ${names.length + 1}`;

@@ -4,8 +4,9 @@ import { type Call, decodeQueryValues, encodeQueryValues } from './query.js';
 export type NodeValues = Readonly<Record<string, string>>;
 
 /**
- * The parameters that identify a node in a text. If two of them have the same value, the value is attributed to the one
- * listed first. Other parameters are left out, because their values are too short to recognise reliably.
+ * The parameters whose values can identify a node in a text. If two parameters have the same value, the parameter
+ * listed first takes precedence. Other parameters are left out, because their values are too short to recognise
+ * reliably.
  */
 const IDENTIFYING_PARAMETERS = ['node', 'address', 'unit', 'host', 'hostname', 'port'] as const;
 

@@ -22,9 +22,9 @@ export function addObjections(openObjections: readonly Objection[], added: reado
 }
 
 /**
- * Returns the objections that still apply after the reasoner returns a new result. Objections to hypotheses are
- * dropped, and so are objections to the same kind of step as the new one, because the new result is validated afresh.
- * An objection that the reasoner is repeating itself remains until a turn makes progress.
+ * Returns the objections that still apply after the reasoner returns new hypotheses and its next step. Both are
+ * validated again, so earlier objections to hypotheses, or to a step of that kind, are dropped. If the reasoner was
+ * warned about repeating itself, that warning is kept until a turn makes progress.
  */
 export const filterActiveObjections = (openObjections: readonly Objection[], answer: NextStep): readonly Objection[] =>
   openObjections.filter(({ about }) => isStillActive(about, answer));

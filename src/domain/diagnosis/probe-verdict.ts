@@ -15,8 +15,8 @@ export const MAX_QUERY_OUTPUT_BYTES = 256 * 1024;
 const NOT_RUN_EXIT_CODES: readonly number[] = [124, 126, 127];
 
 /**
- * Matches output that shows that a command could not be run. A pipeline returns the exit code of its last command, so
- * for earlier commands the output is the only sign.
+ * Matches error messages that mean that a command could not be run. A pipeline returns only its last command's exit
+ * code, so the failure of an earlier command can be detected only from the output.
  */
 const NOT_RUN_OUTPUT =
   /^(?:\S*sh: .*\bnot found|sudo: .*(?:password|not found|not allowed).*|\S+ is not in the sudoers file.*)$/m;

@@ -19,7 +19,7 @@ export type ProbeCondition =
   | { readonly result: 'contains' | 'lacks'; readonly text: string }
   | { readonly result: 'succeeds' | 'fails' };
 
-/** Describes a condition as the predicate of a sentence, such as `contains "root"`. */
+/** Describes a probe's condition as a verb phrase, such as `contains "root"`. */
 export const describeCondition = (condition: ProbeCondition): string =>
   'text' in condition ? `${condition.result} ${JSON.stringify(condition.text)}` : condition.result;
 

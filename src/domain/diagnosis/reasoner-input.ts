@@ -17,7 +17,10 @@ export interface ReasonerInput {
   readonly at: Instant;
   /** Violations that are active in the fresh cluster state or in the last report. */
   readonly violations: readonly Violation[];
-  /** This ticket's cleared violations, with their times. They are evidence but do not verify a repair. */
+  /**
+   * This ticket's violations that have cleared, each with the time at which it cleared. They can be used as evidence,
+   * but do not prove that a repair worked.
+   */
   readonly cleared: readonly { readonly violation: Violation; readonly at: Instant }[];
   /** The time at which a new or worse symptom last reopened the ticket. Query results from before then are outdated. */
   readonly reopenedAt?: Instant;
@@ -35,7 +38,8 @@ export interface ReasonerInput {
   };
   readonly picture: { readonly evidence: EvidenceId; readonly lines: readonly string[] };
   /**
-   * Conditions that explain an apparent fault, such as a planned stop, which Medic's code found in this cluster state.
+   * Conditions that explain an apparent fault, such as a planned stop. Medic's code detected them in this cluster
+   * state.
    */
   readonly expected: readonly Expectation[];
   /** The other open tickets of the subject. */

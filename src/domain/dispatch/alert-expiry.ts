@@ -5,7 +5,7 @@ import type { Alert } from './alert.js';
  * silenced or inhibited, so Medic has to find out for itself that such an alert has ended.
  */
 export interface FiringAlert extends Pick<Alert, 'labels' | 'since'> {
-  /** When the sender last repeated the alert. */
+  /** Time at which the alert was last received from its sender. */
   readonly seenAtMs: number;
   /**
    * True once the alert has appeared in a configured Alertmanager's list of alerts. Until then, the alert may have come
@@ -50,6 +50,9 @@ export function applyListing(key: string, alert: FiringAlert, listing: AlertList
 export const endsByAge = ({ wasListed }: FiringAlert, { state }: AlertListing): boolean =>
   state === 'none' || (state === 'complete' && !wasListed);
 
-/** Checks whether Alertmanager no longer has an alert that it once listed. */
+/**
+ * Checks whether an alert that Alertmanager used to list has been missing from its list for long enough to count as
+ * resolved.
+ */
 export const isGone = ({ missingSinceMs }: FiringAlert, nowMs: number): boolean =>
   missingSinceMs !== undefined && nowMs - missingSinceMs >= MISSING_GRACE_MS;

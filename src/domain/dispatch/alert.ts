@@ -73,8 +73,8 @@ export function groupAlertsBySubject(alerts: readonly Alert[], subjects: AlertMa
       continue;
     }
     const matched = findSubject(alert, subjects);
-    // List a resolved alert as unmatched even if it has a subject. The alert may have opened a ticket of its own before
-    // that subject was configured.
+    // Add a resolved alert to `unmatched` even if it matches a subject. The alert may have opened its own ticket before
+    // that subject was configured, and that ticket must learn that the alert has resolved.
     if (matched === null || alert.status === 'resolved') unmatched.push(alert);
     // If only one subject was configured, version 0.1 assigned every alert to it. After an upgrade, an unmatched alert
     // may therefore still be active on that subject, so the subject is also told when the alert resolves.

@@ -22,9 +22,9 @@ export function listCauseGroups(active: readonly Violation[]): readonly CauseGro
 }
 
 /**
- * Checks whether a violation needs its own ticket. This is true of risks and of failed cluster-wide checks defined in
- * YAML. The violation may share that ticket only with its cause, its consequences, and violations of the same check on
- * other nodes.
+ * Checks whether a violation needs its own ticket. Returns true for a risk, and for the failure of a cluster-wide check
+ * defined in YAML. Such a violation may share its ticket only with its cause, its consequences, and violations of the
+ * same check on other nodes.
  */
 export const needsOwnTicket = ({ risk, separate }: Pick<Violation, 'risk' | 'separate'>): boolean =>
   risk !== undefined || separate === true;
@@ -33,12 +33,15 @@ const isOnlyAbout = (violations: readonly Violation[], isTopic: (violation: Viol
   violations.length > 0 &&
   violations.every((v) => isTopic(v) || violations.some((one) => isTopic(one) && one.fingerprint === v.causedBy));
 
-/** Checks whether each of a ticket's violations is either marked as a `risk` or caused by a violation that is. */
+/**
+ * Checks whether a ticket is only about risks. Returns true if every violation is either marked as a `risk` or caused
+ * by such a violation.
+ */
 export const isAboutRisk = (violations: readonly Violation[]): boolean =>
   isOnlyAbout(violations, ({ risk }) => risk !== undefined);
 
 /**
- * Checks whether each of a ticket's violations either needs its own ticket (see `needsOwnTicket`) or is a consequence
- * of one that does. Unrelated violations cannot join such a ticket.
+ * Checks whether a ticket is reserved for one problem, so that unrelated violations cannot be added to it. Returns true
+ * if every violation on the ticket either needs its own ticket (see `needsOwnTicket`) or is caused by such a violation.
  */
 export const isExclusive = (violations: readonly Violation[]): boolean => isOnlyAbout(violations, needsOwnTicket);

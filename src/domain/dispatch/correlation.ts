@@ -12,8 +12,8 @@ export interface OpenTicket {
   /** All violations assigned to the ticket that have not cleared. */
   readonly active: readonly Violation[];
   /**
-   * True if the ticket was deliberately closed without a repair while violations were active. Related violations are
-   * still added to this record and open no new ticket, until all of them have cleared once.
+   * True if the ticket was deliberately closed without a repair while it still had active violations. Until all of them
+   * have cleared, related violations are added to this record instead of opening a new ticket.
    */
   readonly quiet?: true;
   /**
@@ -33,7 +33,7 @@ export interface Dispatch {
   readonly clear: readonly { readonly ticket: TicketId; readonly violations: readonly Violation[] }[];
 }
 
-/** Violations without a target join the oldest ticket that was opened within this time. */
+/** A violation without a target is added to the oldest ticket that was opened no longer ago than this. */
 export const SYMPTOM_WINDOW_MS = 60_000;
 
 /**
@@ -173,8 +173,8 @@ class DispatchBuilder {
   ) {}
 
   /**
-   * Adds the unassigned violations of each group to the group's ticket. If a group has no ticket yet, they all go to
-   * whichever ticket the first of them is later assigned to.
+   * Adds the unassigned violations of each group to the group's ticket. If a group has no ticket yet, its first
+   * violation is left to be assigned later, and the rest of the group is then added to the same ticket.
    *
    * @returns The violations that still have to be assigned.
    */
@@ -258,8 +258,9 @@ class DispatchBuilder {
   }
 
   /**
-   * Lists the tickets that the violations may join. A closed (`quiet`) ticket accepts only violations that are no worse
-   * than the ones it already has. A ticket that is reserved for one check, such as a ticket about a risk, accepts none.
+   * Lists the tickets to which the violations may be added. A closed (`quiet`) ticket is included only if the new
+   * violations are no more severe than its existing violations. A ticket that is reserved for one check, such as a
+   * ticket about a risk, is never included.
    */
   private listCandidateTickets(violations: readonly Violation[]): readonly OpenTicket[] {
     const hides = ({ quiet, active }: OpenTicket) =>

@@ -98,7 +98,10 @@ export function isOutdated(last: LastReport | null, { watch, seq, givenOutMs = 0
   return last.watch === watch ? seq <= last.seq : givenOutMs < (last.givenOutMs ?? 0);
 }
 
-/** The dispatcher's whole state. It is bounded in size and carried through continue-as-new. */
+/**
+ * The dispatcher's whole state. Its size is bounded, and it is passed to the next run when Temporal restarts the
+ * workflow with a fresh history (continue-as-new).
+ */
 export interface DispatcherState {
   readonly nextNumber: number;
   /** Open tickets, and closed (`quiet`) tickets that still have active violations. */
@@ -117,7 +120,7 @@ export interface DispatcherState {
   /** Times at which tickets were opened, by target, for rate limiting. */
   readonly filed: readonly { readonly target: Target | null; readonly at: Instant }[];
   readonly lastReport: LastReport | null;
-  /** Missing in dispatcher state stored by Medic 0.1. */
+  /** The subject's maintenance windows. Missing in dispatcher state stored by Medic 0.1. */
   readonly maintenance?: MaintenanceState;
 }
 
@@ -183,10 +186,10 @@ export interface TicketClosure {
 }
 
 /**
- * Removes a closed ticket from the dispatcher. A violation still active after a verified repair is a new fault, and the
- * next report opens a ticket for it. Any other outcome was a deliberate decision, so the ticket is kept as `quiet` and
- * suppresses new tickets until its violations clear. A ticket that was closed as a duplicate is not kept, so that its
- * violations can move to the ticket that it duplicates.
+ * Updates the dispatcher's state when a ticket closes. After a verified repair, the ticket is removed: a violation that
+ * is still active is a new fault, and the next report opens a ticket for it. A duplicate ticket is also removed, so
+ * that its violations can move to the ticket that it duplicates. Any other outcome was a deliberate decision, so the
+ * ticket is kept, marked as `quiet`, and suppresses new tickets until its violations clear.
  */
 export function closeTicket(
   dispatcher: DispatcherState,
@@ -197,7 +200,8 @@ export function closeTicket(
   if (phase === 'resolved')
     return { ...dispatcher, tickets, resolved: [...dispatcher.resolved, { ticket, target, fingerprints, at }] };
   if (!closing || closing.active.length === 0 || duplicateOf !== undefined) return { ...dispatcher, tickets };
-  // Accepting a risk does not accept the failures that it has caused, so those get a ticket of their own.
+  // A person who closes a ticket about a risk accepts only the risk itself. Remove the failures that the risk caused
+  // from the closed ticket, so that they open a new ticket.
   const active = isAboutRisk(closing.active) ? closing.active.filter(({ risk }) => risk) : closing.active;
   return { ...dispatcher, tickets: [...tickets, { ...closing, active, quiet: true }] };
 }

@@ -196,7 +196,8 @@ function recordViolations(
   const added = seen
     .filter(({ fingerprint }) => !old.has(fingerprint))
     .map((violation) => ({ violation, firstAt: at, lastAt: at, isActive: true }));
-  // Violations beyond the limit are not recorded, so they open tickets.
+  // A maintenance window records only a limited number of violations. Any further violations are not suppressed, and
+  // open tickets as usual.
   return [...again, ...added].slice(0, MAX_RECORDED_VIOLATIONS);
 }
 

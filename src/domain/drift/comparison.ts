@@ -49,7 +49,10 @@ export const EXISTENCE_KINDS: readonly FactKind[] = ['file', 'program', 'entry']
 export interface Difference {
   readonly kind: FactKind;
   readonly name: string;
-  /** For `file`, both values are a short description, and `hunks` has the text. */
+  /**
+   * The fact's healthy value. For a `file` fact, the healthy and current values are only short descriptions, and the
+   * changed text is in `hunks`.
+   */
   readonly healthy: string | null;
   readonly current: string | null;
   /** Where the healthy value comes from. */
@@ -61,7 +64,10 @@ export interface Difference {
    * to take effect does not count.
    */
   readonly wasHealthyWith?: true;
-  /** For `owner`, the number of entries below the path that differ in the same way. They are not listed separately. */
+  /**
+   * For an `owner` fact, the number of files and directories under the path whose owner changed in the same way. They
+   * are not listed as separate differences.
+   */
   readonly descendants?: number;
   /** For `owner` and `mode`, whether the change took access away from the node's user. Omitted if that is not known. */
   readonly isAccessLost?: boolean;
@@ -70,28 +76,40 @@ export interface Difference {
   /** For `file`, true if the service's own configuration check accepts the current content. */
   readonly passesCheck?: true;
   /**
-   * For `file`, the changed lines. A missing file, or an `entry` that took a file's place, has one hunk with all of the
-   * healthy lines.
+   * For a `file` fact, the changed lines. If the file is missing or was replaced by something else, such as a
+   * directory, there is a single hunk with all the lines of the healthy file.
    */
   readonly hunks?: readonly Hunk[];
-  /** For `file`, the first lines of each startup file that only the changed lines refer to, by path. */
+  /**
+   * For a `file` fact, the first lines of each additional file that the process reads at startup only because the
+   * changed lines refer to it. Keyed by path.
+   */
   readonly includes?: Readonly<Record<string, readonly string[]>>;
   /** For a missing or replaced `entry` or `file`, its healthy owner and mode. */
   readonly permissions?: { readonly owner: string; readonly mode: string };
-  /** For a missing path or a replaced `program` or `entry`, the path that it was moved to, which is found by its inode. */
+  /**
+   * The new location of a file or directory that is missing or has been replaced, if it was moved. Medic finds the
+   * location by searching for the original inode.
+   */
   readonly movedTo?: string;
 }
 
 /** A file or directory that takes up much of a full file system. */
 export interface SpaceUser {
   readonly path: string;
-  /** True if all of it was written in the last hour, after the node's first snapshot, and no process has it open. */
+  /**
+   * True if no process has the file or directory open, and all of its content was written both within the last hour and
+   * after Medic's first snapshot of the node.
+   */
   readonly isNewAndClosed: boolean;
 }
 
-/** Something on the host that a person would want to know before changing it. */
+/** Information found on a host that a person should see before making changes to that host. */
 export interface Notice {
-  /** A `keep-note` is a recent request to leave something alone. A `disk-error` comes from the host's journal. */
+  /**
+   * A `keep-note` is a recent note on the host that asks for something to be left unchanged. A `disk-error` is a disk
+   * error from the host's system log.
+   */
   readonly kind: 'keep-note' | 'disk-error';
   readonly source: string;
   readonly text: string;
@@ -138,7 +156,7 @@ export interface Dependencies {
    */
   readonly startFiles: readonly string[];
   readonly dataDirs: readonly string[];
-  /** Other files and directories that the process names or keeps open, such as logs. */
+  /** Other files and directories that the process refers to or keeps open, such as logs. */
   readonly paths: readonly string[];
   /** Ports that the process listens on. */
   readonly ports: readonly number[];
@@ -162,10 +180,10 @@ export interface Comparison {
   /** Start time of the running process. */
   readonly startedAt: Instant | null;
   readonly dependencies: Dependencies;
-  /** Distinct messages, newest last for each source. */
+  /** The reported error messages, without duplicates. The messages from each source are ordered oldest first. */
   readonly errors: readonly ReportedError[];
   readonly differences: readonly Difference[];
-  /** Omitted if there are none. */
+  /** Warnings that a person should see before changing the host. Omitted if there are none. */
   readonly notices?: readonly Notice[];
   /** What could not be read, and why. */
   readonly notChecked: readonly { readonly what: string; readonly why: string }[];
@@ -195,10 +213,11 @@ export const buildDiffCall = (node: Target): HttpCall => ({
 export const getDifferenceKey = ({ kind, name }: Pick<Difference, 'kind' | 'name'>): string => `${kind} ${name}`;
 
 /**
- * Builds the query that reads one node again and responds with `differs` while this fact does not have its healthy
- * value, and with `same` once it does. If the fact cannot be read, there is no response.
+ * Builds the query that checks one fact on a node again. The response is `same` if the fact has its healthy value, and
+ * `differs` otherwise. If the fact cannot be read, there is no response.
  *
- * @param line - The start of one added or removed line of a file, or one option of a mount. The rest is then ignored.
+ * @param line - Limits the comparison to one added or removed line of a file (given by its beginning), or to one option
+ *   of a mount.
  */
 export function buildFactCall(node: Target, difference: Pick<Difference, 'kind' | 'name'>, line?: string): HttpCall {
   const call = buildDiffCall(node);

@@ -33,7 +33,7 @@ const LOGGED_PANIC = /\b(PANIC|FATAL)\b.*\berr(or)?=/;
 export function describeFatalError({ errors }: Comparison): string | null {
   const fatal = errors.filter(({ isFatal }) => isFatal);
   const own = fatal.filter(({ source }) => source !== 'exit status' && source !== 'journal');
-  // A panic on standard error often repeats a log entry without the field that gives the reason.
+  // Prefer a panic message from the log. The copy on standard error often omits the field that gives the reason.
   const error = own.findLast(({ text }) => LOGGED_PANIC.test(text)) ?? own.at(-1) ?? fatal.at(-1);
   return error ? `${error.source}: ${quoteError(error.text)}` : null;
 }

@@ -2,7 +2,7 @@ import { CLUSTER, type Instant, msBetween, type Target } from '../ids.js';
 import { type CheckResult, fingerprint, sortBySeverity, type Violation } from './violation.js';
 import type { WatchFindings } from './watch-state.js';
 
-/** A health check, and the names of the checks that fail as a result of it. */
+/** A health check, with the names of the other checks that fail as a consequence of the problem that it detects. */
 export interface ExplainingCheck {
   readonly name: string;
   readonly explains?: readonly string[];
@@ -33,10 +33,11 @@ function isCauseOf(cause: Failure, effect: Failure, explanations: Explanations):
 }
 
 /**
- * Sets `causedBy` on each violation that another failure explains. A chain of causes is followed to its start. Of two
- * failures that explain each other, the more severe one is the cause.
+ * Sets `causedBy` on each violation that another failure explains. If that failure has a cause of its own, the chain is
+ * followed to the root cause. If two failures explain each other, the more severe failure is the cause.
  *
- * @param suspected - Failures that are not violations yet. They can be causes, but a violation is preferred.
+ * @param suspected - Failures that have not yet lasted long enough to be violations. They can be chosen as causes, but
+ *   a violation is preferred.
  */
 export function linkConsequences(
   violations: readonly Violation[],
@@ -85,16 +86,16 @@ export interface SampleContext {
  */
 const MAX_SAMPLES_FOR_CAUSE = 18;
 /**
- * A cause may become visible up to this many samples later than its consequence. A check that passed on earlier data
- * therefore does not yet rule out that cause.
+ * A cause may be detected up to this many samples after its consequence. A passing check rules out the cause only if
+ * the check's data was read after that delay.
  */
 const CAUSE_LAG_SAMPLES = 2;
 
 /**
- * Links the active violations of a sample to their causes. A violation of medium severity is held back, by reporting it
- * in `suspect` instead of `active`, in two cases. Either its cause is still in the grace period, or a check that could
- * explain it has not been read since the violation began. As a result, one ticket opens for both the cause and the
- * consequence.
+ * Links the active violations of a sample to their causes. A violation of medium severity is delayed if its cause is
+ * still in its grace period, or if a check that could explain it has had no new data since the violation began. A
+ * delayed violation is reported in `suspect` instead of `active`, so that a single ticket can later be opened for both
+ * the cause and the consequence.
  */
 export function groupByCause(findings: WatchFindings, sample: SampleContext): WatchFindings {
   const { subject, at, sampleMs, definitions, checks } = sample;

@@ -69,7 +69,7 @@ export function buildStoreProblem(location: string, why: string): SelfProblem {
   };
 }
 
-/** Lists the first names, followed by a count of the rest. */
+/** Lists the first few names, followed by a count of the rest. */
 export function formatNames(names: readonly string[]): string {
   const more = names.length - MAX_LISTED_NAMES;
   return [...names.slice(0, MAX_LISTED_NAMES), ...(more > 0 ? [`${more} more`] : [])].join(', ');
@@ -77,7 +77,10 @@ export function formatNames(names: readonly string[]): string {
 
 /** Changes in Medic's own problems that need a notification. */
 export interface SelfProblemChanges {
-  /** Problems that affect at least one item not yet reported. */
+  /**
+   * Problems that affect at least one subject, workflow or storage location for which no notification has been sent
+   * yet.
+   */
   readonly begun: readonly SelfProblem[];
   readonly over: readonly SelfProblem[];
 }

@@ -101,7 +101,7 @@ export interface CheckFailure {
    * they may be unrelated even though they all have the target `cluster`.
    */
   readonly separate?: true;
-  /** Other nodes that are part of the same event. All their violations join the ticket of this failure. */
+  /** Other nodes that are affected by the same event. Their violations are added to the same ticket as this failure. */
   readonly involves?: readonly Target[];
 }
 
@@ -123,7 +123,10 @@ export interface Violation extends CheckFailure {
   readonly measuredAt?: Instant;
   /** Set if the violation is for a check that has been unknown for too long, rather than one that failed. */
   readonly unknown?: true;
-  /** Details that do not fit in a one-line message. The ticket assigns them an ID and stores them with its evidence. */
+  /**
+   * Details that do not fit in a one-line message. They are stored as evidence on the ticket, which assigns the
+   * evidence ID.
+   */
   readonly kept?: Omit<Evidence, 'id'>;
 }
 

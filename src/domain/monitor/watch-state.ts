@@ -19,10 +19,7 @@ export interface WatchState {
   readonly tracks: Readonly<Record<string, TrackedViolation>>;
   /** Number of consecutive samples, up to the current one, in which each health check had a result. */
   readonly knownRuns: Readonly<Record<string, number>>;
-  /**
-   * Timestamp of the facts behind the last evaluation, by health check. Only checks that use cached observations have
-   * an entry.
-   */
+  /** For each health check that uses cached observations, the timestamp of the data on which it was last evaluated. */
   readonly toldAt?: Readonly<Record<string, Instant>>;
 }
 

@@ -23,7 +23,7 @@ import { formatRetryPrompt } from './next-commands.js';
 import { describeRollback, formatAuthor, formatPolicyDecision } from './proposal-lines.js';
 import { listSymptoms, withAge } from './symptom-lines.js';
 
-/** Maximum number of lines per section. The rest are only counted. */
+/** Maximum number of lines per section. Any further lines are replaced by a count. */
 const MAX_SECTION_LINES = 3;
 const MIN_LABEL_WIDTH = 10;
 

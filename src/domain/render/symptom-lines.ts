@@ -4,7 +4,7 @@ import { isClosed } from '../ticket/phases.js';
 import { getIncidentStart, type Ticket } from '../ticket/ticket.js';
 import { formatUtcTime } from './format-time.js';
 
-/** Maximum number of symptom lines. The rest are only counted. */
+/** Maximum number of symptom lines. Any further lines are replaced by a count. */
 const MAX_LINES = 3;
 
 /** Facts younger than this are shown as current. */
@@ -64,7 +64,10 @@ function listRecovered({ violations, cleared }: Ticket, now?: Instant): readonly
   );
 }
 
-/** Returns the time at which a symptom was reported, which is when its message and the numbers in it were current. */
+/**
+ * Returns the time at which a symptom was reported. The symptom's message, including its measured values, describes the
+ * state at that time.
+ */
 function findReportTime({ trail }: Ticket, { fingerprint, since, measuredAt }: Violation): Instant {
   const report = trail.events.findLast(
     (event) =>

@@ -6,7 +6,10 @@ export const MASK = '[redacted]';
 /** Minimum length for masking a secret by value. Shorter values would match ordinary words and numbers. */
 export const MIN_SECRET_LENGTH = 8;
 
-/** Maximum number of passes. Masking one secret can make another recognisable, but real text needs far fewer. */
+/**
+ * Maximum number of redaction passes. Several passes may be needed, because masking one secret can make another
+ * recognisable. Real text stays far below this limit.
+ */
 const MAX_ROUNDS = 12;
 
 export interface Redacted {

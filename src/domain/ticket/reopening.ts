@@ -82,10 +82,11 @@ export function refreshSymptoms(
 
 /**
  * Checks whether a symptom needs a new investigation.
- * - A symptom that is no worse than the known symptoms counts as a separate fault only if it started later and a
- *   different diagnosis rule covers it. This is because one fault usually breaks several checks within seconds.
- * - The cause of a known symptom always needs an investigation.
- * - A consequence of a known symptom needs an investigation only if it is severe and appears later on another node.
+ * - One fault usually breaks several checks within seconds. A symptom that is no worse than the known symptoms
+ *   therefore counts as a separate fault only if it started later and a different diagnosis rule covers it.
+ * - A symptom that is the cause of a known symptom always needs an investigation.
+ * - A symptom that is a consequence of a known symptom needs an investigation only if it is severe and appears later on
+ *   another node.
  */
 function needsInvestigation(ticket: Ticket, symptom: Violation, at: Instant): boolean {
   if (isMoreSevere(symptom.severity, ticket.severity)) return true;
@@ -112,7 +113,10 @@ function isHandled(ticket: Ticket, { fingerprint, severity }: Violation, at: Ins
   return recovery === undefined || msBetween(recovery.at, at) < FLAP_WINDOW_MS;
 }
 
-/** Records that an investigation starts from `symptoms`, or that a person was notified of them. */
+/**
+ * Marks `symptoms` as handled, either because Medic is starting to investigate them or because a person was notified of
+ * them.
+ */
 export function markHandled(ticket: Ticket, symptoms: readonly Violation[]): SymptomLog {
   const log = getLog(ticket);
   const handled = { ...log.handled };

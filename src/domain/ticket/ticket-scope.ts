@@ -6,8 +6,8 @@ import { listAllViolations, type Ticket } from './ticket.js';
 /** Defines which violations belong to one ticket. Any other violation gets its own ticket. */
 export interface TicketScope {
   /**
-   * Declared targets of the ticket's violations and of the cause that was acted on. If empty, every violation is in
-   * scope.
+   * The targets that the ticket's violations declare, plus the target of the cause that Medic tried to repair. If the
+   * list is empty, every violation is in scope.
    */
   readonly targets: readonly Target[];
   /** Names of the health checks whose violations are on this ticket. Omitted by workflows of version 0.1. */

@@ -90,8 +90,8 @@ export interface Ticket {
    */
   readonly permits?: readonly StepAuthorization[];
   /**
-   * Time of the first action that started or may have started. From then on, a violation that clears is treated as
-   * evidence, but is not enough to close the ticket.
+   * Time of the first action that started or may have started. After this time, the ticket no longer closes just
+   * because its violations clear; their clearing only counts as evidence.
    */
   readonly firstActAt: Instant | null;
   readonly lastActAt: Instant | null;
@@ -117,7 +117,7 @@ export interface Ticket {
   /** The user who took over the ticket. Omitted while Medic owns it. */
   readonly taken?: Takeover;
   readonly trail: Timeline;
-  /** Set if an agent examines supplied input instead of a service. */
+  /** Set if this ticket is for an agent run, which examines supplied input instead of a service. */
   readonly errand?: AgentRun;
   /** The agent's findings. Omitted if it has not finished or the ticket is an incident. */
   readonly report?: AgentReport;
@@ -165,7 +165,10 @@ export interface AppliedStep extends Step {
   readonly ran?: { readonly proposal: ProposalId; readonly step: number; readonly at: Instant };
 }
 
-/** The authorisation for a step. It also covers the rollback, which was part of the plan and its approval facts. */
+/**
+ * The authorisation to run a step. It also authorises the step's rollback, because the rollback was part of the plan
+ * and of the facts on which approval was based.
+ */
 export interface StepAuthorization
   extends Pick<PendingProposal, 'basis' | 'rate' | 'approvedBy' | 'approvals' | 'run'> {
   readonly proposal: Pick<Proposal, 'id' | 'number' | 'cause'>;
@@ -185,8 +188,8 @@ export interface PendingProposal {
   readonly expiresAt: Instant | null;
   readonly approvedBy: string | null;
   /**
-   * The workflow run in which the proposal was evaluated. This and the following fields are missing in histories from
-   * before approvals were validated.
+   * The workflow run in which the proposal was evaluated. This field and the following ones are missing in workflow
+   * histories from older versions of Medic, which did not validate approvals.
    */
   readonly run?: string;
   readonly need?: ApprovalRequirement;

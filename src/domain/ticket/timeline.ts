@@ -132,7 +132,7 @@ export type TimelineEventData =
       readonly note: string;
       readonly signed?: boolean;
     }
-  /** A user asked Medic to look again. The evidence up to `lastEvidence` is no longer used. */
+  /** A user ran `medic retry` to restart the investigation. The evidence up to `lastEvidence` is no longer used. */
   | { readonly type: 'retry'; readonly by: string; readonly note: string; readonly lastEvidence: EvidenceId | null }
   /** Verification confirmed that the service recovered after this user's work. */
   | { readonly type: 'fixed'; readonly by: string; readonly note: string }
@@ -166,7 +166,7 @@ export type TimelineEventData =
       readonly result: VerificationResult;
       readonly reason: string;
       readonly overMs: number;
-      /** Set if the verification was of a manual fix or another recovery, and not of a repair by Medic. */
+      /** Set if Medic was verifying a recovery that it did not bring about itself, such as a manual fix. */
       readonly withoutRepair?: true;
     }
   /** A rollback of a completed step was performed or attempted. */
@@ -190,7 +190,7 @@ export type TimelineEventData =
   | { readonly type: 'escalated'; readonly reason: string; readonly brief: string }
   | { readonly type: 'closed'; readonly phase: Phase; readonly by: string; readonly note: string }
   | { readonly type: 'archived'; readonly report: string }
-  /** A post-mortem or a playbook was drafted, or `note` explains why not. */
+  /** Medic tried to draft a post-mortem or a playbook. If no draft was written, `note` explains why. */
   | { readonly type: 'drafted'; readonly file: string | null; readonly note: string };
 
 /**

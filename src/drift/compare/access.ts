@@ -1,10 +1,12 @@
 import { type FactId, getFact, type Snapshot } from '../snapshot/snapshot.js';
 
 /**
- * Checks whether a changed owner or mode takes access away from the user that runs the node. A mode is judged with the
- * healthy owner, so that a harmless new mode is not blamed for the effect of a new owner.
+ * Checks whether a change to a file's owner or mode takes access away from the user that runs the node. A new mode is
+ * evaluated as if the file still had its healthy owner, so that a harmless mode is not blamed for the effect of a new
+ * owner.
  *
- * @returns `undefined` if the access is not known. That includes root, whose workers may run as another user.
+ * @returns `undefined` if the user's access cannot be determined. This includes a node that runs as root, because its
+ *   worker processes may run as another user.
  */
 export function checkAccessLoss({ kind, name }: FactId, healthy: Snapshot, current: Snapshot): boolean | undefined {
   const [user, group] = healthy.dependencies.user?.split(':') ?? [];

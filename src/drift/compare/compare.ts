@@ -54,9 +54,9 @@ export function listDifferences(context: CompareContext): readonly Difference[] 
 }
 
 /**
- * Finds data directories that were recreated since the healthy snapshot, or whose subdirectories all were. It compares
- * inodes, because a service that starts without its data recreates directories with the same names. A copy
- * to a new volume is recognised by a file that has kept its size and modification time.
+ * Finds data directories that were recreated since the healthy snapshot, or in which every subdirectory was recreated.
+ * It compares inodes, because a service that starts without its data recreates directories with the same names. If a
+ * file has kept its size and modification time, the data is assumed to have been copied to a new volume instead.
  */
 function listReplacedData({ current, baseline, isHealthy }: CompareContext): readonly Difference[] {
   if (!baseline || isHealthy) return [];

@@ -31,7 +31,10 @@ export interface NodeInCluster {
 
 export interface FactRequest {
   readonly fact: FactId;
-  /** For a file, the start of the one added or removed line that matters. For a mount, the one option. */
+  /**
+   * Narrows the check to part of a fact. For a file, this is the start of an added or removed line. For a mount, it is
+   * a mount option.
+   */
   readonly line?: string;
   /** True if this node is being read only as a healthy peer, for comparison with the node under repair. */
   readonly isPeerCheck?: boolean;
@@ -50,7 +53,7 @@ const MAX_CACHED_PEERS = 12;
 /** A process that has restarted this often, and has run for less than `STABLE_RUN_MS`, is in a crash loop. */
 const REPEATED_RESTARTS = 2;
 const STABLE_RUN_MS = 60_000;
-/** How far back the errors of a running process are listed, at most. */
+/** Maximum age of the errors that are listed for a running process. */
 const RUNNING_ERRORS_MS = 15 * 60_000;
 
 /** Compares nodes with their baselines and their healthy peers. */

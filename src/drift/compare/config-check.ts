@@ -20,7 +20,7 @@ const TIMEOUT_SECONDS = 4;
 const MAX_OUTPUT_BYTES = 16 * 1024;
 const MAX_MESSAGE_CHARS = 600;
 
-/** The program can write to no file and reach no other host. */
+/** Sandbox settings that prevent the configuration check from writing to files or reaching other hosts. */
 const SANDBOX = [
   'ProtectSystem=strict',
   'ProtectHome=read-only',
@@ -61,7 +61,10 @@ export async function addConfigCheck(
   return { ...comparison, errors: [...errors, { source: 'configuration check', text, isFatal: true }] };
 }
 
-/** Returns `null` unless the program is the one that ran when the node was healthy, and can run as the same user. */
+/**
+ * Builds the command that runs the service's configuration check. Returns `null` unless the program is the one that ran
+ * when the node was healthy, and can run as the same user.
+ */
 function buildCommand(
   file: string,
   { node: { configCheck, runner, sudo }, healthy, current }: CheckedNode,

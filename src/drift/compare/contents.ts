@@ -6,7 +6,10 @@ import { buildHunks, isInert } from './hunks.js';
 const MAX_INCLUDED_LINES = 40;
 const MAX_INCLUDED_LINE_CHARS = 200;
 
-/** Like `getFact`, but a text file that has become binary, or a program that has become text, still has a value. */
+/**
+ * Returns a fact as `getFact` does, but also finds its value if a text file has become binary or a program has become a
+ * text file.
+ */
 export function getContentFact(snapshot: Snapshot, { kind, name }: FactId): FactValue {
   const value = getFact(snapshot, { kind, name });
   if (value !== undefined || (kind !== 'file' && kind !== 'program')) return value;
@@ -14,7 +17,7 @@ export function getContentFact(snapshot: Snapshot, { kind, name }: FactId): Fact
   return other ? `${kind === 'file' ? 'binary or very large' : 'text'}, ${other}` : undefined;
 }
 
-/** Returns the healthy text of a file whose place was taken by something without text, such as a broken link. */
+/** Returns the healthy text of a file that was replaced by something that has no text, such as a broken link. */
 export function listReplacedLines({ kind, name }: FactId, healthy: Snapshot, current: Snapshot): Difference['hunks'] {
   const lines = healthy.lines[name];
   return kind === 'entry' && lines && current.inodes[name] && !current.lines[name]
@@ -22,7 +25,10 @@ export function listReplacedLines({ kind, name }: FactId, healthy: Snapshot, cur
     : undefined;
 }
 
-/** Finds the files that an edit made the node read. They have no healthy version, so they are not differences. */
+/**
+ * Finds the files that the node reads only because an edit now includes them. These files have no healthy version to
+ * compare with, so they are not reported as differences.
+ */
 export function findIncludedFiles(
   hunks: readonly Hunk[],
   healthy: Snapshot,

@@ -10,7 +10,7 @@ const MAX_CONTEXT_LINES = 30;
 /** Checks whether a line is blank or a comment. */
 export const isInert = (line: string): boolean => /^\s*(#(?!!)|;|\/\/|$)/.test(line);
 
-/** A range of the current lines, and the healthy lines that belong there. */
+/** A range of lines in the current file, and the lines that the healthy version has in their place. */
 interface Run {
   readonly start: number;
   readonly end: number;

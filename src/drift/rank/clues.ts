@@ -72,7 +72,8 @@ export function findStrongest(clues: readonly Clue[], read: (clue: Clue) => Sign
 export const sumPoints = (signals: readonly Signal[]): number => signals.reduce((sum, { points }) => sum + points, 0);
 
 /**
- * Points for each strength of link between a difference and the failure. Fractions only break ties. A quote ranks above
- * a line number, because parsers often cite a line near the faulty one.
+ * The points awarded for a link between a difference and the failure, by the strength of the link. Fractions only break
+ * ties. An error that quotes the changed text scores higher than one that cites its line number, because parsers often
+ * cite a nearby line instead of the faulty one.
  */
 export const POINTS = { quoted: 4.25, named: 4, related: 2, weak: 1, recent: 0.5 } as const;

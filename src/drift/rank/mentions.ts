@@ -54,7 +54,10 @@ export const listQuotedValues = (text: string): readonly string[] =>
     .map(([, double, single]) => double ?? single ?? '')
     .filter((value) => value.length >= 4 && !/^[a-z]{0,7}$/.test(value));
 
-/** Lists the names that a message puts in backquotes or single quotes. Of a dotted name, only the last part is listed. */
+/**
+ * Lists the names that a message puts in backticks or single quotes. For a name with dots, only the last part is
+ * listed.
+ */
 export const listQuotedNames = (message: string): readonly string[] =>
   [
     ...message

@@ -39,7 +39,7 @@ function measureReach(difference: Difference, comparison: Comparison): number {
   return hasNarrowMatch(name, comparison.dependencies) ? POINTS.weak : POINTS.related;
 }
 
-/** Matches the conditions of a firewall rule that any service's traffic meets. */
+/** Matches firewall rule conditions that are so broad that they apply to any service's traffic. */
 const BROAD_MATCH =
   /-m (comment|tcp(?! --tcp-flags)|statistic|length|connlimit|owner|(conntrack|state) \S+ \S*(NEW|ESTABLISHED))|meta (l4proto|length)|meta(?= skuid)|comment "[^"]*"/g;
 
@@ -53,7 +53,10 @@ function hasNarrowMatch(entry: string, { uid, devices = [] }: Dependencies): boo
   return /(^| )(-[io]|[io]if(name)?|-m|--(mark|[ug]id-owner)|fwmark|meta|skuid|uidrange|ct state invalid) /.test(rest);
 }
 
-/** Checks whether the change certainly stops the traffic that it covers. A new route may only send it another way. */
+/**
+ * Checks whether the change is certain to block the traffic that it matches. A new route, for example, might only
+ * redirect the traffic.
+ */
 const isDenial = ({ kind, name, current }: Difference): boolean =>
   current === null ||
   (kind !== 'route' && kind !== 'routing-rule') ||
@@ -72,7 +75,10 @@ function canBlock({ kind, name, current }: Difference): boolean {
 
 const getDestination = (route: string): string => route.replace(/\b(via|src) \S+/g, '');
 
-/** Returns whether the addresses and networks in an entry include a member's, or `null` if the entry names none. */
+/**
+ * Checks whether the addresses and networks in an entry include the address of a cluster member. Returns `null` if the
+ * entry specifies no address or network.
+ */
 function matchesAddresses(entry: string, hosts: readonly string[]): boolean | null {
   if (/(^|\s)!/.test(entry)) return null;
   const networks = new BlockList();

@@ -26,7 +26,8 @@ export function listSettingSignals(
   const applies = isLimit || isDrasticCut(difference);
   return [
     ...findStrongest(clues, ({ text, label }) => {
-      // A service describes only its own settings. It shares words such as `tcp` with a kernel parameter by chance.
+      // Match individual words only for the service's own settings, because its messages do not describe kernel
+      // parameters. A word such as `tcp` would match a kernel parameter only by chance.
       const mention = measureMention(text, terms, kind === 'setting' ? listWords(shortName) : []);
       return mention === 0 ? null : { points: mention * POINTS.related, reason: `${label} is about this setting` };
     }),
@@ -45,7 +46,10 @@ export function listSettingSignals(
 const MIN_LOCAL_PORTS = 64;
 /** The number of local ports that Linux uses for outgoing connections by default. */
 const DEFAULT_LOCAL_PORTS = 28_232;
-/** Tuning rarely divides a capacity by this much. A wrong unit or a missing digit group does. */
+/**
+ * The factor by which a capacity must shrink for the cut to count as drastic. Deliberate tuning rarely cuts this much,
+ * but a wrong unit or missing digits do.
+ */
 const DRASTIC_FACTOR = 64;
 const CAPACITY_NAME = /max|mem|size|len\b|capacity|limit|quota|rate|bandwidth|ttl/;
 const SIZE = /^\d+(\.\d+)?([KMGT]i?B?|B)?$/;

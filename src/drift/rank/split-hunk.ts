@@ -9,7 +9,7 @@ export interface HunkPart {
   readonly offset: number;
   readonly healthy: readonly string[];
   readonly current: readonly string[];
-  /** Set if the hunk could not be split, so that this edit is all of it. */
+  /** Set if the hunk could not be split, in which case this edit covers the whole hunk. */
   readonly isWholeHunk?: true;
 }
 
@@ -26,7 +26,10 @@ function countOpenBlocks(lines: readonly string[]): number {
 
 const isContinued = (line: string): boolean => /\\\s*$/.test(line);
 
-/** Checks whether one line is probably an edit of the other, because most of it is the same at the start and the end. */
+/**
+ * Checks whether one line is probably an edited version of the other, which is assumed if their common prefix and
+ * suffix make up most of the text.
+ */
 function isSimilar(a: string, b: string): boolean {
   const limit = Math.min(a.length, b.length);
   let [start, end] = [0, 0];
@@ -43,7 +46,10 @@ const MATCHERS: readonly ((old: string, line: string) => boolean)[] = [
   (old, line) => old.startsWith('#!') && line.startsWith('#!'),
 ];
 
-/** Finds the healthy line that each current line replaced, by its offset, and the lines that nothing replaced. */
+/**
+ * Maps the offset of each current line to the healthy line that it replaced. Also returns the healthy lines that were
+ * removed without a replacement.
+ */
 function pairLines({ healthy, current }: Hunk) {
   const pairs = new Map<number, string>();
   let removed = healthy.filter((line) => !isInert(line));
@@ -79,7 +85,7 @@ export function splitHunk(hunk: Hunk): readonly HunkPart[] {
   }
   const isSplittable = !current.some(isContinued) && parts.every((part) => countOpenBlocks(part.current) >= 0);
   if (isSplittable && removed.length === 0) return parts;
-  // Comments and new sections do not replace the settings that were removed before them.
+  // Do not treat an added comment or section as the replacement for settings that were removed just above it.
   const isUnrelated = ({ current: [first = ''] }: HunkPart) => isInert(first) || isSectionHeader(first);
   if (
     isSplittable &&

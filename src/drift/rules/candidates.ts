@@ -83,7 +83,10 @@ function describeRisk(changes: readonly Change[]): string {
   return `the change may have been deliberate${exposure}; every step records the prior state and can be rolled back`;
 }
 
-/** Chooses the option that a remount removes. The mount itself stays, so it may still differ after the repair. */
+/**
+ * Chooses the mount option for the probe to check, which is an option that the remount removes. Probing the whole mount
+ * could still report a difference after the repair, because the mount itself stays in place.
+ */
 function chooseProbedOption([change]: readonly Change[]): string | undefined {
   if (change?.kind !== 'mount' || change.options === undefined) return undefined;
   return change.options.includes('rw') ? 'ro' : 'noexec';

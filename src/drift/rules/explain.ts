@@ -30,7 +30,8 @@ export function listSuspects(comparison: Comparison, symptoms: readonly string[]
     else if (!same.some(({ difference }) => difference === one.difference)) same.push(one);
   }
   const best = suspects[0]?.[0].score ?? 0;
-  // Fractions are dropped, so that a weaker suspect does not catch up only because its time of change is known.
+  // Round the scores down, so that a weaker suspect does not come close to the best one merely through the fractional
+  // points for a known change time.
   const isClose = ({ score }: RankedDifference) => Math.floor(best) - Math.floor(score) < POINTS.related;
   return suspects
     .filter(([first]) => isClose(first))
@@ -39,8 +40,8 @@ export function listSuspects(comparison: Comparison, symptoms: readonly string[]
 }
 
 /**
- * Adds the nearby paths that the node lost in the same way. An error names only the first path that the process fails to
- * open, so restoring that path alone would only lead to the next error.
+ * Adds to a suspected change the nearby paths that became unavailable to the node in the same way. An error names only
+ * the first path that the process fails to open, so restoring that path alone would only lead to the next error.
  */
 function addNearbyLosses(suspect: Suspect, ranked: readonly RankedDifference[], { dependencies }: Comparison): Suspect {
   const { dataDirs, startFiles } = dependencies;
@@ -149,7 +150,10 @@ export function isRouteOf(route: Difference, { kind, name }: Difference): boolea
   return route.kind === 'route' && `${route.name} `.includes(` ${link} `);
 }
 
-/** Keeps the edits of a file that the errors point at. If several are linked only loosely, each is a suspect. */
+/**
+ * Narrows a suspected file change to the edits that the errors point to. If several edits are only weakly linked to the
+ * errors, each becomes a separate suspect.
+ */
 function splitByLine(suspect: Suspect): readonly Suspect[] {
   const [first, ...others] = suspect;
   const { lines, difference } = first;

@@ -23,13 +23,18 @@ export function findObjection(suspect: Suspect, { notices = [], notChecked }: Co
     : null;
 }
 
-/** Lists the text that came with a change and may have a comment: a firewall rule, or the lines added with an edit. */
+/**
+ * Lists the parts of a change that may contain a comment: the text of a firewall rule, or the lines that an edit added.
+ */
 const listComments = ({ difference: { name, current }, lines }: RankedDifference): readonly string[] =>
   current === null
     ? []
     : [name, ...lines.flatMap(({ hunk }) => [hunk.current.filter(isInert).join(' '), ...hunk.current])];
 
-/** Checks whether a notice applies. A comment in a system file is about what that file sets, and any other note about the host. */
+/**
+ * Checks whether a notice found on the host applies to a difference. A comment in a system file applies only to what
+ * that file configures. Any other notice applies to the whole host.
+ */
 function isAbout({ kind: noticeKind, source }: Notice, { kind, name, current }: Difference): boolean {
   if (noticeKind === 'disk-error' || source.startsWith('/etc/fstab')) return kind === 'mount';
   if (source.startsWith('/etc/sysctl')) return kind === 'sysctl';

@@ -4,7 +4,9 @@ import type { Dependencies, Difference } from '../../domain/drift/comparison.js'
 import { isWithin } from '../../policy/classifiers/paths.js';
 import { getRemovedBits, OWNER_BITS } from '../rank/path-signals.js';
 
-/** One recursive change, and the differences that need no step of their own because of it. */
+/**
+ * A recursive change of owner or mode, and the differences that it reverts. Those differences need no separate steps.
+ */
 export interface TreeRevert {
   readonly change: Change;
   readonly covers: readonly Difference[];
@@ -16,7 +18,8 @@ const MAX_SINGLE_STEPS = 3;
 /**
  * Plans recursive changes for the data directories in which many owners or modes changed.
  *
- * @param differences - The most suspicious comes first. Its mode is restored exactly, because the probe checks it.
+ * @param differences - Sorted with the most suspicious difference first. The mode of that first path is restored
+ *   exactly, because the probe checks it.
  */
 export function planTreeReverts(
   differences: readonly Difference[],

@@ -140,7 +140,9 @@ function revertDifference(ranked: RankedDifference, { dependencies }: Comparison
 
 const NO_TYPED_CHANGE: Revert = { whyNot: 'Medic has no reversible step that restores the healthy value' };
 
-/** `Memory` is a container's limit in bytes, or 0 if it has none. */
+/**
+ * Plans how to restore a container's `Memory` property, which is its memory limit in bytes, or 0 if it has no limit.
+ */
 function revertContainerMemory(name: string, healthy: number, current: number): Revert | null {
   if (name !== 'Memory' || current === 0) return null;
   if (healthy === 0) return { whyNot: 'the container has to be created again to remove its memory limit' };
@@ -163,7 +165,10 @@ function revertMount({ name: path, healthy, current }: Difference, dataDirs: rea
 const POSSIBLE_DATA =
   /\.(sst|raftlog|blob|rewrite|wal|snap|db|rdb|aof|ibd|img)$|\d\.log$|backup|swap|\/(db|wal)(\/|$)/i;
 
-/** Sets aside what filled a file system. The step keeps it on the host, on the file system of Medic's own folder. */
+/**
+ * Plans a step that frees space by moving away the data that filled a file system. The data stays on the host, on the
+ * file system that contains Medic's own folder.
+ */
 function freeSpace({ name, filledBy }: Difference, dependencies: Dependencies): Revert {
   if (!filledBy || name === '/') return NO_TYPED_CHANGE;
   const { path, isNewAndClosed } = filledBy;
@@ -183,7 +188,8 @@ function revertPath({ difference, lines }: RankedDifference, dataDirs: readonly 
     const edits = buildRevertEdits(lines);
     return edits ? { changes: [{ kind: 'edit-file', path, edits }] } : REDACTED;
   }
-  // A process creates its log file again, once whatever took the file's place is out of the way.
+  // A log file does not have to be restored. The process recreates it once the entry that replaced it has been moved
+  // away.
   if (healthy === 'file' && current !== null && path.endsWith('.log')) return { changes: [{ kind: 'move', path }] };
   const restored = restorePath(difference);
   const isInTheWay = current !== null && !(current.startsWith('symlink') && healthy.startsWith('symlink'));

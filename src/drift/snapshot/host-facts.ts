@@ -69,7 +69,8 @@ function describeHolder(records: Records, runner: NodeRunner, pid: string | unde
   const groups = [...lines, / cgroup:(\S+)/.exec(socket)?.[1] ?? ''];
   const unit = groups.map((group) => /\/([^/]+)\.service$/.exec(group)?.[1]).find(Boolean);
   if (unit && !SESSION_UNIT.test(unit)) return `unit ${unit}`;
-  // systemd itself listens for a socket unit. The node's own socket unit is not a competing holder.
+  // The listener on a socket unit's port is systemd itself. If the socket unit belongs to the node, do not report the
+  // port as taken by another process.
   const [, socketUnit] = / cgroup:\S*\/([^/\s]+)\.socket\b/.exec(socket) ?? [];
   if (socketUnit && own && own !== `unit ${socketUnit}`) return `unit ${socketUnit}.socket`;
   return program ? `program ${program}` : 'unknown';

@@ -17,7 +17,7 @@ export function listNotices(records: Records, secrets: readonly string[]): reado
   const notes = [...records.all('note')].flatMap(([path, content]): Notice[] => {
     const lines = mayRead(records, path) ? redactMessage(content, secrets).split('\n') : [];
     const at = lines.findIndex(asksToKeep);
-    // The line before the request usually gives the reason for it.
+    // Include the preceding line, which usually explains why the note asks to leave something alone.
     const text = lines.slice(Math.max(0, at - 1), at + 1).join(' ');
     return at < 0 ? [] : [{ kind: 'keep-note', source: posix.normalize(path), text }];
   });

@@ -31,7 +31,7 @@ export function parseStat(text: string): { readonly inode: Inode; readonly owner
   };
 }
 
-/** Returns the type, owner, mode and attributes of every path that the script inspected. */
+/** Returns the type, owner, mode and attributes of every path that the collector script inspected. */
 export function parseMetadata(records: Records): { readonly facts: Fact[]; readonly inodes: Record<string, Inode> } {
   const facts = records.names('missing').map((path): Fact => ['entry', path, null]);
   const inodes: Record<string, Inode> = {};

@@ -59,7 +59,7 @@ export function redactLines(text: string, known: readonly string[]): readonly st
 
 /** Redacts the value of a setting or property, taking its name into account. */
 export function redactValue(name: string, value: string, known: readonly string[]): string {
-  // Skip the expensive redaction for short, plain values, which most of a service's settings have.
+  // Skip the expensive redaction if the value is short and plain, as most setting values are.
   const isShortAndPlain = /^[\w.-]{0,7}$/.test(value) && !/pass|pwd|secret|token|key|auth|credential/i.test(name);
   if (isShortAndPlain || /^(\d{0,3}|true|false)$/.test(value)) return value;
   const prefix = `${name.replace(/[^\w.-]/g, '-').slice(-60)}=`;

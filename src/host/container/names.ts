@@ -46,7 +46,7 @@ export const isAddressOf = ({ address, container }: HostSettings, other: string)
 function withContainers(system: typeof dns.lookup): typeof dns.lookup {
   const lookup: LookupFunction = (hostname, options, callback) => {
     const entry = entries.get(String(hostname).toLowerCase());
-    // Only lookups with an options object are intercepted, which includes all lookups by sockets.
+    // Intercept only the DNS lookups that pass an options object. Sockets always pass one.
     if (!entry || typeof options !== 'object') return (system as LookupFunction)(hostname, options, callback);
     findIp(entry).then(
       (address) => (options.all ? callback(null, [{ address, family: 4 }]) : callback(null, address, 4)),

@@ -21,8 +21,9 @@ export const VIEW = {
 export const STATE_FOLDER = '/var/lib/medic-containers';
 
 /**
- * Directories of the Docker or Podman machine that are placed over the container's own in Medic's mount of the
- * container. Medic runs the machine's programs there, and those programs need these directories.
+ * Directories of the Docker or Podman machine that replace the container's own directories in Medic's private mount of
+ * the container's files. Medic runs the machine's programs inside that mount, and those programs need these
+ * directories.
  */
 export const MACHINE_FOLDERS = [
   ...['bin', 'sbin', 'lib', 'lib64'].flatMap((name) => [`/${name}`, `/usr/${name}`]),

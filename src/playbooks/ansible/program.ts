@@ -5,8 +5,8 @@ import { execa } from 'execa';
 import { MedicError } from '../../domain/errors.js';
 
 /**
- * The package that Medic installs for its own use if Ansible is missing. It needs Python 3.11 or later locally, and 3.8
- * or later on the hosts.
+ * The package that Medic installs for its own use if Ansible is missing. It needs Python 3.11 or later on Medic's
+ * machine, and Python 3.8 or later on the target hosts.
  */
 const ANSIBLE_CORE = 'ansible-core==2.18.19';
 const INSTALL_TIMEOUT_MS = 600_000;

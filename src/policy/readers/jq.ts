@@ -19,6 +19,7 @@ function isBounded(filter: string): boolean {
   if (!ranges.every(([, of = '']) => /^\s*(\d{1,5}\s*;\s*)?(\d{1,5}|length)\s*$/.test(of))) return false;
   const rounds = ranges.reduce((product, [, of = '']) => product * (Number(of.replace(/^.*;/, '')) || 1), 1);
   if (rounds > 1_000_000 || (/\b(reduce|foreach)\b/.test(filter) && /\.\s*\+\s*\./.test(filter))) return false;
-  // Multiplying a string by a large number, or using a large array index, can exhaust memory.
+  // Reject filters that multiply by a large number or use a large array index. Repeating a string or growing an array
+  // in this way can exhaust memory.
   return !/\*\s*(\d{5}|\d+e|\.\.)|\d{5}\s*\*|\d+e\d+\s*\*|\[\s*(\d{6}|\d+e)/i.test(filter);
 }

@@ -55,7 +55,9 @@ export interface ReadOnlySpec extends Omit<OptionSpec, 'valued' | 'longValued'> 
   readonly operands?: readonly ArgumentKind[] | ((given: readonly ParsedOption[]) => readonly ArgumentKind[]);
   /** Maximum number of operands in a read-only call. For example, `uniq IN OUT` writes to its second operand. */
   readonly most?: number;
-  /** Minimum number of operands. With fewer, the command means something else. */
+  /**
+   * Minimum number of operands in a read-only call. With fewer operands, the program performs a different operation.
+   */
   readonly least?: number;
   /** Options that make the program run forever, such as `-f`. */
   readonly endless?: readonly string[];

@@ -15,7 +15,7 @@ import { inferWorkingDirectory } from './working-directory.js';
 import type { Invocation } from './wrapped-command.js';
 import { getProgramName, unwrapCommand } from './wrappers.js';
 
-/** An argv with the context gathered during flattening. */
+/** A simple command extracted from a command line, with the context in which it runs. */
 export interface FlatArgv extends Argv {
   /** Containers and hosts that the command runs in, outermost first. Empty if it runs on the call's own host. */
   readonly where: readonly string[];
@@ -80,7 +80,9 @@ interface WalkContext extends ScriptContext {
   readonly rounds: number;
 }
 
-/** Flattens a script and all scripts nested in it. Commands are listed in source order. */
+/**
+ * Extracts the simple commands from a script and from all scripts nested in it. Commands are listed in source order.
+ */
 export function flattenScript(text: string, scriptContext: ScriptContext, out: Flattened): void {
   const refusal = scriptContext.depth > MAX_DEPTH ? createTooDeepRefusal() : checkText(text);
   if (refusal) return addRefusal(out, refusal);

@@ -6,7 +6,10 @@ import { unwrapShell } from './shells.js';
 import { ANY_WORDS, isLiteral, literal } from './words.js';
 import type { Invocation, WrappedCommand } from './wrapped-command.js';
 
-/** Determines what `words` would start. `shell` is the dialect in which `eval` and `trap` scripts are parsed. */
+/**
+ * Determines which commands a wrapper command, such as `ssh` or `xargs`, would start. `shell` is the dialect in which
+ * `eval` and `trap` scripts are parsed.
+ */
 export function unwrapCommand(words: readonly Word[], shell: Shell): WrappedCommand {
   const program = getProgramName(words);
   const carrier = Object.hasOwn(WRAPPER_PARSERS, program) ? WRAPPER_PARSERS[program] : undefined;

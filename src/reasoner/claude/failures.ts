@@ -127,8 +127,8 @@ function toModelFailure(
 }
 
 /**
- * Matches errors for thinking blocks whose preceding content changed or whose signature is invalid. Only the message
- * text identifies them.
+ * Matches the API errors that reject a thinking block because its signature is invalid or the conversation before it
+ * has changed. These errors can be recognised only by their message text.
  */
 const STALE_THINKING_ERROR =
   /bound to a different conversation|Invalid `signature`|blocks in the latest assistant message cannot be/;

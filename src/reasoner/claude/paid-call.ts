@@ -131,7 +131,7 @@ interface CallContext extends FailureContext {
   readonly maxTokens: number;
 }
 
-/** What a call produced, and what it is charged. */
+/** The result of a model call, and the amount charged for it. */
 interface Assessment extends Pick<ModelCall, 'requestId' | 'tokens' | 'stop'> {
   readonly result: Message | ModelFailure;
   readonly outcome: Settlement['outcome'];

@@ -14,8 +14,8 @@ export const EvidenceIdText = z
   .transform((id) => id as EvidenceId);
 
 /**
- * Builds an enum of names. An enum cannot be empty, so an empty list, such as a subject without hosts, gets a
- * placeholder that matches nothing.
+ * Builds an enum of names. An enum cannot be empty, so if there are no names (for example, because a subject has no
+ * hosts), it gets a placeholder that matches nothing.
  */
 export const oneOf = (names: readonly string[]) =>
   z.enum([...(names.length > 0 ? names : ['none'])] as [string, ...string[]]);

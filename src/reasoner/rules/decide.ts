@@ -61,8 +61,8 @@ function decideWithoutCause<P>({ digest, board, target }: Omit<DecisionInput<P>,
   const undecided = describeUndecidedCauses(board);
   if (undecided) return escalate(undecided);
   const why = `no cause found for the problem with ${target}`;
-  // Estimate when the problem started. A violation found in a fresh cluster state is dated to that state, which may be
-  // too late. Also consider the time of the ticket's first evidence, which may be earlier.
+  // Estimate when the problem started. A violation found in a fresh cluster state has that state's timestamp, which may
+  // be later than the real start. So also consider the time of the ticket's first evidence, which may be earlier.
   const starts = [...digest.violations.map(({ since }) => since), ...digest.evidence.slice(0, 1).map(({ at }) => at)];
   const forMs = METRIC_LAG_MS - Math.max(0, ...starts.map((start) => msBetween(start, digest.at)));
   const isEarly = digest.violations.length > 0 && forMs > 0 && hasTurnsToSpare(digest);

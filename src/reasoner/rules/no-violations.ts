@@ -62,8 +62,8 @@ export function waitForClear<P>({
 const MAX_RECEDING_TURNS = 6;
 
 /**
- * Checks whether some symptoms have cleared. They clear one by one, because scores and time windows lag recovery by
- * several seconds.
+ * Checks whether some symptoms have cleared. Symptoms clear one by one, because scores and metrics measured over a time
+ * window take several seconds to reflect a recovery.
  */
 function isReceding<P>({ digest, checks, picture }: RecoveryInput<P>): boolean {
   const about = new Set(digest.violations.map(({ invariant }) => invariant));

@@ -29,6 +29,6 @@ export interface AdminCall {
   /** The roles of the nodes that accept the call. */
   readonly roles: readonly string[];
   call(node: Target): HttpCall;
-  /** The call that reverses it. Omitted if the call leaves nothing to roll back. */
+  /** The call that reverses this administrative call. Omitted if there is nothing to roll back. */
   readonly inverse?: { readonly description: string; call(node: Target): HttpCall };
 }

@@ -48,7 +48,7 @@ export type NodeRunner =
   | { readonly kind: 'container'; readonly name: string; readonly engine: 'docker' | 'podman'; readonly isHost?: true }
   /** A process of a local lab. Nothing outside `directory` is read. */
   | { readonly kind: 'lab'; readonly name: string; readonly directory: string }
-  /** The process is found by its port. */
+  /** It is not known what starts the process, so Medic finds the process by the port on which it listens. */
   | { readonly kind: 'unknown' };
 
 /** How to read a node's runtime settings. */

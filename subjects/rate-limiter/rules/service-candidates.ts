@@ -51,7 +51,10 @@ const limitsChangedCandidate: LimiterCandidate = {
   },
 };
 
-/** Checks whether a changed limit applies to an affected tenant, as its own limit, its group's limit or the default. */
+/**
+ * Checks whether a changed limit applies to an affected tenant. It may be the tenant's own limit, the limit of the
+ * tenant's group, or the default limit.
+ */
 function appliesToAffectedTenant({ clients }: LimiterState, changed: string): boolean {
   const tenants = clients.known ? clients.value.tenants : [];
   const hit = tenants.filter(({ over, wronglyRefused }) => over + wronglyRefused > 0);

@@ -34,8 +34,8 @@ export const respondsCheck: RedisHealthCheck = {
 };
 
 /**
- * If no node on the given node's host is responding, lists all of that host's nodes, primaries first, so that their
- * failures are treated as one incident. Otherwise, returns an empty list.
+ * Checks whether every node on the given node's host has stopped responding. If so, returns those nodes, primaries
+ * first, so that their failures are treated as one incident. Otherwise, returns an empty list.
  */
 function listNodesOfLostHost(nodes: readonly (Server | Sentinel)[], name: Target | null): readonly Target[] {
   const { host } = parseAddress(nodes.find((node) => node.name === name)?.address ?? '');

@@ -182,7 +182,10 @@ function buildSentinel(node: DiscoveredNode, found: ComposeInput): Sentinel {
   return { name, address, reach: getReachability(node, found), watched, isTilted, witness: found.statusOf(name) };
 }
 
-/** Lists the replicas that a Sentinel considers down at every one of their addresses. */
+/**
+ * Lists the replicas that a Sentinel considers down. A replica with several addresses is listed only if it is reported
+ * as down at all of them.
+ */
 function listDownReplicas(replicas: readonly ReportedNode[], { getNameByAddress }: ComposeInput): readonly Target[] {
   const up = new Set(replicas.filter(({ isDown }) => !isDown).map(({ address }) => getNameByAddress(address)));
   return [...new Set(replicas.map(({ address }) => getNameByAddress(address)))].filter((name) => !up.has(name));

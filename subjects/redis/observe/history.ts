@@ -107,7 +107,7 @@ const MIN_KEYS = 10;
  */
 const MIN_TTL_PER_GAP = 10;
 
-/** Reports a loss if fewer than half of the keys that should have survived are left. */
+/** Reports data loss if fewer than half of the expected keys remain after a restart or failover. */
 function findDataLoss(last: LastPrimary, now: LastPrimary): readonly DataLoss[] {
   const { keys, expiring, details, memory, replicas } = last.info;
   // A cache without replicas is expected to start empty.

@@ -23,8 +23,8 @@ const DEFAULT_SENTINEL_PORT = '26379';
 const TESTED_VERSIONS: Readonly<Record<string, RegExp>> = { redis: /^(6\.2|7\.|8\.)/, valkey: /^[789]\./ };
 
 /**
- * Checks which nodes of a Redis respond, whether Medic can read everything it needs, and whether the setup risks data
- * loss or needless pages.
+ * Checks which nodes of a Redis deployment respond, whether Medic can read everything it needs, and whether the setup
+ * could lose data or page people needlessly.
  */
 export async function examineRedis(settings: RedisSettings, deps: DiscoveryDeps): Promise<readonly Finding[]> {
   const { name, redis } = settings;

@@ -4,7 +4,7 @@ import { createFleetRedis } from '../subject.js';
 import { buildEndpointMap, createNodeNamer, getStoredNodes } from './names.js';
 import { mapNodesToUnits } from './units.js';
 
-/** Builds the command classifiers for a Redis from the servers that were discovered earlier. */
+/** Builds the command classifiers for a Redis deployment from the servers that were discovered earlier. */
 export async function loadOfflineRules(
   { name, redis, hosts }: RedisSettings,
   memory: SubjectStateStore,

@@ -62,7 +62,7 @@ export function getRaisedBufferLimit(server: Server): ReplicaBufferLimit | null 
   };
 }
 
-/** Checks whether the limit for replicas is now higher than the one that Medic first saw. */
+/** Checks whether the output buffer limit for replicas is now higher than when Medic first read it. */
 export function wasBufferLimitRaised({ changes }: Server): boolean {
   const change = changes.find(({ name }) => name === 'client-output-buffer-limit');
   const [was, now] = [change?.was, change?.now].map((value = '') => parseReplicaBufferLimit(value));

@@ -6,7 +6,10 @@ import type { ClusterView } from '../state.js';
  */
 export const getViewSignature = ({ isOk, slotMap }: ClusterView): string => `${isOk} ${slotMap}`;
 
-/** Returns the view that most nodes share. In a tie, a working cluster wins, and then the view with more members. */
+/**
+ * Returns the view of the Redis Cluster that most nodes share. In a tie, it prefers a view in which the cluster is up,
+ * and then the view with more members.
+ */
 export function findCommonView(nodes: readonly { readonly clusterView?: ClusterView }[]): ClusterView | undefined {
   const views = nodes.flatMap(({ clusterView }) => clusterView ?? []);
   const votes = new Map<string, number>();

@@ -37,7 +37,7 @@ export const listLinkConditions = (state: RedisState): readonly string[] =>
     return !link || link.isUp ? [] : [getLinkDownKey(server), getSyncProgressKey(state, server)];
   });
 
-/** Returns for how long Medic has seen a replica's link down. */
+/** Returns how long a replica's link to its primary has been down, measured from when Medic first saw it down. */
 export const getLinkDownMs = (state: RedisState, replica: Server): number =>
   getDurationMs(state, getLinkDownKey(replica));
 

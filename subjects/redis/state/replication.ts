@@ -54,7 +54,10 @@ export function explainStuckSync(state: RedisState, replica: Server): string | n
   return runningS > MAX_SYNC_TIMEOUTS * timeoutS ? `has not finished in ${Math.round(runningS / 60)} minutes` : null;
 }
 
-/** A resync loop has ended once every replica is connected and no full sync has started for this many samples. */
+/**
+ * Number of samples without a new full sync after which a resync loop counts as ended, provided that every replica is
+ * connected.
+ */
 const STABLE_SAMPLES = 12;
 /** The number of samples over which full syncs are counted. */
 export const SYNC_WINDOW_SAMPLES = 60;

@@ -49,7 +49,7 @@ export function assessCrashLoop(facts: Facts<ServiceState>, node: ServiceNode, n
 }
 
 /**
- * Adds evidence about why a node exited, taken from its logs and disks, to an assessment whose status is `supported`.
+ * If the assessment's status is `supported`, adds evidence from the node's logs and disks about why the node exited.
  */
 export function addClues(assessment: Assessment, facts: Facts<ServiceState>, node: ServiceNode): Assessment {
   const clues = [describeLog(facts, node), ...describeFullDisks(facts, node)];

@@ -6,8 +6,8 @@ import { DAEMON_RELOAD_COMMAND } from './setting.js';
 import { getHoldingPath, isStrayFile } from './volume.js';
 
 /**
- * Classifiers for commands that remove host faults or roll those removals back. Other uses of these programs fall
- * through to later classifiers.
+ * Classifiers for the commands that repair host faults, and for the commands that roll those repairs back. Other uses
+ * of the same programs fall through to later classifiers.
  */
 export const buildHostFaultClassifiers = (services: () => readonly Service[]): readonly CommandClassifier[] => [
   ...buildIptablesClassifiers(services),

@@ -48,7 +48,8 @@ const parseLinkUpTimes = (output: string, device: string): readonly number[] =>
     .filter((time, at, all) => at === 0 || time - (all[at - 1] ?? 0) > SAME_EVENT_SECONDS);
 
 /**
- * Flapping has ended once the link has stayed up for this many times the longest recent interval between link losses.
+ * A link counts as no longer flapping once it has stayed up for the longest recent interval between link losses,
+ * multiplied by this factor.
  */
 const STABLE_GAP_FACTOR = 1.5;
 

@@ -116,7 +116,8 @@ function measureGrowth(later: Readings): (hit: ConnectionHit) => number | null {
 }
 
 /**
- * Returns the shapers on the interfaces through which the host reaches members, or `null` if they cannot be determined.
+ * Returns the traffic shapers on the interfaces through which the host reaches cluster members, or `null` if the
+ * shapers cannot be determined.
  */
 function listShapersOnRoutes(
   { shapers, routes }: NetworkReading,

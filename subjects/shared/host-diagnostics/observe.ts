@@ -157,7 +157,10 @@ async function runOnHost(
   return failure === null ? { ok: true, output } : { ok: false, failure };
 }
 
-/** Sorts connections by how many hosts report trouble reaching their endpoints, highest first. */
+/**
+ * Sorts connections so that the most suspect come first. A connection ranks higher the more hosts report trouble
+ * reaching its endpoints.
+ */
 function orderByTrouble(
   connections: readonly Connection[],
   read: readonly (readonly [string, Reading<HostReading>])[],

@@ -79,14 +79,17 @@ export const buildStrayFilesQuery = (host: string, volume: Volume): ShellCall =>
   command: buildFindStraysCommand(volume),
 });
 
-/** Builds the query for units and cron jobs that change the firewall. They may restore any rule that is deleted. */
+/**
+ * Builds the query for systemd units and cron jobs that change the firewall. Such a job may restore a rule after it has
+ * been deleted.
+ */
 export const buildFirewallJobsQuery = (host: string): ShellCall => ({
   kind: 'shell',
   host,
   command: 'grep -rls -e iptables -e "nft " /etc/systemd/system /etc/cron.d',
 });
 
-/** Builds the query for whatever keeps taking an interface down. */
+/** Builds the query that looks for the reason why a network interface keeps going down. */
 export const buildLinkResetsQuery = (host: string): ShellCall => ({
   kind: 'shell',
   host,

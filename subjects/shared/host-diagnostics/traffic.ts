@@ -36,10 +36,10 @@ export interface RuleFinding {
   readonly name: string;
   readonly position: number;
   /**
-   * The result of testing the connections that the rule may stop.
-   * - `blocks`: a connection attempt failed, and this rule stops it.
-   * - `suspected`: an attempt failed, and Medic cannot tell whether this rule stopped it.
-   * - `unverified`: the rule may apply, and no attempt could show whether it does.
+   * The result of testing the connections that the rule may block.
+   * - `blocks`: a connection attempt failed, and this rule blocks that connection.
+   * - `suspected`: an attempt failed, and Medic cannot tell whether this rule was the cause.
+   * - `unverified`: the rule may block a connection, but no attempt could confirm this or rule it out.
    */
   readonly status: 'blocks' | 'suspected' | 'unverified';
   readonly connections: readonly { readonly from: Target; readonly to: Target }[];

@@ -24,8 +24,8 @@ import { withPods } from './subject.js';
 const SAMPLE_REQUEST_MS = 3_000;
 
 /**
- * Opens a subject whose nodes run in pods. Each sample reads Kubernetes first, so that the subject's own observer knows
- * where its nodes are.
+ * Opens a subject whose nodes run in pods. Each sample queries Kubernetes first, so that the nodes' current addresses
+ * are known when the service itself is queried.
  */
 export async function openInPods<P>(
   settings: SubjectKubernetesConfig,

@@ -70,7 +70,7 @@ export interface TemplateChange {
 /** A ConfigMap that a workload's pods use. */
 export interface ConfigMapUse {
   readonly name: string;
-  /** Omitted if the ConfigMap could not be read. */
+  /** The current version of the ConfigMap. Omitted if the ConfigMap could not be read. */
   readonly current?: {
     readonly uid: string;
     readonly hash: string;
@@ -102,7 +102,7 @@ export interface Pod {
   readonly health: PodHealth;
   readonly containers: readonly Container[];
   readonly claims: readonly { readonly name: string; readonly mountPath?: string }[];
-  /** The subject's nodes that run in the pod. */
+  /** The service nodes, such as TiKV stores or Redis servers, that run in the pod. */
   readonly nodes: readonly Target[];
 }
 

@@ -27,7 +27,7 @@ restore-configmap and raise-memory-limit, whose target is the node. The last thr
 volume claims cannot be deleted.`;
 
 /**
- * Extends a subject whose nodes run in pods.
+ * Adds Kubernetes support to a subject whose nodes run in pods.
  *
  * @param getState - Returns the latest cluster state that was read for a ticket, if there is one.
  */
@@ -90,9 +90,9 @@ const refuseHostCommands = (action: Action<WithPods>): Action<WithPods> => ({
 });
 
 /**
- * Returns the approval facts for a service node, which is identified by its pod. Process facts are left out unless the
- * pod is ready, because they change with each crash. Warnings about tools that may revert a change are included,
- * because the decision card shows these facts for every plan.
+ * Returns the facts on which an approval is based for a service node, identifying the node by its pod. Facts about the
+ * process change with each crash, so they are included only if the pod is ready. Warnings about tools that may revert a
+ * change are added to the facts, so that they appear on the decision card of every plan.
  */
 function getIdentityFacts(own: readonly ApprovalFact[], state: WithPods, target: Target): readonly ApprovalFact[] {
   const found = findPod(state, target);

@@ -76,8 +76,8 @@ export const buildResumeAction = <P>({ getStatus, getCommands }: ProcessLookup<P
 });
 
 /**
- * Returns a `planned-stop` expected condition if the host reports that the node was stopped on purpose, and otherwise
- * an empty list.
+ * Returns a `planned-stop` entry, which marks a node's downtime as expected, if the host reports that the node was
+ * stopped on purpose. Returns an empty list otherwise.
  */
 export const listPlannedStop = (node: Target, status: Reading<ProcessStatus>): readonly Expectation[] =>
   status.known && status.value.state === 'exited' && status.value.stoppedByRequest

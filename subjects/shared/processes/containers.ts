@@ -27,8 +27,8 @@ export function createContainerManager({ services: listServices, programs }: Con
       status: on(show([service])),
       log: on(`${engine} logs --tail 20 ${name}`),
       start: on(`${engine} start ${name}`),
-      // The container may have been paused by the engine or stopped by a signal. Try `unpause` first, and send SIGCONT
-      // if that fails. Each command has no effect in the other case.
+      // The container may have been paused by the container engine or suspended by a signal. Try `unpause` first, and
+      // send SIGCONT if that fails. Trying the wrong command has no effect.
       resume: machine
         ? { kind: 'shell', host: ownHost, command: `${service.engine} unpause ${name} || ${RESUME_FROM_VIEW}` }
         : on(`${engine} unpause ${name} || ${engine} ${buildResumeArguments(name)}`),

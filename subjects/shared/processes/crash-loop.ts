@@ -12,7 +12,10 @@ const EARLY_EXIT_MS = 60_000;
  * because such a kill may be unrelated to the start.
  */
 const EARLY_KILL_MS = 10_000;
-/** Signals that a process causes itself. SIGKILL and SIGTERM come from outside. */
+/**
+ * Signals that indicate that a process crashed by itself. SIGKILL and SIGTERM are not included, because they are sent
+ * from outside the process.
+ */
 const CRASH_SIGNALS = ['SIGABRT', 'SIGBUS', 'SIGILL', 'SIGSEGV'];
 
 /**
@@ -25,7 +28,8 @@ export const describeCrashLoop = (status: ProcessStatus, starts = status.starts 
 /**
  * Like `describeCrashLoop`, but for any exit that was not requested.
  *
- * @param starts - Number of known starts, because a service manager may not count them all.
+ * @param starts - Number of times that the process is known to have started. The caller supplies it because the service
+ *   manager's own count may be incomplete.
  */
 export function describeRepeatedExit(status: ProcessStatus, starts: number): string | null {
   const { state, stoppedByRequest, startedAt, finishedAt } = status;

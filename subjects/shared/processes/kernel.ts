@@ -13,8 +13,8 @@ const SIGNALS: Readonly<Record<number, string>> = {
 export const getSignalName = (number: number): string => SIGNALS[number] ?? `signal ${number}`;
 
 /**
- * Builds the command that lists the state of these programs' processes. Without programs, it lists every process that a signal has
- * stopped.
+ * Builds the command that lists the state of the given programs' processes. If `programs` is empty, the command lists
+ * every process that a signal has suspended.
  */
 export const buildProcessStatesCommand = (programs: readonly string[]): string =>
   programs.length > 0 ? `ps -o pid=,stat= -C ${programs.join()}` : 'ps -e -o pid=,stat= | grep T';

@@ -4,9 +4,9 @@ import type { CommandClassifier } from '../../../src/policy/classifier.js';
 import type { ProcessStatus } from './status.js';
 
 /**
- * Manages node processes on their hosts, through the lab's `labctl`, systemd or a container engine. Callers get the
- * shell command for a query or change, which is what operators see and approve. The manager also parses the command's
- * output.
+ * Manages node processes on their hosts, through the lab's `labctl`, systemd or a container engine. The manager returns
+ * the shell command for each query or change, and that command is what operators see and approve. The manager also
+ * parses the command's output.
  */
 export interface ProcessManager {
   /** Returns the commands for a node, or `null` if this manager does not run it. */
@@ -51,8 +51,8 @@ export interface LogTail {
 }
 
 /**
- * A node's process and the name under which it is managed on a host that Medic can access. Plain data, because it is
- * stored in the cluster state.
+ * Identifies the systemd unit or container that runs a node's process, on a host that Medic can access. It is plain
+ * data, because it is stored in the cluster state.
  */
 export interface Service {
   readonly node: Target;

@@ -5,8 +5,9 @@ import type { ProcessStatusLookup } from './observe.js';
 
 export interface LabHostQuery {
   /**
-   * Lists all nodes on the host in the format of `labctl ps --json`. Rejects if there is no response. Called for every
-   * sample, so it must not spawn a process. Starting Node.js every second would cost more than all other monitoring.
+   * Lists all nodes on the host in the format of `labctl ps --json`. Rejects if there is no response. This is called
+   * for every sample, so it must not run `labctl` itself: starting a Node.js process every second would cost more than
+   * all other monitoring.
    */
   readonly nodes: () => Promise<unknown>;
   /** Name of the data source that lists the nodes, which is recorded with each reading. */

@@ -120,8 +120,8 @@ export const getUserFlag = (unit: { readonly systemd?: 'system' | 'user' } | und
   unit?.systemd === 'user' ? ' --user' : '';
 
 /**
- * Builds a command that reads both the log file and the journal. The journal lacks the process's own log, but is the
- * only record of how it exited.
+ * Builds a command that reads both the log file and the systemd journal. The journal does not contain the process's own
+ * log, but is the only record of how the process exited.
  */
 const buildLogCommand = (service: Service): string =>
   [...(service.logFile ? [`tail -n 20 ${service.logFile}`] : []), buildJournalCommand(service)].join('; ');

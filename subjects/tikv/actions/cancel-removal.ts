@@ -51,8 +51,8 @@ function checkHeartbeats(state: TikvState, target: Target): CheckVerdict {
 }
 
 /**
- * Checks the store state that PD reports. A stale reading is acceptable, because a removal is a stored record and does
- * not depend on heartbeats.
+ * Checks the store state that PD reports. A stale reading is acceptable, because PD persists whether a store is being
+ * removed, and does not derive that from heartbeats.
  */
 function checkStoreState(state: TikvState, target: Target, wanted: StoreState): CheckVerdict {
   const pd = findStore(state, target)?.pd;

@@ -30,7 +30,10 @@ export const restoreLeaderWeight: Action<TikvState> = {
   capacity: 'always',
 };
 
-/** Builds the call that sets the leader weight. PD requires both weights in one request. */
+/**
+ * Builds the call that sets a store's leader weight. The call also sends the region weight, because PD requires both
+ * weights in one request.
+ */
 const buildSetWeightCall = (state: TikvState, target: Target, leader: number): HttpCall => {
   const region = getStoreWeights(state, target)?.region ?? DEFAULT_WEIGHT;
   return buildPdMutation(

@@ -17,8 +17,9 @@ import type { PdStore, TikvState } from '../state.js';
  */
 const OWN_REGIONS_LED_RATIO = 0.9;
 /**
- * Minimum share of the total leader score that a store must have for leaders to count as concentrated on it. Below this
- * share, the combined score of the other stores is higher than this store's.
+ * Minimum share of the cluster's total leader score (PD's weighted measure of leader load) that a store must have for
+ * leaders to count as concentrated on it. Below this share, the other stores together have a higher score than this
+ * store.
  */
 const LEADER_SCORE_SHARE = 0.5;
 /**

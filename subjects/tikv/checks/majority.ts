@@ -25,9 +25,10 @@ export const regionsHaveMajorityCheck: HealthCheck<TikvState> = {
 };
 
 /**
- * Builds the violation for regions that have lost their majority. Its target is the first down store, so it becomes the
- * main symptom of that store's ticket. The other down stores join that ticket if Medic cannot access their hosts. A
- * down store whose host Medic can access keeps its own ticket, so that the repairs do not wait for each other.
+ * Builds the violation for regions that have lost their majority. The violation targets the first down store, and so
+ * becomes the main symptom of that store's ticket. The same ticket covers any other down store whose host Medic cannot
+ * access. A down store whose host Medic can access keeps its own ticket, so that the repairs do not wait for each
+ * other.
  */
 function describeLoss(state: TikvState, { regions, isPartial, stores }: MajorityLoss): CheckFailure {
   const [target = null, ...others] = stores;

@@ -89,8 +89,8 @@ function checkPdQuorum(state: TikvState): Finding {
     return isUnobservable
       ? broken('critical', `Medic cannot read from PD, so the state of this cluster is unknown (${leadership.reason})`)
       : UNKNOWN;
-  // After the leader dies, the other members report no quorum until they elect a new one, which can take several
-  // rounds. The dead member is reported in the meantime.
+  // After the leader dies, the other members report no quorum until they elect a new leader, which can take several
+  // rounds. In the meantime, Medic reports the dead member rather than a lost quorum.
   const hasLostMinority = countUnresponsive(state) > 0 && !isGroupDown(state);
   if (isElecting(state) && (inQuorum >= need || hasLostMinority)) return UNKNOWN;
   if (!leadership.known && inQuorum >= need)

@@ -38,8 +38,9 @@ export const regionsHaveLeaderCheck: HealthCheck<TikvState> = {
 };
 
 /**
- * Fails if a region has a pending peer, such as a lost peer that the region's new leader cannot reach. This is the
- * earliest sign of a lost peer. Learners that PD adds do not count, and neither do followers that are briefly behind.
+ * Fails if a region has a pending peer, meaning a replica that lags behind the region's leader or that a new leader
+ * cannot reach. This is the earliest sign of a lost replica. The check ignores learners (non-voting replicas) that PD
+ * is adding, and followers that are only briefly behind.
  */
 export const noPendingPeerCheck: HealthCheck<TikvState> = {
   name: 'regions-no-pending-peer',
@@ -54,8 +55,8 @@ export const noPendingPeerCheck: HealthCheck<TikvState> = {
 };
 
 /**
- * Number of region heartbeat intervals for which many peers must stay pending before that counts as a violation. One is
- * not enough, because PD's count can be a whole interval out of date.
+ * Number of region heartbeat intervals for which a large number of peers must stay pending before the check fails. One
+ * interval is not enough, because PD's count can be a whole interval out of date.
  */
 const PENDING_HEARTBEATS = 2;
 

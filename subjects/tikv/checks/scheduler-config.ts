@@ -18,8 +18,9 @@ import {
 import type { TikvState } from '../state.js';
 
 /**
- * Checks for non-default scheduler configuration. Evictions and pauses are also used for maintenance, in which case an
- * operator must confirm or end them. The check reads PD's own configuration, so load and latency cannot make it fail.
+ * Checks for non-default scheduler configuration. Operators also evict leaders and pause schedulers during maintenance,
+ * and must then either confirm that the change is intended or undo it. The check reads PD's own configuration, so load
+ * and latency cannot make it fail.
  */
 export const defaultSchedulingCheck: HealthCheck<TikvState> = {
   name: 'orders-as-shipped',

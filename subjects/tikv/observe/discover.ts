@@ -116,8 +116,8 @@ type ListedStore = z.infer<typeof storesSchema>['stores'][number]['store'];
 
 /**
  * Builds one inventory entry per store ID. A store whose host was permanently lost may be listed at the same address as
- * its replacement, so both would get the same name. The name then goes to the store that already had it, or else to the
- * store that is Up. The other store is named by its ID.
+ * its replacement, which would give both stores the same name. In that case, the store that already had the name keeps
+ * it. If neither had it, the store that is Up gets the name. The other store is named by its ID.
  */
 function toInventoryStores(
   listed: readonly ListedStore[],

@@ -103,8 +103,8 @@ export function createFleetObserver(options: FleetObserverOptions): FleetObserve
 }
 
 /**
- * Checks whether PD disagrees with the inventory. It does if it lists an unknown store, omits a known one, reports a
- * different store address, or has different members.
+ * Checks whether the cluster's membership differs from the inventory. Returns true if PD lists an unknown store, omits
+ * a known store, reports a different store address, or has different members.
  */
 function hasMembershipChanged({ vitals }: TikvState, { pd, stores }: TikvInventory): boolean {
   const knownAddresses = new Map(stores.map(({ name, address }) => [name, address]));

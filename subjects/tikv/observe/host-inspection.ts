@@ -1,7 +1,7 @@
 import type { TikvState } from '../state.js';
 
 export interface InspectionOptions {
-  /** Reads everything except the hosts' faults. */
+  /** Reads the cluster state, without inspecting the hosts for faults. */
   readonly readCluster: () => Promise<TikvState>;
   readonly inspectHosts: () => Promise<TikvState['hosts']>;
   /** How old the cluster state may be when the inspection ends. */
@@ -9,7 +9,10 @@ export interface InspectionOptions {
   readonly clock: () => number;
 }
 
-/** A second read helps only if at least this share of `maxAgeMs` was spent waiting for the inspection alone. */
+/**
+ * Reading the cluster again is worthwhile only if the host inspection finished later than the first read by at least
+ * this fraction of `maxAgeMs`.
+ */
 const MIN_WAITING_SHARE = 0.25;
 
 /**

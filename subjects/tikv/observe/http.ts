@@ -84,7 +84,9 @@ export async function sendHttpRequest(httpRequest: HttpRequest): Promise<HttpOut
   }
 }
 
-/** Decodes UTF-8. Nearly every response is plain ASCII, which can be copied instead. */
+/**
+ * Decodes a response body as UTF-8. Nearly every response is plain ASCII, in which case the bytes are simply copied.
+ */
 const decode = (bytes: Buffer): string => bytes.toString(isAscii(bytes) ? 'latin1' : 'utf8');
 
 /**

@@ -25,8 +25,8 @@ export interface LeaderObservation {
 
 /**
  * Tracks when the current PD leader took over. A leader that is new, restarted or re-elected has empty in-memory state.
- * Until the next heartbeats it shows every store as Disconnected and, after a cold start, no region leaders. Medic has
- * to account for this itself.
+ * Until heartbeats arrive, it shows every store as Disconnected and, after a cold start, every region as leaderless.
+ * Medic needs the takeover time to avoid mistaking this for a failure.
  */
 export function rememberLeader(
   memory: LeaderMemory | null,

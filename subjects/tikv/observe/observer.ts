@@ -135,7 +135,8 @@ export function createTikvObserver(options: TikvObserverOptions): SubjectObserve
     return readWithInspection({
       readCluster,
       inspectHosts: () => inspectHosts(few?.hosts ?? units ?? [], signal),
-      // The policy accepts a state that is three samples old. Verification samples are not used for policy decisions.
+      // The policy accepts a cluster state that is up to three sampling intervals old. Verification samples need no age
+      // limit, because they are not used for policy decisions.
       maxAgeMs: proving ? Number.POSITIVE_INFINITY : 2 * profile.watch.sampleMs,
       clock,
     });

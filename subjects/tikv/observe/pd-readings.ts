@@ -5,8 +5,8 @@ import { gap, known, type Reading } from '../../../src/domain/monitor/reading.js
 import type { PdClient } from './pd-client.js';
 
 /**
- * Matches a long integer value, or text inside a string that looks like one. The digits are spelled out
- * and come first, which lets V8 skip through the text four times as fast.
+ * Matches a long integer in JSON text, and may also match digits inside a string. The pattern starts with the digits
+ * and repeats `\d` instead of using a quantifier, which lets V8 scan the text four times as fast.
  */
 const LONG_INTEGER = /[-\d]\d\d\d\d\d\d\d\d\d\d\d\d\d\d\d(?<=(?:^|[:[,])\s*.{16})\d*(?=\s*(?:$|[,}\]]))/g;
 const STRING_OR_LONG_INTEGER = /"(?:[^"\\]|\\.)*"|(?<![\d.eE+-])-?\d{16,}(?![\d.eE])/g;

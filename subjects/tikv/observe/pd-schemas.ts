@@ -87,7 +87,7 @@ export const countSchema = z.object({ count: z.number() });
 const peerSchema = z.object({
   id: idSchema,
   store_id: idSchema,
-  /** Some versions omit this for an ordinary voter. */
+  /** The peer's Raft role. Some PD versions omit this field for an ordinary voter. */
   role_name: z.string().default('Voter'),
 });
 

@@ -39,7 +39,10 @@ export function readStores(entries: readonly PdStoreEntry[], names: StoreNames):
   return entries.map((entry) => ({ name: getStoreName(names, entry.store.id), store: toPdStore(entry, names) }));
 }
 
-/** Formats a time. Start times and heartbeat times recur from one sample to the next. */
+/**
+ * Formats a timestamp. Results are cached, because the same start times and heartbeat times recur from one sample to
+ * the next.
+ */
 const formatInstant = memoize(instant, 2_000);
 
 function toPdStore({ store, status }: PdStoreEntry, names: StoreNames): PdStore {

@@ -4,8 +4,8 @@ import { getStoreName, type StoreNames } from './pd-stores.js';
 import type { RegionListing } from './region-listing.js';
 
 /**
- * Builds the region placement using store names. A peer that is joining or leaving under joint consensus counts as a
- * voter.
+ * Builds the record of which stores hold each region's replicas, with stores identified by name. A replica that is
+ * joining or leaving during a Raft membership change (joint consensus) counts as a voter.
  */
 export function buildPlacement({ list, others }: RegionListing, names: StoreNames): Placement {
   const regions = list.regions.map((region) => toPlacedRegion(region, names));

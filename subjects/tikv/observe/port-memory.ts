@@ -15,7 +15,10 @@ const STAGGER_SLOTS = 10;
 
 /** Tracks which ports have ever responded to Medic. */
 export interface PortMemory {
-  /** Returns a cached reading directly, without a promise, because most ports of a large cluster are cached. */
+  /**
+   * Checks a port, or reuses a cached reading. A cached reading is returned synchronously to avoid the cost of a
+   * promise, because most readings in a large cluster come from the cache.
+   */
   query<T>(port: PortQuery<T>): Reading<T> | Promise<Reading<T>>;
 }
 

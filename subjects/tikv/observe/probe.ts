@@ -25,8 +25,9 @@ export interface ServiceProbeOptions {
   /** Duration of a round, in which every key is tried once. The keys are spread over {@link BATCH_COUNT} batches. */
   readonly roundMs: number;
   /**
-   * Maximum number of keys in flight. A key that finds no free slot skips the round. Normally this equals the number of
-   * keys, so that hung regions do not block the others.
+   * Maximum number of keys that are probed at the same time. If the limit has been reached when a key is due, that key
+   * is skipped for the round. Normally the limit equals the number of keys, so that hung regions do not block the
+   * others.
    */
   readonly inFlight: number;
   readonly clock: () => number;

@@ -42,7 +42,8 @@ export async function countUnhealthyRegions(reader: PdReader, signal?: AbortSign
     readPd(reader, { ...check('down-peer'), schema: unhealthyPeersSchema }),
     readPd(reader, { ...check('miss-peer'), schema: countSchema }),
   ]);
-  // A newly added learner is pending until it receives its snapshot. This is normal when replicas move.
+  // Ignore pending learners (non-voting replicas). A new learner is pending until it receives its snapshot, which is
+  // normal when replicas move.
   const lagging = mapReading(pending, ({ regions }) =>
     (regions ?? []).map(({ pending_peers }) => (pending_peers ?? []).filter((peer) => !isLearner(peer))),
   );

@@ -83,7 +83,10 @@ function getVoterRange(rules: readonly Rule[]): Pick<ReplicaRules, 'fewestVoters
   return { fewestVoters: Math.min(...counts.values()), mostVoters: Math.max(...counts.values()) };
 }
 
-/** Returns the distinct label constraints of the rules that allow leaders. A follower votes but never leads. */
+/**
+ * Returns the distinct label constraints of the placement rules whose replicas may become leaders. Rules with the
+ * `follower` role are excluded, because their replicas vote but never lead.
+ */
 function listLeaderConstraints(rules: readonly Rule[]): readonly (readonly LabelConstraint[])[] {
   const sets = rules.filter(({ role }) => role !== 'follower').map(getConstraints);
   return [...new Map(sets.map((set) => [JSON.stringify(set), set])).values()];

@@ -61,8 +61,8 @@ async function fetchSchedulerConfig(reader: PdReader, signal?: AbortSignal): Pro
 const PER_STORE_SCHEDULERS = /^(evict|grant)-leader-scheduler$/;
 
 /**
- * Fetches the stores that evict and grant schedulers apply to. Sends requests only if such a scheduler exists, which is
- * rare.
+ * Fetches the stores that the evict-leader and grant-leader schedulers apply to. Sends requests only if such a
+ * scheduler exists, which is rare.
  */
 async function fetchSchedulerStores(
   reader: PdReader,

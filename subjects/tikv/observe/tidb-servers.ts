@@ -5,7 +5,10 @@ import type { HttpResult, SubjectObserver } from '../../../src/subject/observer.
 import { getStatusEndpoint, type HttpAccess, sendHttpRequest } from './http.js';
 
 export interface TidbServersOptions {
-  /** The status addresses from medic.yaml. If there are any, PD is not asked. */
+  /**
+   * The TiDB servers' status addresses from medic.yaml. If any are configured, Medic does not discover servers through
+   * PD.
+   */
   readonly configured: readonly string[] | undefined;
   readonly http: SubjectObserver<unknown>['http'];
   readonly access: () => HttpAccess;

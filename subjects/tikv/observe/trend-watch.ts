@@ -79,7 +79,7 @@ function createScoreWatch(
     if (listed.length === 0) return gap('PD reports no slow scores', seen);
     const isFirstObservation = observationCount === 0 && !isOnDemand;
     observationCount += 1;
-    // Tracking the same scores again would change nothing.
+    // Skip the update if the slow scores are the same as in the previous sample, because it would change nothing.
     if (!haveSameScores(listed, previous)) {
       const memories = new Map(followed.map(({ name, memory }) => [getScoreKey(name), memory]));
       followed = listCurrentScores(listed, followed).map(({ name, score }) => ({
@@ -159,8 +159,8 @@ function createCountWatch(windowMs: number): (sample: TrendSample) => Trends['mo
     const leaders: Record<string, number> = {};
     for (const { name, pd } of listed) leaders[name] = pd.leaders;
     const oldest = Date.parse(at) - windowMs;
-    // If the counts have not changed, replace the last entry instead of adding another, so that an hour without changes
-    // needs only one entry.
+    // If the leader counts have not changed, replace the last history entry instead of adding another, so that an hour
+    // without changes needs only one entry.
     const earlier = haveSameValues(kept.at(-1)?.leaders ?? {}, leaders) ? kept.slice(0, -1) : kept;
     samples = [...earlier.filter((sample) => Date.parse(sample.at) >= oldest), { at, leaders }];
     return known(getMaxCounts(samples.map((sample) => sample.leaders)), seen);

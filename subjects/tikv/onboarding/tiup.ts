@@ -36,7 +36,7 @@ const TopologyOrMeta = z.looseObject({ topology: z.unknown().optional() }).descr
 
 /** The parts of a TiUP topology that Medic needs. The rest, such as TiDB and monitoring, is ignored. */
 export interface TiupCluster {
-  /** PD origins. */
+  /** Base URLs of the PD members. */
   readonly endpoints: readonly string[];
   /**
    * Certificate paths. Omitted for plain HTTP. A path is `null` if TiUP does not store that file next to the topology.

@@ -155,8 +155,9 @@ function buildHostFaultCandidate(kind: HostFaultKind, { store, node, picture, lo
 }
 
 /**
- * Assesses a host fault before its host has been queried. The symptoms of packet loss and delay come and go. A fault
- * that was already measured is therefore marked as intermittent, which keeps the ticket open for the next turn.
+ * Assesses a possible host fault before the host has been queried. The symptoms of packet loss and delay come and go.
+ * If the cluster state already shows the fault, it is therefore marked as intermittent, which keeps the ticket open for
+ * another round of investigation.
  */
 function assessBeforeQuery(kind: HostFaultKind, measured: readonly HostFault[], state: TikvState): Assessment {
   if (measured.length === 0) return open(0.3, "the node's host has not been queried yet");

@@ -110,8 +110,8 @@ function assessRisingCpuPressure(
 }
 
 /**
- * Describes the host measurement that rules out a cause that is still open. Returns `null` if the metric that would
- * have shown the cause is unavailable.
+ * Describes the host measurement that rules out a cause that has been neither confirmed nor refuted so far. Returns
+ * `null` if the metric that would have shown the cause is unavailable.
  */
 function explainRuledOut(state: TikvState, store: Target, { status }: Assessment, cause: string): string | null {
   if (status !== 'open') return null;

@@ -16,8 +16,8 @@ import { getHostReport } from './responses.js';
 type TikvCandidate = CandidateCause<TikvState>;
 
 /**
- * Candidate causes for a PD that has lost its quorum, and so has stale data and accepts no changes. Either the members
- * failed or they were stopped on purpose, and their hosts can show which.
+ * Candidate causes for a PD that has lost its quorum. Such a PD has stale data and accepts no changes. Its members
+ * either failed or were stopped on purpose, and the process status on their hosts tells these two cases apart.
  */
 export const listQuorumCandidates = (state: TikvState): readonly TikvCandidate[] => [
   buildQuorumLostCandidate(state),

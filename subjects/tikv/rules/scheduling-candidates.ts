@@ -111,8 +111,8 @@ function assessSchedulingStopped(facts: TikvFacts): Assessment {
 const SECONDARY_CONFIDENCE = 0.6;
 
 /**
- * Keeps a scheduling cause open while any store is dead or unresponsive, because replicas and leaders move only among
- * healthy stores. Returns `null` if all stores are healthy.
+ * Leaves a scheduling cause undecided while any store is dead or unresponsive. PD moves replicas and leaders only among
+ * healthy stores, so the failed store could explain the symptoms. Returns `null` if all stores are healthy.
  */
 function deferWhileStoresDown({ state }: TikvFacts, message: string): Assessment | null {
   const missing = state.vitals.stores.filter((store) => {

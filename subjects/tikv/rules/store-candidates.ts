@@ -259,9 +259,9 @@ function assessWithHeartbeats(facts: TikvFacts, store: Target, port: ReportedFac
 }
 
 /**
- * Keeps the `link-loss` cause open for a store that responds now but whose client requests recently failed, because the
- * store may have just recovered. The cause does not stay open for long: clients soon stop sending requests to a store
- * that lost its leaders, so the failures disappear from the client metrics whatever caused them.
+ * Leaves the `link-loss` cause undecided for a store that responds now but whose client requests recently failed,
+ * because the store may have just recovered. This applies only briefly: clients soon stop sending requests to a store
+ * that lost its leaders, so the failures disappear from the client metrics regardless of their cause.
  */
 function assessRecentlyRecovered({ vitals: { clients } }: TikvState, store: Target): Assessment | null {
   const served = clients?.known ? clients.value[store] : undefined;

@@ -77,8 +77,8 @@ function checkRules(state: TikvState, node: Target, { rules, rulesGap }: HostTra
 }
 
 /**
- * Checks whether a rule is the final deny of an allowlist, meaning that it closes a port but some stores still get
- * through.
+ * Checks whether a firewall rule is the catch-all deny rule at the end of an allowlist. A rule is treated as such if it
+ * closes a port but some stores can still connect.
  */
 function isAllowlist({ units = [], vitals }: TikvState, { scope, connections }: RuleFinding): boolean {
   const getHost = (name: Target) => units.find((unit) => unit.node === name)?.host;

@@ -33,7 +33,10 @@ export function getReachability(state: TikvState, node: Target): Reading<Reachab
 
 export const isResponding = (reach: Reachability): boolean => reach.kind === 'answers' && reach.status === 200;
 
-/** Parses a time. Several checks need the age of each store's heartbeat in every sample. */
+/**
+ * Parses a timestamp. Results are cached, because several checks need the age of each store's heartbeat in every
+ * sample.
+ */
 const parseInstant = memoize(Date.parse, 2_000);
 
 /** Returns the milliseconds from `then` to the time of the cluster state. Negative if `then` is later. */

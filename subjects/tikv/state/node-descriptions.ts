@@ -32,8 +32,8 @@ const buildGet = (api: string, node: string, path: string): HttpCall => ({
 const isResponding = (reach: Reading<Reachability>): boolean => reach.known && reach.value.kind === 'answers';
 
 /**
- * TiKV often exits before its logger has written why it rejects a configuration. The check also reports unknown
- * settings, but those do not prevent a start.
+ * The check that validates a store's configuration. It is needed because TiKV often exits on an invalid configuration
+ * before logging the reason. The check also reports unknown settings, but those do not prevent TiKV from starting.
  */
 const STORE_CONFIG_CHECK: ClusterNode['configCheck'] = {
   program: 'tikv-server',

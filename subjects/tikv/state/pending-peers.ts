@@ -6,7 +6,10 @@ import type { Regions } from '../state.js';
  * of PingCAP's alert `PD_pending_peer_region_count`.
  */
 const MANY_REGIONS = 100;
-/** In a cluster with fewer than 10,000 regions, the threshold is this fraction of all regions instead. */
+/**
+ * In a cluster with fewer than 10,000 regions, this fraction of all regions is used as the threshold instead of
+ * `MANY_REGIONS`.
+ */
 const MANY_RATIO = 0.01;
 
 /**

@@ -11,8 +11,9 @@ export const matchesConstraints = ({ labels = {} }: PdStore, constraints: readon
   });
 
 /**
- * Describes each placement rule that asks for more replicas than the stores can hold. A store that is down still counts,
- * because its loss is a different problem. A store that is being removed does not.
+ * Describes each placement rule that asks for more replicas than the stores can hold. A store that is down is still
+ * treated as able to hold a replica, because its loss is a different problem. A store that is being removed is
+ * excluded.
  */
 export function describeUnmetRules(demands: readonly PlacementDemand[], stores: readonly PdStore[]): readonly string[] {
   const staying = stores.filter(({ state }) => state !== 'Offline' && state !== 'Tombstone');
@@ -32,8 +33,9 @@ export function describeUnmetRules(demands: readonly PlacementDemand[], stores: 
 }
 
 /**
- * Counts the locations that stores occupy. A store that lacks one of the labels is counted as its own location, so that
- * a rule is reported only if it certainly cannot be met.
+ * Counts the distinct failure domains (combinations of location label values) among the stores. A store that lacks one
+ * of the labels counts as its own domain, so that a placement rule is reported as unmet only if it certainly cannot be
+ * met.
  */
 const countFailureDomains = (stores: readonly PdStore[], keys: readonly string[]): number =>
   keys.length === 0

@@ -1,7 +1,7 @@
 /**
- * Checks whether a cluster's versions indicate an unfinished upgrade. They do if the PD members differ from each other,
- * if the stores differ from each other, or if PD and TiKV have different minor versions. It is normal for PD and TiKV
- * to run different patch versions permanently.
+ * Checks whether a cluster's versions indicate an unfinished upgrade. Returns true if the PD members run different
+ * versions, if the stores run different versions, or if PD and TiKV have different minor versions. It is normal for PD
+ * and TiKV to run different patch versions permanently.
  *
  * @param versions - Distinct versions, such as `v8.5.5` or `8.5.5`.
  */

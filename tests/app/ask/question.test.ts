@@ -18,7 +18,10 @@ import { simulateReply } from '../../subjects/tikv/recorded-ticket.js';
 import { AT, fact, healthy, justKilled, secondsAgo } from '../../subjects/tikv/states.js';
 import { firstAttempt } from '../../support/first-attempt.js';
 
-/** Builds an inquiry into a fixed cluster state. Uses the real rules unless `reasonFn` is given. */
+/**
+ * Builds the `Inquiry` that `medic ask` uses, backed by a fixed cluster state. Uses the real diagnosis rules unless
+ * `reasonFn` is given.
+ */
 function buildInquiry(state: TikvState, reasonFn?: Inquiry['think'], isFrozen = false): Inquiry {
   const store = createOverlayStore({});
   const hashes = new Map<string, string>();

@@ -25,7 +25,7 @@ function createMockUser(lines: readonly string[]) {
 interface PromptSession {
   readonly lines: readonly string[];
   readonly view?: CardView;
-  /** Error that the first answer fails with. */
+  /** The error to throw when the user's first answer is submitted. */
   readonly failure?: MedicError;
   readonly next?: CardView;
 }

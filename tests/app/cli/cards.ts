@@ -45,7 +45,7 @@ export const CARD: CardView = {
   now: Date.parse(KILLED_STORE.filedAt) + 130_000,
 };
 
-/** Returns the same card with a different plan or different facts. */
+/** Returns a copy of `CARD` with a different plan or different facts. */
 export const buildCard = (part: Partial<CardView['status']['pending']>): CardView => ({
   ...CARD,
   status: { ...CARD.status, pending: { ...CARD.status.pending, ...part } },

@@ -29,7 +29,8 @@ let production: Subject<unknown>;
 const { ANTHROPIC_API_KEY: apiKey } = process.env;
 
 beforeAll(async () => {
-  // This key is never sent. With no instance running, no budget can be reserved for a paid call.
+  // A dummy API key that is never sent. A paid model call must first reserve budget from a running Medic instance, and
+  // none is running in this test.
   process.env.ANTHROPIC_API_KEY = 'unused';
   const sandboxes = await createSandboxFactory({ bundlePath: workflowBundlePath() });
   record = await buildKilledStoreRecord(sandboxes).finally(() => sandboxes.close());

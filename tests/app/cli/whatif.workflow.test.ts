@@ -120,7 +120,10 @@ describe('medic whatif', () => {
 describe('medic whatif with queries that were not recorded', () => {
   const startPd = withRecordedPds();
 
-  /** Replaces the cluster state with one that makes the rules ask PD a question that the ticket never asked. */
+  /**
+   * Runs the what-if with a different store down, so that the diagnosis rules send PD a query that the recorded ticket
+   * never made.
+   */
   const runWithOtherStoreDown = (live: boolean) =>
     withHome(async (home) => {
       await storeTicket(home);

@@ -19,7 +19,9 @@ function begin(name, settings) {
   return {
     files,
     release: (index) => cap.release(files.trials[index]),
-    /** Returns the monthly ceiling of the trial's Medic, or `null` if the trial is skipped. */
+    /**
+     * Returns the monthly spending limit for the Medic instance that runs the trial, or `null` if the trial is skipped.
+     */
     async reserve(index) {
       const { claude } = await cap.reserve(files, { trial: files.trials[index], arm, claude: {} });
       return claude ? (await loadBudget(claude.budgetFile)).ceilings.monthUsd : null;

@@ -75,7 +75,7 @@ interface OpenThread {
   readonly deny: MockElement | undefined;
 }
 
-/** Runs a ticket until it asks for approval, and posts its thread. */
+/** Runs a ticket until it asks for approval, and posts the ticket's Slack thread. */
 function withThread(work: (thread: OpenThread) => Promise<void>): Promise<void> {
   const input = ticketInput();
   return withTicket(temporal, { activities: lamp.activities, input }, async (ticket) => {

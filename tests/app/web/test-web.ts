@@ -28,7 +28,10 @@ export const PUBLIC: WebSettings = { ...LOCAL, url: 'https://medic.example.com',
 interface TestWebOptions {
   readonly settings?: WebSettings;
   readonly access?: () => Partial<AccessList>;
-  /** If omitted, only the archive is readable, and any attempt to send something to Temporal is recorded. */
+  /**
+   * The Temporal client. If omitted, only the archive is readable, and any attempt to send something to Temporal is
+   * recorded.
+   */
   readonly client?: Client;
   readonly subjects?: readonly string[];
   readonly codec?: WebDeps['codec'];

@@ -17,8 +17,8 @@ subjects:
 ${more}`;
 
 /**
- * Starts from the `first` configuration, and returns the policy or error code for it and for each later edit of the
- * file.
+ * Loads the `first` configuration, then each of the `later` versions of the file in turn. Returns the resulting policy
+ * or error code for each version.
  */
 const loadPolicyAcrossEdits = (first: string, ...later: readonly string[]) =>
   withHome(async (home) => {

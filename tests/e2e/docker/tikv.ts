@@ -66,7 +66,8 @@ export function describeComposeTikv(getEngine: () => DockerEngine): void {
       );
     const itRepairs = (what: string, test: () => Promise<void>) => it(`repairs ${what}`, test, TIMEOUT_MS);
 
-    // This test runs first, because the other faults also move leaders and could leave a ticket about leaders open.
+    // This test runs first, because the other faults also move region leaders and could leave behind an open ticket
+    // about leader distribution.
     itRepairs('leader concentration', async () => {
       await faults.concentrateLeaders('tikv0');
       await waitForRepair('foreign-scheduler/');

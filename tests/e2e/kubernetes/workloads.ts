@@ -16,7 +16,7 @@ export interface WorkloadOptions {
   readonly metadata?: object;
   readonly container?: object;
   readonly pod?: object;
-  /** Mounts a claim of this storage class at /data. */
+  /** If set, the pod mounts a persistent volume claim of this storage class at /data. */
   readonly storageClass?: string;
 }
 

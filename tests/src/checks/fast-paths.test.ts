@@ -32,7 +32,8 @@ it.each([
   const texts = operands.flatMap((a) =>
     operands.flatMap((b) => operands.map((c) => `${a} ${first} ${b} ${second} ${c}`)),
   );
-  // The library evaluates everything inside a conditional.
+  // Wrapping an expression in a conditional bypasses the fast paths, so the expression library computes the expected
+  // value.
   for (const text of texts) expect([text, evaluate(text)]).toEqual([text, evaluate(`true ? (${text}) : false`)]);
 });
 

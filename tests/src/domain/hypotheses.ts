@@ -6,7 +6,10 @@ import { evidenceId } from '../../../src/domain/ids.js';
 export const dead = { class: 'process-dead', target: 'tikv-2' };
 export const frozen = { class: 'process-frozen', target: 'tikv-2' };
 
-/** Builds an update that cites its evidence against the hypothesis if it is refuted, and for it otherwise. */
+/**
+ * Builds an update to a hypothesis. The evidence is cited as contradicting the hypothesis if the status is refuted, and
+ * as supporting it otherwise.
+ */
 export const update = (
   cause: typeof dead,
   status: HypothesisStatus,

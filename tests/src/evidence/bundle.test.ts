@@ -5,7 +5,7 @@ import { createFileStore } from '../../../src/evidence/file-store.js';
 import { buildArchivedTicket } from '../../support/killed-store.js';
 import { withHome } from './home.js';
 
-/** Exports a ticket whose record references one body that is in the store and one that is not. */
+/** Exports a ticket whose record references two evidence bodies, one of which is missing from the evidence store. */
 const exportTestBundle = () =>
   withHome(async (home) => {
     const store = createFileStore({ home });

@@ -12,7 +12,7 @@ const DISK_FULL_ERROR = {
   message: expect.stringMatching(/ could not be written: no space left \(ENOSPC\)$/),
   next: expect.stringContaining('Free disk space'),
 };
-/** Larger than a page, so part of it may be written before the disk fills up. */
+/** This body is larger than a memory page, so part of it may be written before the disk fills up. */
 const BODY = 'exit 137\n'.repeat(4_000);
 
 const listFiles = async ({ home }: SmallDisk) =>

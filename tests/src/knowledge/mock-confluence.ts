@@ -96,7 +96,10 @@ async function handleRequest(pages: MockPage[], request: IncomingMessage, respon
 interface PropertyRequest {
   readonly method: string | undefined;
   readonly isV2: boolean;
-  /** The last part of the path: the property's ID in v2, and its key in v1. */
+  /**
+   * The last segment of the request path, which identifies a page property: by ID in Confluence API v2, and by key in
+   * v1.
+   */
   readonly name: string | undefined;
   readonly query: URLSearchParams;
   readonly sent: RequestBody;

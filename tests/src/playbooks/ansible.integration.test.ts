@@ -42,7 +42,7 @@ describe('a play run by real Ansible', () => {
           mkdirSync(cache);
           const play = join(folder, 'motto/site.yml');
           const ready = await preparePlay({ play, project }, { folder: cache, hosts: HOSTS });
-          // Edits made after the play was loaded have no effect.
+          // Editing the files after the Ansible play has been loaded has no effect on what runs.
           writeFileSync(join(folder, 'motto/roles/motto/tasks/main.yml'), '- {name: other, debug: {}}');
 
           const file = join(folder, 'motto.txt');

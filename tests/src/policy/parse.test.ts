@@ -3,8 +3,9 @@ import { describe, expect, it } from '@jest/globals';
 import { parseCommand } from '../../../src/policy/classify.js';
 
 /**
- * Formats each argv as `place: words`. A `?` follows a word determined at run time, and a `*` follows one that may
- * expand to several words.
+ * Formats each command in a script as `place: words`, where `place` is the container or remote host that the command
+ * runs in, if any. A `?` follows a word that is determined at run time, and a `*` follows a word that may expand to
+ * several words.
  */
 const formatCommands = (command: string): string[] =>
   parseCommand(command).commands.map(({ where, words, reads, writes }) =>

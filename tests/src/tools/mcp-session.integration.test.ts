@@ -22,7 +22,7 @@ function openTool(url: string, env: Record<string, string>) {
   return (path = '/search?query=pd') => tool.request({ kind: 'http', api: tool.name, method: 'GET', path });
 }
 
-/** Serves the SDK's own server over HTTP, with a session for each client. */
+/** Runs the MCP SDK's own server over HTTP, with a session for each client. */
 async function startServer() {
   const sessions = new Map<unknown, StreamableHTTPServerTransport>();
   const state = { token: 'first', unknownSessionStatus: 404, started: 0, restart: () => sessions.clear() };

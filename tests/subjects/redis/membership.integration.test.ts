@@ -47,7 +47,7 @@ it(
       });
       expect(JSON.stringify(state)).not.toContain('not-to-be-kept');
 
-      // A replica that died while Medic was not running still belongs to its set.
+      // A replica that died while Medic was not running still belongs to its replica set.
       last.process.kill('SIGKILL');
       await once(last.process, 'exit');
       const kept = state.servers.map(({ address, before }) => ({

@@ -31,7 +31,10 @@ import { until } from '../../support/until.js';
 const { watch } = PROFILES.fast;
 const TICKET_CHECKS = TIKV.checks.filter(({ use }) => use === 'files');
 
-/** The tests share one lab and one store kill. Each test continues from the previous one. */
+/**
+ * The tests share one lab, in which a store is killed only once. Each test continues from the state that the previous
+ * test left.
+ */
 describe('the observer of a live lab', () => {
   let observer: SubjectObserver<TikvState>;
   let client: StoreClient;
@@ -164,7 +167,10 @@ describe('the observer of a live lab', () => {
   });
 });
 
-/** Starts a store by treating the lab as a medic.yaml cluster whose host runs each node as a systemd unit. */
+/**
+ * Starts a store through its systemd unit. To do so, it treats the lab like a cluster configured in medic.yaml, with
+ * one unit per node.
+ */
 async function startByUnit(topology: LabTopology, { home, node }: { home: string; node: string }): Promise<void> {
   const port = topology.stores.find(({ name }) => name === node)?.address.split(':')[1] ?? '';
   const command = await startStoreLikeTicket({ ...createSystemdHost(topology, home), topology, home, port });

@@ -145,12 +145,15 @@ function listSteadySignals(moments: readonly TimedState[], untilS: number): read
 const formatSignal = (checkName: string, target: string | null): string =>
   target === null ? checkName : `${checkName} ${target}`;
 
-/** A ticket opened within this many seconds of the end would outlast the recording. */
+/**
+ * If a ticket opened within this many seconds of the end of a recording, the recording would end before the
+ * investigation did.
+ */
 const END_MARGIN_SECONDS = 10;
 
 /**
- * Diagnoses a ticket opened at every moment that has a violation. Evidence-only violations count only while the fault
- * lasts.
+ * For each moment in the recording that has a violation, diagnoses a ticket as if it had opened at that moment.
+ * Violations of evidence-only checks, which normally open no tickets, are included only while the fault lasts.
  */
 export async function diagnoseEveryMoment(scenario: Scenario): Promise<readonly Diagnosis[]> {
   const { moments, healedAtS } = readRecording(scenario);

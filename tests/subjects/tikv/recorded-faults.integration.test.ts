@@ -47,7 +47,7 @@ const EXPECTED_REPAIRS: Partial<Record<Scenario, readonly string[]>> = {
 const listTargets = (tickets: readonly { readonly filed: OpenedTicket }[]) =>
   tickets.map(({ filed }) => filed.violations.find(({ target }) => target !== null)?.target ?? null);
 
-/** Investigates a ticket opened at every moment that has a violation. */
+/** For each moment in the recording that has a violation, investigates a ticket as if it had opened at that moment. */
 async function investigateEveryMoment(
   moments: readonly TimedState[],
   from: number,

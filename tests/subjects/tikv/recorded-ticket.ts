@@ -24,13 +24,16 @@ import { firstAttempt } from '../../support/first-attempt.js';
 export interface OpenedTicket {
   readonly s: number;
   readonly violations: readonly Violation[];
-  /** `shown` marks evidence-only health checks. They do not open tickets yet, but are investigated as if they did. */
+  /**
+   * The kind of health check that triggered the ticket. `files` is a check that opens tickets. `shown` is an
+   * evidence-only check, which does not open tickets yet but is investigated here as if it did.
+   */
   readonly by: 'files' | 'shown';
 }
 
 /**
  * Samples a recording at the interval of the `real` timing profile, and returns the tickets that would open. Each
- * ticket has the violations that were active when its target first had one.
+ * ticket contains the violations that were active at the time of its target's first violation.
  */
 export const listOpenedTickets = (moments: readonly TimedState[]): readonly OpenedTicket[] =>
   monitorRecording(moments, 'files');

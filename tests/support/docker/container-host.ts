@@ -4,7 +4,10 @@ import type { LocalHost } from '../../../src/host/local.js';
 import { createSupervisedHost, type HostShell, LOGIN_SHELL } from '../../../src/host/supervised.js';
 import type { DockerEngine } from './engine.js';
 
-/** Opens a container of a test engine as a host, for code that runs in the test's own process. */
+/**
+ * Returns a `Host` that runs commands in a container of a test Docker engine. It is for use by code that runs in the
+ * test's own process.
+ */
 export const openContainerHost = (engine: DockerEngine, name: string): Host =>
   openHost(engine, name, getContainerShell({ engine: 'docker', name }, false));
 

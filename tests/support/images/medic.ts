@@ -38,7 +38,10 @@ export function withMedicImage(): MedicImage {
   };
 }
 
-/** Builds deploy/Dockerfile from this checkout without a network, on a substitute for its base image. */
+/**
+ * Builds deploy/Dockerfile from this checkout without network access, using a locally built substitute for the base
+ * image.
+ */
 async function buildMedicImage(engine: DockerEngine): Promise<void> {
   const base = await describeNodeImage();
   const builder = { name: 'localhost/builder:1', layers: [...base.layers, await downloadsLayer()] };

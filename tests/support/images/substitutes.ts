@@ -47,7 +47,7 @@ export const downloadsLayer = async (): Promise<Layer> => ({
     '/checkout/node_modules': join(packageRoot(), 'node_modules'),
     '/cache/medic/temporal/temporal': (await temporalCli()).path,
   },
-  // The build does not read these, and they would make up a third of the layer.
+  // Exclude files that the build does not read. They would make up a third of the layer.
   exclude: ['*.map', 'node_modules/@biomejs/*', 'node_modules/playwright-core'],
 });
 

@@ -60,7 +60,10 @@ const NAMESPACES = ['--net', '--mount', '--pid', '--uts', '--ipc', '--cgroup'];
 /** Joins the cgroups listed before `--`, then runs the remaining arguments. */
 const JOIN_CGROUPS = 'while [ "$1" != -- ]; do echo $$ > "$1/cgroup.procs"; shift; done; shift; exec "$@"';
 
-/** Starts an isolated host with containerd, runc and the folders in `path` on its `PATH`. It ends with this process. */
+/**
+ * Starts an isolated host whose `PATH` includes containerd, runc and the folders in `path`. The host stops when this
+ * process exits.
+ */
 export async function startIsolatedHost(options: { path?: readonly string[]; env?: Env } = {}): Promise<IsolatedHost> {
   const packages = await Promise.all(['containerd', 'runc', 'tini'].map(unpackDebianPackage));
   const programs = packages.flatMap((root) => [join(root, 'usr/bin'), join(root, 'usr/sbin')]);

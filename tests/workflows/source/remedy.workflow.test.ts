@@ -46,7 +46,7 @@ const buildPreApproval = (part: Partial<PreApproval>): PreApproval => ({
   ...part,
 });
 
-/** Mocks Prometheus, reporting that more calls were admitted after the deploy. */
+/** Mocks Prometheus, reporting that the rate limiter admitted more calls after the deploy. */
 function createMockMeasurements(at: number, store: ReturnType<typeof createFileStore>): MeasureActivities {
   const from = instant(at - 5 * MINUTE_MS);
   const until = instant(at + 5 * MINUTE_MS);

@@ -38,7 +38,7 @@ const OFF_BY_ONE_CODE = `calls => calls.length <= ${LIMIT}\n`;
 
 interface ServiceState {
   readonly at: string;
-  /** Number of calls admitted out of ten in one window. */
+  /** Number of calls that the rate limiter admits when it receives ten in one time window. */
   readonly admitted: number;
 }
 

@@ -20,7 +20,7 @@ const STEPS = [1, 2, 3].map((n) => `- {run: "switch do {{target}} ${n}", describ
 
 interface PlanHarness {
   readonly house: LampHarness;
-  /** Unblocks the first step, which waits for this call. */
+  /** Lets the plan's first step continue. The step blocks until this method is called. */
   go(): void;
   start(): Promise<TicketHandle>;
 }

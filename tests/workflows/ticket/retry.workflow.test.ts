@@ -32,7 +32,10 @@ const INSPECT = { kind: 'shell', host: 'lab', command: 'labctl inspect tikv-2' }
 const RETRY = { by: 'ana', text: 'it failed because of a typo, see e99' };
 const FAILING_SAMPLE = { healthy: 'no', broken: [violation().fingerprint], causeGone: 'no', reason: 'down' } as const;
 
-/** Proposes starting the store once, citing the newest query, and then escalates, as the rules do. */
+/**
+ * Proposes once to start the store, citing the newest query as evidence. On later turns it escalates, as the rule-based
+ * reasoner does.
+ */
 function reason({ evidence, proposals }: ReasonerInput) {
   const { id } = evidence.findLast(({ call }) => call !== null)!;
   if (PROPOSE_STEP.kind !== 'propose') throw new Error('not a proposal');

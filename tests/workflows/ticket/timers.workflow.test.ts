@@ -40,7 +40,7 @@ describe('a proposal that nobody answers', () => {
       await ticket.advance(MINUTE_MS);
       expect(await status()).toMatchObject({ phase: 'escalated', pending: null });
 
-      // The escalation chain starts again from its first level once the ticket is escalated.
+      // When the ticket is handed to a person, notifications start again from the first level of the escalation chain.
       expect((await noticesInNext(45)).filter(({ to }) => to)).toMatchObject([{ kind: 'escalated', to: ['pager'] }]);
       const timeline = await ticket.timeline();
       expect(timeline.filter(({ type }) => type === 'told')).toMatchObject([

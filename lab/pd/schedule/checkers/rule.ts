@@ -71,8 +71,8 @@ function replaceDownPeer(round: SchedulingRound, { report, fit }: RegionFitConte
 }
 
 /**
- * Finds a peer that is down according to both the region's leader and PD. PD requires the store to have sent no
- * heartbeat for `max-store-down-time`.
+ * Finds a peer that is down according to both the region's leader and PD. PD considers a peer down once its store has
+ * sent no heartbeat for `max-store-down-time`.
  */
 function findDownPeer({ survey }: SchedulingRound, { report, fit }: RegionFitContext): Peer | undefined {
   const isReported = ({ id }: Peer) => report.downPeers.some(({ peer }) => peer.id === id);
@@ -90,8 +90,8 @@ function promoteLearner({ report, fit }: RegionFitContext): OperatorDraft | null
 }
 
 /**
- * Moves a peer to a better-isolated store (PD: `enable-location-replacement`). Does nothing while any peer is down or
- * pending.
+ * Moves a peer to a store that spreads the region's replicas over more locations, such as zones or racks (PD:
+ * `enable-location-replacement`). Does nothing while any peer is down or pending.
  */
 function improveIsolation(round: SchedulingRound, { report, fit }: RegionFitContext): OperatorDraft | null {
   const { survey } = round;

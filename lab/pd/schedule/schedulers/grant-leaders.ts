@@ -6,8 +6,8 @@ import { isHealthy, listFollowerStoreIds, listIdleRegions, type SchedulingRound 
 export const GRANT_LEADER = 'grant-leader-scheduler';
 
 /**
- * Moves one leader per round to each of the given stores, regardless of balance (PD: `grant_leader.go`). As in PD,
- * balance-leader moves them back unless it is paused.
+ * Moves one leader per round to each of the given stores, regardless of balance (PD: `grant_leader.go`). As in PD, the
+ * balance-leader scheduler moves the leaders back unless that scheduler is paused.
  */
 export function grantLeaders(round: SchedulingRound, storeIds: readonly number[]): OperatorDraft[] {
   const taken = new Set<number>();

@@ -10,7 +10,8 @@ import { readLabRows, readRows } from './recordings.js';
 const PAGE = new URL('../../../docs/sequences.md', import.meta.url);
 const GENERATED_SECTION = /(?<=<!-- sequences: begin -->\n\n)[\s\S]*(?=<!-- sequences: end -->)/;
 /**
- * Number of known differences between the simulator and a real cluster. Lower it when one is fixed, and never raise it.
+ * Number of known differences between the simulator and a real cluster. Lower this number when a difference is fixed,
+ * and never raise it.
  */
 const MAX_DIFFERENCES = 11;
 

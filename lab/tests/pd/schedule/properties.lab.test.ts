@@ -57,8 +57,8 @@ describe('scheduling under any sequence of events', () => {
 });
 
 /**
- * Lists a region's safety violations: fewer than three voters in either configuration, two peers on one store, or an
- * invalid leader.
+ * Lists a region's safety violations: fewer than three voters (in either the old or the new configuration, during a
+ * membership change), two peers on one store, or an invalid leader.
  */
 function listSafetyViolations({ region, leader }: ModelRegion): string[] {
   const { peers } = region;

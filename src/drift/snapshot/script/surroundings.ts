@@ -3,7 +3,7 @@ import { bash } from './bash.js';
 const MAX_NOTE_FILES = 20;
 const MAX_NOTE_BYTES = 4_096;
 
-/** Bash functions that read what lies around a failing node. Routine snapshots do not call them. */
+/** Bash functions that collect additional context from a failing node's host. Routine snapshots do not call them. */
 export const SURROUNDINGS_FUNCTIONS = bash`
 # Reads the files of the last day in which people leave instructions for each other.
 read_notes() {

@@ -6,7 +6,10 @@ import { formatBytes } from '../../state/format.js';
 import type { ClientBuffer, Server, ServerInfo } from '../../state.js';
 import { type FailureMode, formatList, type Problem } from './failure-mode.js';
 
-/** Detects memory that goes to client buffers instead of data, usually because a client has stopped reading. */
+/**
+ * Detects when client buffers are using up memory that is meant for data, usually because a client has stopped reading
+ * its replies.
+ */
 export const clientBuffers: FailureMode = {
   check: { name: 'client-memory', title: 'client buffers leave room for the data', explains: ['memory-nearly-full'] },
   cause: { name: 'client-buffers', title: 'client buffers are using up the memory' },

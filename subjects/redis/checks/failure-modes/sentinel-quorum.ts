@@ -20,8 +20,8 @@ import { CLUSTER, type FailureMode, formatList, type Problem } from './failure-m
 const DISCOVERY_SAMPLES = 2;
 
 /**
- * Detects Sentinels that have too few votes to elect a leader for a failover. Also detects Sentinels that have no vote
- * to spare because they still list dead Sentinels.
+ * Detects Sentinels that have too few votes to elect a leader for a failover. Also detects when they have no vote to
+ * spare, because the dead Sentinels that they still list raise the required majority.
  */
 export const sentinelQuorum: FailureMode = {
   check: { name: 'sentinel-quorum', title: 'the Sentinels have enough votes for a failover' },

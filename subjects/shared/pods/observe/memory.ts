@@ -12,7 +12,7 @@ export interface ConfigMapContent {
 export interface PodMemory {
   /** The last healthy revision, by the UID of its workload. */
   readonly revisions: Readonly<Record<string, string>>;
-  /** The last content with which pods were healthy, by `KIND/WORKLOAD/CONFIGMAP`. */
+  /** The last content of each ConfigMap with which pods were healthy, keyed by `KIND/WORKLOAD/CONFIGMAP`. */
   readonly goodConfigMaps: Readonly<Record<string, ConfigMapContent>>;
   /** The ConfigMap content that Medic overwrote when it last restored each ConfigMap, by `KIND/WORKLOAD/CONFIGMAP`. */
   readonly replacedConfigMaps: Readonly<Record<string, ConfigMapContent>>;

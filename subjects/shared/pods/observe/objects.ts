@@ -33,7 +33,10 @@ const API_ROOTS = {
 export const buildPath = (namespace: string, resource: keyof typeof API_ROOTS, name?: string): string =>
   `${API_ROOTS[resource]}/namespaces/${namespace}/${resource}${name === undefined ? '' : `/${encodeURIComponent(name)}`}`;
 
-/** Lists the StatefulSets and Deployments that the settings name. A TidbCluster has one for PD and one for TiKV. */
+/**
+ * Lists the StatefulSets and Deployments named in the settings. A `TidbCluster` expands to two StatefulSets, one for PD
+ * and one for TiKV.
+ */
 export function listWorkloadRefs({ workloads }: Pick<SubjectKubernetesConfig, 'workloads'>): readonly WorkloadRef[] {
   const names = workloads.flatMap((workload) => {
     const [kind, name] = workload.split('/');

@@ -20,7 +20,10 @@ export const POD_TIMINGS: Readonly<Record<ProfileName, PodTimings>> = {
 
 export type PodClock = PodTimings & { readonly nowMs: number };
 
-/** Converts a time from the API server, which the library's types declare as a `Date`. A missing time gives 0. */
+/**
+ * Converts a timestamp from the API server to milliseconds. Accepts a `Date` as well as a string, because the client
+ * library types timestamps as `Date`. Returns 0 if the timestamp is missing.
+ */
 export const toMs = (time: Date | string | undefined): number => (time ? new Date(time).getTime() : 0);
 
 /**
@@ -28,7 +31,7 @@ export const toMs = (time: Date | string | undefined): number => (time ? new Dat
  * s, but can appear shorter because timestamps are rounded to seconds.
  */
 const MIN_BACK_OFF_MS = 8_000;
-/** The kubelet forgets earlier exits once a container has run for this long. */
+/** The kubelet resets a container's restart back-off once the container has run for this long. */
 const BACK_OFF_RESET_MS = 600_000;
 const MAX_MESSAGE_LENGTH = 300;
 

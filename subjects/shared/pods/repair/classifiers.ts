@@ -23,8 +23,8 @@ const forbid = (reason: string): CommandClass => ({ kind: 'forbidden', reason })
 const USAGE = `the ${WORKLOADS_API} API only has GET /pods/NAME and the actions ${POD_ACTIONS.join(', ')}`;
 
 /**
- * Builds the classifiers of the `workloads` API. A free-form call gets the same checks as the equivalent built-in
- * action.
+ * Builds the policy classifiers for calls to the `workloads` API. A direct API call gets the same safety checks as the
+ * equivalent built-in action.
  */
 export const buildWorkloadClassifiers = (getLatest: LatestFacts): readonly HttpClassifier[] => [
   { api: WORKLOADS_API, method: 'GET', path: /^\/pods\/[^/]+$/, classify: () => READ },

@@ -29,8 +29,8 @@ const PLANNERS: Readonly<Record<PodActionName, (target: RepairTarget) => Planned
 };
 
 /**
- * Recognises a StatefulSet that was rolled back or given more memory, but waits for its broken pod to become ready
- * instead of replacing it.
+ * Checks whether a StatefulSet's rollout is stuck: the workload was rolled back or given more memory, but the
+ * controller is waiting for the broken pod to become ready instead of replacing that pod.
  */
 export function isRolloutStuck({ pod, workload }: Pick<PodReport, 'pod' | 'workload'>): boolean {
   const { kind, owner, revision, goodRevision, memoryLimits } = workload;

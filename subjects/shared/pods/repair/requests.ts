@@ -76,6 +76,9 @@ export function toBytes(quantity: string | undefined): number {
   return Number(count) * (UNIT_BYTES[unit] ?? Number.NaN);
 }
 
-/** Doubles a quantity in its own unit. Returns `null` for a form that Medic does not parse, such as `1e9`. */
+/**
+ * Doubles a Kubernetes quantity and keeps its unit. Returns `null` for a format that Medic does not parse, such as
+ * `1e9`.
+ */
 export const doubleQuantity = (quantity: string): string | null =>
   Quantity.safeParse(quantity).success ? quantity.replace(/^[\d.]+/, (count) => `${2 * Number(count)}`) : null;

@@ -93,7 +93,10 @@ const MIN_WORD_LENGTH = 3;
 const toWords = (text: string): readonly string[] =>
   (text.toLowerCase().match(/\w+(?:[.-]\w+)*/g) ?? []).filter((word) => word.length >= MIN_WORD_LENGTH);
 
-/** Lists a changed ConfigMap key and the words in its added and removed lines. Comment lines are ignored. */
+/**
+ * Returns the name of a changed ConfigMap key, plus the words in the lines that were added to or removed from its
+ * value. Comment lines are ignored.
+ */
 const listChangedWords = ({ key, removed, added }: ConfigChange): readonly string[] =>
   toWords([key, ...[...removed, ...added].filter((line) => !/^\s*(#|;|\/\/)/.test(line))].join(' '));
 

@@ -10,7 +10,7 @@ import type { PodFacts } from './queries.js';
 /** The confidence in a cause that only restates the pod's status. A cause that explains the status ranks higher. */
 const SYMPTOM = 0.75;
 
-/** Describes a pod's problem with the line of its log that most likely explains it. */
+/** Describes a pod's problem and quotes the log line that most likely explains the problem. */
 export function describeExit({ pod, log }: PodFacts): string {
   const line = log && (findErrorLine(log.lines) ?? findLastLine(log.lines));
   if (line) return `${describePod(pod)}; its log says "${toOneLine(line, 300)}"`;

@@ -1,7 +1,7 @@
 import { buildResumeArguments, getEngineCommand } from '../containers.js';
 import { findLineSuffix, type HostAccess, type HostServices } from '../manager.js';
 
-/** Returns the engine arguments that sudo has to allow. */
+/** Returns the `docker` or `podman` arguments that sudo must allow so that Medic can repair these containers. */
 const getRepairArguments = (services: readonly string[]): readonly string[] =>
   services.flatMap((name) => [`start ${name}`, `unpause ${name}`, buildResumeArguments(name)]);
 

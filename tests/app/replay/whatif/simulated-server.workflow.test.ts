@@ -7,8 +7,8 @@ const SCHEDULE_ACTIVITY: Command = { scheduleActivity: { seq: 1, activityType: '
 const CANCEL_ACTIVITY: Command = { requestCancelActivity: { seq: 1 } };
 
 /**
- * Creates a mock workflow that answers each activation with the next list of commands, and records the jobs that it
- * receives.
+ * Creates a mock workflow that responds to each Temporal activation (a batch of jobs for the workflow to process) with
+ * the next list of commands, and records the jobs that it receives.
  */
 function createMockWorkflow(...answers: readonly (readonly Command[])[]) {
   const left = [...answers];

@@ -180,7 +180,10 @@ const assertAtMost = (what: string, got: Sums | undefined, usd: number) =>
     () => `${what}: ${got?.spent} spent and ${got?.reserved} reserved pass ${usd} USD`,
   );
 
-/** Asserts that the month, agent and ticket accounts are within their limits right after a grant. */
+/**
+ * Asserts that the monthly, per-agent and per-ticket totals are within their spending limits right after a budget
+ * reservation is granted.
+ */
 function assertWithinLimits(
   ledger: Ledger,
   ceilings: Ceilings,

@@ -27,7 +27,7 @@ describe('the text of approval facts', () => {
   });
 });
 
-/** Computes the hash the same way as `evaluateSeries`. */
+/** Computes the hash of the approval facts in the same way as activities/evaluate-proposal.ts. */
 function computeCardHash({ status, board, evidence }: CardView): string {
   const { ticket: id, severity, symptom, pending } = status;
   const approvalFacts = withCardHash(
@@ -43,7 +43,7 @@ function renderCardText(view: CardView): string {
   return out().join('\n');
 }
 
-/** Yields the path of each leaf value, with a copy of the whole in which only that value is changed. */
+/** Yields the path of each leaf value, together with a copy of the input in which only that leaf is changed. */
 function* generateLeafMutations(value: unknown, path = ''): Generator<readonly [path: string, whole: unknown]> {
   if (value === null || typeof value !== 'object') {
     yield [path, typeof value === 'number' ? value + 1 : typeof value === 'string' ? `${value}~` : !value];

@@ -164,7 +164,8 @@ describe('model IDs', () => {
     [() => onMantle(AWS_KEYS), 'anthropic.claude-haiku-4-5'],
     [() => onVertex(), 'claude-haiku-4-5@20251001'],
   ])("keep the model's own request parameters (%#)", async (config, model) => {
-    // Ignore a rejection, because the mock applies a current model's rules to any model ID that it does not know.
+    // Ignore a rejected request. The mock API validates a request for an unknown model ID as if it were for a current
+    // model, so it may reject this request.
     await runTurn(await openReasoner(config(), { model: 'claude-haiku-4-5', effort: 'low' })).catch(() => {});
     expect(api.requests[0]).toMatchObject({ model, tool_choice: { type: 'any' } });
     expect(api.requests[0]?.output_config).toBeUndefined();

@@ -26,7 +26,7 @@ describeNamespaces('real firewalls and shapers', () => {
   beforeEach(() => network.reset());
 
   /**
-   * Runs the rules' diagnosis of kv-1, with a competing candidate cause whose status is `supported`. `roundTripMs`
+   * Runs the rule-based diagnosis of kv-1, with a competing candidate cause whose status is `supported`. `roundTripMs`
    * overrides the round-trip time that the kernel of kv-1 measured.
    */
   async function diagnose(roundTripMs = 0.1) {
@@ -231,7 +231,7 @@ describeNamespaces('real firewalls and shapers', () => {
   const countSentDatagrams = () =>
     Number(/^Udp: \d+ \d+ \d+ (\d+)/m.exec(network.run('kv-1', 'cat /proc/net/snmp'))[1]);
 
-  /** Keeps kv-1 sending to kv-2 from before `work` starts until it ends. */
+  /** Sends continuous traffic from kv-1 to kv-2, starting before `work` runs and stopping when `work` ends. */
   async function underLoad(work) {
     const before = countSentDatagrams();
     const stop = network.start(

@@ -28,7 +28,7 @@ export function createDeps(now = () => NOW_MS): OpenDeps {
   };
 }
 
-/** Opens a service on `statefulset/web`, and takes a first sample. */
+/** Opens a `service` subject that runs in `statefulset/web`, and takes a first sample. */
 export async function openWeb(
   cluster: MockCluster,
   { minUp, deps = createDeps() }: { minUp?: number; deps?: OpenDeps } = {},

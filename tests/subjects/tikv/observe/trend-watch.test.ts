@@ -7,7 +7,7 @@ import { fact, healthy, leadership, NO_RESPONSE, pdStore, REFUSED, withStore } f
 
 const WINDOW_MS = 60_000;
 
-/** Feeds a trend watch one cluster state per second. */
+/** Creates a trend tracker (`createTrendWatch`) and feeds it cluster states that are one second apart. */
 function startTrendWatch() {
   const updateTrends = createTrendWatch(WINDOW_MS);
   let second = 0;

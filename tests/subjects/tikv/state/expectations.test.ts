@@ -50,7 +50,7 @@ describe('expected conditions', () => {
     expect(kinds(pdStartedAgo(61))).toEqual([]);
     expect(kinds({ ...pdStartedAgo(299), profile: 'real' })).toEqual(['cold-start -']);
     expect(kinds({ ...pdStartedAgo(301), profile: 'real' })).toEqual([]);
-    // A newly started follower does not count, because the leader still has the full state.
+    // Restarting a PD follower is not a cold start, because the PD leader still has the full state.
     expect(kinds(withPd(healthy(), 'pd-0', { startedAt: fact(secondsAgo(5)) }))).toEqual([]);
     expect(kinds(healthy({ leadership: leadership({ leader: null }) }))).toEqual([]);
   });
