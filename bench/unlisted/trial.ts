@@ -110,7 +110,11 @@ async function judge(fault: UnlistedFault, { tickets, repository, home, isFaultP
       ? `${leading.cause.class}: ${leading.claim}. ${leading.because.replace(leading.claim, '')}`
       : null;
   const verified = main?.events.findLast((event) => event.type === 'proof' && event.result === 'healthy');
-  const isCauseNamed = diagnosis !== null && fault.cause.every((pattern) => new RegExp(pattern, 'i').test(diagnosis));
+  // A diagnosis that only lists the true cause among several changes does not name it.
+  const isCauseNamed =
+    diagnosis !== null &&
+    leading?.cause.class !== 'several-changes' &&
+    fault.cause.every((pattern) => new RegExp(pattern, 'i').test(diagnosis));
   return {
     fault: fault.name,
     expect: fault.expect,
