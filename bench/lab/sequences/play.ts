@@ -14,7 +14,7 @@ import type { FaultScene } from './scenes.js';
 
 const REGIONS = 24;
 const OPS_PER_SECOND = 80;
-/** Description of the lab, which runs under the same load as the real cluster did. */
+/** Description of the lab. Its load matches that of the recordings of a real cluster, with which it is compared. */
 export const LAB_DESCRIPTION = `simulated, 3 PDs, 4 stores, ${REGIONS} regions, ${OPS_PER_SECOND} ops/s`;
 
 const HEALTHY_TIMEOUT_MS = 60_000;

@@ -23,7 +23,11 @@ interface Change {
 /** Judges a series that has no objective, by looking for any change in its level, its total or its extremes. */
 export function judgeChange(comparison: Comparison): Judgement {
   if (!comparison.before.every(Number.isFinite))
-    return { says: 'unknown', because: 'some values before the deploy are infinite; define an objective' };
+    return {
+      says: 'unknown',
+      because:
+        'some values before the deploy are infinite, so before and after cannot be compared; define an objective to check instead',
+    };
   const bad = inferBadDirection(comparison.name);
   const scaled = bad === 1 ? comparison : measureFromFullSuccess(comparison);
   const changes = [findLevelChange, findCountChange, findHighValues, findLowValues, findRecentChange].flatMap(

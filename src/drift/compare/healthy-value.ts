@@ -101,7 +101,8 @@ function findPeerValue(fact: FactId, value: string | null, { peers, current }: C
   const [first, ...others] = sources.map((source) => getFact(source, fact));
   if (first === undefined) return null;
   const isText = fact.kind === 'file' && sources.every(({ lines }) => lines[fact.name]);
-  // Compare file contents with peers only if the text is stored. Keys and certificates always differ between nodes.
+  // Compare file contents with peers only if the snapshots store the file's text. They do not store it for keys and
+  // certificates, which differ even between healthy nodes.
   if (fact.kind === 'file' && first !== null && value !== null && !(isText && current.lines[fact.name])) return null;
   return isText || others.every((other) => isSameValue(fact, other, first))
     ? { value: first, sources, basis: 'peers' }

@@ -17,7 +17,10 @@ import { getProgramName, unwrapCommand } from './wrappers.js';
 
 /** A simple command extracted from a command line, with the context in which it runs. */
 export interface FlatArgv extends Argv {
-  /** Containers and hosts that the command runs in, outermost first. Empty if it runs on the call's own host. */
+  /**
+   * The containers and hosts that the command enters, as with `docker exec` or `ssh`, outermost first. Empty if the
+   * command stays on the host that Medic sends it to.
+   */
   readonly where: readonly string[];
   /**
    * Names of the variables set for this command only. If `words` is empty, this is a standalone assignment that sets
