@@ -97,6 +97,17 @@ const dispatcherQuery = defineQuery<DispatcherState>(QUERIES.desk);
 const now = (): Instant => instant(Date.now());
 
 /**
+ * Number of events after which the dispatcher starts a new history. Temporal would allow about 4,000, but a worker that
+ * takes over a subject must replay the whole history before it can open a ticket.
+ */
+const MAX_HISTORY_EVENTS = 500;
+
+function isHistoryLong(): boolean {
+  const { historyLength, continueAsNewSuggested } = workflowInfo();
+  return continueAsNewSuggested || historyLength >= MAX_HISTORY_EVENTS;
+}
+
+/**
  * Dispatcher workflow for one subject. It is single-threaded and does all deduplication. It numbers and starts tickets,
  * routes violations to them, and grants the lease to act. Reports are handled sequentially. A repeated or late report
  * from the same monitor has no effect, because each report contains the full state.
@@ -150,11 +161,11 @@ export async function desk(input: DispatcherInput): Promise<void> {
   });
 
   show();
-  while (!workflowInfo().continueAsNewSuggested || waiting.length > 0) {
-    await waitUntilWokenOrWindowEnds(
-      dispatcherContext,
-      () => waiting.length > 0 || workflowInfo().continueAsNewSuggested,
-    );
+  const isNewRunDue = patched('dispatcher-history-is-short')
+    ? () => isHistoryLong() && allHandlersFinished()
+    : () => workflowInfo().continueAsNewSuggested;
+  while (!isNewRunDue() || waiting.length > 0) {
+    await waitUntilWokenOrWindowEnds(dispatcherContext, () => waiting.length > 0 || isNewRunDue());
     const left = closeExpiredWindows(dispatcherContext);
     if (left) await applyDispatch({ input, context: dispatcherContext }, { dispatch: left, at: now() });
     for (const message of waiting.splice(0)) {

@@ -256,3 +256,17 @@ describe('tickets that share a cause', () => {
     });
   });
 });
+
+it('starts a new history long before Temporal suggests it, and keeps its open tickets', async () => {
+  await withTestDispatcher(async (dispatcher) => {
+    const down = violation('store-up', 'tikv-2');
+    await dispatcher.report([down]);
+    await dispatcher.status(7);
+    const { runId } = await dispatcher.handle.describe();
+    for (let batch = 0; batch < 25; batch++)
+      await Promise.all(Array.from({ length: 20 }, () => dispatcher.report([down])));
+    const state = await dispatcher.waitForState('the last report', ({ lastReport }) => lastReport?.seq === 501);
+    await until('a new history', async () => (await dispatcher.handle.describe()).runId !== runId || undefined);
+    expect(state).toMatchObject({ nextNumber: 8, tickets: [{ id: ticketId(dispatcher.subject, 7) }] });
+  });
+});
