@@ -51,21 +51,34 @@ export async function runTrial(fault: UnlistedFault, node: string, running: Runn
     await host.run(change.inject);
     if (!(await host.test(change.present))) throw new Error(`${change.name} did not take effect`);
   }
-  const { tickets, approvals } = await operate(running, listTickets);
-  const revertedDecoys: string[] = [];
-  for (const { name, present } of fault.decoys) if (!(await host.test(present))) revertedDecoys.push(name);
+  const reverted = new Set<string>();
+  const checkDecoys = async () => {
+    for (const { name, present } of fault.decoys) if (!(await host.test(present))) reverted.add(name);
+  };
+  const { tickets, approvals } = await operate(running, listTickets, checkDecoys);
+  await checkDecoys();
+  const revertedDecoys = [...reverted];
   const isFaultPresent = await host.test(fault.present);
   return { ...(await judge(fault, { tickets, repository, home, isFaultPresent })), approvals, revertedDecoys };
 }
 
-/** Approves plans until every ticket has ended or is waiting for an approval that one person cannot give. */
-async function operate({ client }: RunningDemo, listTickets: () => Promise<readonly TicketStatus[]>) {
+/**
+ * Approves plans until every ticket has ended or is waiting for an approval that one person cannot give.
+ *
+ * @param checkDecoys - Runs while a repair is being verified, because a rollback would restore a reverted decoy.
+ */
+async function operate(
+  { client }: RunningDemo,
+  listTickets: () => Promise<readonly TicketStatus[]>,
+  checkDecoys: () => Promise<void>,
+) {
   const began = performance.now();
   const approved = new Set<string>();
   let tickets: readonly TicketStatus[] = [];
   while (performance.now() - began < (tickets.length === 0 ? TICKET_WAIT_MS : TRIAL_LIMIT_MS)) {
     await sleep(POLL_MS);
     tickets = await listTickets().catch(() => tickets);
+    if (tickets.some(({ phase }) => phase === 'verifying')) await checkDecoys();
     for (const status of tickets.filter(isApprovable)) {
       const key = `${status.pending?.proposal.id} ${status.pending?.basisHash}`;
       if (!approved.has(key))
