@@ -92,10 +92,12 @@ const EXCERPT_LIMITS: readonly RenderLimits[] = [
 
 /** Returns the most detailed rendering that fits in an excerpt. */
 function condense(comparison: Comparison): string {
+  const { user, uid } = comparison.dependencies;
+  const account = uid ? `; runs as ${user} (UID ${uid})` : '';
   let text = '';
   for (const limits of EXCERPT_LIMITS) {
     const { errors, differences, notChecked } = renderComparison(comparison, limits);
-    const heading = `process ${comparison.process}; ${describeBasis(comparison)}`;
+    const heading = `process ${comparison.process}; ${describeBasis(comparison)}${account}`;
     text = [heading, ...errors, ...differences, ...(notChecked.length > 0 ? ['not checked:', ...notChecked] : [])].join(
       '\n',
     );

@@ -207,3 +207,9 @@ it('runs as `medic diff`, which stores no snapshot and rejects an unknown node',
   expect(fs.existsSync(join(home, 'snapshots'))).toBe(false);
   expect(await diff('other')).toMatchObject({ code: 1, err: [expect.stringContaining('MEDIC_DIFF_UNAVAILABLE')] });
 });
+
+it('remembers the shared libraries of a process that has since died', async () => {
+  await killRedis();
+  const { dependencies } = await nodes.compare('cache', { isUp: false });
+  expect(dependencies.paths).toContainEqual(expect.stringMatching(/\/libm\.so\.6$/));
+});

@@ -3,7 +3,7 @@ import { type Notice, REPLACED_DATA } from '../../../src/domain/drift/comparison
 import { listDifferences } from '../../../src/drift/compare/compare.js';
 import { listNotices } from '../../../src/drift/snapshot/notices.js';
 import { Records } from '../../../src/drift/snapshot/records.js';
-import { CONFIG, differs, fatal } from './comparisons.js';
+import { CONFIG, comparisonWith, differs, fatal } from './comparisons.js';
 import { diagnose, RESTART } from './diagnose.js';
 import { buildBaseline, buildContext, buildSnapshot } from './snapshots.js';
 
@@ -135,4 +135,19 @@ describe('a configuration file that has lost its text', () => {
       changes: undefined,
     });
   });
+});
+
+it('moves a shared library back, although the loader does not name its directory', () => {
+  const path = '/usr/lib/libz.so.1';
+  const dependencies = { ...comparisonWith({}).dependencies, paths: [path] };
+  const errors = [
+    fatal(
+      'app: error while loading shared libraries: libz.so.1: cannot open shared object file: No such file or directory',
+    ),
+  ];
+  const differences = [differs('entry', path, ['file', null], { movedTo: `${path}.off` })];
+  expect(diagnose({ dependencies, errors, differences })?.changes).toEqual([
+    { kind: 'move', path: `${path}.off`, to: path },
+    RESTART,
+  ]);
 });

@@ -97,6 +97,9 @@ inspect_process() {
     while IFS= read -r word; do
       word=$(readlink "/proc/$pid/fd/\${word##*/}") && [ -f "$word" ] && add_role named "$word"
     done < <(timeout 1 grep -rls '^lock:' /proc/$pid/fdinfo | head -n 20)
+    # The loader opens a library by its major version, and that name survives a package upgrade.
+    while IFS= read -r word; do [ ! -f "$word" ] || add_role named "$word"
+    done < <(timeout 1 grep -aoE '/[^ ]+/lib[^/ ]+[.]so[.][0-9]+' /proc/$pid/maps | sort -u | head -n 20)
   else
     emit skip 'open files' denied
   fi
