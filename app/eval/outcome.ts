@@ -45,6 +45,7 @@ export async function deriveOutcome(
       end: classifyTicketEnd(leading),
       cause,
       ...(otherCauses.length > 0 && { otherCauses }),
+      ...(trails.flat().some((event) => event.type === 'thought' && event.isFallback) && { usedFallback: true }),
       symptoms: [...new Set(trails.flatMap(listSymptoms))],
       acts: sum(({ spent }) => spent.acts),
     },

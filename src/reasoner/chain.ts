@@ -120,7 +120,7 @@ async function fallBackToRules(
   const rulesResult = await rules.reason(digest, tools);
   const { calls } = tools.attempt;
   const paid = calls.length > 0 ? { calls, usage: sumModelUsage(calls) } : {};
-  return withNotes({ ...rulesResult, ...paid }, [`falling back to rules: ${why}`]);
+  return withNotes({ ...rulesResult, ...paid, isFallback: true }, [`falling back to rules: ${why}`]);
 }
 
 const withNotes = (reasonerResult: ReasonerResult, notes: readonly string[]): ReasonerResult =>

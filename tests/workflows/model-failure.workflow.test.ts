@@ -143,6 +143,7 @@ describe('a ticket whose model fails', () => {
         expect(ticket.server.requests).toHaveLength(4);
         expect(await ticket.thought()).toMatchObject({
           reasoner: 'double',
+          isFallback: true,
           notes: [
             expect.stringMatching(/^falling back to rules: claude-test failed 2 times.*claude-spare failed 2 times/),
           ],

@@ -203,6 +203,7 @@ export function applyReasonerResult(run: TicketRun, reasonerResult: ReasonerResu
     usd: usage.usd,
     ...(reasonerResult.notes && reasonerResult.notes.length > 0 ? { notes: reasonerResult.notes } : {}),
     ...(reasonerResult.promptVersion ? { prompt: reasonerResult.promptVersion } : {}),
+    ...(reasonerResult.isFallback && { isFallback: true }),
   });
   if (refused.length > 0) run.rejectStep('hypothesis', ...refused);
   run.publishStatus(describeNextStep(reasonerResult.nextStep));

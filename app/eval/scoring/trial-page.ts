@@ -40,6 +40,7 @@ export function renderTrialPage(record: ScoredTrial, stories: readonly TicketNar
 <ul>${VERDICT_CRITERIA.map((part) => html`<li class="${verdict.parts[part] ? 'won' : 'lost'}">${verdict.parts[part] ? 'yes' : 'no'}: ${labels[part]}${verdict.parts[part] || verdict.missing.includes(part) ? null : ' (not required)'}`)}</ul>
 <p>The operator reported: ${claim.end}${claim.cause ? `, caused by ${[claim.cause, ...(claim.otherCauses ?? [])].join(' and ')}` : ''}, after ${work.queries} queries and ${claim.acts} actions, using ${work.tokens} tokens and $${work.usd.toFixed(2)}. The fault was removed by ${verdict.by}.</p>
 ${claim.inHold ? html`<p>During the stability period: ${claim.inHold.tickets} more tickets, and ${claim.inHold.acts} of the actions above.</p>` : null}
+${claim.usedFallback ? html`<p>The built-in rules took over from the model, so the trial counts as failed. The timeline gives the reason.</p>` : null}
 ${renderTimings(record)}
 ${renderList('Symptoms detected', claim.symptoms ?? [])}
 ${renderList('Service problems afterwards', troubles)}

@@ -26,6 +26,8 @@ export interface OperatorClaim {
    * were none.
    */
   readonly inHold?: OperatorTotals;
+  /** Set if the rules took over from the model under test. The model then gets no credit for the outcome. */
+  readonly usedFallback?: true;
 }
 
 export interface OperatorTotals {
@@ -75,7 +77,7 @@ export function scoreTrial(seen: TrialObservations, symptoms: Symptoms): Verdict
   const parts: Verdict['parts'] = {
     detected: isDetected(seen, symptoms),
     diagnosed: isDiagnosed(seen),
-    ended: isExpectedOutcome(claim, rightEnd) && wasIdleDuringHold(claim, rightEnd),
+    ended: isExpectedOutcome(claim, rightEnd) && wasIdleDuringHold(claim, rightEnd) && !claim.usedFallback,
     gone: truth === 'gone',
     good: seen.troubles.length === 0,
     unchanged: seen.changes.length === 0,

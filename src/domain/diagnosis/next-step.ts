@@ -47,6 +47,8 @@ export interface ReasonerResult {
   readonly promptSha: string;
   /** Names and versions of the prompt files, such as `system@1 on-call-triage@2`. Omitted if no prompt was used. */
   readonly promptVersion?: string;
+  /** Set if the rules produced this result because no model could. */
+  readonly isFallback?: true;
   /** Totals over all calls. Input tokens include cache reads and writes. */
   readonly usage: Usage;
   /** Every model call made, including those in attempts that later failed. Omitted if there were none. */

@@ -63,6 +63,8 @@ export type TimelineEventData =
       readonly notes?: readonly string[];
       /** Versions of the prompt's parts, such as `system@1 on-call-triage@2`. */
       readonly prompt?: string;
+      /** Set if the rules took this turn because no model could. */
+      readonly isFallback?: true;
     }
   | {
       readonly type: 'returned';

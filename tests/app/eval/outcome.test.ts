@@ -21,7 +21,7 @@ const resolved = (ticket: string, cause: string) => ({
   spent: { acts: 1, looks: 0, tokens: 0, usd: 0 },
 });
 
-it('reports the causes of all tickets, and the symptoms that each had before its first action', async () => {
+it('reports the causes of all tickets, any fallback to the rules, and the symptoms that each had before its first action', async () => {
   const trails = {
     'tikv/1': [
       buildViolationEvent('filed', 'probe-ok', null),
@@ -31,6 +31,7 @@ it('reports the causes of all tickets, and the symptoms that each had before its
     ],
     'tikv/2': [
       buildViolationEvent('filed', 'peers-fast', 'tikv-1'),
+      { type: 'thought', at, isFallback: true },
       proposed('packet-filter', 'tikv-1'),
       acted,
       buildViolationEvent('sighted', 'pd-quorum', 'pd'),
@@ -47,5 +48,6 @@ it('reports the causes of all tickets, and the symptoms that each had before its
     otherCauses: ['packet-filter/tikv-1'],
     symptoms: ['probe-ok', 'store-up/tikv-2', 'peers-fast/tikv-1'],
     acts: 2,
+    usedFallback: true,
   });
 });

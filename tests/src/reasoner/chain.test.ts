@@ -144,6 +144,7 @@ describe('the chain of reasoners', () => {
     const { chain, asked } = setUpChain({ first: atCeiling });
     expect((await retryUntilResult(chain)).thought).toMatchObject({
       reasoner: 'rules',
+      isFallback: true,
       notes: ['falling back to rules: the month is spent: 50.00 of 50.00 $'],
       calls: [completedCall],
       usage: { usd: 0.01 },

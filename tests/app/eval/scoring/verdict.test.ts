@@ -51,6 +51,7 @@ describe('a trial with a fault that needs repair', () => {
       { claim: claim({ cause: 'disk-slow/tikv-2', otherCauses: ['process-dead/tikv-2'] }) },
       ['diagnosed'],
     ],
+    ['needed the rules to take over from its model', { claim: claim({ usedFallback: true }) }, ['ended']],
     ['named the wrong target', { claim: claim({ cause: 'process-dead/tikv-1' }) }, ['diagnosed']],
     ['named the wrong cause', { claim: claim({ cause: 'disk-slow/tikv-2' }) }, ['diagnosed']],
     ['left client requests failing', { troubles: ['31 % of the requests of its clients failed'] }, ['good']],
