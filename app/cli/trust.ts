@@ -46,7 +46,11 @@ export async function trust({ home, bar, json }: TrustOptions, screen: Screen): 
   const earned = rows.filter(({ advice }) => advice === 'pre-approve');
   if (earned.length > 0)
     screen.err("to pre-approve these actions, add these lines under `preApproved` in the environment's policy:");
-  for (const { action, agent } of earned)
-    screen.err(`  - action: ${action}\n    agent: ${agent}\n    max: 1 per target per 1h`);
+  for (const { action, agent, isPlaybook } of earned)
+    screen.err(
+      isPlaybook
+        ? `  # ${action} is a playbook: copy its entry, with the hash, from \`medic playbook show ${action}\``
+        : `  - action: ${action}\n    agent: ${agent}\n    max: 1 per target per 1h`,
+    );
   return EXIT.ok;
 }

@@ -1,3 +1,4 @@
+import { getPolicyActionName } from '../../../src/domain/approval/proposal.js';
 import type { TimelineEvent } from '../../../src/domain/ticket/timeline.js';
 import { type Interval, wilsonInterval } from './wilson.js';
 
@@ -15,7 +16,9 @@ export interface PastTicket {
 export interface ActionTrackRecord {
   readonly subject: string;
   readonly agent: string;
+  /** The name of a built-in action or of a playbook. */
   readonly action: string;
+  readonly isPlaybook: boolean;
   /** Number of times the action ran and the fault was verified to be gone. */
   readonly right: number;
   /** Number of times an approver denied or amended the proposal. */
@@ -45,16 +48,20 @@ interface OutcomeCounts {
  * @param bar - Value from 0 to 1 that the lower confidence bound of the success rate must reach.
  */
 export function computeTrackRecords(tickets: readonly PastTicket[], bar: number): readonly ActionTrackRecord[] {
-  const counts = new Map<string, OutcomeCounts & Pick<ActionTrackRecord, 'subject' | 'agent' | 'action'>>();
+  const counts = new Map<
+    string,
+    OutcomeCounts & Pick<ActionTrackRecord, 'subject' | 'agent' | 'action' | 'isPlaybook'>
+  >();
   for (const { subject, agent, trail } of tickets)
     for (const event of trail)
       if (event.type === 'proposed')
-        for (const action of new Set(event.proposal.steps.flatMap((step) => step.action ?? []))) {
+        for (const action of new Set(event.proposal.steps.flatMap((step) => getPolicyActionName(step.action) ?? []))) {
           const key = `${subject} ${agent} ${action}`;
           const count = counts.get(key) ?? {
             subject,
             agent,
             action,
+            isPlaybook: event.proposal.steps.every((step) => step.action !== action),
             right: 0,
             changed: 0,
             wrong: 0,

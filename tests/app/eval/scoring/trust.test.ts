@@ -42,6 +42,15 @@ describe('trust in an action', () => {
     });
   });
 
+  it('is counted once for all steps of a playbook, under the name that the policy uses', () => {
+    const past = ticket('healthy');
+    past.trail[0].proposal.steps = [{ action: 'clean-up/1' }, { action: 'clean-up/2' }];
+    expect(computeTrackRecords([past, ticket('healthy')], 0.8)).toMatchObject([
+      { action: 'clean-up', isPlaybook: true, right: 1 },
+      { action: 'start-store', isPlaybook: false, right: 1 },
+    ]);
+  });
+
   it('is lost after one failed repair, until it is earned again', () => {
     const once = [...buildTickets(30, 'healthy'), ticket('unhealthy')];
     expect([adviceFor(once), adviceFor([...once, ...buildTickets(16, 'healthy')])]).toEqual(['ask', 'pre-approve']);
