@@ -15,7 +15,7 @@ import { MedicError } from '../../src/domain/errors.js';
 import { formatViolationName } from '../../src/domain/monitor/violation.js';
 import { formatAuthor } from '../../src/domain/render/proposal-lines.js';
 import { formatAge } from '../../src/domain/text/age.js';
-import { type NamedDispatcher, readDispatchers } from '../client/dispatcher-states.js';
+import { findDefaultSubject, type NamedDispatcher, readDispatchers } from '../client/dispatcher-states.js';
 import { getSubjectControls } from '../client/subject-controls.js';
 import { getShortExpiry } from '../client/ticket-messages.js';
 import { type SpeakerOptions, signUserMessage } from './answer.js';
@@ -28,7 +28,7 @@ import { printTable } from './table.js';
 
 interface CommonOptions extends SpeakerOptions {
   readonly home: string;
-  readonly subject: string;
+  readonly subject?: string;
 }
 
 export interface MaintenanceOptions extends CommonOptions {
@@ -42,12 +42,13 @@ export interface MaintenanceOptions extends CommonOptions {
 export async function beginMaintenance(options: MaintenanceOptions, screen: Screen): Promise<number> {
   const request = toRequest(options);
   return withLiveSession(options.home, async ({ client }) => {
-    const window = await getSubjectControls(client, options.subject).beginMaintenance(request);
-    screen.out(`${options.subject} ${window.id} on ${formatTarget(window)} until ${window.until}`);
+    const subject = options.subject ?? (await findDefaultSubject(client));
+    const window = await getSubjectControls(client, subject).beginMaintenance(request);
+    screen.out(`${subject} ${window.id} on ${formatTarget(window)} until ${window.until}`);
     screen.err(
       'In this window, failing checks on the target are recorded, but no tickets are opened and no actions run. To end the window early:',
     );
-    screen.err(`  ${formatCliCommand(`maintenance end ${window.id}`, options.home)}`);
+    screen.err(`  ${formatCliCommand(`maintenance end ${window.id} --subject ${subject}`, options.home)}`);
     return EXIT.ok;
   });
 }
@@ -70,11 +71,14 @@ function toRequest({ target, all, for: time, reason, by }: MaintenanceOptions): 
 /** Implements `medic maintenance end ID`. */
 export const endMaintenance = (id: string, options: CommonOptions, screen: Screen): Promise<number> =>
   withLiveSession(options.home, async ({ client }) => {
-    const controls = getSubjectControls(client, options.subject);
-    const window = await controls.endMaintenance(await buildWindowEnd(await controls.read(), id, options));
+    const subject = options.subject ?? (await findDefaultSubject(client));
+    const controls = getSubjectControls(client, subject);
+    const window = await controls.endMaintenance(
+      await buildWindowEnd(await controls.read(), id, { ...options, subject }),
+    );
     const left = window.recorded.filter(({ isActive }) => isActive).length;
     screen.out(
-      `${options.subject} ${id} has ended; ${left === 0 ? 'no checks are failing' : `${left} ${left === 1 ? 'check' : 'checks'} still failing, so tickets will be opened`}`,
+      `${subject} ${id} has ended; ${left === 0 ? 'no checks are failing' : `${left} ${left === 1 ? 'check' : 'checks'} still failing, so tickets will be opened`}`,
     );
     return EXIT.ok;
   });
@@ -86,10 +90,10 @@ export const endMaintenance = (id: string, options: CommonOptions, screen: Scree
 function buildWindowEnd(
   dispatcher: DispatcherState,
   id: string,
-  options: CommonOptions,
+  { subject, ...options }: SpeakerOptions & { readonly subject: string },
 ): Promise<EndMaintenanceRequest> {
   const window = getMaintenanceState(dispatcher).open.find((each) => each.id === id);
-  const run = window ? getWindowSigningId(options.subject, window) : '';
+  const run = window ? getWindowSigningId(subject, window) : '';
   return signUserMessage(options, {
     purpose: 'end of maintenance',
     run,

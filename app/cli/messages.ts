@@ -1,6 +1,7 @@
 import { getFreezeId } from '../../src/domain/dispatch/dispatcher.js';
 import { MedicError } from '../../src/domain/errors.js';
 import { type Decision, MESSAGES } from '../../workflows/contract.js';
+import { findDefaultSubject } from '../client/dispatcher-states.js';
 import { getSubjectControls } from '../client/subject-controls.js';
 import {
   getPendingProposal,
@@ -104,10 +105,11 @@ function printSigned(decision: Decision, screen: Screen): number {
 
 /** Implements `medic freeze --reason`. No actions run on the subject while it is frozen. */
 export const freeze = (
-  { home, subject, by, reason }: CommonOptions & { readonly subject: string; readonly reason: string },
+  { home, by, reason, ...options }: CommonOptions & { readonly subject?: string; readonly reason: string },
   screen: Screen,
 ): Promise<number> =>
   withLiveSession(home, async ({ client }) => {
+    const subject = options.subject ?? (await findDefaultSubject(client));
     await getSubjectControls(client, subject).freeze({ by: getAuthorName(by), reason });
     screen.out(`${subject} frozen: Medic will run no actions on this service`);
     return EXIT.ok;
@@ -115,10 +117,11 @@ export const freeze = (
 
 /** Implements `medic unfreeze`. Allows actions on the subject again. Succeeds if the subject is not frozen. */
 export const unfreeze = (
-  { home, subject, ...options }: CommonOptions & SpeakerOptions & { readonly subject: string },
+  { home, ...options }: CommonOptions & SpeakerOptions & { readonly subject?: string },
   screen: Screen,
 ): Promise<number> =>
   withLiveSession(home, async ({ client }) => {
+    const subject = options.subject ?? (await findDefaultSubject(client));
     const controls = getSubjectControls(client, subject);
     const { frozen } = await controls.read();
     if (frozen) {

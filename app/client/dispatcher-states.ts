@@ -1,5 +1,6 @@
 import type { Client } from '@temporalio/client';
 import type { DispatcherState } from '../../src/domain/dispatch/dispatcher.js';
+import { SUBJECT_TYPES } from '../../subjects/registry.js';
 import { type DispatcherHolds, getDispatcherId, MEMO_KEYS, QUERIES } from '../../workflows/contract.js';
 import { allSettled } from './all-settled.js';
 
@@ -22,15 +23,28 @@ export const readDispatchers = (client: Client): Promise<readonly NamedDispatche
 export const readDispatchersWithHolds = (client: Client): Promise<readonly NamedDispatcher[]> =>
   readMatchingDispatchers(client, (memo) => (memo?.[MEMO_KEYS.desk] as DispatcherHolds | undefined)?.back !== false);
 
-async function readMatchingDispatchers(
-  client: Client,
-  isWanted: (memo: Readonly<Record<string, unknown>> | undefined) => boolean,
-): Promise<readonly NamedDispatcher[]> {
+/**
+ * Returns the subject for a command without `--subject`. That is the only monitored subject or, if there are several,
+ * the one named after the first subject type.
+ */
+export async function findDefaultSubject(client: Client): Promise<string> {
+  const [only, ...others] = await listSubjects(client, () => true);
+  return only !== undefined && others.length === 0 ? only : SUBJECT_TYPES[0].name;
+}
+
+type MemoFilter = (memo: Readonly<Record<string, unknown>> | undefined) => boolean;
+
+async function readMatchingDispatchers(client: Client, isWanted: MemoFilter): Promise<readonly NamedDispatcher[]> {
+  const subjects = await listSubjects(client, isWanted);
+  return allSettled(subjects.map(async (subject) => ({ subject, desk: await readDispatcher(client, subject) })));
+}
+
+async function listSubjects(client: Client, isWanted: MemoFilter): Promise<readonly string[]> {
   const subjects: string[] = [];
   const query = 'WorkflowType = "desk" AND ExecutionStatus = "Running"';
   for await (const { workflowId, memo } of client.workflow.list({ query, pageSize: 1_000 }))
     if (isWanted(memo)) subjects.push(workflowId.replace(/^desk\//, ''));
-  return allSettled(subjects.sort().map(async (subject) => ({ subject, desk: await readDispatcher(client, subject) })));
+  return subjects.sort();
 }
 
 const readDispatcher = (client: Client, subject: string): Promise<DispatcherState> =>

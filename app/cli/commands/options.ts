@@ -37,12 +37,8 @@ export function addDiscoveryOptions(
   );
 }
 
-/**
- * Creates the `--subject` option. It defaults to the name of the first subject type, since a subject's default name is
- * the name of its type.
- */
-export const subjectOption = (what = 'Subject to act on') =>
-  new Option('--subject <name>', what).default(SUBJECT_TYPES[0].name);
+export const subjectOption = () =>
+  new Option('--subject <name>', `Subject to act on (default: the only one, or else ${SUBJECT_TYPES[0].name})`);
 
 /** Creates `--type` for a new lab. It is hidden from help if there is only one type. */
 export const typeOption = () =>
