@@ -25,7 +25,8 @@ export const storeReachableCheck: HealthCheck<TikvState> = {
   optional: true,
   check: (state) => {
     const isUnresponsive = ({ reach }: Store) => reach.known && !isResponding(reach.value);
-    const formatMessage = (count: number) => `none of the ${count} stores is responding on its status port`;
+    const formatMessage = (count: number) =>
+      `${count} of ${state.vitals.stores.length} stores are not responding on their status ports`;
     return mergeWidespreadFailures(
       checkEach('store-reachable', state.vitals.stores, (store) => checkReachable(state, store)),
       state.vitals.stores,

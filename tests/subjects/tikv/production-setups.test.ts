@@ -168,6 +168,13 @@ describe('stores that lose their heartbeats together', () => {
     });
   });
 
+  it('are counted against all stores if they do not respond to Medic either', () => {
+    const down = [0, 1, 2].reduce((state, index) => withPd(state, index, DEAD, REFUSED), healthy());
+    expect(listTicketViolations(down)).toContain(
+      'store-reachable cluster: 3 of 4 stores are not responding on their status ports',
+    );
+  });
+
   it('raise separate violations if they are not the majority', () => {
     const two = [0, 1].reduce((state, index) => withPd(state, index, DEAD), healthy());
     expect(listTicketViolations(two)).toHaveLength(2);
