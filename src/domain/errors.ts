@@ -131,7 +131,7 @@ export const ERRORS = {
   },
   MEDIC_DECIDE_EXPIRED: {
     what: 'The decision has expired, or its expiry time is too far in the future.',
-    next: 'Submit the decision again. An approval is valid for 15 minutes by default, or up to 24 h with `--for`.',
+    next: 'Submit the decision again. `--for` sets how long an approval is valid, up to 24 h.',
   },
   MEDIC_IDENTITY_EXISTS: {
     what: 'A key already exists, and Medic never overwrites keys.',

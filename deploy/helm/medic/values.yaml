@@ -33,7 +33,7 @@ temporal:
 # Names of existing Secrets. Their values never pass through Helm.
 secrets:
   # Each key becomes an environment variable, such as ANTHROPIC_API_KEY, TEMPORAL_API_KEY or one that medic.yaml names.
-  # A Secret with the name of the release is also used, if it exists.
+  # The Secret RELEASE-medic (or RELEASE, if that name contains "medic") is also used, if it exists.
   env: []
   # Each key becomes the file /etc/medic-secrets/SECRET/KEY.
   files: []
