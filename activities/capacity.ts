@@ -22,7 +22,7 @@ export interface CapacityCheckInput {
 export function listUpstreamCauses({ room, rules, facts, steps }: CapacityCheckInput): readonly string[] {
   const { upstream = [] } = room.subject;
   if (upstream.length === 0) return [];
-  const sick = new Set(listViolations(room.subject, facts.picture, facts.at).map(({ target }) => target));
+  const sick = new Set(listViolations(room.subject, facts.clusterState, facts.at).map(({ target }) => target));
   return steps.some((step) => isCapacityStep({ room, rules, step, sick })) ? upstream : [];
 }
 

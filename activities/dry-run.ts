@@ -21,13 +21,19 @@ const MAX_LINE_LENGTH = 200;
  */
 export async function withDryRun(
   context: Pick<SubjectContext, 'subject' | 'hosts' | 'patches'>,
-  { step, ruled, picture }: { readonly step: Step; readonly ruled: StepPolicyDecision; readonly picture: unknown },
+  {
+    step,
+    ruled,
+    clusterState,
+  }: { readonly step: Step; readonly ruled: StepPolicyDecision; readonly clusterState: unknown },
   deps: DryRunDeps,
 ): Promise<StepPolicyDecision> {
   if (step.patch) return withPatchDryRun(context, { patch: step.patch, ruled }, deps);
   const { subject, hosts } = context;
   const { secrets, signal } = deps;
-  const tried = subject.actions.find(({ name }) => name === step.action)?.playbookStep?.preview?.(step.target, picture);
+  const tried = subject.actions
+    .find(({ name }) => name === step.action)
+    ?.playbookStep?.preview?.(step.target, clusterState);
   const host = tried?.kind === 'shell' ? hosts.get(tried.host) : undefined;
   if (tried?.kind !== 'shell' || !host || ruled.ruling.kind === 'forbidden') return ruled;
   const { outcome, output } = await runAndCollect(

@@ -133,7 +133,7 @@ async function evaluateProposal(
     planEvaluation.steps.map(({ commands, ruling }, at) =>
       withDryRun(
         subjectContext,
-        { step: steps[at] as Step, ruled: { commands, ruling }, picture: facts.picture },
+        { step: steps[at] as Step, ruled: { commands, ruling }, clusterState: facts.clusterState },
         trialDeps,
       ),
     ),
@@ -152,7 +152,7 @@ async function evaluateProposal(
     ruling: policyDecision,
     basis: approvalFacts,
     basisHash: hashApprovalFacts(approvalFacts),
-    broken: listFailingFingerprints(subjectContext.subject, facts.picture),
+    broken: listFailingFingerprints(subjectContext.subject, facts.clusterState),
     rate: planEvaluation.steps.find((step) => step.rate)?.rate ?? null,
     upstream: listUpstreamCauses({ room: subjectContext, rules, facts, steps }),
     run: getCurrentRunId(),
@@ -208,7 +208,7 @@ const CALL_TIMEOUT_MS = 30_000;
 /** Converts a draft to a step. Returns `null` if the action is not in the catalogue. */
 function toStep(
   { subject }: SubjectContext,
-  { picture }: ObservedState,
+  { clusterState }: ObservedState,
   draft: Exclude<StepDraft, { kind: 'patch' | 'change' }>,
   rules: ClassificationRules,
 ): Step | null {
@@ -224,8 +224,8 @@ function toStep(
       describe: action.describe(draft.target),
       action: action.name,
       target: draft.target,
-      call: action.call(draft.target, picture),
-      inverse: action.inverse(picture, draft.target),
+      call: action.call(draft.target, clusterState),
+      inverse: action.inverse(clusterState, draft.target),
       timeoutMs: action.timeoutMs,
       ...(action.playbookStep?.isCheck ? { isCheck: true as const } : {}),
     }) ??

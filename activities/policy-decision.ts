@@ -30,7 +30,7 @@ export interface PolicyDecisionDeps {
 
 /** A fresh cluster state and the time at which it was observed. */
 export interface ObservedState {
-  readonly picture: unknown;
+  readonly clusterState: unknown;
   readonly at: Instant;
 }
 
@@ -56,7 +56,7 @@ export async function decideOnFreshState<R extends { readonly ruling: PolicyDeci
   rule: (facts: ObservedState) => Promise<R>,
 ): Promise<R> {
   const observeState = async (): Promise<ObservedState> => ({
-    picture: await context.observer.observe('placement', signal),
+    clusterState: await context.observer.observe('placement', signal),
     at: instant(now()),
   });
   const until = now() + MISSING_READING_WAIT_MS;
@@ -64,7 +64,7 @@ export async function decideOnFreshState<R extends { readonly ruling: PolicyDeci
     const facts = await observeState();
     const evaluation = await rule(facts);
     if (
-      !hasRetryableGap(context.subject.quorum(facts.picture)) ||
+      !hasRetryableGap(context.subject.quorum(facts.clusterState)) ||
       !APPROVAL_REQUEST_KINDS.includes(evaluation.ruling.kind) ||
       (observationCount > 1 && now() >= until)
     )
@@ -108,7 +108,7 @@ export async function buildPolicyInput(
   ]);
   const action = context.subject.actions.find((a) => a.name === request.step.action);
   const isUndo = request.phase === 'undoing';
-  const { picture } = request.facts;
+  const { clusterState } = request.facts;
   const { target, change } = request.step;
   // A rollback does not count as another run of the action.
   const runs = isUndo
@@ -127,16 +127,18 @@ export async function buildPolicyInput(
     autonomy: getEffectiveAutonomy(policyFile.autonomy, autonomy[context.subject.name]),
     policy: policyFile,
     rules: getClassifierRules(context, self),
-    quorum: context.subject.quorum(picture),
+    quorum: context.subject.quorum(clusterState),
     // The precondition of a rollback is that the step's effect is present.
     precondition:
-      checkPatchPrecondition(context, request) ?? action?.[isUndo ? 'isDone' : 'precondition'](picture, target) ?? null,
-    changeFacts: change && getChangeFacts(context, picture, request.step, change),
+      checkPatchPrecondition(context, request) ??
+      action?.[isUndo ? 'isDone' : 'precondition'](clusterState, target) ??
+      null,
+    changeFacts: change && getChangeFacts(context, clusterState, request.step, change),
     recentActs: runs,
-    askFirst: isUndo ? null : (action?.requiresApproval?.(picture, target, runs) ?? request.askFirst ?? null),
+    askFirst: isUndo ? null : (action?.requiresApproval?.(clusterState, target, runs) ?? request.askFirst ?? null),
     now: instant(now()),
     maxStateAgeMs: MAX_STATE_AGE_SAMPLES * context.watch.sampleMs,
-    targetFacts: context.subject.identity(picture, target),
+    targetFacts: context.subject.identity(clusterState, target),
   };
 }
 
@@ -150,7 +152,7 @@ function checkPatchPrecondition(
 ): CheckVerdict | null {
   if (!step.patch || !patches) return null;
   if (phase !== 'remediating') return { verdict: 'yes', reason: 'a patch can always be proposed' };
-  return patches.isDeployed(facts.picture, step.patch);
+  return patches.isDeployed(facts.clusterState, step.patch);
 }
 
 /** Returns the approval request and the approver rules from the current configuration. */

@@ -84,7 +84,7 @@ export function createQueryActivities(deps: QueryDeps): Pick<QueryActivities, 'l
         broken,
         unknown: listUnknownChecks(context.subject, clusterState),
         expected: context.subject.expectations?.(clusterState) ?? [],
-        firstLooks: chooseInitialQueries(context, { violations: broken, picture: clusterState, expects }).slice(
+        firstLooks: chooseInitialQueries(context, { violations: broken, clusterState, expects }).slice(
           0,
           MAX_CALLS_PER_QUERY,
         ),
@@ -102,13 +102,13 @@ function chooseInitialQueries(
   { subject, reasoner }: SubjectContext,
   {
     violations,
-    picture,
+    clusterState,
     expects,
   }: Omit<Parameters<typeof listExpectedCauseQueries>[1], 'expects'> & { readonly expects?: string },
 ): readonly Call[] {
   const isKnown = expects !== undefined && reasoner.name === 'rules';
-  const expected = isKnown ? listExpectedCauseQueries(subject, { violations, picture, expects }) : null;
-  return expected ?? subject.initialQueries?.(violations, picture) ?? [];
+  const expected = isKnown ? listExpectedCauseQueries(subject, { violations, clusterState, expects }) : null;
+  return expected ?? subject.initialQueries?.(violations, clusterState) ?? [];
 }
 
 /** Checks whether the response is complete and has exit code 0 or an HTTP 2xx status. */

@@ -23,11 +23,11 @@ const { sampleMs } = PROFILES.real.watch;
 
 /** Replays a recording and returns the cluster states that Medic observed at its sample interval. */
 async function observeRecording(moments: readonly TimedState[]): Promise<readonly TimedState[]> {
-  const [all] = [...moments].sort((a, b) => b.picture.vitals.stores.length - a.picture.vitals.stores.length);
+  const [all] = [...moments].sort((a, b) => b.clusterState.vitals.stores.length - a.clusterState.vitals.stores.length);
   if (!all) return [];
-  const player = await startPlayer(all.picture);
+  const player = await startPlayer(all.clusterState);
   let now = moments[0] ?? all;
-  await player.serveState(now.picture);
+  await player.serveState(now.clusterState);
   const cluster = await openCluster(
     {
       name: 'played',
@@ -40,15 +40,15 @@ async function observeRecording(moments: readonly TimedState[]): Promise<readonl
       hosts: new Map(),
       env: {},
       warn: () => {},
-      now: () => Date.parse(now.picture.at),
+      now: () => Date.parse(now.clusterState.at),
       memory: { read: async () => null, write: async () => {} },
     },
   );
   const seen: TimedState[] = [];
   for (now of moments.filter(({ s }) => (s * 1_000) % sampleMs === 0)) {
-    await player.serveState(now.picture);
+    await player.serveState(now.clusterState);
     const state = JSON.stringify(await cluster.observer.observe('vitals'));
-    seen.push({ s: now.s, picture: JSON.parse(player.replaceAddresses(state)) });
+    seen.push({ s: now.s, clusterState: JSON.parse(player.replaceAddresses(state)) });
   }
   await cluster.observer.close();
   await player.close();

@@ -17,7 +17,7 @@ export function findNamedTarget<P>(text: string, { quorum }: Pick<Subject<P>, 'q
 export interface AssumptionInput<P> {
   readonly text: string;
   readonly target: Target;
-  readonly picture: P;
+  readonly clusterState: P;
 }
 
 /**
@@ -26,10 +26,10 @@ export interface AssumptionInput<P> {
  */
 export function buildAssumedViolations<P>(
   { name, checkAliases }: Pick<Subject<P>, 'name' | 'checkAliases'>,
-  { text, target, picture }: AssumptionInput<P>,
+  { text, target, clusterState }: AssumptionInput<P>,
 ): readonly Violation[] {
   const words = splitWords(text);
-  const possible = checkAliases?.(picture, target) ?? [];
+  const possible = checkAliases?.(clusterState, target) ?? [];
   const matchedAlias = possible.find((doubt) => doubt.keywords?.some((word) => words.includes(word))) ?? possible[0];
   if (!matchedAlias) return [];
   const { check } = matchedAlias;

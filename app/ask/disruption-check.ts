@@ -15,9 +15,9 @@ export interface DisruptionCheck {
 
 type QuorumFacts = Omit<QuorumInput, 'influence'>;
 
-export interface DisruptionInput<P> extends Omit<QuorumFacts, 'picture'> {
+export interface DisruptionInput<P> extends Omit<QuorumFacts, 'quorumState'> {
   readonly subject: Subject<P>;
-  readonly picture: P;
+  readonly clusterState: P;
 }
 
 const VERDICTS = { holds: 'safe', broken: 'unsafe', unproven: 'unknown' } as const;
@@ -28,14 +28,17 @@ const ROLLING = /\b(?:one at a time|one by one|one after|rolling|in turn|sequent
  * Runs the policy's quorum check on the nodes that `text` names. The verdict is never `safe` if a name was not
  * recognized.
  */
-export function checkDisruption<P>(text: string, { subject, picture, ...clock }: DisruptionInput<P>): DisruptionCheck {
-  const facts = { ...clock, picture: subject.quorum(picture) };
-  const { nodes, unresolved } = findNamedNodes(text, subject, picture);
+export function checkDisruption<P>(
+  text: string,
+  { subject, clusterState, ...clock }: DisruptionInput<P>,
+): DisruptionCheck {
+  const facts = { ...clock, quorumState: subject.quorum(clusterState) };
+  const { nodes, unresolved } = findNamedNodes(text, subject, clusterState);
   const isRolling = nodes.length > 1 && ROLLING.test(text);
   const answer = nodes.length === 0 ? null : checkNodes(facts, nodes, isRolling);
   if (answer && (answer.kind === 'broken' || unresolved.length === 0))
     return { verdict: VERDICTS[answer.kind], nodes, isRolling, reason: answer.reason };
-  const known = facts.picture.members.map(({ id }) => id).join(', ') || 'none';
+  const known = facts.quorumState.members.map(({ id }) => id).join(', ') || 'none';
   const unresolvedSuffix = unresolved.length > 0 ? ` by "${unresolved.join('", "')}"` : '';
   const reason = `Medic cannot tell which nodes you mean${unresolvedSuffix}. Name the nodes or their host. Known nodes: ${known}`;
   return { verdict: 'unknown', nodes: [], isRolling, reason };
@@ -47,7 +50,7 @@ export function checkDisruption<P>(text: string, { subject, picture, ...clock }:
  * stop alone and every group keeps its majority.
  */
 function checkNodes(facts: QuorumFacts, nodes: readonly Target[], isRolling: boolean): QuorumResult {
-  const margin = nodes.length > 1 && !isRolling ? findTightestMargin(facts.picture, nodes) : null;
+  const margin = nodes.length > 1 && !isRolling ? findTightestMargin(facts.quorumState, nodes) : null;
   const answers = nodes.map((node) => checkQuorum({ ...facts, influence: { touches: [node], takesAway: [node] } }));
   if (margin && margin.spare < 0) {
     const { group, live, unknown, voters, need } = margin;

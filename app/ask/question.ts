@@ -91,9 +91,9 @@ interface QuestionState
   readonly ticket: ReasonerInput['ticket'];
   /** The violations to explain. */
   readonly about: readonly Violation[];
-  readonly pictures: Evidence[];
+  readonly stateEvidence: Evidence[];
   readonly queries: Evidence[];
-  picture: StateObservation;
+  observation: StateObservation;
   board: readonly Hypothesis[];
   transcript: string | null;
   usd: number;
@@ -108,7 +108,8 @@ async function startInvestigation(inquiry: Inquiry, question: Question): Promise
   const intent = classifyQuestion(text);
   const now = addMs(observation.evidence.at, observation.evidence.durationMs);
   const maxStateAgeMs = MAX_STATE_AGE_SAMPLES * subjectContext.watch.sampleMs;
-  const quorum = intent === 'disruption' ? checkDisruption(text, { subject, picture: seen, now, maxStateAgeMs }) : null;
+  const quorum =
+    intent === 'disruption' ? checkDisruption(text, { subject, clusterState: seen, now, maxStateAgeMs }) : null;
   const target = findNamedTarget(text, subject, seen);
   // Whether a node can safely stop depends on all other nodes, so every violation is relevant to a quorum check.
   const isRelevant = (one: Violation) => quorum !== null || target === null || one.target === target;
@@ -118,7 +119,7 @@ async function startInvestigation(inquiry: Inquiry, question: Question): Promise
   const about =
     broken.length > 0 || target === null || quorum
       ? broken
-      : buildAssumedViolations(subject, { text, target, picture: seen });
+      : buildAssumedViolations(subject, { text, target, clusterState: seen });
   return {
     inquiry,
     question,
@@ -126,14 +127,14 @@ async function startInvestigation(inquiry: Inquiry, question: Question): Promise
     target,
     broken,
     about,
-    picture: observation,
+    observation,
     state: observation.lines,
     intent,
     quorum,
     brokenElsewhere,
     notChecked: observation.unknown,
     ticket: ticketId(name, Math.floor(Date.now() / 1000)),
-    pictures: [observation.evidence],
+    stateEvidence: [observation.evidence],
     queries: await runQueries(inquiry, name, subject.initialQueries?.(about, seen) ?? []),
     board: [],
     transcript: null,
@@ -145,7 +146,7 @@ const runQueries = (inquiry: Inquiry, subject: string, calls: readonly Call[]): 
   Promise.all(calls.slice(0, MAX_CALLS_PER_QUERY).map((call) => inquiry.query(subject, call)));
 
 async function runReasonerTurn(questionState: QuestionState, turn: number): Promise<ReasonerResult> {
-  const evidence = [...questionState.pictures, ...questionState.queries];
+  const evidence = [...questionState.stateEvidence, ...questionState.queries];
   const reasonerResult = await questionState.inquiry.think(buildReasonerInput(questionState, { turn, evidence }));
   const known = new Set(evidence.map(({ id }) => id));
   questionState.board = updateHypotheses(questionState.board, reasonerResult.hypotheses, { turn, known }).board;
@@ -162,12 +163,12 @@ async function applyNextStep(questionState: QuestionState, step: NextStep): Prom
   // Repeating the same queries is only useful after some time has passed.
   else if (calls.every((call) => before.has(serializeCall(call)))) await pause(room.watch.sampleMs);
   queries.push(...(await runQueries(inquiry, question.subject, calls)));
-  questionState.picture = await inquiry.observeState(question.subject);
-  questionState.pictures.push(questionState.picture.evidence);
+  questionState.observation = await inquiry.observeState(question.subject);
+  questionState.stateEvidence.push(questionState.observation.evidence);
 }
 
 function buildReasonerInput(
-  { ticket, question, about, picture, board, transcript, quorum }: QuestionState,
+  { ticket, question, about, observation, board, transcript, quorum }: QuestionState,
   { turn, evidence }: { readonly turn: number; readonly evidence: readonly Evidence[] },
 ): ReasonerInput {
   const at = instant(Date.now());
@@ -179,8 +180,8 @@ function buildReasonerInput(
     at,
     violations: about,
     cleared: [],
-    picture: { evidence: picture.evidence.id, lines: picture.lines },
-    expected: picture.expected,
+    picture: { evidence: observation.evidence.id, lines: observation.lines },
+    expected: observation.expected,
     others: [],
     board,
     evidence,

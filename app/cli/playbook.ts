@@ -193,7 +193,7 @@ async function dryRunSteps(
       );
     const clusterState = await open.observer.observe('placement');
     const steps: DryRunStepResult[] = [];
-    for (const action of actions) steps.push(await dryRunStep(open, action, { target, picture: clusterState }));
+    for (const action of actions) steps.push(await dryRunStep(open, action, { target, clusterState }));
     return steps;
   } finally {
     await open.observer.close();
@@ -206,21 +206,21 @@ type DryRunStepResult = Awaited<ReturnType<typeof dryRunStep>>;
 async function dryRunStep(
   open: OpenSubject,
   action: Action<unknown>,
-  { target, picture }: { readonly target: string; readonly picture: unknown },
+  { target, clusterState }: { readonly target: string; readonly clusterState: unknown },
 ) {
-  const precondition = action.precondition(picture, target);
+  const precondition = action.precondition(clusterState, target);
   const step = {
     describe: action.describe(target),
     action: action.name,
     target,
     timeoutMs: action.timeoutMs,
-    call: action.call(target, picture),
-    inverse: action.inverse(picture, target),
+    call: action.call(target, clusterState),
+    inverse: action.inverse(clusterState, target),
   };
   if (precondition.verdict !== 'yes') return { ...step, precondition, trial: undefined, failure: null };
   const readOnlyDecision = { commands: [], ruling: { kind: 'read', reason: '' } } as const;
   const trialDeps = { secrets: listEnvSecrets(process.env), signal: undefined };
-  const { trial, ruling } = await withDryRun(open, { step, ruled: readOnlyDecision, picture }, trialDeps);
+  const { trial, ruling } = await withDryRun(open, { step, ruled: readOnlyDecision, clusterState }, trialDeps);
   return { ...step, precondition, trial, failure: ruling.reason || null };
 }
 

@@ -32,7 +32,7 @@ export async function rebuildSubject(
   const subject =
     stateBody === null
       ? await withBuiltInPlaybooks(builtIn, type.name)
-      : (await openRecordedContext({ picture: stateBody, times, service })).subject;
+      : (await openRecordedContext({ stateJson: stateBody, times, service })).subject;
   const inputs = admission.promptInputs;
   if (!inputs) return { forRules: subject, forPrompt: { subject, hosts: inferHosts(recording, stateBody) } };
   const { hosts, hostQueries, tools, playbooks, extraContext } = inputs;

@@ -36,16 +36,16 @@ export function simulateTickets(moments: readonly TimedState[], phase = 0): read
   const openedTickets: { target: string | null; fromS: number; untilS: number | null; told: string[] }[] = [];
   let open: readonly OpenTicket[] = [];
   let state = INITIAL_WATCH_STATE;
-  for (const { s, picture } of moments.filter((moment) => ((moment.s - phase) * 1_000) % watch.sampleMs === 0)) {
-    const checks = ticketingChecks.map((healthCheck) => healthCheck.check(picture));
-    const next = advanceWatchState(state, checks, { subject: 'played', at: picture.at, ...watch });
+  for (const { s, clusterState } of moments.filter((moment) => ((moment.s - phase) * 1_000) % watch.sampleMs === 0)) {
+    const checks = ticketingChecks.map((healthCheck) => healthCheck.check(clusterState));
+    const next = advanceWatchState(state, checks, { subject: 'played', at: clusterState.at, ...watch });
     state = next.state;
-    const report = { subject: 'played', watch: '', seq: 0, at: picture.at, ...next.findings };
+    const report = { subject: 'played', watch: '', seq: 0, at: clusterState.at, ...next.findings };
     const dispatch = correlate(open, report);
     const opened = dispatch.open.map(({ target, violations }) => {
       openedTickets.push({ target, fromS: s, untilS: null, told: [] });
       const ticket = ticketId('played', openedTickets.length);
-      return { ticket, openedAt: picture.at, target, violations };
+      return { ticket, openedAt: clusterState.at, target, violations };
     });
     open = [...open, ...opened.map(({ ticket, openedAt, target }) => ({ id: ticket, openedAt, target, active: [] }))];
     for (const { ticket, violations } of [...dispatch.attach, ...opened]) {

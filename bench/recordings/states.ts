@@ -52,7 +52,7 @@ export type Scenario = (typeof SCENARIOS)[number];
 export interface TimedState {
   /** Seconds since the fault. */
   readonly s: number;
-  readonly picture: TikvState;
+  readonly clusterState: TikvState;
 }
 
 type RecordedStore = [
@@ -129,11 +129,11 @@ export function readRecordingPdOnly(scenario: Scenario, folder = RECORDINGS_DIR)
   const [, granted] = /grant-leader-scheduler for (\w+)/.exec(what) ?? [];
   const listStoreIds = (isHeld: (name: string) => boolean) =>
     Object.keys(stores_by_id).filter((id) => isHeld(stores_by_id[id] ?? ''));
-  const moments = replay.moments.map(({ s, picture }) => {
+  const moments = replay.moments.map(({ s, clusterState }) => {
     const isOn = s >= 0 && s < replay.healedAtS;
-    const seen = { at: picture.at, source: 'pd' };
+    const seen = { at: clusterState.at, source: 'pd' };
     const away = gap('not available: no host can be queried', seen);
-    const { pd, stores, ...vitals } = picture.vitals;
+    const { pd, stores, ...vitals } = clusterState.vitals;
     const scheduling: Scheduling = {
       schedulers: known(isOn && schedulers_seen ? schedulers_seen[1] : DEFAULT_SCHEDULERS, seen),
       paused: known([], seen),
@@ -158,8 +158,8 @@ export function readRecordingPdOnly(scenario: Scenario, folder = RECORDINGS_DIR)
     };
     return {
       s,
-      picture: {
-        ...picture,
+      clusterState: {
+        ...clusterState,
         units: [],
         vitals: {
           ...vitals,
@@ -222,7 +222,7 @@ function buildTimedStates(recording: Recording): TimedState[] {
     );
     return {
       s: row.s,
-      picture: {
+      clusterState: {
         at,
         profile: 'real',
         vitals: {

@@ -23,7 +23,7 @@ it("edits a dead node's options and starts it, and a what-if run reaches the sam
       { kind: 'edit-file', path, edits: [{ old: '[]', new: '[ ]' }] },
       { kind: 'control-unit', operation: 'restart' },
     ];
-    const picture = JSON.stringify(await open.observer.observe('placement'));
+    const stateJson = JSON.stringify(await open.observer.observe('placement'));
     const recorded = await runner.apply(...changes);
     expect([readFileSync(path, 'utf8'), (await findNode()).state]).toEqual(['[ ]\n', 'running']);
     await runner.undo(recorded);
@@ -32,7 +32,7 @@ it("edits a dead node's options and starts it, and a what-if run reaches the sam
     const drafts = changes.map((change) => ({ kind: 'change', describe: 'step', target: 'tikv-2', change }));
     const input = { ticket: 'tikv/1', agent: 'agent', phase: 'proposing', proposal: recorded.proposal, drafts };
     const again = await reevaluateProposal(
-      { input, picture, recorded, at: Date.now(), service: 'tikv', times: { proof: { sampleMs: 5_000 } } },
+      { input, stateJson, recorded, at: Date.now(), service: 'tikv', times: { proof: { sampleMs: 5_000 } } },
       {
         policy: { version: 1, environment: 'lab', autonomy: 'ask', preApproved: [] },
         agent: { name: 'agent', actions: [] },

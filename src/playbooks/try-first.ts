@@ -58,12 +58,12 @@ export function tryPlaybooksFirst(reasoner: Reasoner, deps: PlaybookDeps): Reaso
 
 async function listCandidates(
   { subject, load }: PlaybookDeps,
-  { violations, expected, picture }: ReasonerInput,
+  { violations, expected, picture: stateSummary }: ReasonerInput,
   { body }: ReasonerTools,
 ): Promise<readonly FilledPlaybook[]> {
   const playbooks = await load();
   if (playbooks.length === 0) return [];
-  const nodes = (subject.nodes?.(JSON.parse(await body(picture.evidence))) ?? []).filter(
+  const nodes = (subject.nodes?.(JSON.parse(await body(stateSummary.evidence))) ?? []).filter(
     ({ name }) =>
       violations.some(({ target, unknown }) => target === name && !unknown) &&
       !expected.some(({ target }) => target === name),

@@ -34,7 +34,7 @@ export function buildApprovalFacts({
   const elsewhere = listOtherImpairedMembers(quorum, [...listAffectedMembers(quorum, influence), step.target]);
   const margin = findTightestMargin(quorum, influence.takesAway);
   const unreadable =
-    getUnreliableStateReason({ picture: quorum, ...clock }) ?? getUnlistedReason(quorum, influence.takesAway);
+    getUnreliableStateReason({ quorumState: quorum, ...clock }) ?? getUnlistedReason(quorum, influence.takesAway);
   return [
     ...[...targetFacts].sort((a, b) => (a.fact < b.fact ? -1 : 1)),
     ...(member ? [createEqualityFact(`${step.target} alive`, member.alive)] : []),

@@ -275,8 +275,8 @@ function checkStepQuorum(verdict: CommandClass, assumed: Influence, input: StepP
   return createDecision('unproven', 'MEDIC_POLICY_UNPROVEN', why);
 }
 
-const checkInfluenceQuorum = (influence: Influence, { quorum: picture, now, maxStateAgeMs }: StepPolicyInput) =>
-  checkQuorum({ picture, influence, now, maxStateAgeMs });
+const checkInfluenceQuorum = (influence: Influence, { quorum: quorumState, now, maxStateAgeMs }: StepPolicyInput) =>
+  checkQuorum({ quorumState, influence, now, maxStateAgeMs });
 
 function checkBlastRadius({ touches }: Influence, { cause, quorum: state }: StepPolicyInput): PolicyDecision | null {
   const wide = touches.find((target) => !isTargetWithin(target, cause.target, state));
@@ -293,8 +293,8 @@ const findPreApproval = ({ step, scope, policy }: StepPolicyInput) =>
     ({ action, agent }) => action === getPolicyActionName(step.action) && agent === scope.agent,
   ) ?? null;
 
-const getStateProblem = ({ quorum: picture, now, maxStateAgeMs }: StepPolicyInput): string | null =>
-  getUnreliableStateReason({ picture, now, maxStateAgeMs });
+const getStateProblem = ({ quorum: quorumState, now, maxStateAgeMs }: StepPolicyInput): string | null =>
+  getUnreliableStateReason({ quorumState, now, maxStateAgeMs });
 
 const createDecision = (kind: PolicyDecisionKind, code: ErrorCode, reason: string): PolicyDecision => ({
   kind,

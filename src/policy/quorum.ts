@@ -5,7 +5,7 @@ import { listAffectedMembers, listOtherImpairedMembers } from './impaired.js';
 import type { Group, QuorumState } from './quorum-state.js';
 
 export interface QuorumInput {
-  readonly picture: QuorumState;
+  readonly quorumState: QuorumState;
   readonly influence: Influence;
   readonly now: Instant;
   /** Maximum age of cluster state that can be relied on. */
@@ -27,25 +27,25 @@ export type QuorumResult = { readonly kind: 'holds' | 'broken' | 'unproven'; rea
  *   message.
  */
 export function checkQuorum(question: QuorumInput): QuorumResult {
-  const { picture, influence } = question;
+  const { quorumState, influence } = question;
   const unreadable = getUnreliableStateReason(question);
   if (unreadable) return { kind: 'unproven', reason: unreadable };
-  const unknownTarget = influence.takesAway.find((target) => !picture.members.some(({ id }) => id === target));
+  const unknownTarget = influence.takesAway.find((target) => !quorumState.members.some(({ id }) => id === target));
   if (unknownTarget)
     return {
       kind: 'unproven',
       reason: `${unknownTarget} would be taken out of service, but is not a member in the cluster state`,
     };
   const { takesAway } = influence;
-  const unlisted = getUnlistedReason(picture, takesAway);
-  if (!unlisted && isAtFullStrength(picture) && takesAway.length <= 1 && canLoseOne(picture, takesAway)) {
+  const unlisted = getUnlistedReason(quorumState, takesAway);
+  if (!unlisted && isAtFullStrength(quorumState) && takesAway.length <= 1 && canLoseOne(quorumState, takesAway)) {
     return { kind: 'holds', reason: 'no member is impaired and every replica group is at full strength' };
   }
   const objections = [
     unlisted === null ? null : { kind: 'unproven' as const, reason: unlisted },
-    checkListedGroups(picture, takesAway),
-    checkSummarizedGroups(picture, takesAway),
-    checkOneMemberAtATime(picture, influence),
+    checkListedGroups(quorumState, takesAway),
+    checkSummarizedGroups(quorumState, takesAway),
+    checkOneMemberAtATime(quorumState, influence),
   ].filter((o) => o !== null);
   const objection = objections.find(({ kind }) => kind === 'broken') ?? objections[0];
   return objection ?? { kind: 'holds', reason: 'every replica group keeps its majority' };
@@ -53,12 +53,12 @@ export function checkQuorum(question: QuorumInput): QuorumResult {
 
 /** Returns the reason that the cluster state is unreliable (incomplete or too old), or `null` if it is reliable. */
 export function getUnreliableStateReason({
-  picture,
+  quorumState,
   now,
   maxStateAgeMs,
 }: Omit<QuorumInput, 'influence'>): string | null {
-  if (picture.gap) return picture.gap;
-  const ageMs = msBetween(picture.observedAt, now);
+  if (quorumState.gap) return quorumState.gap;
+  const ageMs = msBetween(quorumState.observedAt, now);
   if (Number.isNaN(ageMs)) return 'the age of the cluster state is unknown';
   if (ageMs > maxStateAgeMs) return `the cluster state is ${ageMs} ms old; the limit is ${maxStateAgeMs} ms`;
   return ageMs < -maxStateAgeMs ? `the cluster state is dated ${-ageMs} ms in the future` : null;
@@ -152,7 +152,7 @@ function checkListedGroups(quorumState: QuorumState, victims: readonly Target[])
   const doubtful = lost ?? quorumState.groups.find((group) => count(group, ['yes']) < group.need);
   if (!doubtful) return null;
   const reason = describeMajorityLoss({
-    picture: quorumState,
+    quorumState,
     group: doubtful,
     victims,
     stay: count(doubtful, ['yes']),
@@ -161,16 +161,16 @@ function checkListedGroups(quorumState: QuorumState, victims: readonly Target[])
 }
 
 interface MajorityLoss {
-  readonly picture: QuorumState;
+  readonly quorumState: QuorumState;
   readonly group: Group;
   readonly victims: readonly Target[];
   readonly stay: number;
 }
 
-function describeMajorityLoss({ picture, group, victims, stay }: MajorityLoss): string {
-  const isLive = createLivenessCheck(picture, victims);
+function describeMajorityLoss({ quorumState, group, victims, stay }: MajorityLoss): string {
+  const isLive = createLivenessCheck(quorumState, victims);
   const dead = group.voters.filter((voter) => !victims.includes(voter) && isLive(group, voter) !== 'yes');
-  const others = dead.map((voter) => explainNotLive(picture, group, voter)).join(', ');
+  const others = dead.map((voter) => explainNotLive(quorumState, group, voter)).join(', ');
   const stays = `so ${stay} would remain`;
   return `group ${group.id} needs ${group.need} of {${group.voters.join(', ')}}; ${others ? `${others}, ` : ''}${stays}`;
 }

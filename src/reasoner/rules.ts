@@ -65,7 +65,7 @@ async function runRules<P>({
   tools,
 }: Turn<P>): Promise<Pick<ReasonerResult, 'nextStep' | 'hypotheses'>> {
   const clusterState = JSON.parse(await tools.body(digest.picture.evidence)) as P;
-  const healthyConclusion = concludeIfHealthy({ digest, checks: ruleSet.checks, picture: clusterState });
+  const healthyConclusion = concludeIfHealthy({ digest, checks: ruleSet.checks, clusterState });
   if (healthyConclusion) return { nextStep: healthyConclusion, hypotheses: [] };
 
   if (digest.violations.length > 0 && digest.violations.every(({ unknown }) => unknown))
@@ -82,7 +82,7 @@ async function runRules<P>({
   }));
   const facts = await gatherFacts({
     digest,
-    picture: clusterState,
+    clusterState,
     calls: [...listCandidateQueries(candidates), ...[affected ?? [], others].flat().map(buildDiffCall)],
     body: tools.body,
   });
@@ -111,7 +111,7 @@ function chooseNextStep<P>({ ruleSet, digest, clusterState, target }: AssessedTu
   if (about === undefined) return { kind: 'escalate', why: describeNoMatchingRule(digest) };
   const step =
     planNextQueries({ digest, board: selectHypothesesToQuery(board, digest.expects, ruleSet) }) ??
-    waitForClear({ digest, checks: ruleSet.checks, picture: clusterState, board }) ??
+    waitForClear({ digest, checks: ruleSet.checks, clusterState, board }) ??
     decideNextStep({ digest, board, target: about, playbooks: ruleSet.playbooks ?? [] });
   // Do not escalate until every available query has been run.
   return step.kind === 'escalate' ? (planNextQueries({ digest, board }) ?? step) : step;
@@ -129,7 +129,7 @@ function describeUnknownChecks({ violations }: ReasonerInput): string {
   return `Medic has no data for ${checks}, so it would not detect a failure in those checks. Check the service and Medic's access to it; \`medic doctor\` lists the failing data sources`;
 }
 
-function describeNoMatchingRule({ violations, picture }: ReasonerInput): string {
+function describeNoMatchingRule({ violations, picture: stateSummary }: ReasonerInput): string {
   const symptoms = violations.map(({ message }) => message).join('; ') || 'a health check could not be evaluated';
-  return `no diagnostic rule explains these symptoms: ${symptoms}. Cluster state (${picture.evidence}): ${picture.lines[0] ?? 'empty'}`;
+  return `no diagnostic rule explains these symptoms: ${symptoms}. Cluster state (${stateSummary.evidence}): ${stateSummary.lines[0] ?? 'empty'}`;
 }

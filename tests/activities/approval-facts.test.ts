@@ -66,7 +66,7 @@ async function getFactsForState(clusterState: TikvState, { at = AT, step = STOP 
     phase: 'proposing',
     cause,
     agent: AGENT.name,
-    facts: { picture: clusterState, at: instant(Date.parse(at)) },
+    facts: { clusterState, at: instant(Date.parse(at)) },
   } as const;
   return evaluatePlanPolicy([await buildPolicyInput(deps, SUBJECT_CONTEXT, evaluationInput)]).basis;
 }
@@ -100,7 +100,7 @@ function buildBusyState({ afterMs, heartbeatAgoMs, leaders, counts, answerMs, p9
       reach: reach({ kind: 'answers', status: 200, ms: answerMs }),
     }) as typeof state;
   const probe = { regionsOk: 24, regionsFailed: 0, errors: {}, p50Ms: 2, p99Ms, byStore: {} };
-  return { at, picture: later({ ...state, vitals: { ...state.vitals, probe: fact(probe) } }) };
+  return { at, clusterState: later({ ...state, vitals: { ...state.vitals, probe: fact(probe) } }) };
 }
 
 describe('the approval facts of a proposal', () => {
@@ -108,8 +108,8 @@ describe('the approval facts of a proposal', () => {
     const idle = await getFactsForState(healthy());
     await fc.assert(
       fc.asyncProperty(arbitraryActivity, async (load) => {
-        const { at, picture } = buildBusyState(load);
-        const now = await getFactsForState(picture, { at });
+        const { at, clusterState } = buildBusyState(load);
+        const now = await getFactsForState(clusterState, { at });
         expect(hashApprovalFacts(now)).toBe(hashApprovalFacts(idle));
         expect(basisChanges(idle, now)).toEqual([]);
       }),

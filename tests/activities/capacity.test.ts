@@ -32,7 +32,7 @@ const pd = (method: 'POST' | 'DELETE', path: string): Call => ({
 
 function getUpstreamCauses(clusterState: TikvState, ...steps: readonly Step[]): readonly string[] {
   const rules = { ...TIKV, self: EMPTY_SELF_SCOPE, endpoints: {} };
-  return listUpstreamCauses({ room: SUBJECT_CONTEXT, rules, facts: { picture: clusterState, at: AT }, steps });
+  return listUpstreamCauses({ room: SUBJECT_CONTEXT, rules, facts: { clusterState, at: AT }, steps });
 }
 
 describe('a change that requires ruling out upstream causes first', () => {
@@ -69,7 +69,7 @@ describe('a change that requires ruling out upstream causes first', () => {
   it('does not exist for a subject that defines no upstream causes', () => {
     const lampContext = createLampContext({ on: true, serial: 's' }, '/bin') as unknown as SubjectContext;
     const rules = { ...lampContext.subject, self: EMPTY_SELF_SCOPE, endpoints: {} };
-    const facts = { picture: { on: true, serial: 's' }, at: AT };
+    const facts = { clusterState: { on: true, serial: 's' }, at: AT };
     expect(listUpstreamCauses({ room: lampContext, rules, facts, steps: [step(shell('smash lamp'), 'lamp')] })).toEqual(
       [],
     );

@@ -23,11 +23,11 @@ async function decideOnStates(kind: PolicyDecisionKind, clusterStates: readonly 
   };
   const context = { subject: TIKV, observer: { observe } } as unknown as SubjectContext;
   const seen: unknown[] = [];
-  const last = await decideOnFreshState(context, { now: () => now }, async ({ picture }) => {
-    seen.push(picture);
-    return { ruling: { kind, reason: 'the test' }, picture };
+  const last = await decideOnFreshState(context, { now: () => now }, async ({ clusterState }) => {
+    seen.push(clusterState);
+    return { ruling: { kind, reason: 'the test' }, clusterState };
   });
-  expect(last.picture).toBe(seen.at(-1));
+  expect(last.clusterState).toBe(seen.at(-1));
   return seen;
 }
 

@@ -162,7 +162,7 @@ async function evaluateCommand(command: string, target: string, action: string |
         cause,
         agent,
         policy,
-        picture: clusterState,
+        clusterState,
         now,
         maxStateAgeMs: 5_000,
       });

@@ -70,7 +70,7 @@ function createArchivingActivities(temporal: ReturnType<typeof withTemporal>, { 
         loadAgent(contentFiles().agentFile),
       ]);
       const runs = async () => ({ acts: [], missing: [] });
-      const evaluationRequest = { input, picture: state.body, at: state.at, times, service: 'tikv', recorded: null };
+      const evaluationRequest = { input, stateJson: state.body, at: state.at, times, service: 'tikv', recorded: null };
       const evaluation = await reevaluateProposal(evaluationRequest, { policy, agent, runs });
       if (evaluation.kind !== 'judged') throw new Error(evaluation.why);
       return evaluation.judgement;

@@ -10,7 +10,7 @@ import type { TicketRun } from './run.js';
 
 /** The cluster state and the subject's other open tickets, which a turn collects before it calls the reasoner. */
 export interface TurnObservation {
-  readonly picture: StateObservation;
+  readonly observation: StateObservation;
   readonly others: readonly OtherTicket[];
 }
 
@@ -21,10 +21,10 @@ export interface TurnObservation {
 export function conclude(
   run: TicketRun,
   step: Extract<NextStep, { kind: 'conclude' }>,
-  { picture, others }: TurnObservation,
+  { observation, others }: TurnObservation,
 ): void {
   const { ticket } = run;
-  const { broken, unknown, expected } = picture;
+  const { broken, unknown, expected } = observation;
   const isMerge = step.conclusion === 'duplicate' && patched('duplicates-are-merged');
   const supported = isMerge ? ticket.board.filter(({ status }) => status === 'supported') : [];
   const validation = validateConclusion(step, {

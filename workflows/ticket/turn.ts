@@ -52,7 +52,7 @@ export async function runTurn(run: TicketRun, inbox: Inbox): Promise<void> {
   if (isHealthy(run, observation) && mayBeFixedByHand(run.ticket, run.now())) return startRecoveryCheck(run);
   if (observation.broken.length === 0 && canVerifyAgain(run)) return verifyAgain(run);
   if (patched('first-looks')) await runInitialQueries(run, observation.firstLooks ?? []);
-  const seen: TurnObservation = { picture: observation, others };
+  const seen: TurnObservation = { observation, others };
   // The reasoner is about to read any pending hint, so mark the hint as handled. Otherwise the hint would still look
   // new, and would cause the proposal made in response to it to be withdrawn.
   if (patched('hint-read-by-the-turn')) inbox.hinted = false;
@@ -134,14 +134,14 @@ async function runInitialQueries(run: TicketRun, calls: readonly Call[]): Promis
 async function callReasoner(run: TicketRun, number: number, seen: TurnObservation): Promise<ReasonerResult | string> {
   return catchActivityFailure(
     reasonerActivities.think.executeWithOptions({ summary: `turn ${number}: run the reasoner` }, [
-      { digest: buildReasonerInput(run, seen), pictureSha: seen.picture.evidence.sha256 },
+      { digest: buildReasonerInput(run, seen), pictureSha: seen.observation.evidence.sha256 },
     ]),
   );
 }
 
-function buildReasonerInput(run: TicketRun, { picture, others }: TurnObservation): ReasonerInput {
+function buildReasonerInput(run: TicketRun, { observation, others }: TurnObservation): ReasonerInput {
   const { ticket } = run;
-  const seen = new Map([...ticket.violations, ...picture.broken].map((v) => [v.fingerprint, v]));
+  const seen = new Map([...ticket.violations, ...observation.broken].map((v) => [v.fingerprint, v]));
   const expects = getExpectedCause(ticket);
   const { retry } = ticket;
   return {
@@ -162,8 +162,8 @@ function buildReasonerInput(run: TicketRun, { picture, others }: TurnObservation
         earlier: ticket.proposals.slice(0, retry.proposals),
       },
     }),
-    picture: { evidence: picture.evidence.id, lines: picture.lines },
-    expected: picture.expected,
+    picture: { evidence: observation.evidence.id, lines: observation.lines },
+    expected: observation.expected,
     others,
     ...(ticket.memory && { memory: ticket.memory }),
     ...(expects !== null && { expects }),

@@ -71,7 +71,7 @@ async function backtestDecision(
   const at = Date.parse(state.evidence.at) + state.evidence.durationMs;
   const body = await evidence.get(state.evidence.sha256);
   const { times } = recording.input;
-  const request = { input, recorded, picture: body, at, times, service: getServiceType(recording.input) };
+  const request = { input, recorded, stateJson: body, at, times, service: getServiceType(recording.input) };
   const again = await reevaluateProposal(request, deps);
   if (again.kind === 'cannot-tell') return inconclusiveRow(again.why);
   const { ruling } = again.judgement;

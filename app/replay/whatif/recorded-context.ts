@@ -13,7 +13,7 @@ import { loadRecordedType } from '../recorded-type.js';
 
 export interface RecordedContextOptions {
   /** Evidence body of a cluster state, as JSON text. */
-  readonly picture: string;
+  readonly stateJson: string;
   readonly times: TicketTimes;
   /** The subject's service type. See `getServiceType`. */
   readonly service: string;
@@ -21,11 +21,11 @@ export interface RecordedContextOptions {
 
 /** Opens a subject context backed by a single recorded cluster state. */
 export async function openRecordedContext({
-  picture,
+  stateJson,
   times,
   service,
 }: RecordedContextOptions): Promise<SubjectContext> {
-  const seen: WithDeploymentState & WithRecordedPlaybooks & WithDiffApi & Partial<WithPods> = JSON.parse(picture);
+  const seen: WithDeploymentState & WithRecordedPlaybooks & WithDiffApi & Partial<WithPods> = JSON.parse(stateJson);
   const type = await loadRecordedType(service);
   const open = await type.openRecorded(seen);
   const checks = getChecksState(seen);

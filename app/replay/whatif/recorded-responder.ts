@@ -87,7 +87,7 @@ class RecordedResponder {
   private run = '';
   private readonly sampled = new Map<ExecutedCalls, number>();
   /** The cluster state against which proposals are evaluated. */
-  private picture: { readonly sha256: string; readonly at: number } | null = null;
+  private lastState: { readonly sha256: string; readonly at: number } | null = null;
 
   constructor(private readonly deps: ResponderDeps) {}
 
@@ -206,7 +206,7 @@ class RecordedResponder {
     const evaluationInput = input as PolicyEvaluationInput;
     const past = recorded ?? this.findRecordedEvaluation(evaluationInput);
     if (past && rule.when === 'unrecorded') return { value: withProposal(past, evaluationInput, recorded) };
-    const state = this.picture;
+    const state = this.lastState;
     const hasBody = state !== null && (await this.deps.evidence.has(state.sha256));
     if (!hasBody)
       return {
@@ -216,7 +216,7 @@ class RecordedResponder {
     const { times, service } = this.deps;
     const evaluation = await rule.reevaluate({
       input: evaluationInput,
-      picture: body,
+      stateJson: body,
       at: state.at,
       times,
       service,
@@ -333,7 +333,7 @@ class RecordedResponder {
     if (name === 'openTurn' && value) this.run = (value as TurnOpened).run;
     if (name === 'lookAtPicture' && value) {
       const { evidence } = (this.deps.replaced.get((input as { id: EvidenceId }).id) ?? value) as StateObservation;
-      this.picture = { sha256: evidence.sha256, at: Date.parse(evidence.at) + evidence.durationMs };
+      this.lastState = { sha256: evidence.sha256, at: Date.parse(evidence.at) + evidence.durationMs };
     }
     if (name === 'sample') this.sampled.set(this.world, (this.sampled.get(this.world) ?? 0) + 1);
     if (name === 'act' && mayHaveRun(value, recorded))

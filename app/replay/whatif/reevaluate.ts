@@ -33,7 +33,7 @@ export interface KnownRuns {
 export interface ReevaluateRequest {
   readonly input: PolicyEvaluationInput;
   /** The cluster state from the proposal's turn, as JSON text. */
-  readonly picture: string;
+  readonly stateJson: string;
   /** Time at which that cluster state became available, in milliseconds since the epoch. */
   readonly at: number;
   readonly times: TicketTimes;
@@ -106,10 +106,10 @@ async function runPolicyActivity(
   deps: ReevaluateDeps,
   context: SubjectContext,
 ) {
-  const picture = await context.observer.observe('placement');
+  const clusterState = await context.observer.observe('placement');
   // The policy check normally reads live cluster state, but here it gets the recorded state. Freeze the clock so that
   // the state is not rejected as stale.
-  const { observedAt } = context.subject.quorum(picture);
+  const { observedAt } = context.subject.quorum(clusterState);
   const now = () => Date.parse(observedAt);
   const { judge } = createPolicyActivities({
     subjectContexts: new Map([[getTicketSubject(input.ticket), context]]),
@@ -127,7 +127,7 @@ async function runPolicyActivity(
     journalDir: '',
     prepareChanges: async () => new Map(recorded?.proposal.steps.entries()),
     onlyRestoresHealthyValues: async () => recorded?.upstream?.length === 0,
-    decideOnFreshState: (_context, _clock, decide) => decide({ picture, at: observedAt }),
+    decideOnFreshState: (_context, _clock, decide) => decide({ clusterState, at: observedAt }),
     onPolicyDecision: () => {},
   });
   return runInActivityContext('rejudge', () => judge(input));

@@ -73,7 +73,7 @@ async function replaceClusterState(
   const { ticket, times, service, evidence, secrets } = options;
   const { id } = input as { id: EvidenceId };
   try {
-    const context = await openRecordedContext({ picture: body, times, service });
+    const context = await openRecordedContext({ stateJson: body, times, service });
     const { lookAtPicture } = createQueryActivities({
       subjectContexts: new Map([[getTicketSubject(ticket), context]]),
       evidence,

@@ -85,10 +85,10 @@ function requeryOpenHypotheses<P>(reasonerInput: ReasonerInput, hypotheses: Hypo
 }
 
 /** Checks whether a candidate's queries ran in the previous turn. */
-function isFresh<P>({ evidence, picture }: ReasonerInput, { suspect }: ScoredCause<P>): boolean {
+function isFresh<P>({ evidence, picture: stateSummary }: ReasonerInput, { suspect }: ScoredCause<P>): boolean {
   const calls = new Set(suspect.queries.map(serializeCall));
   const answer = evidence.findLastIndex(({ call }) => call !== null && calls.has(serializeCall(call)));
-  const before = evidence.findLastIndex(({ id, call }) => call === null && id !== picture.evidence);
+  const before = evidence.findLastIndex(({ id, call }) => call === null && id !== stateSummary.evidence);
   return answer > before;
 }
 

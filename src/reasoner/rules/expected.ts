@@ -70,14 +70,14 @@ export function listExpectedCauseQueries<P>(
   subject: Pick<Subject<P>, 'rules'> & RepairCatalogue,
   {
     violations,
-    picture,
+    clusterState,
     expects,
-  }: { readonly violations: readonly Violation[]; readonly picture: P; readonly expects: string },
+  }: { readonly violations: readonly Violation[]; readonly clusterState: P; readonly expects: string },
 ): readonly CandidateCause<P>['queries'][number][] | null {
   const followed = findMatchingRule(subject.rules, violations);
   if (!followed) return null;
   const first = prioritizeExpectedCause(
-    followed.rule.candidates(followed.target, picture, violations),
+    followed.rule.candidates(followed.target, clusterState, violations),
     expects,
     subject,
   );

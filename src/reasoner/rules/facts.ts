@@ -13,20 +13,20 @@ export const MAX_RESULT_AGE_MS = 30_000;
 
 export interface GatherFactsOptions<P> {
   readonly digest: ReasonerInput;
-  readonly picture: P;
+  readonly clusterState: P;
   readonly calls: readonly Call[];
   readonly body: ReasonerTools['body'];
 }
 
 /** Collects the cluster state and the latest fresh result of each call, with its full body. */
-export async function gatherFacts<P>({ digest, picture, calls, body }: GatherFactsOptions<P>): Promise<Facts<P>> {
+export async function gatherFacts<P>({ digest, clusterState, calls, body }: GatherFactsOptions<P>): Promise<Facts<P>> {
   const answers = new Map<string, QueryResponse>();
   for (const call of calls) {
     const evidence = getLatestEvidence(digest, call);
     if (evidence) answers.set(serializeCall(call), { evidence, body: await body(evidence.id) });
   }
   return {
-    state: picture,
+    state: clusterState,
     stateId: digest.picture.evidence,
     getResponse: (call) => answers.get(serializeCall(call)) ?? null,
   };

@@ -22,9 +22,9 @@ export function assessCandidates<P>(candidates: readonly CandidateCause<P>[], fa
  */
 export function toHypothesisUpdates<P>(
   hypotheses: Hypotheses<P>,
-  { evidence, picture }: ReasonerInput,
+  { evidence, picture: stateSummary }: ReasonerInput,
 ): readonly HypothesisUpdate[] {
-  const real = new Set<EvidenceId>([picture.evidence, ...evidence.map(({ id }) => id)]);
+  const real = new Set<EvidenceId>([stateSummary.evidence, ...evidence.map(({ id }) => id)]);
   const cited = (ids: readonly EvidenceId[]) => ids.filter((id) => real.has(id));
   return hypotheses.map(({ suspect: { cause, claim, advice }, assessment }) => ({
     cause,

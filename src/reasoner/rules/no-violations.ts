@@ -10,7 +10,7 @@ import { requeryCandidate } from './queries.js';
 export interface RecoveryInput<P> {
   readonly digest: ReasonerInput;
   readonly checks: readonly HealthCheck<P>[];
-  readonly picture: P;
+  readonly clusterState: P;
 }
 
 /**
@@ -20,9 +20,11 @@ export interface RecoveryInput<P> {
  * - No intermittent cause is suspected.
  * - No action has run. After an action, verification decides the outcome instead.
  */
-export function concludeIfHealthy<P>({ digest, checks, picture }: RecoveryInput<P>): NextStep | null {
+export function concludeIfHealthy<P>({ digest, checks, clusterState }: RecoveryInput<P>): NextStep | null {
   if (digest.violations.length > 0 || hasActed(digest) || hasIntermittentCause(digest.board)) return null;
-  const ticketingResults = checks.filter(({ use }) => use === 'files').map((healthCheck) => healthCheck.check(picture));
+  const ticketingResults = checks
+    .filter(({ use }) => use === 'files')
+    .map((healthCheck) => healthCheck.check(clusterState));
   const isHealthy = ticketingResults.every(allowsRecovery);
   if (!isHealthy) return null;
   const gone = digest.cleared.map(({ violation }) => violation.message).join('; ');
@@ -43,14 +45,14 @@ export function concludeIfHealthy<P>({ digest, checks, picture }: RecoveryInput<
 export function waitForClear<P>({
   digest,
   checks,
-  picture,
+  clusterState,
   board,
 }: RecoveryInput<P> & { readonly board: Hypotheses<P> }) {
   const about = new Set(digest.violations.map(({ invariant }) => invariant));
   const counts = checks.filter(({ name, use }) => use === 'files' || about.has(name));
-  const isBroken = counts.some((healthCheck) => healthCheck.check(picture).broken.length > 0);
+  const isBroken = counts.some((healthCheck) => healthCheck.check(clusterState).broken.length > 0);
   const isExplained = board.some(({ assessment }) => assessment.status === 'supported');
-  if (isExplained || hasActed(digest) || (isBroken && !isReceding({ digest, checks, picture }))) return null;
+  if (isExplained || hasActed(digest) || (isBroken && !isReceding({ digest, checks, clusterState }))) return null;
   const [first] = board;
   const why = isBroken
     ? 'some symptoms have recovered: checking whether the others recover too'
@@ -65,9 +67,9 @@ const MAX_RECEDING_TURNS = 6;
  * Checks whether some symptoms have cleared. Symptoms clear one by one, because scores and metrics measured over a time
  * window take several seconds to reflect a recovery.
  */
-function isReceding<P>({ digest, checks, picture }: RecoveryInput<P>): boolean {
+function isReceding<P>({ digest, checks, clusterState }: RecoveryInput<P>): boolean {
   const about = new Set(digest.violations.map(({ invariant }) => invariant));
-  const found = checks.filter(({ name }) => about.has(name)).map((healthCheck) => healthCheck.check(picture));
+  const found = checks.filter(({ name }) => about.has(name)).map((healthCheck) => healthCheck.check(clusterState));
   return (
     digest.turn - (digest.retry?.turns ?? 0) <= MAX_RECEDING_TURNS &&
     found.some((check) => isFullyEvaluated(check) && check.broken.length === 0)

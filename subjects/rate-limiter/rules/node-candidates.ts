@@ -60,7 +60,7 @@ function getNodeFacts(facts: LimiterFacts, node: Target): NodeFacts {
   const found = findNode(facts.state, node);
   return {
     node,
-    pictureId: facts.stateId,
+    stateId: facts.stateId,
     host: getReportedStatus(facts, LABCTL, getProcessCommands(node).status),
     doesAnswer: found !== null && getNodeStatus(found) !== null,
   };

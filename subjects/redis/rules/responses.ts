@@ -18,7 +18,7 @@ export function getNodeFacts(facts: RedisFacts, node: Target): NodeFacts {
   const found = findNode(state, node);
   return {
     node,
-    pictureId: stateId,
+    stateId,
     host: getReportedStatus(facts, getProcessManager(state), getProcessCommands(state, node).status),
     doesAnswer: found !== null && isResponding(found),
   };

@@ -78,7 +78,7 @@ function getNodeFacts(facts: Facts<ServiceState>, { name, connection }: ServiceN
   const host = getReportedStatus(facts, createProcessManager(state), getProcessCommands(state, name).status);
   // For a node without a port, only the process status shows whether it is up.
   const doesAnswer = connection.known ? connection.value.kind === 'open' : host.value?.state === 'running';
-  return { node: name, pictureId: stateId, host, doesAnswer };
+  return { node: name, stateId, host, doesAnswer };
 }
 
 /**

@@ -13,11 +13,11 @@ export interface NodeFacts {
   readonly host: ReportedFact<ProcessStatus>;
   readonly doesAnswer: boolean;
   /** Evidence ID of the cluster state that shows whether the node responds. */
-  readonly pictureId: EvidenceId;
+  readonly stateId: EvidenceId;
 }
 
 /** Assesses the hypothesis that the process exited unexpectedly and that starting it may help. */
-export function assessDead({ node, host, doesAnswer, pictureId }: NodeFacts): Assessment {
+export function assessDead({ node, host, doesAnswer, stateId }: NodeFacts): Assessment {
   if (!host.value) return open(0.4, host.why);
   const message = `the host shows ${node} ${describeProcessStatus(host.value)}`;
   const isDead = host.value.state === 'exited' && !host.value.stoppedByRequest;
@@ -27,18 +27,18 @@ export function assessDead({ node, host, doesAnswer, pictureId }: NodeFacts): As
   if (host.value.startsAgain)
     return tooEarly(0.6, `${message}, and the service manager is about to restart the process`, { for: [host.id] });
   if (doesAnswer)
-    return open(0.4, `${message}, but the node is responding to Medic`, { for: [host.id], against: [pictureId] });
-  return supported(0.95, message, { for: [host.id, pictureId] });
+    return open(0.4, `${message}, but the node is responding to Medic`, { for: [host.id], against: [stateId] });
+  return supported(0.95, message, { for: [host.id, stateId] });
 }
 
 /** Assesses the hypothesis that the process exists but is frozen. */
-export function assessFrozen({ node, host, doesAnswer, pictureId }: NodeFacts): Assessment {
+export function assessFrozen({ node, host, doesAnswer, stateId }: NodeFacts): Assessment {
   if (!host.value) return open(0.3, host.why);
   const message = `the host shows ${node} ${describeProcessStatus(host.value)}`;
-  if (host.value.state === 'paused') return supported(0.95, message, { for: [host.id, pictureId] });
+  if (host.value.state === 'paused') return supported(0.95, message, { for: [host.id, stateId] });
   if (host.value.state === 'exited') return refuted(message, { against: [host.id] });
-  if (doesAnswer) return refuted(`${message}, and the node is responding to Medic`, { against: [host.id, pictureId] });
-  return open(0.4, `${message}, but the node is not responding to Medic`, { for: [pictureId] });
+  if (doesAnswer) return refuted(`${message}, and the node is responding to Medic`, { against: [host.id, stateId] });
+  return open(0.4, `${message}, but the node is not responding to Medic`, { for: [stateId] });
 }
 
 /** Time that a process may take from its start to its first response. */
@@ -69,14 +69,14 @@ export function assessStarting({ node, host, doesAnswer }: NodeFacts, at: Instan
  * @param at - Time of the cluster state.
  */
 export function assessUnreachable(facts: NodeFacts, at: Instant): Assessment {
-  const { node, host, doesAnswer, pictureId } = facts;
-  if (doesAnswer) return refuted(`${node} responds to Medic`, { against: [pictureId] });
+  const { node, host, doesAnswer, stateId } = facts;
+  if (doesAnswer) return refuted(`${node} responds to Medic`, { against: [stateId] });
   if (!host.value) return open(0.3, host.why);
   const message = `the host shows ${node} ${describeProcessStatus(host.value)}`;
   if (host.value.state !== 'running') return refuted(message, { against: [host.id] });
   return (
     assessStarting(facts, at) ??
-    supported(0.8, `${message}, but the node is not responding to Medic`, { for: [host.id, pictureId] })
+    supported(0.8, `${message}, but the node is not responding to Medic`, { for: [host.id, stateId] })
   );
 }
 

@@ -49,10 +49,10 @@ export function withHostFaultCandidates(
     buildHostFaultCandidate('packet-filter', {
       store,
       node,
-      picture: clusterState,
+      clusterState,
       look: isOfNft ? buildNftQuery(unit) : hostQuery,
     }),
-    buildHostFaultCandidate('slow-queue', { store, node, picture: clusterState, look: hostQuery }),
+    buildHostFaultCandidate('slow-queue', { store, node, clusterState, look: hostQuery }),
     buildLinkFlappingCandidate(unit, clusterState),
     ...candidates.map((candidate) =>
       HOST_FAULT_LOOKALIKES.some((name) => name === candidate.cause.class)
@@ -120,13 +120,16 @@ interface HostFaultContext {
   readonly store: Target;
   /** The node whose host is suspected of having the fault. */
   readonly node: Target;
-  readonly picture: TikvState;
+  readonly clusterState: TikvState;
   readonly look: ShellCall;
 }
 
-function buildHostFaultCandidate(kind: HostFaultKind, { store, node, picture, look }: HostFaultContext): TikvCandidate {
+function buildHostFaultCandidate(
+  kind: HostFaultKind,
+  { store, node, clusterState, look }: HostFaultContext,
+): TikvCandidate {
   const { what, decides } = HOST_FAULT_LABELS[kind];
-  const found = listForRepair(picture, { store, node, kind });
+  const found = listForRepair(clusterState, { store, node, kind });
   const isRule = kind === 'packet-filter' && found.length > 0;
   const origin = isRule ? buildFirewallJobsQuery(look.host) : null;
   return {

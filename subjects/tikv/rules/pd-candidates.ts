@@ -109,7 +109,7 @@ function getMemberFacts(facts: TikvFacts, member: Target): NodeFacts {
   return {
     node: member,
     host: getHostReport(facts, member),
-    pictureId: facts.stateId,
+    stateId: facts.stateId,
     doesAnswer: seen?.reach.known === true && isResponding(seen.reach.value),
   };
 }

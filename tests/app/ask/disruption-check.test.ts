@@ -9,7 +9,7 @@ import { deadServer, buildRedisState as redis, server } from '../../subjects/red
 import { healthy, justKilled, pdUnreadable } from '../../subjects/tikv/states.js';
 
 const check = <P extends { at: string }>(text: string, subject: Subject<P>, clusterState: P) =>
-  checkDisruption(text, { subject, picture: clusterState, now: clusterState.at, maxStateAgeMs: 15_000 });
+  checkDisruption(text, { subject, clusterState, now: clusterState.at, maxStateAgeMs: 15_000 });
 
 /** `tikv-1` and `pd-1` share the host `kv-1`, and so on. */
 const ON_HOSTS: Subject<TikvState> = { ...TIKV, getParameters: (_, node) => ({ host: `kv-${node.at(-1)}` }) };

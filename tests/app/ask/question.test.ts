@@ -167,14 +167,14 @@ it('matches member names case-insensitively, and infers the suspected check from
   const named = (text: string) => findNamedTarget(text, TIKV, healthy());
   expect(['Is TIKV-1 ok?', 'restart of pd-0.', 'and tikv-11?', ''].map(named)).toEqual(['tikv-1', 'pd-0', null, null]);
   const getAssumedViolations = (text: string, target = 'tikv-2') =>
-    buildAssumedViolations(TIKV, { target, text, picture: healthy() })[0]?.invariant;
+    buildAssumedViolations(TIKV, { target, text, clusterState: healthy() })[0]?.invariant;
   expect(getAssumedViolations('why is tikv-2 slow?')).toBe('store-reachable');
   expect(getAssumedViolations('Is tikv-2 full?')).toBe('store-has-space');
   expect(getAssumedViolations('what is with pd-0', 'pd-0')).toBe('pd-members');
   const redisState = {} as RedisState;
-  expect(buildAssumedViolations(REDIS, { target: 'r-1', text: 'r-1 is slow', picture: redisState })[0]?.invariant).toBe(
-    'answers-quick',
-  );
+  expect(
+    buildAssumedViolations(REDIS, { target: 'r-1', text: 'r-1 is slow', clusterState: redisState })[0]?.invariant,
+  ).toBe('answers-quick');
 });
 
 it.each([

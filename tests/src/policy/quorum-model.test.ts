@@ -89,7 +89,7 @@ describe('the quorum check, compared with a model of every small cluster', () =>
           const world = { states: new Map(ids.map((id, at) => [id, states[at] as State])), groups, ...act };
           const model = getModelVerdict(world);
           const { kind } = checkQuorum({
-            picture: buildQuorumState(world),
+            quorumState: buildQuorumState(world),
             influence: act,
             now: NOW,
             maxStateAgeMs: 5_000,

@@ -8,14 +8,14 @@ import { cluster, group, member, NOW, OBSERVED_AT } from './cluster.js';
 
 const checkRemoval = (quorumState: QuorumState, ...victims: string[]): QuorumResult =>
   checkQuorum({
-    picture: quorumState,
+    quorumState,
     influence: { touches: victims, takesAway: victims },
     now: NOW,
     maxStateAgeMs: 5_000,
   });
 
 const checkTouching = (quorumState: QuorumState, ...touches: string[]): QuorumResult =>
-  checkQuorum({ picture: quorumState, influence: { touches, takesAway: [] }, now: NOW, maxStateAgeMs: 5_000 });
+  checkQuorum({ quorumState, influence: { touches, takesAway: [] }, now: NOW, maxStateAgeMs: 5_000 });
 
 describe('the quorum check', () => {
   it('allows taking down one member while none is impaired and every group is at full strength', () => {

@@ -24,5 +24,7 @@ it.each([
     left: { turns: 20 },
   };
   const assessedCandidates = [{ suspect: { queries: [queryCall] }, assessment: { status } }];
-  expect(waitForClear({ digest: reasonerInput, checks, picture: null, board: assessedCandidates })?.kind).toBe(kind);
+  expect(waitForClear({ digest: reasonerInput, checks, clusterState: null, board: assessedCandidates })?.kind).toBe(
+    kind,
+  );
 });

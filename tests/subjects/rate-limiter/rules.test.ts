@@ -126,7 +126,7 @@ describe('adding a node to a rate limiter', () => {
     };
     const subjectContext = { subject: RATE_LIMITER } as unknown as SubjectContext;
     expect(
-      listUpstreamCauses({ room: subjectContext, rules, facts: { picture: seen, at: AT }, steps: [step] }),
+      listUpstreamCauses({ room: subjectContext, rules, facts: { clusterState: seen, at: AT }, steps: [step] }),
     ).toEqual(['cache-broken']);
   });
 });

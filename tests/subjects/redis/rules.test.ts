@@ -98,7 +98,7 @@ describe('the Redis rules', () => {
   it('never remove the last copy of the data', () => {
     const checkRemoval = (seen: RedisState, victim: string) =>
       checkQuorum({
-        picture: REDIS.quorum(seen),
+        quorumState: REDIS.quorum(seen),
         now: seen.at,
         maxStateAgeMs: 1_000,
         influence: { touches: [victim], takesAway: [victim] },

@@ -6,11 +6,11 @@ import { EMPTY_SELF_SCOPE } from '../../support/empty-self-scope.js';
 
 type PolicyInputOptions = Pick<StepPolicyInput, 'step' | 'cause' | 'policy' | 'now' | 'maxStateAgeMs'> & {
   readonly agent: Agent;
-  readonly picture: TikvState;
+  readonly clusterState: TikvState;
 };
 
 /** Builds the policy engine input for a step that is proposed on this cluster state and has not run recently. */
-export const buildTikvPolicyInput = ({ agent, picture, ...asked }: PolicyInputOptions): StepPolicyInput => ({
+export const buildTikvPolicyInput = ({ agent, clusterState, ...asked }: PolicyInputOptions): StepPolicyInput => ({
   ...asked,
   phase: 'proposing',
   scope: { agent: agent.name, actions: agent.actions },
@@ -21,10 +21,10 @@ export const buildTikvPolicyInput = ({ agent, picture, ...asked }: PolicyInputOp
     self: EMPTY_SELF_SCOPE,
     endpoints: {},
   },
-  quorum: TIKV.quorum(picture),
+  quorum: TIKV.quorum(clusterState),
   precondition:
-    TIKV.actions.find(({ name }) => name === asked.step.action)?.precondition(picture, asked.step.target) ?? null,
+    TIKV.actions.find(({ name }) => name === asked.step.action)?.precondition(clusterState, asked.step.target) ?? null,
   recentActs: 0,
   askFirst: null,
-  targetFacts: TIKV.identity(picture, asked.step.target),
+  targetFacts: TIKV.identity(clusterState, asked.step.target),
 });

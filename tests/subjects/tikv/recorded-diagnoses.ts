@@ -126,11 +126,11 @@ const MIN_FAILING_SECONDS = 3;
 function listSteadySignals(moments: readonly TimedState[], untilS: number): readonly string[] {
   const runs = new Map<string, number>();
   const signalCounts = new Map<string, number>();
-  for (const { s, picture } of moments.filter((moment) => moment.s >= 0 && moment.s <= untilS)) {
+  for (const { s, clusterState } of moments.filter((moment) => moment.s >= 0 && moment.s <= untilS)) {
     const broken = TIKV.checks
       .filter(({ name }) => name !== 'leaders-balanced')
       .flatMap((healthCheck) =>
-        healthCheck.check(picture).broken.map(({ target }) => formatSignal(healthCheck.name, target)),
+        healthCheck.check(clusterState).broken.map(({ target }) => formatSignal(healthCheck.name, target)),
       );
     for (const signalName of [...runs.keys()]) if (!broken.includes(signalName)) runs.delete(signalName);
     for (const signalName of broken) {
@@ -167,11 +167,11 @@ export async function diagnoseEveryMoment(scenario: Scenario): Promise<readonly 
 }
 
 function listTicketsOpenedAt(
-  { s, picture }: TimedState,
+  { s, clusterState }: TimedState,
   kinds: readonly OpenedTicket['by'][],
 ): readonly OpenedTicket[] {
   return kinds.flatMap((by) => {
-    const violations = listViolations(picture, by);
+    const violations = listViolations(clusterState, by);
     const isNew = by === 'files' ? violations.length > 0 : violations.some(({ target }) => target !== null);
     return isNew ? [{ s, by, violations }] : [];
   });

@@ -55,7 +55,7 @@ async function investigateEveryMoment(
 ): Promise<InvestigationResult[]> {
   const wrong = moments
     .filter(({ s }) => s >= from && s <= to)
-    .map(({ s, picture }) => ({ s, by: 'files' as const, violations: listViolations(picture) }))
+    .map(({ s, clusterState }) => ({ s, by: 'files' as const, violations: listViolations(clusterState) }))
     .filter(({ violations }) => violations.length > 0);
   return Promise.all(wrong.map((openedTicket) => investigate({ moments, filed: openedTicket })));
 }
@@ -197,8 +197,8 @@ describe('a new PD leader', () => {
     'causes no tickets for the stores that it reports as Disconnected: %s',
     (scenario) => {
       const { moments } = readRecording(scenario);
-      const states = moments.flatMap(({ picture }) =>
-        picture.vitals.stores.flatMap(({ pd }) => (pd.known && pd.value ? [pd.value.state] : [])),
+      const states = moments.flatMap(({ clusterState }) =>
+        clusterState.vitals.stores.flatMap(({ pd }) => (pd.known && pd.value ? [pd.value.state] : [])),
       );
       expect(states).toContain('Disconnected');
       const targets = listOpenedTickets(moments).flatMap(({ violations }) => violations.map(({ target }) => target));

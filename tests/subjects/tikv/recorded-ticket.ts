@@ -47,9 +47,9 @@ function monitorRecording(moments: readonly TimedState[], by: OpenedTicket['by']
   const targets = new Set<string | null>();
   const openedTickets: OpenedTicket[] = [];
   let state = INITIAL_WATCH_STATE;
-  for (const { s, picture } of moments.filter((moment) => moment.s % (sampleMs / 1_000) === 0)) {
-    const checks = selectHealthChecks(by).map((healthCheck) => healthCheck.check(picture));
-    const next = advanceWatchState(state, checks, { subject: 'tikv', at: picture.at, graceSamples, clearSamples });
+  for (const { s, clusterState } of moments.filter((moment) => moment.s % (sampleMs / 1_000) === 0)) {
+    const checks = selectHealthChecks(by).map((healthCheck) => healthCheck.check(clusterState));
+    const next = advanceWatchState(state, checks, { subject: 'tikv', at: clusterState.at, graceSamples, clearSamples });
     state = next.state;
     const { active } = next.findings;
     for (const target of new Set(active.map((violation) => violation.target))) {
@@ -117,11 +117,18 @@ export async function investigate({
   let waitedS = 0;
   for (let turn = 1; ; turn++) {
     const moment = moments.find(({ s }) => s >= filed.s + turn + waitedS) ?? (moments.at(-1) as TimedState);
-    const { picture } = moment;
-    const stateEvidenceId = add(buildEvidence(picture.at, null, 0), JSON.stringify(picture));
-    const broken = listViolations(picture).map((violation) => violation.fingerprint);
-    progress = trackClusterState(progress, { broken, unknown: listUnknownChecks(TIKV, picture) });
-    const reasonerInput = buildReasonerInput({ turn, picture, pictureId: stateEvidenceId, filed, evidence, proposals });
+    const { clusterState } = moment;
+    const stateEvidenceId = add(buildEvidence(clusterState.at, null, 0), JSON.stringify(clusterState));
+    const broken = listViolations(clusterState).map((violation) => violation.fingerprint);
+    progress = trackClusterState(progress, { broken, unknown: listUnknownChecks(TIKV, clusterState) });
+    const reasonerInput = buildReasonerInput({
+      turn,
+      clusterState,
+      stateId: stateEvidenceId,
+      filed,
+      evidence,
+      proposals,
+    });
     const last = await reasoner.reason(reasonerInput, {
       body: async (id) => bodies.get(id) ?? throwMissingEvidence(id),
       attempt: firstAttempt(),
@@ -138,9 +145,9 @@ export async function investigate({
       };
     if (isRepeat(last.nextStep, before)) waitedS += PROFILES.real.watch.sampleMs / 1_000;
     const found = last.nextStep.calls.map((call) => {
-      const { exit, body, failure, durationMs = 5 } = simulateReply(call, picture);
+      const { exit, body, failure, durationMs = 5 } = simulateReply(call, clusterState);
       const sha256 = createHash('sha256').update(body).digest('hex');
-      const id = add({ ...buildEvidence(picture.at, call, exit), failure, durationMs, sha256 }, body);
+      const id = add({ ...buildEvidence(clusterState.at, call, exit), failure, durationMs, sha256 }, body);
       return { call, found: evidence.find((one) => one.id === id) ?? throwMissingEvidence(id) };
     });
     progress = trackQueryResults(progress, found);
@@ -157,25 +164,25 @@ function isRepeat(step: NextStep, before: NextStep | undefined): boolean {
 
 interface TurnContext {
   readonly turn: number;
-  readonly picture: TikvState;
-  readonly pictureId: EvidenceId;
+  readonly clusterState: TikvState;
+  readonly stateId: EvidenceId;
   readonly filed: OpenedTicket;
   readonly evidence: readonly Evidence[];
   readonly proposals: readonly PastProposal[];
 }
 
-function buildReasonerInput({ turn, picture, pictureId, filed, evidence, proposals }: TurnContext): ReasonerInput {
+function buildReasonerInput({ turn, clusterState, stateId, filed, evidence, proposals }: TurnContext): ReasonerInput {
   const targets = new Set(filed.violations.map(({ target }) => target));
   return {
     ticket: ticketId('tikv', 1),
     subject: 'tikv',
     environment: 'lab',
     turn,
-    at: picture.at,
-    violations: listViolations(picture, filed.by).filter(({ target }) => target === null || targets.has(target)),
-    cleared: filed.violations.map((violation) => ({ violation, at: picture.at })),
-    picture: { evidence: pictureId, lines: TIKV.summary(picture) },
-    expected: TIKV.expectations?.(picture) ?? [],
+    at: clusterState.at,
+    violations: listViolations(clusterState, filed.by).filter(({ target }) => target === null || targets.has(target)),
+    cleared: filed.violations.map((violation) => ({ violation, at: clusterState.at })),
+    picture: { evidence: stateId, lines: TIKV.summary(clusterState) },
+    expected: TIKV.expectations?.(clusterState) ?? [],
     others: [],
     board: [],
     evidence: [...evidence],

@@ -221,7 +221,7 @@ async function buildPolicyInputs(
       cause: repairPlan.cause,
       agent,
       policy,
-      picture: clusterState,
+      clusterState,
       now: AT,
       maxStateAgeMs: 3_000,
     });

@@ -124,7 +124,7 @@ describe('the quorum of a large cluster', () => {
   const SEEN = { now: healthy().at, maxStateAgeMs: 3_000 };
   const takeAway = (placement: TikvState['placement'], target: string, state = healthy()) =>
     checkQuorum({
-      picture: TIKV.quorum({ ...state, placement }),
+      quorumState: TIKV.quorum({ ...state, placement }),
       influence: { touches: [target], takesAway: [target] },
       ...SEEN,
     });
@@ -162,11 +162,11 @@ describe('the quorum of a large cluster', () => {
 
   it('is not required for a step that takes nothing out of service', () => {
     const unread = TIKV.quorum({ ...healthy(), placement: NO_RESPONSE });
-    expect(checkQuorum({ picture: unread, influence: { touches: ['cluster'], takesAway: [] }, ...SEEN })).toMatchObject(
-      {
-        kind: 'holds',
-      },
-    );
+    expect(
+      checkQuorum({ quorumState: unread, influence: { touches: ['cluster'], takesAway: [] }, ...SEEN }),
+    ).toMatchObject({
+      kind: 'holds',
+    });
     expect(takeAway(NO_RESPONSE, 'tikv-2')).toMatchObject({ kind: 'unproven' });
     expect(takeAway(NO_RESPONSE, 'pd-2')).toMatchObject({ kind: 'holds' });
   });

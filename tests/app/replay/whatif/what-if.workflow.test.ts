@@ -324,14 +324,15 @@ describe('a what-if run with a different policy', () => {
 
   it('does not wait for a reading that the recorded cluster state lacks', async () => {
     const { when, reevaluate } = await buildReevaluation({ preApproved: [] });
-    const withoutPlacement = (picture: string) => {
-      const state = JSON.parse(picture);
+    const withoutPlacement = (stateJson: string) => {
+      const state = JSON.parse(stateJson);
       const { observedAt, source } = state.placement;
       return JSON.stringify({ ...state, placement: { known: false, reason: 'timed out', observedAt, source } });
     };
     const rule: WhatIfOptions['rule'] = {
       when,
-      reevaluate: (request) => reevaluate({ ...request, recorded: null, picture: withoutPlacement(request.picture) }),
+      reevaluate: (request) =>
+        reevaluate({ ...request, recorded: null, stateJson: withoutPlacement(request.stateJson) }),
     };
     expect((await run({ turn: 1, rule })).divergence?.now).toMatch(/^needs-approval: /);
   }, 20_000);

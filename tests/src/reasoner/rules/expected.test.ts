@@ -16,9 +16,7 @@ const violation = (checkName: string, target: string): Violation => ({
 });
 
 const listQueries = (expects: string, activeViolation: Violation, clusterState = healthy()) =>
-  listExpectedCauseQueries(TIKV, { violations: [activeViolation], picture: clusterState, expects })?.map(
-    describeCall,
-  ) ?? null;
+  listExpectedCauseQueries(TIKV, { violations: [activeViolation], clusterState, expects })?.map(describeCall) ?? null;
 
 describe('the first queries when earlier incidents suggest a cause', () => {
   it('include everything that could refute that cause, and nothing for other causes', () => {

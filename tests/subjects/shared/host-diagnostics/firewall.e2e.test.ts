@@ -46,7 +46,7 @@ describeNamespaces('real firewalls and shapers', () => {
       candidate.cause.class,
       { ...candidate.assess(facts), cure: candidate.repair },
     ]);
-    return { picture: clusterState, ...Object.fromEntries(assessments) };
+    return { clusterState, ...Object.fromEntries(assessments) };
   }
 
   const { commandClassifiers, httpClassifiers } = createFleetTikv({
@@ -60,11 +60,11 @@ describeNamespaces('real firewalls and shapers', () => {
    * Runs a plan as a ticket does, checks that policy recognizes each command, and returns a function that rolls it
    * back.
    */
-  function repair({ picture }, { cure }) {
+  function repair({ clusterState }, { cure }) {
     const steps = cure.steps.map(({ action: name, target }) => {
       const action = ACTIONS.find((one) => one.name === name);
-      expect(action.precondition(picture, target).verdict).toBe('yes');
-      return { call: action.call(target, picture), undo: action.inverse(picture, target).call };
+      expect(action.precondition(clusterState, target).verdict).toBe('yes');
+      return { call: action.call(target, clusterState), undo: action.inverse(clusterState, target).call };
     });
     for (const { call, undo } of steps) {
       for (const one of [call, undo])
@@ -177,11 +177,11 @@ describeNamespaces('real firewalls and shapers', () => {
     async (_, rule, needsApproval) => {
       network.run('kv-1', filter(rule));
       const {
-        picture,
+        clusterState,
         'packet-filter': { cure },
       } = await diagnose();
       const action = ACTIONS.find(({ name }) => name === 'delete-filter-rule');
-      expect(action.requiresApproval(picture, cure.steps[0].target, 0) !== null).toBe(needsApproval);
+      expect(action.requiresApproval(clusterState, cure.steps[0].target, 0) !== null).toBe(needsApproval);
     },
   );
 
