@@ -26,21 +26,21 @@ const HEARTBEAT_INTERVAL_MS = 3_000;
  */
 export function createReasoningActivities({ subjectContexts, evidence, onFailure }: ReasoningDeps): ReasonerActivities {
   return {
-    async think({ digest }) {
-      const subjectContext = subjectContexts.get(digest.subject);
-      if (!subjectContext) throw new Error(`this worker has no subject named ${digest.subject}`);
+    async think({ digest: reasonerInput }) {
+      const subjectContext = subjectContexts.get(reasonerInput.subject);
+      if (!subjectContext) throw new Error(`this worker has no subject named ${reasonerInput.subject}`);
       const { reasoner } = subjectContext;
       const attempt = getCurrentAttempt();
       const reportedCount = attempt.failures.length;
       const stop = startHeartbeat(HEARTBEAT_INTERVAL_MS, () => getAttemptProgress(attempt));
-      const hashes = new Map(digest.evidence.map((e) => [e.id, e.sha256]));
+      const hashes = new Map(reasonerInput.evidence.map((e) => [e.id, e.sha256]));
       const body: ReasonerTools['body'] = async (id) => {
         const sha256 = hashes.get(id);
-        if (!sha256) throw new MedicError('MEDIC_EVIDENCE_MISSING', `${digest.ticket} has no evidence ${id}`);
+        if (!sha256) throw new MedicError('MEDIC_EVIDENCE_MISSING', `${reasonerInput.ticket} has no evidence ${id}`);
         return evidence.get(sha256);
       };
       try {
-        return await reasoner.reason(digest, { body, signal: getCancellationSignal(), attempt });
+        return await reasoner.reason(reasonerInput, { body, signal: getCancellationSignal(), attempt });
       } catch (error) {
         // Record this attempt's paid model calls and failures in a heartbeat, so that the next attempt can read them.
         Context.current().heartbeat(getAttemptProgress(attempt));

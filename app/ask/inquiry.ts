@@ -69,7 +69,7 @@ export interface Inquiry {
    * evaluated. Some checks have no result until the new client has seen a few of the cluster's heartbeats.
    */
   observeState(subject: string): Promise<StateObservation>;
-  think(digest: ReasonerInput): Promise<ReasonerResult>;
+  think(reasonerInput: ReasonerInput): Promise<ReasonerResult>;
 }
 
 /**

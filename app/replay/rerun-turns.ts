@@ -47,14 +47,14 @@ export async function rerunTurns(turns: readonly RecordedTurn[], deps: RerunTurn
 }
 
 async function rerunTurn(
-  { turn, digest, thought }: RecordedTurn,
+  { turn, digest: reasonerInput, thought }: RecordedTurn,
   run: string,
   deps: RerunTurnsDeps,
 ): Promise<TurnComparison> {
   const recorded = getStepKey(thought.nextStep);
   if (thought.promptSha === deps.promptSha)
     return { turn, recorded, now: recorded, differs: false, source: 'recorded', usd: 0, note: 'same prompt' };
-  const again = await rerunReasoner(digest, { ...deps, run });
+  const again = await rerunReasoner(reasonerInput, { ...deps, run });
   const { usd } = again;
   if (again.thought === null)
     return { turn, recorded, now: null, differs: true, source: 'asked', usd, note: again.why };

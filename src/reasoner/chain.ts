@@ -39,16 +39,15 @@ export function createReasonerChain(deps: ChainDeps): Reasoner {
     name: models[0]?.name ?? rules.name,
     async reason(reasonerInput, tools) {
       const unpaid = checkSpendingLimits(reasonerInput);
-      if (unpaid) return fallBackToRules(rules, { digest: reasonerInput, tools, why: unpaid });
+      if (unpaid) return fallBackToRules(rules, { reasonerInput, tools, why: unpaid });
       const passed: string[] = [];
       for (const model of models) {
-        const outcome = await tryModel(deps, model, { digest: reasonerInput, tools });
+        const outcome = await tryModel(deps, model, { reasonerInput, tools });
         if (outcome.kind === 'thought') return withNotes(outcome.thought, passed);
-        if (outcome.kind === 'unpaid')
-          return fallBackToRules(rules, { digest: reasonerInput, tools, why: outcome.why });
+        if (outcome.kind === 'unpaid') return fallBackToRules(rules, { reasonerInput, tools, why: outcome.why });
         passed.push(outcome.why);
       }
-      return fallBackToRules(rules, { digest: reasonerInput, tools, why: passed.join('; ') });
+      return fallBackToRules(rules, { reasonerInput, tools, why: passed.join('; ') });
     },
   };
 }
@@ -63,7 +62,7 @@ function checkSpendingLimits({ left }: ReasonerInput): string | null {
 }
 
 interface ReasonerRequest {
-  readonly digest: ReasonerInput;
+  readonly reasonerInput: ReasonerInput;
   readonly tools: ReasonerTools;
 }
 
@@ -74,12 +73,16 @@ type ModelOutcome =
   /** The budget allows no model to be called. */
   | { readonly kind: 'unpaid'; readonly why: string };
 
-async function tryModel(deps: ChainDeps, model: Reasoner, { digest, tools }: ReasonerRequest): Promise<ModelOutcome> {
+async function tryModel(
+  deps: ChainDeps,
+  model: Reasoner,
+  { reasonerInput, tools }: ReasonerRequest,
+): Promise<ModelOutcome> {
   const { attempt } = tools;
   const skipped = getSkipReason(deps, model, attempt);
   if (skipped) return { kind: 'passed', why: skipped };
   try {
-    const modelResult = await model.reason(digest, tools);
+    const modelResult = await model.reason(reasonerInput, tools);
     deps.resting.delete(model.name);
     return { kind: 'thought', thought: modelResult };
   } catch (error) {
@@ -115,9 +118,9 @@ function getSkipReason({ triesEach, resting, now }: ChainDeps, { name }: Reasone
 
 async function fallBackToRules(
   rules: Reasoner,
-  { digest, tools, why }: ReasonerRequest & { readonly why: string },
+  { reasonerInput, tools, why }: ReasonerRequest & { readonly why: string },
 ): Promise<ReasonerResult> {
-  const rulesResult = await rules.reason(digest, tools);
+  const rulesResult = await rules.reason(reasonerInput, tools);
   const { calls } = tools.attempt;
   const paid = calls.length > 0 ? { calls, usage: sumModelUsage(calls) } : {};
   return withNotes({ ...rulesResult, ...paid, isFallback: true }, [`falling back to rules: ${why}`]);

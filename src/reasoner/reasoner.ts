@@ -10,7 +10,7 @@ import type { ModelFailure } from './model-failure.js';
 export interface Reasoner {
   readonly name: string;
   /** Throws `ModelFailure` if a model call fails, and `BudgetRefusal` if the budget forbids it. */
-  reason(digest: ReasonerInput, tools: ReasonerTools): Promise<ReasonerResult>;
+  reason(reasonerInput: ReasonerInput, tools: ReasonerTools): Promise<ReasonerResult>;
 }
 
 export interface ReasonerTools {

@@ -34,7 +34,7 @@ export function createRulesReasoner<P>(ruleSet: RuleSet<P>): Reasoner {
   return {
     name: 'rules',
     async reason(reasonerInput, tools) {
-      const step = await runRules({ ruleSet, digest: reasonerInput, tools });
+      const step = await runRules({ ruleSet, reasonerInput, tools });
       return { ...step, promptSha, ...NO_MODEL };
     },
   };
@@ -55,23 +55,23 @@ export const NO_MODEL = {
 
 interface Turn<P> {
   readonly ruleSet: RuleSet<P>;
-  readonly digest: ReasonerInput;
+  readonly reasonerInput: ReasonerInput;
   readonly tools: ReasonerTools;
 }
 
 async function runRules<P>({
   ruleSet,
-  digest,
+  reasonerInput,
   tools,
 }: Turn<P>): Promise<Pick<ReasonerResult, 'nextStep' | 'hypotheses'>> {
-  const clusterState = JSON.parse(await tools.body(digest.picture.evidence)) as P;
-  const healthyConclusion = concludeIfHealthy({ digest, checks: ruleSet.checks, clusterState });
+  const clusterState = JSON.parse(await tools.body(reasonerInput.picture.evidence)) as P;
+  const healthyConclusion = concludeIfHealthy({ reasonerInput, checks: ruleSet.checks, clusterState });
   if (healthyConclusion) return { nextStep: healthyConclusion, hypotheses: [] };
 
-  if (digest.violations.length > 0 && digest.violations.every(({ unknown }) => unknown))
-    return { nextStep: { kind: 'escalate', why: describeUnknownChecks(digest) }, hypotheses: [] };
+  if (reasonerInput.violations.length > 0 && reasonerInput.violations.every(({ unknown }) => unknown))
+    return { nextStep: { kind: 'escalate', why: describeUnknownChecks(reasonerInput) }, hypotheses: [] };
 
-  const symptoms = getSymptoms(digest);
+  const symptoms = getSymptoms(reasonerInput);
   const followed = findMatchingRule(ruleSet.rules, symptoms);
   const target = followed?.target ?? null;
   const nodes = chooseNodesToCompare(ruleSet, clusterState, { target, symptoms });
@@ -81,22 +81,28 @@ async function runRules<P>({
     ...candidate,
   }));
   const facts = await gatherFacts({
-    digest,
+    reasonerInput,
     clusterState,
     calls: [...listCandidateQueries(candidates), ...[affected ?? [], others].flat().map(buildDiffCall)],
     body: tools.body,
   });
-  const known = discountEarlierCrashes(assessCandidates(candidates, facts), digest);
-  const compared = { ...nodes, digest, facts, playbooks: ruleSet.playbooks ?? [], actions: ruleSet.actions ?? [] };
+  const known = discountEarlierCrashes(assessCandidates(candidates, facts), reasonerInput);
+  const compared = {
+    ...nodes,
+    reasonerInput,
+    facts,
+    playbooks: ruleSet.playbooks ?? [],
+    actions: ruleSet.actions ?? [],
+  };
   const hypotheses = addDifference(known, compared);
-  const step = chooseNextStep({ ruleSet, digest, clusterState, target }, hypotheses);
+  const step = chooseNextStep({ ruleSet, reasonerInput, clusterState, target }, hypotheses);
   return {
     nextStep:
-      (affected === null ? null : planComparison(digest, affected, step)) ??
-      planWiderSearch(step, nodes, { digest, facts, hypotheses }) ??
+      (affected === null ? null : planComparison(reasonerInput, affected, step)) ??
+      planWiderSearch(step, nodes, { reasonerInput, facts, hypotheses }) ??
       waitForNextExit(step, hypotheses, compared) ??
       listUnexplained(step, hypotheses, compared),
-    hypotheses: [...toHypothesisUpdates(hypotheses, digest), ...withdrawDifferences(hypotheses, digest)],
+    hypotheses: [...toHypothesisUpdates(hypotheses, reasonerInput), ...withdrawDifferences(hypotheses, reasonerInput)],
   };
 }
 
@@ -106,15 +112,18 @@ interface AssessedTurn<P> extends Omit<Turn<P>, 'tools'> {
   readonly target: Target | null;
 }
 
-function chooseNextStep<P>({ ruleSet, digest, clusterState, target }: AssessedTurn<P>, board: Hypotheses<P>): NextStep {
+function chooseNextStep<P>(
+  { ruleSet, reasonerInput, clusterState, target }: AssessedTurn<P>,
+  board: Hypotheses<P>,
+): NextStep {
   const about = target ?? board[0]?.suspect.cause.target;
-  if (about === undefined) return { kind: 'escalate', why: describeNoMatchingRule(digest) };
+  if (about === undefined) return { kind: 'escalate', why: describeNoMatchingRule(reasonerInput) };
   const step =
-    planNextQueries({ digest, board: selectHypothesesToQuery(board, digest.expects, ruleSet) }) ??
-    waitForClear({ digest, checks: ruleSet.checks, clusterState, board }) ??
-    decideNextStep({ digest, board, target: about, playbooks: ruleSet.playbooks ?? [] });
+    planNextQueries({ reasonerInput, board: selectHypothesesToQuery(board, reasonerInput.expects, ruleSet) }) ??
+    waitForClear({ reasonerInput, checks: ruleSet.checks, clusterState, board }) ??
+    decideNextStep({ reasonerInput, board, target: about, playbooks: ruleSet.playbooks ?? [] });
   // Do not escalate until every available query has been run.
-  return step.kind === 'escalate' ? (planNextQueries({ digest, board }) ?? step) : step;
+  return step.kind === 'escalate' ? (planNextQueries({ reasonerInput, board }) ?? step) : step;
 }
 
 /**

@@ -94,8 +94,8 @@ const findPrecedingState = (evaluation: RecordedActivity, { facts }: Recording):
  */
 export async function backtestPrompt({ recording }: PastTicket, deps: RerunTurnsDeps): Promise<BacktestRow[]> {
   const { id: ticket } = recording.input.filing;
-  const turns = listReasonerCalls(recording).flatMap(({ input: { digest }, thought }) =>
-    thought ? [{ turn: digest.turn, digest, thought }] : [],
+  const turns = listReasonerCalls(recording).flatMap(({ input: { digest: reasonerInput }, thought }) =>
+    thought ? [{ turn: reasonerInput.turn, digest: reasonerInput, thought }] : [],
   );
   const byModel = turns.filter(({ thought }) => thought.model !== null);
   const rows = (await rerunTurns(byModel, deps)).map((row) => ({ ticket, ...promptRow(row) }));

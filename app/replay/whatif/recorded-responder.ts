@@ -178,10 +178,10 @@ class RecordedResponder {
   }
 
   private async think({ input, turn }: ActivityRequest, recorded: ReasonerResult | undefined): Promise<LookupResult> {
-    const { digest } = input as Parameters<ReasonerActivities['think']>[0];
-    const hasHint = digest.hints.some(({ by }) => by === WHAT_IF_AUTHOR);
-    const isOther = hasHint || digest.evidence.some(({ id }) => this.deps.replaced.has(id));
-    const turnResult = await this.deps.thinker.think(digest, isOther ? null : (recorded ?? null));
+    const { digest: reasonerInput } = input as Parameters<ReasonerActivities['think']>[0];
+    const hasHint = reasonerInput.hints.some(({ by }) => by === WHAT_IF_AUTHOR);
+    const isOther = hasHint || reasonerInput.evidence.some(({ id }) => this.deps.replaced.has(id));
+    const turnResult = await this.deps.thinker.think(reasonerInput, isOther ? null : (recorded ?? null));
     if (!turnResult.thought) return { missing: turnResult.why };
     const { thought } = turnResult;
     if (hasHint && thought.reasoner === 'rules')

@@ -24,7 +24,7 @@ export interface TurnReasonerOptions {
  * there is one.
  */
 export interface TurnReasoner {
-  think(digest: ReasonerInput, recorded: ReasonerResult | null): Promise<TurnReasonerResult>;
+  think(reasonerInput: ReasonerInput, recorded: ReasonerResult | null): Promise<TurnReasonerResult>;
   /** Total cost of the reasoner calls so far, in USD. */
   readonly spent: number;
 }

@@ -61,7 +61,7 @@ async function reason(deps: ClaudeDeps, reasonerInput: ReasonerInput, tools: Rea
   });
   await deps.evidence.put(prompt.text);
   const notes = new Set<string>();
-  const { decided, turns } = await decide(deps, { digest: reasonerInput, tools, prompt, notes, ...context });
+  const { decided, turns } = await decide(deps, { reasonerInput, tools, prompt, notes, ...context });
   const grown: Transcript = {
     prompt: { sha256: prompt.sha256, version: prompt.version },
     turns: [...turns, { turn: reasonerInput.turn, ended: decided.step.kind, messages: decided.messages }],
@@ -105,7 +105,7 @@ async function resumeTranscript(
 const EVIDENCE_READ_TOKENS = 16_000;
 
 interface Turn {
-  readonly digest: ReasonerInput;
+  readonly reasonerInput: ReasonerInput;
   readonly tools: ReasonerTools;
   readonly prompt: Prompt;
   readonly turns: readonly TranscriptTurn[];
@@ -133,7 +133,7 @@ async function decide(deps: ClaudeDeps, turn: Turn): Promise<TurnResult> {
 
 function runTurnExchange(
   deps: ClaudeDeps,
-  { digest, tools, prompt, turns, opening, notes }: Turn,
+  { reasonerInput, tools, prompt, turns, opening, notes }: Turn,
 ): Promise<ExchangeResult> {
   const { body, signal, attempt } = tools;
   const before = turns.flatMap(({ messages }) => messages);
@@ -147,9 +147,9 @@ function runTurnExchange(
         room: tokenMultiplier,
         messages: [...before, ...messages],
         getPayer: () => ({
-          id: `${attempt.run}.${digest.turn}.${attempt.number}.${attempt.calls.length + 1}`,
-          ticket: digest.ticket,
-          agent: digest.agent,
+          id: `${attempt.run}.${reasonerInput.turn}.${attempt.number}.${attempt.calls.length + 1}`,
+          ticket: reasonerInput.ticket,
+          agent: reasonerInput.agent,
         }),
         promptSha: prompt.sha256,
         signal,

@@ -42,19 +42,21 @@ export const listComparisons = ({ evidence, reopenedAt = '' }: ReasonerInput, no
  * recent comparison is repeated if it is from an earlier turn, because the process may have logged its error since
  * then.
  */
-export function planComparison(digest: ReasonerInput, node: Target, step: NextStep): NextStep | null {
+export function planComparison(reasonerInput: ReasonerInput, node: Target, step: NextStep): NextStep | null {
   const call = buildDiffCall(node);
-  const latest = getLatestEvidence(digest, call);
-  const previousTurn = digest.evidence.findLastIndex((one) => one.call === null && one.id !== digest.picture.evidence);
-  const isStale = !latest || (step.kind === 'escalate' && digest.evidence.indexOf(latest) < previousTurn);
-  if (!isStale || step.kind === 'wait' || step.kind === 'conclude' || !hasTurnsToSpare(digest)) return null;
+  const latest = getLatestEvidence(reasonerInput, call);
+  const previousTurn = reasonerInput.evidence.findLastIndex(
+    (one) => one.call === null && one.id !== reasonerInput.picture.evidence,
+  );
+  const isStale = !latest || (step.kind === 'escalate' && reasonerInput.evidence.indexOf(latest) < previousTurn);
+  if (!isStale || step.kind === 'wait' || step.kind === 'conclude' || !hasTurnsToSpare(reasonerInput)) return null;
   if (step.kind !== 'look') return { kind: 'look', why: `comparing ${node} with its healthy state`, calls: [call] };
   const calls = [call, ...step.calls.filter((one) => serializeCall(one) !== serializeCall(call))];
   return { ...step, calls: calls.slice(0, MAX_CALLS_PER_QUERY) };
 }
 
 interface SearchInput<P> {
-  readonly digest: ReasonerInput;
+  readonly reasonerInput: ReasonerInput;
   readonly facts: Responses;
   readonly hypotheses: Hypotheses<P>;
 }
@@ -73,7 +75,7 @@ const MAX_SEARCHES = 2;
 export function planWiderSearch<P>(
   step: NextStep,
   { affected, others }: ComparedNodes,
-  { digest, facts, hypotheses }: SearchInput<P>,
+  { reasonerInput, facts, hypotheses }: SearchInput<P>,
 ): NextStep | null {
   const supported = hypotheses.filter(({ assessment }) => assessment.status === 'supported');
   const mayBeElsewhere =
@@ -82,9 +84,11 @@ export function planWiderSearch<P>(
       : getComparison(facts, affected)?.comparison.process === 'running' &&
         !supported.some(({ suspect }) => suspect.explainsOthers || suspect.isSymptom);
   const left = others.filter(
-    (node) => !getLatestEvidence(digest, buildDiffCall(node)) && listComparisons(digest, node).length < MAX_SEARCHES,
+    (node) =>
+      !getLatestEvidence(reasonerInput, buildDiffCall(node)) &&
+      listComparisons(reasonerInput, node).length < MAX_SEARCHES,
   );
-  if (step.kind !== 'escalate' || !mayBeElsewhere || left.length === 0 || !hasTurnsToSpare(digest)) return null;
+  if (step.kind !== 'escalate' || !mayBeElsewhere || left.length === 0 || !hasTurnsToSpare(reasonerInput)) return null;
   // Compare the affected node again too, so that its result is still fresh in the next turn.
   const calls = [...(affected === null ? [] : [affected]), ...left].map(buildDiffCall);
   return { kind: 'look', why: 'checking the other nodes for changes that block traffic', calls };

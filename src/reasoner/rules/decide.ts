@@ -10,7 +10,7 @@ import type { Hypotheses, ScoredCause } from './hypotheses.js';
 import { hasTurnsToSpare, requeryCandidate } from './queries.js';
 
 export interface DecisionInput<P> {
-  readonly digest: ReasonerInput;
+  readonly reasonerInput: ReasonerInput;
   readonly board: Hypotheses<P>;
   /** The target that the rule matched. */
   readonly target: Target;
@@ -24,21 +24,21 @@ export const MIN_CONFIDENCE_GAP = 0.15;
 const MAX_ATTEMPTS = 3;
 
 /** Decides the next step from the hypotheses, once all queries have been run. */
-export function decideNextStep<P>({ digest, board, target, playbooks }: DecisionInput<P>): NextStep {
+export function decideNextStep<P>({ reasonerInput, board, target, playbooks }: DecisionInput<P>): NextStep {
   const supportedHypotheses = sortByConfidence(board.filter(({ assessment }) => assessment.status === 'supported'));
   const [leading, rival] = supportedHypotheses;
-  if (!leading) return decideWithoutCause({ digest, board, target });
+  if (!leading) return decideWithoutCause({ reasonerInput, board, target });
   const isClose = rival && leading.assessment.confidence - rival.assessment.confidence < MIN_CONFIDENCE_GAP;
   if (isClose && !leading.suspect.explainsOthers)
     return escalate(`the evidence does not distinguish ${getCauseName(leading)} from ${getCauseName(rival)}`);
   const { outcome } = leading.suspect;
   const repairPlan = chooseRepairPlan(leading, playbooks);
-  if (outcome) return conclude({ digest, leading, ending: outcome });
+  if (outcome) return conclude({ reasonerInput, leading, ending: outcome });
   if (!repairPlan)
     return escalate(`${getCauseName(leading)}: ${leading.assessment.because}. There is no automatic fix`);
-  const reasonNotToPropose = getReasonNotToPropose(digest, leading);
+  const reasonNotToPropose = getReasonNotToPropose(reasonerInput, leading);
   if (reasonNotToPropose) return escalate(`${getCauseName(leading)}: ${reasonNotToPropose}`);
-  return requeryOpenHypotheses(digest, board) ?? propose({ digest, board, leading, repair: repairPlan });
+  return requeryOpenHypotheses(reasonerInput, board) ?? propose({ reasonerInput, board, leading, repair: repairPlan });
 }
 
 /**
@@ -50,9 +50,9 @@ const METRIC_LAG_MS = 12_000;
 /** Time that a service gets to recover after a person's change, which may have restarted it. */
 const RETRY_GRACE_MS = 30_000;
 
-function decideWithoutCause<P>({ digest, board, target }: Omit<DecisionInput<P>, 'playbooks'>): NextStep {
-  const graceMs = digest.retry ? RETRY_GRACE_MS - msBetween(digest.retry.at, digest.at) : 0;
-  if (graceMs > 0 && hasTurnsToSpare(digest))
+function decideWithoutCause<P>({ reasonerInput, board, target }: Omit<DecisionInput<P>, 'playbooks'>): NextStep {
+  const graceMs = reasonerInput.retry ? RETRY_GRACE_MS - msBetween(reasonerInput.retry.at, reasonerInput.at) : 0;
+  if (graceMs > 0 && hasTurnsToSpare(reasonerInput))
     return {
       kind: 'wait',
       why: `no cause found, but ${target} may still be recovering from the change that an operator reported`,
@@ -63,9 +63,12 @@ function decideWithoutCause<P>({ digest, board, target }: Omit<DecisionInput<P>,
   const why = `no cause found for the problem with ${target}`;
   // Estimate when the problem started. A violation found in a fresh cluster state has that state's timestamp, which may
   // be later than the real start. So also consider the time of the ticket's first evidence, which may be earlier.
-  const starts = [...digest.violations.map(({ since }) => since), ...digest.evidence.slice(0, 1).map(({ at }) => at)];
-  const forMs = METRIC_LAG_MS - Math.max(0, ...starts.map((start) => msBetween(start, digest.at)));
-  const isEarly = digest.violations.length > 0 && forMs > 0 && hasTurnsToSpare(digest);
+  const starts = [
+    ...reasonerInput.violations.map(({ since }) => since),
+    ...reasonerInput.evidence.slice(0, 1).map(({ at }) => at),
+  ];
+  const forMs = METRIC_LAG_MS - Math.max(0, ...starts.map((start) => msBetween(start, reasonerInput.at)));
+  const isEarly = reasonerInput.violations.length > 0 && forMs > 0 && hasTurnsToSpare(reasonerInput);
   return isEarly ? { kind: 'wait', why: `${why} yet; the problem started only seconds ago`, forMs } : escalate(why);
 }
 
@@ -107,7 +110,7 @@ export function chooseRepairPlan<P>(
   return { title: `${title} (playbook ${name}) on ${cause.target}`, wouldHaveRefuted, effect, risk, steps };
 }
 
-interface ProposeInput<P> extends Pick<DecisionInput<P>, 'digest' | 'board'> {
+interface ProposeInput<P> extends Pick<DecisionInput<P>, 'reasonerInput' | 'board'> {
   readonly leading: ScoredCause<P>;
   readonly repair: RepairPlan;
 }
@@ -116,13 +119,13 @@ interface ProposeInput<P> extends Pick<DecisionInput<P>, 'digest' | 'board'> {
  * Builds a proposal that names a query that could have refuted the cause, and the alternative cause that was
  * considered. If either is missing, the diagnosis is only a guess, so the ticket is escalated instead.
  */
-function propose<P>({ digest, board, leading, repair }: ProposeInput<P>): NextStep {
+function propose<P>({ reasonerInput, board, leading, repair }: ProposeInput<P>): NextStep {
   const { wouldHaveRefuted, ...plan } = repair;
   const { suspect, assessment } = leading;
   // A plan with a probe needs no separate query that could refute its cause, because Medic runs the probe to test for
   // the cause.
   if (plan.probe) return { kind: 'propose', proposal: { ...plan, cause: suspect.cause, evidence: assessment.for } };
-  const test = findRefutationTest(digest, leading);
+  const test = findRefutationTest(reasonerInput, leading);
   const alternative = findAlternative(board, leading);
   if (!test || !alternative) {
     const lack = test
@@ -153,7 +156,7 @@ function findAlternative<P>(hypotheses: Hypotheses<P>, leading: ScoredCause<P>):
 }
 
 interface ConcludeInput<P> {
-  readonly digest: ReasonerInput;
+  readonly reasonerInput: ReasonerInput;
   readonly leading: ScoredCause<P>;
   readonly ending: CandidateOutcome;
 }
@@ -162,15 +165,21 @@ interface ConcludeInput<P> {
  * Concludes the ticket. An `expected` conclusion is accepted only if the fresh cluster state shows the expected
  * condition. If it does not, the cause's queries are run again.
  */
-function conclude<P>({ digest, leading, ending }: ConcludeInput<P>): NextStep {
+function conclude<P>({ reasonerInput, leading, ending }: ConcludeInput<P>): NextStep {
   const { suspect, assessment } = leading;
   const { conclusion, expectation, why } = ending;
-  const isSeen = digest.expected.some(({ kind, target }) => kind === expectation && target === suspect.cause.target);
-  if (countReturnedProposals(digest) >= MAX_ATTEMPTS)
-    return escalate(`${getCauseName(leading)}: the conclusion was not accepted: ${digest.refusals.at(-1) ?? ''}`);
+  const isSeen = reasonerInput.expected.some(
+    ({ kind, target }) => kind === expectation && target === suspect.cause.target,
+  );
+  if (countReturnedProposals(reasonerInput) >= MAX_ATTEMPTS)
+    return escalate(
+      `${getCauseName(leading)}: the conclusion was not accepted: ${reasonerInput.refusals.at(-1) ?? ''}`,
+    );
   if (conclusion === 'expected' && !isSeen) {
     const explanation = `${assessment.because}, but the cluster state does not confirm that this is expected`;
-    return requeryCandidate(digest, suspect, explanation) ?? escalate(`${getCauseName(leading)}: ${explanation}`);
+    return (
+      requeryCandidate(reasonerInput, suspect, explanation) ?? escalate(`${getCauseName(leading)}: ${explanation}`)
+    );
   }
   return {
     kind: 'conclude',

@@ -16,7 +16,7 @@ import { assessCandidates, type Hypotheses, type ScoredCause } from './hypothese
 import { hasTurnsToSpare } from './queries.js';
 
 export interface DifferenceInput<P> extends ComparedNodes {
-  readonly digest: ReasonerInput;
+  readonly reasonerInput: ReasonerInput;
   readonly facts: Facts<P>;
   readonly playbooks: readonly Playbook[];
   readonly actions: readonly Action<P>[];
@@ -33,7 +33,7 @@ const PROCESS_EXITS: readonly string[] = ['process-dead', 'crash-loop'];
  */
 export function addDifference<P>(
   known: Hypotheses<P>,
-  { digest, facts, affected, others, playbooks, actions }: DifferenceInput<P>,
+  { reasonerInput, facts, affected, others, playbooks, actions }: DifferenceInput<P>,
 ): Hypotheses<P> {
   const addresses = affected === null ? undefined : getComparison(facts, affected)?.comparison.dependencies.addresses;
   const [candidate] = [...(affected === null ? [] : [affected]), ...others].flatMap((node) => {
@@ -41,11 +41,13 @@ export function addDifference<P>(
     if (!recorded) return [];
     const { comparison } = recorded;
     const suspects =
-      node === affected ? chooseSuspects(comparison, digest) : listNetworkSuspects(comparison, addresses);
+      node === affected ? chooseSuspects(comparison, reasonerInput) : listNetworkSuspects(comparison, addresses);
     return buildDifferenceCandidate<P>(recorded, suspects) ?? [];
   });
   const tried = new Set(
-    digest.proposals.flatMap(({ cause, end }) => (end === 'ran' || end === 'undone' ? [formatCause(cause)] : [])),
+    reasonerInput.proposals.flatMap(({ cause, end }) =>
+      end === 'ran' || end === 'undone' ? [formatCause(cause)] : [],
+    ),
   );
   const isHandled = known.some((one) => {
     const { cause, outcome, isNeeded } = one.suspect;
@@ -80,13 +82,13 @@ const SILENT_EXIT_COMPARISONS = 3;
 /** Time to wait for the process to restart and exit again. It is longer than the restart delay of most units. */
 const NEXT_EXIT_MS = 16_000;
 
-const mayReadAnotherExit = (digest: ReasonerInput, node: Target): boolean =>
-  hasTurnsToSpare(digest) && listComparisons(digest, node).length < SILENT_EXIT_COMPARISONS;
+const mayReadAnotherExit = (reasonerInput: ReasonerInput, node: Target): boolean =>
+  hasTurnsToSpare(reasonerInput) && listComparisons(reasonerInput, node).length < SILENT_EXIT_COMPARISONS;
 
-function chooseSuspects(comparison: Comparison, digest: ReasonerInput): readonly Suspect[] {
-  const symptoms = digest.violations.map(({ message }) => message);
+function chooseSuspects(comparison: Comparison, reasonerInput: ReasonerInput): readonly Suspect[] {
+  const symptoms = reasonerInput.violations.map(({ message }) => message);
   const linked = listSuspects(comparison, symptoms);
-  const reads = listComparisons(digest, comparison.node).filter(({ exit }) => exit === 200).length;
+  const reads = listComparisons(reasonerInput, comparison.node).filter(({ exit }) => exit === 200).length;
   return linked.length > 0 || reads < SILENT_EXIT_COMPARISONS ? linked : listSilentExitSuspects(comparison);
 }
 
@@ -94,12 +96,12 @@ function chooseSuspects(comparison: Comparison, digest: ReasonerInput): readonly
 export function waitForNextExit<P>(
   step: NextStep,
   hypotheses: Hypotheses<P>,
-  { digest, facts, affected: node }: DifferenceInput<P>,
+  { reasonerInput, facts, affected: node }: DifferenceInput<P>,
 ): NextStep | null {
   if (node === null) return null;
   const { comparison } = getComparison(facts, node) ?? {};
   const isExplained = hypotheses.some(({ suspect }) => suspect.explainsOthers);
-  if (step.kind !== 'escalate' || !comparison || isExplained || !mayReadAnotherExit(digest, node)) return null;
+  if (step.kind !== 'escalate' || !comparison || isExplained || !mayReadAnotherExit(reasonerInput, node)) return null;
   if (listSilentExitSuspects(comparison).length === 0) return null;
   return {
     kind: 'wait',

@@ -12,22 +12,27 @@ import type { ReasonerTools } from '../reasoner.js';
 export const MAX_RESULT_AGE_MS = 30_000;
 
 export interface GatherFactsOptions<P> {
-  readonly digest: ReasonerInput;
+  readonly reasonerInput: ReasonerInput;
   readonly clusterState: P;
   readonly calls: readonly Call[];
   readonly body: ReasonerTools['body'];
 }
 
 /** Collects the cluster state and the latest fresh result of each call, with its full body. */
-export async function gatherFacts<P>({ digest, clusterState, calls, body }: GatherFactsOptions<P>): Promise<Facts<P>> {
+export async function gatherFacts<P>({
+  reasonerInput,
+  clusterState,
+  calls,
+  body,
+}: GatherFactsOptions<P>): Promise<Facts<P>> {
   const answers = new Map<string, QueryResponse>();
   for (const call of calls) {
-    const evidence = getLatestEvidence(digest, call);
+    const evidence = getLatestEvidence(reasonerInput, call);
     if (evidence) answers.set(serializeCall(call), { evidence, body: await body(evidence.id) });
   }
   return {
     state: clusterState,
-    stateId: digest.picture.evidence,
+    stateId: reasonerInput.picture.evidence,
     getResponse: (call) => answers.get(serializeCall(call)) ?? null,
   };
 }

@@ -8,7 +8,7 @@ import type { Hypotheses } from './hypotheses.js';
 import { requeryCandidate } from './queries.js';
 
 export interface RecoveryInput<P> {
-  readonly digest: ReasonerInput;
+  readonly reasonerInput: ReasonerInput;
   readonly checks: readonly HealthCheck<P>[];
   readonly clusterState: P;
 }
@@ -20,15 +20,16 @@ export interface RecoveryInput<P> {
  * - No intermittent cause is suspected.
  * - No action has run. After an action, verification decides the outcome instead.
  */
-export function concludeIfHealthy<P>({ digest, checks, clusterState }: RecoveryInput<P>): NextStep | null {
-  if (digest.violations.length > 0 || hasActed(digest) || hasIntermittentCause(digest.board)) return null;
+export function concludeIfHealthy<P>({ reasonerInput, checks, clusterState }: RecoveryInput<P>): NextStep | null {
+  if (reasonerInput.violations.length > 0 || hasActed(reasonerInput) || hasIntermittentCause(reasonerInput.board))
+    return null;
   const ticketingResults = checks
     .filter(({ use }) => use === 'files')
     .map((healthCheck) => healthCheck.check(clusterState));
   const isHealthy = ticketingResults.every(allowsRecovery);
   if (!isHealthy) return null;
-  const gone = digest.cleared.map(({ violation }) => violation.message).join('; ');
-  const { evidence, lines } = digest.picture;
+  const gone = reasonerInput.cleared.map(({ violation }) => violation.message).join('; ');
+  const { evidence, lines } = reasonerInput.picture;
   return {
     kind: 'conclude',
     conclusion: 'transient',
@@ -43,21 +44,22 @@ export function concludeIfHealthy<P>({ digest, checks, clusterState }: RecoveryI
  * remain.
  */
 export function waitForClear<P>({
-  digest,
+  reasonerInput,
   checks,
   clusterState,
   board,
 }: RecoveryInput<P> & { readonly board: Hypotheses<P> }) {
-  const about = new Set(digest.violations.map(({ invariant }) => invariant));
+  const about = new Set(reasonerInput.violations.map(({ invariant }) => invariant));
   const counts = checks.filter(({ name, use }) => use === 'files' || about.has(name));
   const isBroken = counts.some((healthCheck) => healthCheck.check(clusterState).broken.length > 0);
   const isExplained = board.some(({ assessment }) => assessment.status === 'supported');
-  if (isExplained || hasActed(digest) || (isBroken && !isReceding({ digest, checks, clusterState }))) return null;
+  if (isExplained || hasActed(reasonerInput) || (isBroken && !isReceding({ reasonerInput, checks, clusterState })))
+    return null;
   const [first] = board;
   const why = isBroken
     ? 'some symptoms have recovered: checking whether the others recover too'
     : 'no violations in the latest cluster state: checking that the cluster stays healthy';
-  return first ? requeryCandidate(digest, first.suspect, why) : null;
+  return first ? requeryCandidate(reasonerInput, first.suspect, why) : null;
 }
 
 /** Last turn in which Medic waits for receding symptoms, so that a flapping symptom cannot prevent escalation. */
@@ -67,11 +69,11 @@ const MAX_RECEDING_TURNS = 6;
  * Checks whether some symptoms have cleared. Symptoms clear one by one, because scores and metrics measured over a time
  * window take several seconds to reflect a recovery.
  */
-function isReceding<P>({ digest, checks, clusterState }: RecoveryInput<P>): boolean {
-  const about = new Set(digest.violations.map(({ invariant }) => invariant));
+function isReceding<P>({ reasonerInput, checks, clusterState }: RecoveryInput<P>): boolean {
+  const about = new Set(reasonerInput.violations.map(({ invariant }) => invariant));
   const found = checks.filter(({ name }) => about.has(name)).map((healthCheck) => healthCheck.check(clusterState));
   return (
-    digest.turn - (digest.retry?.turns ?? 0) <= MAX_RECEDING_TURNS &&
+    reasonerInput.turn - (reasonerInput.retry?.turns ?? 0) <= MAX_RECEDING_TURNS &&
     found.some((check) => isFullyEvaluated(check) && check.broken.length === 0)
   );
 }

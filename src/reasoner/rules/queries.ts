@@ -21,17 +21,17 @@ export const hasTurnsToSpare = ({ left }: ReasonerInput): boolean => left.turns 
 
 /** Returns a step that runs queries or waits, or `null` if there is nothing more to observe. */
 export function planNextQueries<P>({
-  digest,
+  reasonerInput,
   board,
 }: {
-  digest: ReasonerInput;
+  reasonerInput: ReasonerInput;
   board: Hypotheses<P>;
 }): NextStep | null {
   const calls = listCandidateQueries(board.map(({ suspect }) => suspect));
-  const missing = calls.filter((call) => isMissing(digest, call));
+  const missing = calls.filter((call) => isMissing(reasonerInput, call));
   if (missing.length > 0) return buildQueryStep(missing, `checking possible causes: ${formatClaims(board)}`);
-  if (!hasTurnsToSpare(digest)) return null;
-  return waitForRecurrence(board) ?? requeryIfUnknown(digest, calls) ?? waitIfTooEarly(board);
+  if (!hasTurnsToSpare(reasonerInput)) return null;
+  return waitForRecurrence(board) ?? requeryIfUnknown(reasonerInput, calls) ?? waitIfTooEarly(board);
 }
 
 /**

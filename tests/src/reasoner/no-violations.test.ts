@@ -24,7 +24,5 @@ it.each([
     left: { turns: 20 },
   };
   const assessedCandidates = [{ suspect: { queries: [queryCall] }, assessment: { status } }];
-  expect(waitForClear({ digest: reasonerInput, checks, clusterState: null, board: assessedCandidates })?.kind).toBe(
-    kind,
-  );
+  expect(waitForClear({ reasonerInput, checks, clusterState: null, board: assessedCandidates })?.kind).toBe(kind);
 });

@@ -24,12 +24,12 @@ function decide(part: Partial<ReasonerInput>) {
   const state = justKilled();
   const assessed = assessCandidates(state, [deadHostReply(CRASH), PORT_REFUSED_REPLY]);
   const candidates = RULES.find(({ name }) => name === 'store-trouble')!.candidates('tikv-2', state);
-  const digest = buildReasonerInput({ evidence: [buildQueryEvidence(2)], ...part });
+  const reasonerInput = buildReasonerInput({ evidence: [buildQueryEvidence(2)], ...part });
   const board = discountEarlierCrashes(
     candidates.map((suspect) => ({ suspect, assessment: assessed[formatCause(suspect.cause)]! })),
-    digest,
+    reasonerInput,
   );
-  return decideNextStep({ digest, board, target: 'tikv-2', playbooks: [] });
+  return decideNextStep({ reasonerInput, board, target: 'tikv-2', playbooks: [] });
 }
 
 describe('the rules on a crash loop', () => {
@@ -56,8 +56,8 @@ it.each([
   [5, 'wait'],
   [30, 'escalate'],
 ])('the rules, finding no cause %i s after a retry, choose to %s', (seconds, kind) => {
-  const digest = buildReasonerInput({ at: secondsAgo(0), retry: retriedAt(secondsAgo(seconds)) });
-  expect(decideNextStep({ digest, board: [], target: 'tikv-2', playbooks: [] })).toMatchObject({ kind });
+  const reasonerInput = buildReasonerInput({ at: secondsAgo(0), retry: retriedAt(secondsAgo(seconds)) });
+  expect(decideNextStep({ reasonerInput, board: [], target: 'tikv-2', playbooks: [] })).toMatchObject({ kind });
 });
 
 it('tells a model about the retry, and that it may repeat an earlier proposal', () => {
