@@ -116,7 +116,7 @@ function chooseNextStep<P>(
   { ruleSet, reasonerInput, clusterState, target }: AssessedTurn<P>,
   board: Hypotheses<P>,
 ): NextStep {
-  const about = target ?? board[0]?.suspect.cause.target;
+  const about = target ?? board[0]?.candidate.cause.target;
   if (about === undefined) return { kind: 'escalate', why: describeNoMatchingRule(reasonerInput) };
   const step =
     planNextQueries({ reasonerInput, board: selectHypothesesToQuery(board, reasonerInput.expects, ruleSet) }) ??

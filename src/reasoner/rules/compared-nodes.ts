@@ -82,7 +82,7 @@ export function planWiderSearch<P>(
     affected === null
       ? supported.length === 0
       : getComparison(facts, affected)?.comparison.process === 'running' &&
-        !supported.some(({ suspect }) => suspect.explainsOthers || suspect.isSymptom);
+        !supported.some(({ candidate }) => candidate.explainsOthers || candidate.isSymptom);
   const left = others.filter(
     (node) =>
       !getLatestEvidence(reasonerInput, buildDiffCall(node)) &&

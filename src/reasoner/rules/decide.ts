@@ -29,9 +29,9 @@ export function decideNextStep<P>({ reasonerInput, board, target, playbooks }: D
   const [leading, rival] = supportedHypotheses;
   if (!leading) return decideWithoutCause({ reasonerInput, board, target });
   const isClose = rival && leading.assessment.confidence - rival.assessment.confidence < MIN_CONFIDENCE_GAP;
-  if (isClose && !leading.suspect.explainsOthers)
+  if (isClose && !leading.candidate.explainsOthers)
     return escalate(`the evidence does not distinguish ${getCauseName(leading)} from ${getCauseName(rival)}`);
-  const { outcome } = leading.suspect;
+  const { outcome } = leading.candidate;
   const repairPlan = chooseRepairPlan(leading, playbooks);
   if (outcome) return conclude({ reasonerInput, leading, ending: outcome });
   if (!repairPlan)
@@ -82,14 +82,14 @@ function requeryOpenHypotheses<P>(reasonerInput: ReasonerInput, hypotheses: Hypo
   if (end !== 'returned' || !doubt || isFresh(reasonerInput, doubt)) return null;
   return requeryCandidate(
     reasonerInput,
-    doubt.suspect,
-    `rechecking an open hypothesis that blocked the last plan: ${doubt.suspect.claim}`,
+    doubt.candidate,
+    `rechecking an open hypothesis that blocked the last plan: ${doubt.candidate.claim}`,
   );
 }
 
 /** Checks whether a candidate's queries ran in the previous turn. */
-function isFresh<P>({ evidence, picture: stateSummary }: ReasonerInput, { suspect }: ScoredCause<P>): boolean {
-  const calls = new Set(suspect.queries.map(serializeCall));
+function isFresh<P>({ evidence, picture: stateSummary }: ReasonerInput, { candidate }: ScoredCause<P>): boolean {
+  const calls = new Set(candidate.queries.map(serializeCall));
   const answer = evidence.findLastIndex(({ call }) => call !== null && calls.has(serializeCall(call)));
   const before = evidence.findLastIndex(({ id, call }) => call === null && id !== stateSummary.evidence);
   return answer > before;
@@ -97,10 +97,10 @@ function isFresh<P>({ evidence, picture: stateSummary }: ReasonerInput, { suspec
 
 /** Chooses the repair. A team's own playbook comes first, then the catalogue's repair, then a built-in playbook. */
 export function chooseRepairPlan<P>(
-  { suspect }: ScoredCause<P>,
+  { candidate }: ScoredCause<P>,
   playbooks: readonly Playbook[],
 ): RepairPlan | undefined {
-  const { cause, repair, isNeeded } = suspect;
+  const { cause, repair, isNeeded } = candidate;
   if (isNeeded) return undefined;
   const made = playbooks.filter(({ cures }) => cures.includes(cause.class));
   const playbook = made.find(({ isShipped }) => !isShipped) ?? (repair ? undefined : made[0]);
@@ -121,10 +121,10 @@ interface ProposeInput<P> extends Pick<DecisionInput<P>, 'reasonerInput' | 'boar
  */
 function propose<P>({ reasonerInput, board, leading, repair }: ProposeInput<P>): NextStep {
   const { wouldHaveRefuted, ...plan } = repair;
-  const { suspect, assessment } = leading;
+  const { candidate, assessment } = leading;
   // A plan with a probe needs no separate query that could refute its cause, because Medic runs the probe to test for
   // the cause.
-  if (plan.probe) return { kind: 'propose', proposal: { ...plan, cause: suspect.cause, evidence: assessment.for } };
+  if (plan.probe) return { kind: 'propose', proposal: { ...plan, cause: candidate.cause, evidence: assessment.for } };
   const test = findRefutationTest(reasonerInput, leading);
   const alternative = findAlternative(board, leading);
   if (!test || !alternative) {
@@ -134,7 +134,7 @@ function propose<P>({ reasonerInput, board, leading, repair }: ProposeInput<P>):
     return escalate(`${getCauseName(leading)}: ${leading.assessment.because}, but ${lack}`);
   }
   const justification = { evidence: assessment.for, test: { evidence: test, wouldHaveRefuted }, alternative };
-  return { kind: 'propose', proposal: { ...plan, cause: suspect.cause, ...justification } };
+  return { kind: 'propose', proposal: { ...plan, cause: candidate.cause, ...justification } };
 }
 
 /**
@@ -152,7 +152,9 @@ function findAlternative<P>(hypotheses: Hypotheses<P>, leading: ScoredCause<P>):
     (other) => other !== leading && other.assessment.for.length + other.assessment.against.length > 0,
   );
   const [other] = sortByConfidence(assessedAlternatives);
-  return other ? { cause: other.suspect.cause, why: `${other.assessment.status}, ${other.assessment.because}` } : null;
+  return other
+    ? { cause: other.candidate.cause, why: `${other.assessment.status}, ${other.assessment.because}` }
+    : null;
 }
 
 interface ConcludeInput<P> {
@@ -166,10 +168,10 @@ interface ConcludeInput<P> {
  * condition. If it does not, the cause's queries are run again.
  */
 function conclude<P>({ reasonerInput, leading, ending }: ConcludeInput<P>): NextStep {
-  const { suspect, assessment } = leading;
+  const { candidate, assessment } = leading;
   const { conclusion, expectation, why } = ending;
   const isSeen = reasonerInput.expected.some(
-    ({ kind, target }) => kind === expectation && target === suspect.cause.target,
+    ({ kind, target }) => kind === expectation && target === candidate.cause.target,
   );
   if (countReturnedProposals(reasonerInput) >= MAX_ATTEMPTS)
     return escalate(
@@ -178,7 +180,7 @@ function conclude<P>({ reasonerInput, leading, ending }: ConcludeInput<P>): Next
   if (conclusion === 'expected' && !isSeen) {
     const explanation = `${assessment.because}, but the cluster state does not confirm that this is expected`;
     return (
-      requeryCandidate(reasonerInput, suspect, explanation) ?? escalate(`${getCauseName(leading)}: ${explanation}`)
+      requeryCandidate(reasonerInput, candidate, explanation) ?? escalate(`${getCauseName(leading)}: ${explanation}`)
     );
   }
   return {
@@ -191,7 +193,10 @@ function conclude<P>({ reasonerInput, leading, ending }: ConcludeInput<P>): Next
 }
 
 /** Returns the reason not to propose the repair (again), or `null` if there is none. */
-function getReasonNotToPropose<P>(reasonerInput: ReasonerInput, { suspect: { cause } }: ScoredCause<P>): string | null {
+function getReasonNotToPropose<P>(
+  reasonerInput: ReasonerInput,
+  { candidate: { cause } }: ScoredCause<P>,
+): string | null {
   const tried = reasonerInput.proposals.filter((past) => formatCause(past.cause) === formatCause(cause));
   const settled = tried.map(getReasonNotToRepeat).find((why) => why !== null);
   if (settled) return settled;
@@ -252,7 +257,7 @@ function describeUndecidedCauses<P>(hypotheses: Hypotheses<P>): string | null {
 
 const joinWithAnd = (names: readonly string[]): string => `${names.slice(0, -1).join(', ')} and ${names.at(-1)}`;
 
-const getCauseName = <P>({ suspect }: ScoredCause<P>): string => formatCause(suspect.cause);
+const getCauseName = <P>({ candidate }: ScoredCause<P>): string => formatCause(candidate.cause);
 
 function sortByConfidence<P>(list: readonly ScoredCause<P>[]): readonly ScoredCause<P>[] {
   return [...list].sort((a, b) => b.assessment.confidence - a.assessment.confidence);

@@ -50,13 +50,13 @@ export function addDifference<P>(
     ),
   );
   const isHandled = known.some((one) => {
-    const { cause, outcome, isNeeded } = one.suspect;
+    const { cause, outcome, isNeeded } = one.candidate;
     const canRepair =
       !PROCESS_EXITS.includes(cause.class) && !tried.has(formatCause(cause)) && chooseRepairPlan(one, playbooks);
     return one.assessment.status === 'supported' && (outcome || isNeeded || canRepair);
   });
   if (!candidate || isHandled) return known;
-  const rest = known.filter(({ suspect }) => formatCause(suspect.cause) !== formatCause(candidate.cause));
+  const rest = known.filter((other) => formatCause(other.candidate.cause) !== formatCause(candidate.cause));
   return [
     ...assessCandidates([preferAction(candidate, actions, facts.state)], facts),
     ...rest.map(rankBelowDifference),
@@ -69,8 +69,8 @@ const MAX_EXPLAINED_CONFIDENCE = 0.95;
  * Caps the confidence in a competing cause, so that the hypothesis about the node's change ranks first. A repair can be
  * proposed only for the top-ranked hypothesis.
  */
-const rankBelowDifference = <P>({ suspect, assessment }: ScoredCause<P>): ScoredCause<P> => ({
-  suspect,
+const rankBelowDifference = <P>({ candidate, assessment }: ScoredCause<P>): ScoredCause<P> => ({
+  candidate,
   assessment: { ...assessment, confidence: Math.min(assessment.confidence, MAX_EXPLAINED_CONFIDENCE) },
 });
 
@@ -100,7 +100,7 @@ export function waitForNextExit<P>(
 ): NextStep | null {
   if (node === null) return null;
   const { comparison } = getComparison(facts, node) ?? {};
-  const isExplained = hypotheses.some(({ suspect }) => suspect.explainsOthers);
+  const isExplained = hypotheses.some(({ candidate }) => candidate.explainsOthers);
   if (step.kind !== 'escalate' || !comparison || isExplained || !mayReadAnotherExit(reasonerInput, node)) return null;
   if (listSilentExitSuspects(comparison).length === 0) return null;
   return {
@@ -132,7 +132,7 @@ export function withdrawDifferences<P>(
   hypotheses: Hypotheses<P>,
   { board }: ReasonerInput,
 ): readonly HypothesisUpdate[] {
-  const current = new Set(hypotheses.map(({ suspect }) => formatCause(suspect.cause)));
+  const current = new Set(hypotheses.map(({ candidate }) => formatCause(candidate.cause)));
   return board
     .filter(({ status, confidence }) => status === 'supported' && confidence.at(-1)?.value === DIFFERENCE_CONFIDENCE)
     .filter(({ cause }) => !current.has(formatCause(cause)))
@@ -159,7 +159,11 @@ export function listUnexplained<P>(
 ): NextStep {
   if (node === null) return step;
   const { differences = [] } = getComparison(facts, node)?.comparison ?? {};
-  if (step.kind !== 'escalate' || differences.length === 0 || hypotheses.some(({ suspect }) => suspect.explainsOthers))
+  if (
+    step.kind !== 'escalate' ||
+    differences.length === 0 ||
+    hypotheses.some(({ candidate }) => candidate.explainsOthers)
+  )
     return step;
   const more = differences.length > MAX_LISTED ? ` and ${differences.length - MAX_LISTED} more` : '';
   const listed = differences.slice(0, MAX_LISTED).map(getDifferenceKey).join(', ');

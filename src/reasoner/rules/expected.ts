@@ -47,17 +47,17 @@ export function selectHypothesesToQuery<P>(
 ): Hypotheses<P> {
   if (expects === undefined) return hypotheses;
   const first = prioritizeExpectedCause(
-    hypotheses.map(({ suspect }) => suspect),
+    hypotheses.map(({ candidate }) => candidate),
     expects,
     repairs,
   );
-  const expected = hypotheses.filter(({ suspect }) => suspect.cause.class === expects);
+  const expected = hypotheses.filter(({ candidate }) => candidate.cause.class === expects);
   const known = Math.max(0, ...expected.filter(isSupported).map(({ assessment }) => assessment.confidence));
   const isRival = (one: Hypotheses<P>[number]) =>
     !expected.includes(one) && isSupported(one) && known - one.assessment.confidence < MIN_CONFIDENCE_GAP;
   if (!first || hypotheses.some(isRival)) return hypotheses;
   const mayBe = expected.some(({ assessment }) => assessment.status !== 'refuted');
-  return mayBe ? hypotheses.filter(({ suspect }) => first.includes(suspect)) : hypotheses;
+  return mayBe ? hypotheses.filter(({ candidate }) => first.includes(candidate)) : hypotheses;
 }
 
 const isSupported = <P>({ assessment }: Hypotheses<P>[number]): boolean => assessment.status === 'supported';

@@ -5,7 +5,7 @@ import type { Assessment, CandidateCause, Facts } from '../../subject/diagnosis-
 
 /** A candidate cause and its assessment. */
 export interface ScoredCause<P> {
-  readonly suspect: CandidateCause<P>;
+  readonly candidate: CandidateCause<P>;
   readonly assessment: Assessment;
 }
 
@@ -13,7 +13,7 @@ export interface ScoredCause<P> {
 export type Hypotheses<P> = readonly ScoredCause<P>[];
 
 export function assessCandidates<P>(candidates: readonly CandidateCause<P>[], facts: Facts<P>): Hypotheses<P> {
-  return candidates.map((candidate) => ({ suspect: candidate, assessment: candidate.assess(facts) }));
+  return candidates.map((candidate) => ({ candidate, assessment: candidate.assess(facts) }));
 }
 
 /**
@@ -26,7 +26,7 @@ export function toHypothesisUpdates<P>(
 ): readonly HypothesisUpdate[] {
   const real = new Set<EvidenceId>([stateSummary.evidence, ...evidence.map(({ id }) => id)]);
   const cited = (ids: readonly EvidenceId[]) => ids.filter((id) => real.has(id));
-  return hypotheses.map(({ suspect: { cause, claim, advice }, assessment }) => ({
+  return hypotheses.map(({ candidate: { cause, claim, advice }, assessment }) => ({
     cause,
     claim,
     status: assessment.status,

@@ -59,7 +59,7 @@ export function waitForClear<P>({
   const why = isBroken
     ? 'some symptoms have recovered: checking whether the others recover too'
     : 'no violations in the latest cluster state: checking that the cluster stays healthy';
-  return first ? requeryCandidate(reasonerInput, first.suspect, why) : null;
+  return first ? requeryCandidate(reasonerInput, first.candidate, why) : null;
 }
 
 /** Last turn in which Medic waits for receding symptoms, so that a flapping symptom cannot prevent escalation. */

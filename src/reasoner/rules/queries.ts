@@ -27,7 +27,7 @@ export function planNextQueries<P>({
   reasonerInput: ReasonerInput;
   board: Hypotheses<P>;
 }): NextStep | null {
-  const calls = listCandidateQueries(board.map(({ suspect }) => suspect));
+  const calls = listCandidateQueries(board.map(({ candidate }) => candidate));
   const missing = calls.filter((call) => isMissing(reasonerInput, call));
   if (missing.length > 0) return buildQueryStep(missing, `checking possible causes: ${formatClaims(board)}`);
   if (!hasTurnsToSpare(reasonerInput)) return null;
@@ -68,7 +68,7 @@ function waitIfTooEarly<P>(hypotheses: Hypotheses<P>): NextStep | null {
   const early = hypotheses.filter(({ assessment }) => assessment.tooEarly);
   if (early.length === 0 || hasSupportedCause(hypotheses)) return null;
   const why = early.map(({ assessment }) => assessment.because).join('; ');
-  return buildQueryStep(listCandidateQueries(early.map(({ suspect }) => suspect)), `too early to tell: ${why}`);
+  return buildQueryStep(listCandidateQueries(early.map(({ candidate }) => candidate)), `too early to tell: ${why}`);
 }
 
 function isMissing(reasonerInput: ReasonerInput, call: Call): boolean {
@@ -82,7 +82,7 @@ const hasSupportedCause = <P>(hypotheses: Hypotheses<P>): boolean =>
   hypotheses.some(({ assessment }) => assessment.status === 'supported');
 
 const formatClaims = <P>(hypotheses: Hypotheses<P>): string =>
-  hypotheses.map(({ suspect }) => suspect.claim).join(' | ');
+  hypotheses.map(({ candidate }) => candidate.claim).join(' | ');
 
 function buildQueryStep(calls: readonly Call[], why: string): NextStep {
   return { kind: 'look', why, calls: calls.slice(0, MAX_CALLS_PER_QUERY) };

@@ -12,13 +12,13 @@ export function discountEarlierCrashes<P>(hypotheses: Hypotheses<P>, input: Reas
   if (!retry || hasActed(input)) return hypotheses;
   const loop = hypotheses.find(({ assessment: { downSince } }) => downSince && msBetween(downSince, retry.at) > 0);
   const dead = hypotheses.find(
-    ({ suspect: { cause, repair } }) =>
-      repair && cause.class === 'process-dead' && cause.target === loop?.suspect.cause.target,
+    ({ candidate: { cause, repair } }) =>
+      repair && cause.class === 'process-dead' && cause.target === loop?.candidate.cause.target,
   );
   if (!loop || !dead) return hypotheses;
-  const { target } = loop.suspect.cause;
-  const reassess = ({ suspect }: ScoredCause<P>, part: Partial<ScoredCause<P>['assessment']>) => ({
-    suspect,
+  const { target } = loop.candidate.cause;
+  const reassess = ({ candidate }: ScoredCause<P>, part: Partial<ScoredCause<P>['assessment']>) => ({
+    candidate,
     assessment: { ...loop.assessment, ...part },
   });
   return hypotheses.map((one) => {

@@ -56,7 +56,7 @@ export function withHostFaultCandidates(
     buildLinkFlappingCandidate(unit, clusterState),
     ...candidates.map((candidate) =>
       HOST_FAULT_LOOKALIKES.some((name) => name === candidate.cause.class)
-        ? refuteIfHostFault(hostQuery, { store, node, suspect: candidate })
+        ? refuteIfHostFault(hostQuery, { store, node, candidate })
         : candidate,
     ),
   ];
@@ -71,15 +71,15 @@ const FLAPPING_LOOKALIKES: readonly CauseName[] = HOST_FAULT_LOOKALIKES.filter((
  */
 const refuteIfHostFault = (
   hostQuery: ShellCall,
-  { store, node, suspect }: { readonly store: Target; readonly node: Target; readonly suspect: TikvCandidate },
+  { store, node, candidate }: { readonly store: Target; readonly node: Target; readonly candidate: TikvCandidate },
 ): TikvCandidate => ({
-  ...suspect,
+  ...candidate,
   assess(facts) {
-    const assessed = suspect.assess(facts);
+    const assessed = candidate.assess(facts);
     const isObstructed = HOST_FAULT_KINDS.some((kind) => listHostFaultsAffecting(facts.state, store, kind).length > 0);
     const found = isObstructed || findFlappingLink(facts.state, node);
     if (assessed.status === 'refuted') return assessed;
-    const isFlappingToo = FLAPPING_LOOKALIKES.some((name) => name === suspect.cause.class);
+    const isFlappingToo = FLAPPING_LOOKALIKES.some((name) => name === candidate.cause.class);
     if (!found && isFlappingToo && isPossiblyFlapping(facts.state, node))
       return open(0.3, `the host of ${node} may have briefly lost its link`);
     if (!found) return assessed;

@@ -34,26 +34,26 @@ const LOOKALIKE_CAUSES: readonly CauseName[] = [
 export const withHostMeasurements = (store: Target, candidates: readonly TikvCandidate[]): readonly TikvCandidate[] =>
   candidates.map((candidate) =>
     LOOKALIKE_CAUSES.some((name) => name === candidate.cause.class)
-      ? { ...candidate, assess: (facts) => assessByHosts({ facts, store, suspect: candidate }) }
+      ? { ...candidate, assess: (facts) => assessByHosts({ facts, store, candidate }) }
       : candidate,
   );
 
 interface AssessmentInput {
   readonly facts: TikvFacts;
   readonly store: Target;
-  readonly suspect: TikvCandidate;
+  readonly candidate: TikvCandidate;
 }
 
-function assessByHosts({ facts, store, suspect }: AssessmentInput): Assessment {
-  const fromOutside = suspect.assess(facts);
+function assessByHosts({ facts, store, candidate }: AssessmentInput): Assessment {
+  const fromOutside = candidate.assess(facts);
   const processStatus = getProcessStatus(facts.state, store);
   if (!processStatus.known || processStatus.value.state !== 'running') return fromOutside;
   const found = diagnoseFromHosts(facts.state, store);
-  if (found?.cause === suspect.cause.class) return supported(0.9, found.because, { for: [facts.stateId] });
-  const rising = found ? null : assessRisingCpuPressure({ facts, store, suspect }, fromOutside);
+  if (found?.cause === candidate.cause.class) return supported(0.9, found.because, { for: [facts.stateId] });
+  const rising = found ? null : assessRisingCpuPressure({ facts, store, candidate }, fromOutside);
   if (rising) return rising;
   if (fromOutside.status === 'refuted') return fromOutside;
-  const against = found?.because ?? explainRuledOut(facts.state, store, fromOutside, suspect.cause.class);
+  const against = found?.because ?? explainRuledOut(facts.state, store, fromOutside, candidate.cause.class);
   return against ? refuted(against, { against: [facts.stateId] }) : fromOutside;
 }
 
@@ -93,14 +93,14 @@ const isOnlyNodeWaitingForCpu = (waiting: CpuPressure | null): waiting is CpuPre
  * after a ticket opens. To its peers, such a store looks as if it had a slow link.
  */
 function assessRisingCpuPressure(
-  { facts, store, suspect }: AssessmentInput,
+  { facts, store, candidate }: AssessmentInput,
   fromOutside: Assessment,
 ): Assessment | null {
   const [way, waiting] = [getNetworkQuality(facts.state, store), getCpuPressure(facts.state, store)];
   if (!way || !isOnlyNodeWaitingForCpu(waiting)) return null;
-  if (suspect.cause.class === 'link-slow')
+  if (candidate.cause.class === 'link-slow')
     return refuted(describeNetworkQuality(store, way), { against: [facts.stateId] });
-  if (suspect.cause.class !== 'cpu-starved' || fromOutside.status === 'supported') return null;
+  if (candidate.cause.class !== 'cpu-starved' || fromOutside.status === 'supported') return null;
   return {
     ...tooEarly(0.5, `${describeCpuPressure(store, waiting)}; the CPU wait may still be rising`, {
       for: [facts.stateId],

@@ -23,6 +23,6 @@ it.each([
     proposals: [],
     left: { turns: 20 },
   };
-  const assessedCandidates = [{ suspect: { queries: [queryCall] }, assessment: { status } }];
+  const assessedCandidates = [{ candidate: { queries: [queryCall] }, assessment: { status } }];
   expect(waitForClear({ reasonerInput, checks, clusterState: null, board: assessedCandidates })?.kind).toBe(kind);
 });

@@ -28,15 +28,15 @@ function listRemainingCauses(seen: RedisState) {
   const target = rule?.matches(violations) ?? '';
   return (rule?.candidates(target, seen) ?? [])
     .map((candidate) => ({
-      suspect: candidate,
+      candidate,
       assessed: candidate.assess({ state: seen, stateId: evidenceId(1), getResponse: simulateResponses(seen) }),
     }))
     .filter(({ assessed }) => assessed.status === 'supported' || assessed.tooEarly)
     .sort((a, b) => b.assessed.confidence - a.assessed.confidence)
-    .map(({ suspect, assessed }) => {
-      const step = suspect.repair?.steps[0];
+    .map(({ candidate, assessed }) => {
+      const step = candidate.repair?.steps[0];
       const end = assessed.tooEarly ? 'wait' : step?.kind === 'action' ? step.action : 'a person';
-      return `${suspect.cause.class}: ${end}`;
+      return `${candidate.cause.class}: ${end}`;
     });
 }
 

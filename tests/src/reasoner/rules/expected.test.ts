@@ -58,11 +58,11 @@ describe('the expected cause', () => {
     ({ cause: { class: name, target: 'a' }, looks: [] }) as unknown as CandidateCause<unknown>;
   const buildAssessments = (...statusEntries: readonly (readonly [string, Assessment['status'], number?])[]) =>
     statusEntries.map(([name, status, confidence = 0.5]) => ({
-      suspect: candidate(name),
+      candidate: candidate(name),
       assessment: { status, confidence, for: [], against: [], because: '' },
     }));
   const into = (assessments: ReturnType<typeof buildAssessments>) =>
-    selectHypothesesToQuery(assessments, 'dead', {}).map((one) => one.suspect.cause.class);
+    selectHypothesesToQuery(assessments, 'dead', {}).map((one) => one.candidate.cause.class);
 
   it('is investigated alone while it remains plausible', () => {
     expect(into(buildAssessments(['dead', 'open'], ['frozen', 'open']))).toEqual(['dead']);

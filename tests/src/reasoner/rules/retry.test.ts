@@ -26,7 +26,7 @@ function decide(part: Partial<ReasonerInput>) {
   const candidates = RULES.find(({ name }) => name === 'store-trouble')!.candidates('tikv-2', state);
   const reasonerInput = buildReasonerInput({ evidence: [buildQueryEvidence(2)], ...part });
   const board = discountEarlierCrashes(
-    candidates.map((suspect) => ({ suspect, assessment: assessed[formatCause(suspect.cause)]! })),
+    candidates.map((candidate) => ({ candidate, assessment: assessed[formatCause(candidate.cause)]! })),
     reasonerInput,
   );
   return decideNextStep({ reasonerInput, board, target: 'tikv-2', playbooks: [] });
