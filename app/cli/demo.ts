@@ -66,12 +66,12 @@ export interface DemoOptions {
  * injector confirms it.
  */
 export async function demo(
-  wished: Omit<DemoOptions, 'fault' | 'reasoner'> &
+  requested: Omit<DemoOptions, 'fault' | 'reasoner'> &
     ReasonerFlags & { readonly fault?: string; readonly unlisted?: boolean },
   screen: Screen,
 ): Promise<number> {
-  const fault = wished.fault ?? (await getDefaultFault(wished.subject, wished.unlisted));
-  const demoOptions = { ...wished, fault, ...(await selectReasoner(wished)) };
+  const fault = requested.fault ?? (await getDefaultFault(requested.subject, requested.unlisted));
+  const demoOptions = { ...requested, fault, ...(await selectReasoner(requested)) };
   await checkDemo(demoOptions);
   const { profile, why } = chooseTimingProfile(demoOptions);
   const options = { ...demoOptions, profile };

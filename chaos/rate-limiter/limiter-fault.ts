@@ -17,7 +17,7 @@ export interface LimiterFaultSpec<Detail> extends Pick<Fault, 'name' | 'describe
    * Chooses the target and collects the data needed to undo the fault. Throws `MEDIC_CHAOS_TARGET` if there is no
    * suitable target.
    */
-  plan(lab: LimiterLab, wish: TargetSelector): Promise<{ readonly target: string; readonly detail: Detail }>;
+  plan(lab: LimiterLab, selector: TargetSelector): Promise<{ readonly target: string; readonly detail: Detail }>;
   apply(lab: LimiterLab, injection: Injection<Detail>): Promise<unknown>;
   observe(lab: LimiterLab, injection: Injection<Detail>): Promise<FaultObservation>;
   undo(lab: LimiterLab, injection: Injection<Detail>): Promise<unknown>;
@@ -43,8 +43,8 @@ export function limiterFault<Detail>(spec: LimiterFaultSpec<Detail>): Fault<Deta
     rightEnd,
     supports: async () => ({ supported: true }),
 
-    async inject({ lab: { lab, labId }, target: wish, record }) {
-      const { target, detail } = await spec.plan(lab, wish);
+    async inject({ lab: { lab, labId }, target: selector, record }) {
+      const { target, detail } = await spec.plan(lab, selector);
       const id = `${name}-${randomUUID().slice(0, 8)}`;
       const at = new Date().toISOString();
       const injection: Injection<Detail> = { id, fault: name, target, labId, labDir: lab.dir, at, detail };

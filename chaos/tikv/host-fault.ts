@@ -41,7 +41,7 @@ export interface HostFaultSpec extends Pick<Fault, 'name' | 'describe' | 'target
    * support it.
    */
   getUnsupportedReason?(): string | null;
-  plan(lab: TikvLab, wish: TargetSelector): Promise<HostFaultScripts & { readonly pair: HostDetail['pair'] }>;
+  plan(lab: TikvLab, selector: TargetSelector): Promise<HostFaultScripts & { readonly pair: HostDetail['pair'] }>;
   /** Checks for the fault's effect by measuring between the pair of nodes. */
   measure(lab: Lab, detail: HostDetail): Promise<Measurement>;
 }

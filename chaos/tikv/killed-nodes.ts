@@ -36,7 +36,7 @@ export interface KilledNodesSpec extends Pick<Fault, 'name' | 'describe' | 'targ
    *
    * @throws MedicError `MEDIC_CHAOS_TARGET` if the target selector cannot be satisfied.
    */
-  choose(lab: TikvLab, wish: TargetSelector): Promise<readonly NodeReport[]>;
+  choose(lab: TikvLab, selector: TargetSelector): Promise<readonly NodeReport[]>;
   /** Option added to each node's configuration that makes its process exit at start-up. */
   readonly badOption?: string;
   /** Files to corrupt in each node's data directory, so that its process exits at start-up. */

@@ -33,7 +33,7 @@ export interface PdConfigFaultSpec extends Pick<Fault, 'name' | 'describe' | 'ta
    * store. If omitted, the fault ends as soon as the configuration is restored.
    */
   readonly moves?: 'leaders';
-  plan(lab: TikvLab, wish: TargetSelector): Promise<{ readonly target: string } & PdConfigDetail>;
+  plan(lab: TikvLab, selector: TargetSelector): Promise<{ readonly target: string } & PdConfigDetail>;
   observe(topology: LabTopology, injection: Injection<PdConfigDetail>): Promise<PdConfigObservation>;
   readonly confirmWithinMs: number;
 }
@@ -50,8 +50,8 @@ export function pdConfigFault(spec: PdConfigFaultSpec): TikvFault<PdConfigDetail
     wants,
     supports: async () => ({ supported: true }),
 
-    async inject({ lab, target: wish, record }) {
-      const { target, ...detail } = await spec.plan(lab, wish);
+    async inject({ lab, target: selector, record }) {
+      const { target, ...detail } = await spec.plan(lab, selector);
       const injection: Injection<PdConfigDetail> = {
         id: `${name}-${randomUUID().slice(0, 8)}`,
         fault: name,

@@ -23,7 +23,7 @@ export interface ProcessFaultSpec extends Pick<Fault, 'name' | 'describe' | 'tar
    *
    * @throws MedicError `MEDIC_CHAOS_TARGET` if the target selector cannot be satisfied.
    */
-  choose(lab: TikvLab, wish: TargetSelector): Promise<NodeReport>;
+  choose(lab: TikvLab, selector: TargetSelector): Promise<NodeReport>;
   readonly signal: NodeJS.Signals;
   /** Prevents the service manager from restarting the process. */
   readonly staysDown?: true;
@@ -73,4 +73,4 @@ export function processFault(spec: ProcessFaultSpec): TikvFault<NodeProcessDetai
 
 /** Chooses a running store by name, by seed or by the highest leader count in PD. */
 export const chooseTargetStore = async ({ lab }: TikvLab, selector: TargetSelector): Promise<NodeReport> =>
-  chooseStore({ wish: selector, nodes: await lab.ps(), leaders: () => leadersByStore(lab.topology()) });
+  chooseStore({ selector, nodes: await lab.ps(), leaders: () => leadersByStore(lab.topology()) });

@@ -5,7 +5,7 @@ import type { TargetSelector } from '../protocol.js';
 
 /** Inputs for choosing a target. */
 export interface TargetChoice {
-  readonly wish: TargetSelector;
+  readonly selector: TargetSelector;
   /** All nodes in the lab. */
   readonly nodes: readonly NodeReport[];
   /** Returns PD's leader counts by store name. Called only if the target selector needs them. */
@@ -17,12 +17,14 @@ export interface TargetChoice {
  *
  * @throws MedicError `MEDIC_CHAOS_TARGET` if the named node is not a running store, or no store is running.
  */
-export async function chooseStore({ wish, nodes, leaders }: TargetChoice): Promise<NodeReport> {
+export async function chooseStore({ selector, nodes, leaders }: TargetChoice): Promise<NodeReport> {
   const running = nodes.filter(({ role, state }) => role === 'store' && state === 'running');
   const found =
-    wish.pick === 'named' ? running.find(({ name }) => name === wish.name) : await pick({ wish, running, leaders });
+    selector.pick === 'named'
+      ? running.find(({ name }) => name === selector.name)
+      : await pick({ selector, running, leaders });
   if (found) return found;
-  const what = wish.pick === 'named' ? `${wish.name} is not a running store` : 'no store is running';
+  const what = selector.pick === 'named' ? `${selector.name} is not a running store` : 'no store is running';
   throw new MedicError(
     'MEDIC_CHAOS_TARGET',
     `${what}; running: ${running.map(({ name }) => name).join(', ') || 'none'}`,
@@ -30,13 +32,13 @@ export async function chooseStore({ wish, nodes, leaders }: TargetChoice): Promi
 }
 
 interface PickOptions {
-  readonly wish: Exclude<TargetSelector, { pick: 'named' }>;
+  readonly selector: Exclude<TargetSelector, { pick: 'named' }>;
   readonly running: readonly NodeReport[];
   readonly leaders: TargetChoice['leaders'];
 }
 
-async function pick({ wish, running, leaders }: PickOptions): Promise<NodeReport | undefined> {
-  if (wish.pick === 'seeded') return pickBySeed(running, wish.seed);
+async function pick({ selector, running, leaders }: PickOptions): Promise<NodeReport | undefined> {
+  if (selector.pick === 'seeded') return pickBySeed(running, selector.seed);
   const counts = await leaders();
   return pickHighestRanked(running, ({ name }) => counts.get(name) ?? 0);
 }

@@ -35,11 +35,11 @@ async function chooseLeaderAndFollower({ lab }: TikvLab, selector: TargetSelecto
   const others = (await lab.ps()).filter(
     ({ name, role, state }) => role === 'pd' && state === 'running' && name !== leader,
   );
-  const wished = selector.pick === 'named' && selector.name !== leader ? selector.name : null;
-  const other = wished === null ? others[0] : others.find(({ name }) => name === wished);
+  const requested = selector.pick === 'named' && selector.name !== leader ? selector.name : null;
+  const other = requested === null ? others[0] : others.find(({ name }) => name === requested);
   if (other) return [await lab.inspect(leader), other];
   throw new MedicError(
     'MEDIC_CHAOS_TARGET',
-    `this fault needs a running PD member besides ${leader}, but ${wished ?? 'a second member'} is not available`,
+    `this fault needs a running PD member besides ${leader}, but ${requested ?? 'a second member'} is not available`,
   );
 }

@@ -22,7 +22,7 @@ export type HealthWaitResult =
   | { readonly healthy: false; readonly tookMs: number; readonly missing: readonly string[] };
 
 /** Polls PD until the cluster is healthy or the deadline passes. */
-export type HealthWait = (wish: HealthWaitOptions) => Promise<HealthWaitResult>;
+export type HealthWait = (options: HealthWaitOptions) => Promise<HealthWaitResult>;
 
 /**
  * Supplies the topology and the expected region count. Both are read on each poll, because ports can change when labd

@@ -26,7 +26,7 @@ export interface LabdConfig<Shape extends object> {
   readonly dir: string;
   readonly profile: ProfileName;
   /** Requested lab size, such as the number of stores. Omitted values come from the existing lab or the defaults. */
-  readonly wished: Partial<Shape>;
+  readonly requestedShape: Partial<Shape>;
   /** The lab's first port. If `undefined`, the next free block of ports is used. */
   readonly basePort: number | undefined;
 }
@@ -53,7 +53,10 @@ export async function startLabd<Shape extends object, Role extends string>(
   const self = getOwnIdentity();
   lockFolder(dir);
   const before = readLabFile(dir);
-  const shape = resolveShape(kind, { made: before?.shape as Shape | undefined, wished: location.wished });
+  const shape = resolveShape(kind, {
+    made: before?.shape as Shape | undefined,
+    requestedShape: location.requestedShape,
+  });
   const saved = readStateFile(dir);
   await killLeftovers({ saved, deadlineMs: LEFTOVER_TIMEOUT_MS });
 
@@ -114,19 +117,21 @@ function withUnwritableError<T>(dir: string, write: () => T): T {
  */
 function resolveShape<Shape extends object>(
   { usualShape }: Pick<LabKind<Shape, string>, 'usualShape'>,
-  { made, wished }: { readonly made: Shape | undefined; readonly wished: Partial<Shape> },
+  { made, requestedShape }: { readonly made: Shape | undefined; readonly requestedShape: Partial<Shape> },
 ): Shape {
   const shape = { ...usualShape, ...made };
-  const requestedParts = (Object.keys(shape) as (keyof Shape & string)[]).filter((part) => wished[part] !== undefined);
-  const other = requestedParts.find((part) => made !== undefined && wished[part] !== shape[part]);
+  const requestedParts = (Object.keys(shape) as (keyof Shape & string)[]).filter(
+    (part) => requestedShape[part] !== undefined,
+  );
+  const other = requestedParts.find((part) => made !== undefined && requestedShape[part] !== shape[part]);
   if (other !== undefined) {
     throw new MedicError(
       'MEDIC_USAGE',
-      `cannot use --${other} ${wished[other]}: this lab was created with ${shape[other]}`,
+      `cannot use --${other} ${requestedShape[other]}: this lab was created with ${shape[other]}`,
       'To change this setting, create a new lab in an empty directory.',
     );
   }
-  return { ...shape, ...Object.fromEntries(requestedParts.map((part) => [part, wished[part]])) };
+  return { ...shape, ...Object.fromEntries(requestedParts.map((part) => [part, requestedShape[part]])) };
 }
 
 function buildLabFile({

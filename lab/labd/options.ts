@@ -43,7 +43,7 @@ export function parseLabdOptions(argv: readonly string[]): LabdOptions {
   return {
     dir: resolve(values.dir),
     profile: parseProfile(values.profile),
-    wished: {
+    requestedShape: {
       pds,
       stores: parseCount('--stores', values.stores, { min: 3, max: getMaxStores(pds ?? DEFAULT_SHAPE.pds) }),
       regions: parseCount('--regions', values.regions, { min: 1, max: 100 }),

@@ -3,7 +3,7 @@ import { fetchClientsReport, fetchLimiterStatus } from './requests.js';
 import { filterByRole, type LimiterNode } from './topology.js';
 
 /** Waits for the lab to become healthy. The result describes any conditions still unmet at the deadline. */
-export type LimiterHealthWait = (wish: {
+export type LimiterHealthWait = (options: {
   readonly deadlineMs: number;
 }) => Promise<
   | { readonly healthy: true; readonly tookMs: number }

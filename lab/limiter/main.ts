@@ -20,7 +20,7 @@ await runLabd(() => ({
     startLabd(createLimiterLabKind(await resolveRedisProgram()), {
       dir: resolve(values.dir),
       profile: values.profile === 'real' ? 'real' : 'fast',
-      wished: {},
+      requestedShape: {},
       basePort: undefined,
     }),
 }));

@@ -16,7 +16,7 @@ import { requireMachines } from './system.js';
 
 export interface LaunchMachinesOptions {
   readonly dir: string;
-  readonly wish: MachineClusterSpec;
+  readonly spec: MachineClusterSpec;
   /**
    * Lifetime of the machines. With `pipe`, they stop when this process exits. With `none`, they run until
    * `stopMachines` is called.
@@ -34,7 +34,7 @@ const READY_TIMEOUT_MS = 120_000;
  * @returns The lab, once the machines respond. The cluster may not be healthy yet.
  * @throws MedicError `MEDIC_LAB_NO_MACHINES`, `MEDIC_LAB_RUNNING` or `MEDIC_LAB_FAILED`.
  */
-export async function launchMachines({ dir: folder, wish, leash, onProgress }: LaunchMachinesOptions): Promise<Lab> {
+export async function launchMachines({ dir: folder, spec, leash, onProgress }: LaunchMachinesOptions): Promise<Lab> {
   const dir = resolve(folder);
   requireMachines();
   const before = readMachinesRecord(dir);
@@ -46,7 +46,7 @@ export async function launchMachines({ dir: folder, wish, leash, onProgress }: L
   mkdirSync(dir, { recursive: true, mode: 0o700 });
   const log = join(dir, 'keeper.log');
   const output = openSync(log, 'w', 0o600);
-  const args = [compiledFile('lab/machines/main.ts'), '--dir', dir, '--wish', JSON.stringify(wish)];
+  const args = [compiledFile('lab/machines/main.ts'), '--dir', dir, '--wish', JSON.stringify(spec)];
   const child = spawn(process.execPath, [...args, ...(leash === 'none' ? ['--detach'] : [])], {
     stdio: [leash === 'pipe' ? 'pipe' : 'ignore', output, output],
     // Detach the child so that Ctrl-C in the terminal reaches only the parent, which then shuts the machines down

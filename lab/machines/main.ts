@@ -16,11 +16,15 @@ import { readMachinesRecord, writeMachinesRecord } from './record.js';
  *     main.js --dir LAB --wish JSON [--detach]
  */
 async function main(): Promise<void> {
-  const { dir, wish, detach } = parseArgs({
+  const {
+    dir,
+    wish: spec,
+    detach,
+  } = parseArgs({
     options: { dir: { type: 'string' }, wish: { type: 'string' }, detach: { type: 'boolean' } },
   }).values;
   const stopRequested = waitForShutdownSignal(detach ? 'none' : 'pipe');
-  const end = await start(dir as string, JSON.parse(wish as string) as MachineClusterSpec);
+  const end = await start(dir as string, JSON.parse(spec as string) as MachineClusterSpec);
   await stopRequested;
   await end();
 }

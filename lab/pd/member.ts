@@ -206,7 +206,7 @@ export class PdMember implements PdNode {
     const { scheduling, ids } = this.#leading();
     if (order.kind === 'cancel') return scheduling.cancel(order.regionId) ? 'done' : 'refused';
     await ids.reserve();
-    return scheduling.addManualOperator(order.wish) === 'added' ? 'done' : 'refused';
+    return scheduling.addManualOperator(order.request) === 'added' ? 'done' : 'refused';
   }
 
   bindStream(storeId: number, stream: StoreCommandStream): void {

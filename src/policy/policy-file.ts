@@ -9,10 +9,10 @@ export type Autonomy = (typeof AUTONOMY)[number];
  * Returns the effective autonomy level. An installation may lower the level that the version-controlled policy grants,
  * but never raise it.
  *
- * @param wished - The subject's level in medic.yaml, if one is set.
+ * @param requested - The subject's level in medic.yaml, if one is set.
  */
-export const getEffectiveAutonomy = (granted: Autonomy, wished: Autonomy | undefined): Autonomy =>
-  wished !== undefined && AUTONOMY.indexOf(wished) < AUTONOMY.indexOf(granted) ? wished : granted;
+export const getEffectiveAutonomy = (granted: Autonomy, requested: Autonomy | undefined): Autonomy =>
+  requested !== undefined && AUTONOMY.indexOf(requested) < AUTONOMY.indexOf(granted) ? requested : granted;
 
 /** The version-controlled policy for one environment, as the policy engine uses it. The loader builds it from YAML. */
 export interface PolicyFile {

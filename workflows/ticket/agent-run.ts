@@ -45,13 +45,13 @@ async function examine(run: TicketRun, inbox: Inbox): Promise<void> {
   if (unrouted !== undefined) return escalate(run, unrouted);
   if (run.ticket.errand?.actsOn) return handleFailedRemedy(run);
   const measurement = await measure(run, getInputEvidence(run).sha256);
-  if (run.wish) return;
+  if (run.stopRequest) return;
   const found = await runAgentTools(run, measurement);
   if (typeof found === 'string') return escalate(run, `the agent could not examine its input: ${found}`);
   run.updateState({ report: found.report, evidence: [...run.ticket.evidence, found.evidence] });
   run.recordEvent({ type: 'examined', evidence: found.evidence, report: found.report });
-  while (run.wish === null && hasTurnsLeft(run)) if (await requestExplanation(run)) break;
-  if (run.wish === null && !(await proposeRemedy(run, found, measurement.subject))) await handOver(run);
+  while (run.stopRequest === null && hasTurnsLeft(run)) if (await requestExplanation(run)) break;
+  if (run.stopRequest === null && !(await proposeRemedy(run, found, measurement.subject))) await handOver(run);
 }
 
 /** Reports the plan without running it, because the plan needs approval and an agent never requests approval. */
@@ -133,7 +133,11 @@ async function handOver(run: TicketRun): Promise<void> {
   if (!report) throw new Error(`${run.ticket.id} has no report to hand off`);
   if (report.needs === 'nobody') return run.transition('noFault', report.summary);
   if (askedBy === null) return escalate(run, report.summary);
-  run.wish = { kind: 'close', by: askedBy, reason: `the answer was sent to the requester, ${escapeMarkdown(askedBy)}` };
+  run.stopRequest = {
+    kind: 'close',
+    by: askedBy,
+    reason: `the answer was sent to the requester, ${escapeMarkdown(askedBy)}`,
+  };
 }
 
 /** Returns the agent's input, which the caller supplies as evidence when it opens the ticket. */

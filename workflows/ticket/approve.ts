@@ -62,7 +62,7 @@ export async function awaitApproval(run: TicketRun, inbox: Inbox): Promise<void>
   });
   run.updateState({ waitedMs: run.ticket.waitedMs + msBetween(started, run.now()) });
   const isSuperseded = hasNewSymptoms(run.ticket) || run.ticket.retryRequest !== undefined;
-  if (run.wish || hasLeft || (isSuperseded && !hasResponse(inbox))) return;
+  if (run.stopRequest || hasLeft || (isSuperseded && !hasResponse(inbox))) return;
   const isOpen = !hasResponse(inbox) && !inbox.hinted && !needsNoRepair(run) && msBetween(run.now(), expiresAt) > 0;
   // If the request is still open, the wait ended only because the workflow history is too long. An approval is valid
   // only in the workflow run that requested it, so the next run must ask again.

@@ -13,7 +13,7 @@ import type { TicketRun } from './run.js';
 export async function authoriseAmendment(run: TicketRun, inbox: Inbox): Promise<Exclude<ApprovalWaitResult, 'left'>> {
   const { amendment } = inbox;
   const { pending } = run.ticket;
-  if (!amendment?.isWeighed || !(pending || amendment.isOwnPlan) || run.wish) return 'answered';
+  if (!amendment?.isWeighed || !(pending || amendment.isOwnPlan) || run.stopRequest) return 'answered';
   const { asked, isOwnPlan } = amendment;
   const signedRun = isOwnPlan ? workflowInfo().runId : (pending?.run ?? '');
   const authorisation = await authoriseActivities.authoriseRequest.executeWithOptions(

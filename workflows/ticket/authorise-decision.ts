@@ -21,7 +21,7 @@ export type ApprovalWaitResult = 'waiting' | 'answered' | 'left';
 export async function authoriseDecision(run: TicketRun, answers: DecisionState): Promise<ApprovalWaitResult> {
   const { decision } = answers;
   const { pending } = run.ticket;
-  if (!decision || !pending || !answers.isWeighed || run.wish) return 'answered';
+  if (!decision || !pending || !answers.isWeighed || run.stopRequest) return 'answered';
   const answerId = getSignedAnswerId(decision);
   if (answerId && pending.usedSignatures?.includes(answerId))
     return rejectDecision(run, answers, {
@@ -30,7 +30,7 @@ export async function authoriseDecision(run: TicketRun, answers: DecisionState):
       reason: 'this signature has already been used',
     });
   const authorisation = await requestAuthorisation(run, pending, decision);
-  if (run.wish) return 'answered';
+  if (run.stopRequest) return 'answered';
   switch (authorisation.kind) {
     case 'counts':
       return acceptDecision(run, answers, { decision, said: authorisation });

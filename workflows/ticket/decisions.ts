@@ -79,7 +79,7 @@ async function waitForReply(
   answers: DecisionState,
   { decision, getStaleReason }: IncomingDecision,
 ): Promise<string> {
-  const isOver = () => run.wish !== null || run.ticket.phase !== 'awaiting-approval';
+  const isOver = () => run.stopRequest !== null || run.ticket.phase !== 'awaiting-approval';
   const isFree = () => answers.decision === null || isOver();
   // Check again after waking. Several handlers may wake at once, and only the first one may submit its decision.
   while (!isFree()) await condition(isFree);
@@ -94,9 +94,9 @@ async function waitForReply(
   return reply;
 }
 
-const buildMovedOnRefusal = ({ ticket, wish }: TicketRun): Refusal => ({
+const buildMovedOnRefusal = ({ ticket, stopRequest }: TicketRun): Refusal => ({
   code: 'MEDIC_DECIDE_NOTHING_PENDING',
-  message: `the ticket stopped waiting for approval before your decision was processed (${wish ? `${wish.kind} requested by ${wish.by}` : `current phase: ${ticket.phase}`})`,
+  message: `the ticket stopped waiting for approval before your decision was processed (${stopRequest ? `${stopRequest.kind} requested by ${stopRequest.by}` : `current phase: ${ticket.phase}`})`,
 });
 
 /** Returns the reply for an accepted decision. */
@@ -134,7 +134,7 @@ export function checkProposalPending(
   decision: Pick<Decision, 'proposal' | 'basisHash'>,
 ): Refusal | null {
   const { pending, phase } = run.ticket;
-  if (!pending || phase !== 'awaiting-approval' || run.wish || run.ticket.retryRequest)
+  if (!pending || phase !== 'awaiting-approval' || run.stopRequest || run.ticket.retryRequest)
     return {
       code: 'MEDIC_DECIDE_NOTHING_PENDING',
       message: `no proposal is awaiting approval (the ticket's phase is ${phase})`,

@@ -118,7 +118,7 @@ async function evaluateWithRetries(
     if (!(isNew ? patched('unproven-is-decided-again') : patched('unproven-change-is-decided-again'))) break;
     const forMs = run.times.proof.windowMs / MAX_RETRIES;
     await waitWithinLimits(run, inbox, { why: `policy cannot decide yet: ${evaluation.ruling.reason}`, forMs });
-    if (run.wish) return null;
+    if (run.stopRequest) return null;
     evaluation = await requestPolicyEvaluation(run, pending);
   }
   return evaluation;

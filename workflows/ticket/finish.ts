@@ -11,7 +11,7 @@ import type { TicketRun } from './run.js';
 /** Closes the ticket by notifying the dispatcher, archiving the report and sending the closing notification. */
 export async function finish(run: TicketRun): Promise<TicketResult> {
   const { ticket } = run;
-  const stopRequest = run.wish;
+  const stopRequest = run.stopRequest;
   run.recordEvent({
     type: 'closed',
     phase: ticket.phase,
@@ -43,9 +43,9 @@ export async function finish(run: TicketRun): Promise<TicketResult> {
 }
 
 /** Builds the closing note. After an abort, it lists the steps that are still in effect. */
-function buildClosingNote({ wish, ticket }: TicketRun): string {
+function buildClosingNote({ stopRequest, ticket }: TicketRun): string {
   const rest = ticket.phase === 'aborted' ? formatManualRollback(ticket.applied) : '';
-  return [wish?.reason ?? '', rest && `some steps are still in effect; to roll back: ${rest}`]
+  return [stopRequest?.reason ?? '', rest && `some steps are still in effect; to roll back: ${rest}`]
     .filter((part) => part !== '')
     .join('; ');
 }

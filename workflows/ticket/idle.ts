@@ -24,7 +24,10 @@ export const canAutoClose = (run: TicketRun): boolean => {
 
 /** Checks whether a person has sent something that a waiting ticket must handle. */
 export const hasMessage = (run: TicketRun, inbox: Inbox): boolean =>
-  run.wish !== null || inbox.hinted || run.ticket.retryRequest !== undefined || inbox.amendment?.isOwnPlan === true;
+  run.stopRequest !== null ||
+  inbox.hinted ||
+  run.ticket.retryRequest !== undefined ||
+  inbox.amendment?.isOwnPlan === true;
 
 /**
  * Starts verifying a recovery once the service has stayed healthy for the stability window. The wait gives anyone who
@@ -78,7 +81,7 @@ export async function waitWhileEscalated(run: TicketRun, inbox: Inbox, remind: (
     telling: { kind: 'escalated', text: run.ticket.brief ?? run.ticket.symptom },
   });
   run.updateState({ waitedMs: run.ticket.waitedMs + (Date.now() - started) });
-  if (run.wish || run.ticket.retryRequest || inbox.amendment?.isOwnPlan) return;
+  if (run.stopRequest || run.ticket.retryRequest || inbox.amendment?.isOwnPlan) return;
   if (looksFixedByHand(run)) return startRecoveryCheck(run);
   if (await tryAutoClose(run, inbox)) return;
   if (!inbox.hinted && hasRecoveredAlone()) return checkLastingRecovery(run, inbox, hasRecoveredAlone);

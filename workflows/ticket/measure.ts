@@ -28,7 +28,7 @@ export async function measure(run: TicketRun, inputHash: string): Promise<Measur
   );
   if (!criteria) return EMPTY_MEASUREMENT;
   await waitUntilMeasurable(run, criteria);
-  if (run.wish) return EMPTY_MEASUREMENT;
+  if (run.stopRequest) return EMPTY_MEASUREMENT;
   const { objectives, subject } = criteria;
   const found = await Promise.all(objectives.map((objective) => measureObjective(run, { ...criteria, objective })));
   const evidence = found.flatMap((one) => one.evidence ?? []);
@@ -47,7 +47,7 @@ async function waitUntilMeasurable(run: TicketRun, { until }: DeployCriteria): P
   const why = 'observing the service after the deploy';
   run.recordEvent({ type: 'waited', why, until });
   run.publishStatus(`waiting until ${until}: ${why}`);
-  await condition(() => run.wish !== null, waitMs, { summary: `waiting: ${why}` });
+  await condition(() => run.stopRequest !== null, waitMs, { summary: `waiting: ${why}` });
 }
 
 type ObjectiveQuery = Omit<DeployCriteria, 'objectives'> & Pick<MeasuredEvidence, 'objective'>;

@@ -12,7 +12,7 @@ const canMerge = ({ phase, firstActAt, taken }: Ticket): boolean =>
  */
 export function requestMerge(run: TicketRun, into: TicketId): void {
   if (canMerge(run.ticket))
-    run.wish ??= { kind: 'merge', into, by: 'medic', reason: `merged into ${into}, which covers the cause` };
+    run.stopRequest ??= { kind: 'merge', into, by: 'medic', reason: `merged into ${into}, which covers the cause` };
 }
 
 /**
@@ -23,5 +23,5 @@ export function merge(run: TicketRun, { into, reason }: StopRequest): void {
   if (canMerge(run.ticket)) {
     run.updateState({ duplicateOf: into });
     run.transition('duplicated', reason);
-  } else run.wish = null;
+  } else run.stopRequest = null;
 }

@@ -159,7 +159,7 @@ function handleHint(run: TicketRun, inbox: Inbox, hint: Hint): void {
   run.recordEvent({ type: 'hint', by: hint.by, text: hint.text });
   // If a person has taken over the ticket, their `medic hint` returns control to Medic. A hint from anyone else is only
   // recorded.
-  const owner = run.wish?.kind === 'take' ? run.wish : run.ticket.taken;
+  const owner = run.stopRequest?.kind === 'take' ? run.stopRequest : run.ticket.taken;
   if (!owner || owner.by === hint.by) inbox.hinted = true;
 }
 
@@ -187,8 +187,8 @@ function handleTakeOver(run: TicketRun, inbox: Inbox, { by, reason }: StopSignal
  * with `kill`.
  */
 function setStopRequest(run: TicketRun, stopRequest: StopRequest): void {
-  if (run.wish && getStopPriority(run.wish) >= getStopPriority(stopRequest)) return;
-  run.wish = stopRequest;
+  if (run.stopRequest && getStopPriority(run.stopRequest) >= getStopPriority(stopRequest)) return;
+  run.stopRequest = stopRequest;
   if (stopRequest.kind === 'close') return;
   const takesBack = stopRequest.undo && run.ticket.phase === 'undoing';
   if (stopRequest.kill || !(run.isActing || takesBack)) run.interrupt();

@@ -27,7 +27,7 @@ export function canContinueAsNew(run: TicketRun, inbox: Inbox): boolean {
 }
 
 const hasUnhandledMessage = (run: TicketRun, inbox: Inbox): boolean =>
-  run.wish !== null || inbox.decision !== null || inbox.amendment !== null || (inbox.hinted && isEscalated(run));
+  run.stopRequest !== null || inbox.decision !== null || inbox.amendment !== null || (inbox.hinted && isEscalated(run));
 
 /**
  * Checks whether the ticket is escalated. An escalated ticket must handle a pending hint before it moves to a new

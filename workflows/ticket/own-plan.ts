@@ -21,9 +21,12 @@ export const getOwnPlanSlot = ({ phase, errand, proposals }: Ticket): TicketStat
     : undefined;
 
 /** Returns the reason that an escalated ticket cannot take this plan now, or `null` if it can. */
-export function checkOwnPlan({ ticket, wish }: TicketRun, { proposal, basisHash, by }: Amendment): Refusal | null {
+export function checkOwnPlan(
+  { ticket, stopRequest }: TicketRun,
+  { proposal, basisHash, by }: Amendment,
+): Refusal | null {
   const slot = getOwnPlanSlot(ticket);
-  if (wish || ticket.retryRequest || proposal !== slot?.proposal || basisHash !== slot.basisHash)
+  if (stopRequest || ticket.retryRequest || proposal !== slot?.proposal || basisHash !== slot.basisHash)
     return { code: 'MEDIC_DECIDE_STALE', message: 'the ticket has changed; check it and send the plan again' };
   if (!ticket.taken || ticket.taken.by === by) return null;
   return {

@@ -22,7 +22,7 @@ export async function runQueries(run: TicketRun, calls: readonly Call[], why: st
     );
   if (allowedCalls.length === 0) return rejectEmptyQuery(run);
   if (isRepeatedQuery(run, allowedCalls))
-    await condition(() => run.wish !== null, run.times.proof.sampleMs, {
+    await condition(() => run.stopRequest !== null, run.times.proof.sampleMs, {
       summary: 'waiting before repeating the same queries',
     });
   const queryResults = await Promise.all(

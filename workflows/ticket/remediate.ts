@@ -30,8 +30,8 @@ export async function remediate(run: TicketRun): Promise<void> {
     return escalate(run, overLimit);
   }
   for (const [index, step] of pending.proposal.steps.entries()) {
-    if (run.wish?.stopsPlan)
-      return stopPlan(run, index, buildStoppedResult(run.wish, index + 1, pending.proposal.steps.length));
+    if (run.stopRequest?.stopsPlan)
+      return stopPlan(run, index, buildStoppedResult(run.stopRequest, index + 1, pending.proposal.steps.length));
     const number = index + 1;
     const end = await runStep(run, pending, { step, number, earlier: pending.proposal.steps.slice(0, index) });
     if (end.kind !== 'applied' && end.kind !== 'uncertain') return stopPlan(run, index, end);
@@ -93,7 +93,12 @@ async function stopPlan(
     return run.transition('basisChanged', prependStepsRun(pending, [end.reason]).join('; '));
   }
   dropProposal(run, { end: 'not-run', note: end.reason });
-  if (end.kind === 'not-run' && !run.wish && isPartiallyApplied(run, done) && patched('half-a-plan-is-taken-back'))
+  if (
+    end.kind === 'not-run' &&
+    !run.stopRequest &&
+    isPartiallyApplied(run, done) &&
+    patched('half-a-plan-is-taken-back')
+  )
     return run.transition('interrupted', `the plan stopped after ${done} of its steps: ${end.reason}`);
   if (end.kind === 'shut' || end.kind === 'changed') return escalate(run, end.reason);
   run.recordObjection('proposal', end.reason);

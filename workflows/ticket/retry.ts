@@ -23,7 +23,7 @@ export function requestRetry(run: TicketRun, answers: DecisionState, data: unkno
   const { by = UNNAMED_SENDER, text = '' } = fields;
   if (typeof by !== 'string' || typeof text !== 'string')
     return reject('the data must be empty, or have the form `{"by":"NAME","text":"TEXT"}`');
-  const owner = run.wish?.kind === 'take' ? run.wish : run.ticket.taken;
+  const owner = run.stopRequest?.kind === 'take' ? run.stopRequest : run.ticket.taken;
   const refusal = getRetryRefusal({ ...buildCommonStatus(run.ticket), taken: owner }, { by, text });
   if (refusal) return reject(refusal.message);
   const { retryRequest, phase } = run.ticket;

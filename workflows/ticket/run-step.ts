@@ -92,11 +92,11 @@ async function acquireLease(run: TicketRun, { permit, ref, step, undoes }: StepC
     lastReported = answer.reason;
     run.publishStatus(`waiting for permission to run the next step: ${answer.reason}`);
     await notifyOfNewSymptoms(answer.why === 'held' ? 'filed' : 'escalated');
-    await condition(() => run.wish !== null || isWithdrawn(), run.times.gateRetryMs, {
+    await condition(() => run.stopRequest !== null || isWithdrawn(), run.times.gateRetryMs, {
       summary: `action lease not granted: ${escapeMarkdown(answer.reason)}`,
     });
     run.updateState({ waitedMs: run.ticket.waitedMs + run.times.gateRetryMs });
-    if (run.wish) return { kind: 'not-run', reason: `${run.wish.kind} by ${run.wish.by}` };
+    if (run.stopRequest) return { kind: 'not-run', reason: `${run.stopRequest.kind} by ${run.stopRequest.by}` };
     if (isWithdrawn()) return { kind: 'not-run', reason: 'the plan was withdrawn because of a retry' };
   }
 }

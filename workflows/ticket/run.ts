@@ -34,7 +34,7 @@ export interface StopRequest extends StopSignal {
  */
 export class TicketRun {
   /** An abort, close or takeover request that has not been handled yet. */
-  wish: StopRequest | null = null;
+  stopRequest: StopRequest | null = null;
   /**
    * True if the ticket was already escalated in its previous workflow run, so the escalation chain has already been
    * notified.

@@ -37,7 +37,7 @@ export async function collectSamples(
   const clock = createVerificationClock(run);
   const rule = { ...run.times.proof, ...options, letsRowEnd: patched('a-row-of-a-proof-ends') };
   const notifyOfNewSymptoms = createSymptomNotifier(run);
-  const isInterrupted = () => run.wish !== null || isRetryDue(run.ticket);
+  const isInterrupted = () => run.stopRequest !== null || isRetryDue(run.ticket);
   while (!isInterrupted()) {
     const sample = await clock.measure(MAX_SAMPLE_MS, () => takeSample(samples.length + 1));
     samples.push(sample);

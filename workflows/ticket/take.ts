@@ -20,7 +20,7 @@ export async function assignToPerson(run: TicketRun, { by, reason }: StopRequest
   if (run.ticket.firstActAt) await releaseTicketLease(run);
   if (run.ticket.pending) dropProposal(run, { end: 'not-run', note: `taken over by ${by}` });
   // Clear only the takeover request, so that an abort request that arrived in the meantime is not lost.
-  if (run.wish?.kind === 'take') run.wish = null;
+  if (run.stopRequest?.kind === 'take') run.stopRequest = null;
   const takeOverText = [`taken over by ${by}: ${reason}`, ...describeAppliedSteps(run)].join('; steps run so far: ');
   run.updateState({ taken: { by, reason, at: run.now() }, brief: renderHandoffSummary(run.ticket, takeOverText) });
   const isFaulty = run.ticket.violations.length > 0 && !run.ticket.errand;
@@ -53,7 +53,7 @@ export async function monitorWhileTaken(run: TicketRun, inbox: Inbox, { by }: Ta
     if (isHistoryTooLong()) break;
   }
   run.updateState({ waitedMs: run.ticket.waitedMs + msBetween(started, run.now()) });
-  if (run.wish || run.ticket.retryRequest || inbox.amendment?.isOwnPlan) return;
+  if (run.stopRequest || run.ticket.retryRequest || inbox.amendment?.isOwnPlan) return;
   if (!inbox.hinted)
     return looksFixedByHand(run) ? checkLastingRecovery(run, inbox, () => looksFixedByHand(run)) : undefined;
   inbox.hinted = false;

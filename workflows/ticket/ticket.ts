@@ -67,7 +67,7 @@ export async function ticket(input: TicketInput): Promise<TicketResult> {
   if (!input.carried) recordTicketOpened(run, input);
   else if (patched('shown-in-each-run')) run.publishStatus(`continuing: ${describeWaitReason(run.ticket)}`);
   for (let phase = run.openPhase; phase; phase = run.openPhase) {
-    if (shouldStopNow(run.wish, phase)) await handleStopRequest(run);
+    if (shouldStopNow(run.stopRequest, phase)) await handleStopRequest(run);
     else if (mustReopen(run.ticket)) await runStage(run, () => reopen(run, input.admission.limits));
     else if (isRetryDue(run.ticket)) applyRetry(run, input.admission.limits);
     else await runStage(run, () => stages[phase](run, inbox));
@@ -115,7 +115,7 @@ async function runStage(run: TicketRun, stage: () => Promise<void>): Promise<voi
  */
 async function handleStageFailure(run: TicketRun, error: unknown): Promise<void> {
   if (isCancellation(error)) {
-    run.wish ??= { kind: 'abort', by: 'temporal', reason: 'the workflow was cancelled' };
+    run.stopRequest ??= { kind: 'abort', by: 'temporal', reason: 'the workflow was cancelled' };
     return CancellationScope.nonCancellable(() => handleStopRequest(run));
   }
   if (!(error instanceof ActivityFailure) || run.openPhase === 'escalated') throw error;
@@ -130,7 +130,7 @@ async function handleStageFailure(run: TicketRun, error: unknown): Promise<void>
  * If an abort requests a rollback, this function starts the rollback and is called again once it is complete.
  */
 async function handleStopRequest(run: TicketRun): Promise<void> {
-  const stopRequest = run.wish;
+  const stopRequest = run.stopRequest;
   if (!stopRequest || !run.openPhase) return;
   if (stopRequest.kind === 'merge') return merge(run, stopRequest);
   if (stopRequest.kind === 'take') return assignToPerson(run, stopRequest);
@@ -163,7 +163,7 @@ async function investigate(run: TicketRun, inbox: Inbox): Promise<void> {
   inbox.hinted = false;
   if (looksFixedByHand(run)) return startRecoveryCheck(run);
   if (await tryAutoClose(run, inbox)) return;
-  if (!run.wish && !run.ticket.retryRequest) await runTurn(run, inbox);
+  if (!run.stopRequest && !run.ticket.retryRequest) await runTurn(run, inbox);
 }
 
 /** Handles the escalated phase. Waits for an operator to take the ticket, or for its owner to finish. */

@@ -27,12 +27,12 @@ export async function undo(run: TicketRun): Promise<void> {
   const steps = run.ticket.applied.slice(kept);
   const plans = listPlansInEffect({ ...run.ticket, applied: steps });
   for (const last of steps.reverse()) {
-    if (shouldStopUndo(run.wish)) return;
+    if (shouldStopUndo(run.stopRequest)) return;
     const rollbackFailure = await rollBackStep(run, last);
     if (rollbackFailure !== null) {
       const rest = formatManualRollback(run.ticket.applied);
       // Drop the operator's request to abort with a rollback, because it can no longer be completed.
-      if (run.wish?.undo) run.wish = null;
+      if (run.stopRequest?.undo) run.stopRequest = null;
       return escalate(run, `${because}; ${rollbackFailure}; roll back manually: ${rest}`);
     }
     run.updateState({ applied: run.ticket.applied.slice(0, -1) });

@@ -27,6 +27,9 @@ export async function waitWithinLimits(run: TicketRun, inbox: Inbox, { why, forM
   run.recordEvent({ type: 'waited', why, until });
   run.publishStatus(`waiting until ${until}: ${why}`);
   const isDisturbed = () =>
-    run.wish !== null || inbox.hinted || run.ticket.retryRequest !== undefined || run.symptomChanges !== symptomChanges;
+    run.stopRequest !== null ||
+    inbox.hinted ||
+    run.ticket.retryRequest !== undefined ||
+    run.symptomChanges !== symptomChanges;
   await condition(isDisturbed, waitMs, { summary: `waiting: ${escapeMarkdown(why)}` });
 }

@@ -29,7 +29,7 @@ export const TIKV_MACHINES: MachinesType = {
       pdServer: programs['pd-server'],
       tikvServer: programs['tikv-server'],
     });
-    const lab = await launchMachines({ dir, wish: { ...clusterOptions, requestsPerSecond }, leash, onProgress });
+    const lab = await launchMachines({ dir, spec: { ...clusterOptions, requestsPerSecond }, leash, onProgress });
     const { pdServer, tikvServer } = clusterOptions;
     return {
       lab,

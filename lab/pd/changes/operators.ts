@@ -55,7 +55,7 @@ export function addOperator(view: PdView, { body }: RouteRequest): RouteOutcome 
   if (reader === undefined) return json('unknown operator', 400);
   const reading = reader(view, read.value);
   if (!('kind' in reading)) return reading;
-  return { commands: [], operators: [{ kind: 'start', wish: reading }], answer: CREATED, refusedAnswer: NOT_ADDED };
+  return { commands: [], operators: [{ kind: 'start', request: reading }], answer: CREATED, refusedAnswer: NOT_ADDED };
 }
 
 /** Handles `DELETE /operators`. Cancels all operators. */

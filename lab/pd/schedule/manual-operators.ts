@@ -14,7 +14,7 @@ export type ManualOperatorRequest =
 
 /** A manual request to start or cancel an operator. */
 export type OperatorRequest =
-  | { readonly kind: 'start'; readonly wish: ManualOperatorRequest }
+  | { readonly kind: 'start'; readonly request: ManualOperatorRequest }
   | { readonly kind: 'cancel'; readonly regionId: number };
 
 /**

@@ -257,7 +257,7 @@ export class RecordedCluster {
 
   #operate(order: OperatorRequest): boolean {
     if (order.kind === 'cancel') return this.#schedule().cancel(order.regionId);
-    return this.#schedule().addManualOperator(order.wish) === 'added';
+    return this.#schedule().addManualOperator(order.request) === 'added';
   }
 
   /**

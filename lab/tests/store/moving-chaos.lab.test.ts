@@ -105,11 +105,11 @@ class ChaosRun {
     const others = meta.peers.filter(({ id }) => id !== peerId);
     if (this.random() < 0.2)
       return raft.executeOperatorStep({ ...at, kind: 'transfer leader', targets: [this.#any(others)] });
-    raft.executeOperatorStep({ ...at, kind: 'change peer', changes: this.#wish(meta, others) });
+    raft.executeOperatorStep({ ...at, kind: 'change peer', changes: this.#choosePeerChanges(meta, others) });
   }
 
   /** Picks a random peer change. It need not be sensible, because a refused change does no harm. */
-  #wish(meta: RegionMeta, others: readonly PeerMeta[]): PeerChange[] {
+  #choosePeerChanges(meta: RegionMeta, others: readonly PeerMeta[]): PeerChange[] {
     const learners = others.filter(({ role }) => role === 'Learner');
     const voters = others.filter(({ role }) => role === 'Voter');
     const free = STORES.filter((id) => !meta.peers.some(({ storeId }) => storeId === id));

@@ -32,7 +32,7 @@ const LEADERS = new Map([
 ]);
 
 const choose = async (selector: TargetSelector, nodes = NODES) =>
-  (await chooseStore({ wish: selector, nodes, leaders: async () => LEADERS })).name;
+  (await chooseStore({ selector, nodes, leaders: async () => LEADERS })).name;
 
 describe('target store selection', () => {
   it('picks the running store with the most leaders, breaking ties by name', async () => {
@@ -68,8 +68,8 @@ describe('target store selection', () => {
         async (seed, shuffled) => {
           const selector = { pick: 'seeded', seed } as const;
           const [one, other] = await Promise.all([
-            chooseStore({ wish: selector, nodes: NODES, leaders: failIfCalled }),
-            chooseStore({ wish: selector, nodes: shuffled, leaders: failIfCalled }),
+            chooseStore({ selector, nodes: NODES, leaders: failIfCalled }),
+            chooseStore({ selector, nodes: shuffled, leaders: failIfCalled }),
           ]);
           expect(one.name).toBe(other.name);
           expect(['tikv-0', 'tikv-2', 'tikv-3']).toContain(one.name);

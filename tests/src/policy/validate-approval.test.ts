@@ -342,7 +342,7 @@ describe('the approval requirement', () => {
 
 describe('the autonomy of a subject', () => {
   it('can be lowered by medic.yaml but never raised', () => {
-    const grid = AUTONOMY.map((granted) => AUTONOMY.map((wished) => getEffectiveAutonomy(granted, wished)));
+    const grid = AUTONOMY.map((granted) => AUTONOMY.map((requested) => getEffectiveAutonomy(granted, requested)));
     expect(grid).toEqual([
       ['observe', 'observe', 'observe'],
       ['observe', 'ask', 'ask'],

@@ -11,14 +11,17 @@ describe('the TiKV lab', () => {
       dir: '/x/lab',
       profile: 'real',
       leash: 'pipe',
-      wished: { stores: 5, regionMib: 96 },
+      requestedShape: { stores: 5, regionMib: 96 },
     });
   });
 
   it('provides the cluster spec that each of its faults needs', () => {
     for (const { name, wants = {} } of FAULTS) {
       const { args } = TIKV_LAB.program({ dir: '/x/lab', shape: { stores: 4, ...wants } });
-      expect([name, parseLabdOptions(args).wished]).toEqual([name, expect.objectContaining({ stores: 4, ...wants })]);
+      expect([name, parseLabdOptions(args).requestedShape]).toEqual([
+        name,
+        expect.objectContaining({ stores: 4, ...wants }),
+      ]);
     }
   });
 });
