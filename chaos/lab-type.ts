@@ -23,10 +23,10 @@ export interface LabType {
    */
   program(options: LabOptions): { readonly script: `${string}.ts`; readonly args: readonly string[] };
   /**
-   * Creates a lab. With `leash: 'pipe'` (the default), the lab exits with this process. With `'none'`, it runs until
-   * `stop` is called.
+   * Creates a lab. With `parentLink: 'pipe'` (the default), the lab exits with this process. With `'none'`, it runs
+   * until `stop` is called.
    */
-  launch(options: LabOptions & { readonly leash?: 'pipe' | 'none' }): LaunchedLab;
+  launch(options: LabOptions & { readonly parentLink?: 'pipe' | 'none' }): LaunchedLab;
   /**
    * Returns the lab in a folder, whether or not it is running.
    *
@@ -117,7 +117,7 @@ export interface MachinesOptions {
    * Lifetime of the machines. With `pipe`, they stop when this process exits. With `none`, they run until `stop` is
    * called.
    */
-  readonly leash: 'pipe' | 'none';
+  readonly parentLink: 'pipe' | 'none';
   /** Receives progress messages for slow steps. */
   readonly onProgress: (what: string) => void;
 }

@@ -128,7 +128,7 @@ async function launchMachines(type: LabSubjectType, home: string, { err: tell }:
   const { lab } = await startMachines(
     type,
     { home, stores: STORES, profile: 'fast' },
-    { leash: 'pipe', onProgress: tell },
+    { parentLink: 'pipe', onProgress: tell },
   );
   return { ready: Promise.resolve(lab), stop: () => stop(lab.dir).then(() => undefined) };
 }

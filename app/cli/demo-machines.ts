@@ -39,7 +39,7 @@ export async function startMachineDemo(
   const { stop: end } = await loadMachinesType(type);
   try {
     const { missing, profile, programs, configFile } = await startMachines(type, options, {
-      leash: 'pipe',
+      parentLink: 'pipe',
       onProgress: (what) => printLine('lab', what),
     });
     if (missing.length > 0)

@@ -32,7 +32,7 @@ export async function loadMachinesType(type: LabSubjectType): Promise<MachinesTy
 export async function startMachines(
   type: LabSubjectType,
   { home, pdServer, tikvServer, stores, shape, profile, requestsPerSecond }: MachinesCliOptions,
-  { leash, onProgress }: Pick<MachinesOptions, 'leash' | 'onProgress'>,
+  { parentLink, onProgress }: Pick<MachinesOptions, 'parentLink' | 'onProgress'>,
 ): Promise<LaunchedMachines & { readonly missing: readonly string[] }> {
   const programs = { 'pd-server': pdServer, 'tikv-server': tikvServer };
   const machines = await loadMachinesType(type);
@@ -43,7 +43,7 @@ export async function startMachines(
     profile,
     programs,
     requestsPerSecond,
-    leash,
+    parentLink,
     onProgress,
   });
   return { ...launched, missing: await listUnmetConditions(launched.lab) };
@@ -64,7 +64,7 @@ export async function machinesUp(
   const began = performance.now();
   const type = getLabType(options.type);
   const { missing, programs, login, configFile } = await startMachines(type, options, {
-    leash: 'none',
+    parentLink: 'none',
     onProgress: screen.err,
   });
   if (missing.length > 0) {

@@ -20,7 +20,12 @@ export async function labUp(
   const dir = standaloneLabDir(options.home);
   const kind = await getLabType(options.type).lab();
   await kind.downloadPrograms?.(screen.err);
-  const launched = kind.launch({ dir, profile: options.profile, shape: { stores: options.stores }, leash: 'none' });
+  const launched = kind.launch({
+    dir,
+    profile: options.profile,
+    shape: { stores: options.stores },
+    parentLink: 'none',
+  });
   const lab = await launched.ready;
   const health = await lab.waitHealthy({ deadlineMs: HEALTH_TIMEOUT_MS, leaders: 'anywhere' });
   if (!health.healthy) {

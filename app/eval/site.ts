@@ -118,7 +118,7 @@ async function openMachines(
     profile,
     programs,
     versions,
-    leash: 'pipe',
+    parentLink: 'pipe',
     requestsPerSecond,
     onProgress: () => undefined,
   });

@@ -18,7 +18,7 @@ export interface DaemonOptions<L> {
    * Lifetime of the daemon. With `pipe`, it exits with this process. With `none`, it runs until it is explicitly
    * stopped.
    */
-  readonly leash: 'pipe' | 'none';
+  readonly parentLink: 'pipe' | 'none';
   readonly connect: (dir: string) => L;
 }
 
@@ -57,14 +57,14 @@ export function launchDaemon<L extends Pick<LabNodes, 'identity'>>(daemon: Daemo
   };
 }
 
-function spawnLabd({ dir, script, args, leash }: DaemonOptions<unknown>): ChildProcess {
+function spawnLabd({ dir, script, args, parentLink }: DaemonOptions<unknown>): ChildProcess {
   const { PATH, HOME, TMPDIR } = process.env;
   const stderr = openStderr(dir);
   const child = spawn(
     process.execPath,
-    [resolveCompiledScript(script), ...args, ...(leash === 'none' ? ['--detach'] : [])],
+    [resolveCompiledScript(script), ...args, ...(parentLink === 'none' ? ['--detach'] : [])],
     {
-      stdio: [leash === 'pipe' ? 'pipe' : 'ignore', 'ignore', stderr],
+      stdio: [parentLink === 'pipe' ? 'pipe' : 'ignore', 'ignore', stderr],
       // Start the daemon in its own session, so that it does not receive the terminal's signals and can outlive the
       // command.
       detached: true,
@@ -73,7 +73,7 @@ function spawnLabd({ dir, script, args, leash }: DaemonOptions<unknown>): ChildP
   );
   closeSync(stderr);
   child.stdin?.on('error', () => undefined);
-  if (leash === 'none') child.unref();
+  if (parentLink === 'none') child.unref();
   return child;
 }
 

@@ -18,7 +18,7 @@ export interface LaunchOptions {
    *
    * @default 'pipe'
    */
-  readonly leash?: 'pipe' | 'none';
+  readonly parentLink?: 'pipe' | 'none';
   /** Replacement node scripts for testing labd itself. */
   readonly scripts?: Partial<NodeScripts>;
 }
@@ -26,13 +26,13 @@ export interface LaunchOptions {
 export type LaunchedLab = LaunchedDaemon<Lab>;
 
 /** Starts the daemon (labd) that runs a TiKV lab. */
-export function launchLab({ leash = 'pipe', ...options }: LaunchOptions): LaunchedLab {
+export function launchLab({ parentLink = 'pipe', ...options }: LaunchOptions): LaunchedLab {
   const dir = resolve(options.dir);
   return launchDaemon({
     dir,
     script: 'lab/labd/main.ts',
     args: buildLabdArguments({ ...options, dir }),
-    leash,
+    parentLink,
     connect: connectLab,
   });
 }
@@ -46,7 +46,7 @@ function buildLabdArguments({
   regionMib,
   basePort,
   scripts,
-}: Omit<LaunchOptions, 'leash'>): string[] {
+}: Omit<LaunchOptions, 'parentLink'>): string[] {
   const valued = {
     dir,
     profile,

@@ -20,5 +20,5 @@ const createTikvLabKind = (scripts: NodeScripts): LabKind<LabShape, NodeRole> =>
 /** labd entry point: `main.js --dir LAB [--profile fast|real] [--stores N] [--detach] ...`. See `LabdOptions`. */
 await runLabd(() => {
   const options = parseLabdOptions(process.argv.slice(2));
-  return { leash: options.leash, start: () => startLabd(createTikvLabKind(options.scripts), options) };
+  return { parentLink: options.parentLink, start: () => startLabd(createTikvLabKind(options.scripts), options) };
 });

@@ -14,7 +14,7 @@ export interface LabdOptions extends LabdConfig<LabShape> {
    * With `pipe`, labd exits when its stdin closes, so it cannot outlive its parent. With `none` (`--detach`), it keeps
    * running.
    */
-  readonly leash: 'pipe' | 'none';
+  readonly parentLink: 'pipe' | 'none';
   readonly scripts: NodeScripts;
 }
 
@@ -50,7 +50,7 @@ export function parseLabdOptions(argv: readonly string[]): LabdOptions {
       regionMib: parseCount('--region-mib', values['region-mib'], { min: 0, max: 1_000 }),
     },
     basePort: parseCount('--base-port', values['base-port'], { min: 1024, max: 65_500 }),
-    leash: values.detach ? 'none' : 'pipe',
+    parentLink: values.detach ? 'none' : 'pipe',
     scripts: {
       pd: values['pd-main'] ?? fileURLToPath(new URL('../pd/main.js', import.meta.url)),
       store: values['store-main'] ?? fileURLToPath(new URL('../store/main.js', import.meta.url)),

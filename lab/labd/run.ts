@@ -4,15 +4,15 @@ import { waitForShutdownSignal } from './shutdown-signal.js';
 
 /** A daemon's parsed command line. */
 export interface LabdRun {
-  readonly leash: 'pipe' | 'none';
+  readonly parentLink: 'pipe' | 'none';
   readonly start: () => Promise<Labd>;
 }
 
 /** Starts a lab and runs it until shutdown is requested. Errors go to stderr. */
 export async function runLabd(read: () => LabdRun): Promise<never> {
   try {
-    const { leash, start } = read();
-    const stopRequested = waitForShutdownSignal(leash);
+    const { parentLink, start } = read();
+    const stopRequested = waitForShutdownSignal(parentLink);
     const labd = await start();
     await stopRequested;
     await labd.stop();

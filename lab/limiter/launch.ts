@@ -16,16 +16,16 @@ export interface LimiterLaunchOptions {
    *
    * @default 'pipe'
    */
-  readonly leash?: 'pipe' | 'none';
+  readonly parentLink?: 'pipe' | 'none';
 }
 
 /** Starts the daemon (labd) that runs a rate limiter lab. */
 export function launchLimiter({
   dir: folder,
   profile,
-  leash = 'pipe',
+  parentLink = 'pipe',
 }: LimiterLaunchOptions): LaunchedDaemon<LimiterLab> {
   const dir = resolve(folder);
   const args = ['--dir', dir, ...(profile ? ['--profile', profile] : [])];
-  return launchDaemon({ dir, script: 'lab/limiter/main.ts', args, leash, connect: connectLimiter });
+  return launchDaemon({ dir, script: 'lab/limiter/main.ts', args, parentLink, connect: connectLimiter });
 }

@@ -15,7 +15,7 @@ const { values } = parseArgs({
 });
 
 await runLabd(() => ({
-  leash: values.detach ? 'none' : 'pipe',
+  parentLink: values.detach ? 'none' : 'pipe',
   start: async () =>
     startLabd(createLimiterLabKind(await resolveRedisProgram()), {
       dir: resolve(values.dir),

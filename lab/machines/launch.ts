@@ -21,7 +21,7 @@ export interface LaunchMachinesOptions {
    * Lifetime of the machines. With `pipe`, they stop when this process exits. With `none`, they run until
    * `stopMachines` is called.
    */
-  readonly leash: 'pipe' | 'none';
+  readonly parentLink: 'pipe' | 'none';
   /** Receives progress messages for slow steps. */
   readonly onProgress: (what: string) => void;
 }
@@ -34,7 +34,12 @@ const READY_TIMEOUT_MS = 120_000;
  * @returns The lab, once the machines respond. The cluster may not be healthy yet.
  * @throws MedicError `MEDIC_LAB_NO_MACHINES`, `MEDIC_LAB_RUNNING` or `MEDIC_LAB_FAILED`.
  */
-export async function launchMachines({ dir: folder, spec, leash, onProgress }: LaunchMachinesOptions): Promise<Lab> {
+export async function launchMachines({
+  dir: folder,
+  spec,
+  parentLink,
+  onProgress,
+}: LaunchMachinesOptions): Promise<Lab> {
   const dir = resolve(folder);
   requireMachines();
   const before = readMachinesRecord(dir);
@@ -47,8 +52,8 @@ export async function launchMachines({ dir: folder, spec, leash, onProgress }: L
   const log = join(dir, 'keeper.log');
   const output = openSync(log, 'w', 0o600);
   const args = [compiledFile('lab/machines/main.ts'), '--dir', dir, '--wish', JSON.stringify(spec)];
-  const child = spawn(process.execPath, [...args, ...(leash === 'none' ? ['--detach'] : [])], {
-    stdio: [leash === 'pipe' ? 'pipe' : 'ignore', output, output],
+  const child = spawn(process.execPath, [...args, ...(parentLink === 'none' ? ['--detach'] : [])], {
+    stdio: [parentLink === 'pipe' ? 'pipe' : 'ignore', output, output],
     // Detach the child so that Ctrl-C in the terminal reaches only the parent, which then shuts the machines down
     // cleanly.
     detached: true,

@@ -8,7 +8,7 @@ export interface DieWithParentOptions {
   /** Cleanup that stops what this process started. It is given 1.5 s. */
   readonly cleanup?: () => Promise<void> | void;
   /** The pipe from the parent. Defaults to stdin. */
-  readonly leash?: Readable;
+  readonly parentLink?: Readable;
   /** Function that ends the process. Defaults to `process.exit`. */
   readonly exit?: (code: number) => void;
 }
@@ -19,7 +19,7 @@ export interface DieWithParentOptions {
  */
 export function dieWithParent({
   cleanup = () => undefined,
-  leash = process.stdin,
+  parentLink = process.stdin,
   exit = process.exit,
 }: DieWithParentOptions = {}): void {
   const end = async () => {
@@ -28,12 +28,12 @@ export function dieWithParent({
     exit(1);
   };
   // `close` fires only after all data has been read, so the stream must be flowing.
-  leash
+  parentLink
     .once('close', () => void end().catch(() => exit(1)))
     .on('error', () => undefined)
     .resume();
   // Watching the pipe must not keep an otherwise idle process alive.
-  (leash as { unref?: () => void }).unref?.();
+  (parentLink as { unref?: () => void }).unref?.();
 }
 
 /**

@@ -42,7 +42,7 @@ export const LIMITER_LAB: LabType = {
     script: 'lab/limiter/main.ts',
     args: ['--dir', dir, ...(profile ? ['--profile', profile] : [])],
   }),
-  launch: ({ dir, profile, leash }) => launchLimiter({ dir, profile, leash }),
+  launch: ({ dir, profile, parentLink }) => launchLimiter({ dir, profile, parentLink }),
   connect: connectLimiter,
   stop: stopLab,
   downloadPrograms: async (onProgress) => {

@@ -20,7 +20,7 @@ const PER_SAMPLE_CHECKS = /^(store|pd|probe|clients)-/;
 
 /** Runs the TiKV lab cluster from `lab/` with each node on its own machine, laid out as TiUP would deploy it. */
 export const TIKV_MACHINES: MachinesType = {
-  async launch({ dir, stores, shape, profile, programs, versions, requestsPerSecond, leash, onProgress }) {
+  async launch({ dir, stores, shape, profile, programs, versions, requestsPerSecond, parentLink, onProgress }) {
     const clusterOptions = resolveClusterSpec({
       stores,
       shape,
@@ -29,7 +29,7 @@ export const TIKV_MACHINES: MachinesType = {
       pdServer: programs['pd-server'],
       tikvServer: programs['tikv-server'],
     });
-    const lab = await launchMachines({ dir, spec: { ...clusterOptions, requestsPerSecond }, leash, onProgress });
+    const lab = await launchMachines({ dir, spec: { ...clusterOptions, requestsPerSecond }, parentLink, onProgress });
     const { pdServer, tikvServer } = clusterOptions;
     return {
       lab,

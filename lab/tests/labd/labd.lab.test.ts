@@ -105,7 +105,7 @@ describe('labd', () => {
   });
 
   it('keeps running when detached, until the lab in its directory is shut down', async () => {
-    const { lab, launched } = await labs.up({ dir: labs.createFolder(), ...SMALL, leash: 'none' });
+    const { lab, launched } = await labs.up({ dir: labs.createFolder(), ...SMALL, parentLink: 'none' });
     expect(launched.process.stdin).toBeNull();
     expect((await lab.identity()).pid).toBe(launched.process.pid);
     const nodes = await listProcesses(lab);

@@ -36,7 +36,7 @@ describeMachines('a cluster on machines', () => {
   let lab: Lab;
   beforeAll(async () => {
     const onProgress = (what: string) => void process.stderr.write(`${what}\n`);
-    lab = await launchMachines({ dir, spec: { profile: 'fast', shape }, leash: 'pipe', onProgress });
+    lab = await launchMachines({ dir, spec: { profile: 'fast', shape }, parentLink: 'pipe', onProgress });
     expect(await lab.waitHealthy({ deadlineMs: 90_000, leaders: 'anywhere' })).toMatchObject({ healthy: true });
   }, START_TIMEOUT_MS);
   afterAll(async () => {

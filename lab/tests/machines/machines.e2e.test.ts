@@ -91,7 +91,11 @@ describeMachines('machines', () => {
 
 /** Spawns a process that starts a small cluster and keeps it running. */
 async function startInChildProcess(dir: string): Promise<ChildProcess> {
-  const options = { dir, spec: { profile: 'fast', shape: { ...DEFAULT_SHAPE, pds: 1, stores: 3 } }, leash: 'pipe' };
+  const options = {
+    dir,
+    spec: { profile: 'fast', shape: { ...DEFAULT_SHAPE, pds: 1, stores: 3 } },
+    parentLink: 'pipe',
+  };
   const script = `import { launchMachines } from ${JSON.stringify(compiledFile('lab/machines/launch.ts'))};
     await launchMachines({ ...${JSON.stringify(options)}, tell: () => undefined });
     console.log('up');

@@ -10,7 +10,7 @@ describe('the TiKV lab', () => {
     expect(parseLabdOptions(args)).toMatchObject({
       dir: '/x/lab',
       profile: 'real',
-      leash: 'pipe',
+      parentLink: 'pipe',
       requestedShape: { stores: 5, regionMib: 96 },
     });
   });
