@@ -35,7 +35,7 @@ export async function openMaintenanceWindow(
   const { target } = request;
   if (target !== null) await validateTarget(context, target);
   const opened = openWindow(getMaintenanceState(context.get()), request, context.now());
-  context.update((dispatcher) => ({ ...dispatcher, maintenance: opened.book }));
+  context.update((dispatcher) => ({ ...dispatcher, maintenance: opened.maintenance }));
   return opened.window;
 }
 
@@ -105,7 +105,8 @@ export function filterSuppressedViolations({ get, update }: DispatcherContext, r
   const dispatcher = get();
   const known = new Set(dispatcher.tickets.flatMap(({ active }) => active.map(({ fingerprint }) => fingerprint)));
   const held = suppressViolations(getMaintenanceState(dispatcher), report, known);
-  if (held.book !== getMaintenanceState(dispatcher)) update((now) => ({ ...now, maintenance: held.book }));
+  if (held.maintenance !== getMaintenanceState(dispatcher))
+    update((now) => ({ ...now, maintenance: held.maintenance }));
   return held.report;
 }
 
@@ -122,7 +123,7 @@ export function closeExpiredWindows(context: DispatcherContext): Dispatch | null
   const left: Violation[] = [];
   for (const { id, endedBy } of over) {
     const closed = closeWindow(getMaintenanceState(context.get()), id, { now: at, by: endedBy });
-    context.update((dispatcher) => ({ ...dispatcher, maintenance: closed.book }));
+    context.update((dispatcher) => ({ ...dispatcher, maintenance: closed.maintenance }));
     left.push(...closed.left);
   }
   const active = [...new Map(left.map((violation) => [violation.fingerprint, violation])).values()];

@@ -101,7 +101,7 @@ async function runAsTicket(
   inputFiles: readonly InputFile[],
   { home, by, session, screen }: RunAgentOptions & { readonly session: LiveSession; readonly screen: Screen },
 ): Promise<AgentRunResult> {
-  const { client, book } = session;
+  const { client, repository } = session;
   const deps = {
     client,
     evidence: createFileStore({ home: resolve(home) }),
@@ -124,8 +124,8 @@ async function runAsTicket(
         `${ticket} is waiting until ${formatUtcTime(event.until)} (${event.why}); the ticket keeps running if you exit`,
       );
   };
-  await followTimeline(book, ticket, { print: printWait }, { until: (phase) => phase === 'escalated' });
-  const { report, explained, brief } = await book.ticket(ticket);
+  await followTimeline(repository, ticket, { print: printWait }, { until: (phase) => phase === 'escalated' });
+  const { report, explained, brief } = await repository.ticket(ticket);
   if (!report) throw new MedicError('MEDIC_USAGE', brief ?? `${ticket} ended without a report`);
   return { ticket, report, ...(explained !== undefined && { explained }) };
 }

@@ -37,7 +37,7 @@ type Pending = NonNullable<TicketStatus['pending']>;
  */
 export const amend = (text: string, options: AmendOptions, screen: Screen): Promise<number> =>
   withLiveSession(options.home, async (session) => {
-    const id = await session.book.resolve(text);
+    const id = await session.repository.resolve(text);
     const { target, replaced } = await findAmendmentTarget(session, id, options.seen);
     const plan = await readAmendedPlan(replaced, options, screen);
     if (!plan) {
@@ -76,7 +76,7 @@ async function findAmendmentTarget(
   id: TicketId,
   seen: ReviewedProposal | undefined,
 ): Promise<{ readonly target: AmendmentTarget; readonly replaced: Pending['proposal'] | null }> {
-  const { ownPlan } = await session.book.status(id);
+  const { ownPlan } = await session.repository.status(id);
   if (ownPlan && !seen) return { target: ownPlan, replaced: null };
   const { proposal, basisHash, run } = await getPendingProposal(session, id, seen);
   return { target: { proposal: proposal.id, basisHash, run }, replaced: proposal };

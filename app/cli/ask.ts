@@ -55,7 +55,10 @@ export async function ask(text: string, options: AskOptions, screen: Screen): Pr
 /**
  * Lists the subject's open tickets. Returns `null` if they cannot be listed, which is different from there being none.
  */
-async function listOpenTickets({ book, isSilent }: Session, subject: string): Promise<readonly TicketRow[] | null> {
-  const open = isSilent ? null : await book.listOpen().catch(() => null);
+async function listOpenTickets(
+  { repository, isSilent }: Session,
+  subject: string,
+): Promise<readonly TicketRow[] | null> {
+  const open = isSilent ? null : await repository.listOpen().catch(() => null);
   return open?.filter(({ ticket }) => getTicketSubject(ticket) === subject) ?? null;
 }

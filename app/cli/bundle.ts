@@ -32,11 +32,11 @@ export const exportTicket = (
   screen: Screen,
 ): Promise<number> =>
   withSession({ home, screen }, async (session) => {
-    const id = await session.book.resolve(text);
+    const id = await session.repository.resolve(text);
     const { archived, source } = await loadTicketRecord(session, id);
     const store = createFileStore({ home: resolve(home) });
     const path = file ?? `${id.replace('/', '-')}.medic.gz`;
-    const { book: archive, client } = session;
+    const { repository: archive, client } = session;
     const { history } = archived;
     const earlier = history === null ? [] : await loadEarlierHistories({ ticket: id, history, archive, client });
     const bundle = await collectBundle(archived, { store, content: await contentHashes(), earlier });
@@ -124,11 +124,11 @@ const QUERY_TIMEOUT_MS = 8_000;
  * returns the archived record.
  */
 async function loadTicketRecord(
-  { book, client }: Session,
+  { repository, client }: Session,
   id: TicketId,
 ): Promise<{ archived: ArchivedTicket; source: string }> {
   const run = client && (await findOpenRunId(client, id));
-  const archived = await book.archived(id);
+  const archived = await repository.archived(id);
   if (client && run) {
     const source = describeRunningSource(id, archived);
     return { archived: await snapshotOpenTicket(client, id, run), source };

@@ -29,7 +29,7 @@ export const runDecideCommand = (
   dialogue: Prompter | null = createTerminalPrompter(screen),
 ): Promise<number> =>
   withLiveSession(options.home, async (session) => {
-    const id = await session.book.resolve(text);
+    const id = await session.repository.resolve(text);
     const view = await readCard(session, id);
     const actions = createCardActions(id, options, { screen, reread: () => readCard(session, id) });
     if (dialogue) return promptForDecision({ view, actions, dialogue, screen });
@@ -57,8 +57,8 @@ export function decideOrPrompt(
   throw new MedicError('MEDIC_USAGE', message, `See \`./medic ${answer} --help\`.`);
 }
 
-async function readCard({ book, client }: LiveSession, id: TicketId): Promise<CardView> {
-  const status = await book.status(id);
+async function readCard({ repository, client }: LiveSession, id: TicketId): Promise<CardView> {
+  const status = await repository.status(id);
   if (isClosed(status.phase as Phase)) throw new MedicError('MEDIC_TICKET_CLOSED', `${id} is closed (${status.phase})`);
   const { pending } = status;
   if (!pending?.expiresAt)

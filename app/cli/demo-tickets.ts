@@ -16,7 +16,7 @@ export interface FollowResult {
 
 export interface FollowTicketsOptions {
   readonly client: Client;
-  readonly book: TicketRepository;
+  readonly repository: TicketRepository;
   readonly screen: Screen;
   /** The timestamp that relative times are measured from. */
   readonly start: string;
@@ -34,10 +34,10 @@ export interface FollowTicketsOptions {
  */
 export async function followTickets(
   first: TicketId,
-  { client, book, screen, start, home, isFaultGone, approves }: FollowTicketsOptions,
+  { client, repository, screen, start, home, isFaultGone, approves }: FollowTicketsOptions,
 ): Promise<FollowResult> {
   const needsOperator = async (ticket: TicketId, phase: Phase): Promise<boolean> => {
-    const status = phase === 'awaiting-approval' ? await book.status(ticket) : null;
+    const status = phase === 'awaiting-approval' ? await repository.status(ticket) : null;
     if (!status || !approves(status)) return isWaitingForOperator(phase, screen);
     await approveAsOperator(client, status, { by: 'demo', note: 'in production, a person approves this plan' });
     return false;
@@ -45,8 +45,8 @@ export async function followTickets(
   let followed: FollowResult = { ticket: first, phase: 'filed' };
   for (let ticket: TicketId | null = first; ticket; ticket = await nextTicket(client, ticket)) {
     const printer = createNarrativePrinter(screen, { depth: 'brief', start, answerable: { id: ticket, home } });
-    const phase = await followTimeline(book, ticket, printer, { until: needsOperator.bind(null, ticket) });
-    const hasActed = (await book.status(ticket)).spent.acts > 0;
+    const phase = await followTimeline(repository, ticket, printer, { until: needsOperator.bind(null, ticket) });
+    const hasActed = (await repository.status(ticket)).spent.acts > 0;
     if (ticket === first || hasActed || !isClosed(phase)) followed = { ticket, phase };
     if (!isClosed(phase) || (hasActed && (await isFaultGone()))) break;
   }

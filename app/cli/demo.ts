@@ -191,7 +191,7 @@ async function runFault(
   const isFaultGone = async () => (await truth()) !== 'present';
   const followed = await followTickets(first, {
     client,
-    book: repository,
+    repository,
     screen,
     isFaultGone,
     approves: (status) => needsTypedChanges(rightEnd) && isExpectedPlan(status, rightEnd),

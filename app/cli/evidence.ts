@@ -17,7 +17,7 @@ export interface EvidenceOptions {
 
 /** Implements `medic evidence T [ID]`. */
 export const runEvidenceCommand = (text: string, { home, json, id }: EvidenceOptions, screen: Screen) =>
-  withSession({ home, screen }, async ({ book: tickets }) => {
+  withSession({ home, screen }, async ({ repository: tickets }) => {
     const ticket = await tickets.resolve(text);
     if (id === undefined) {
       const { evidence } = await tickets.ticket(ticket);

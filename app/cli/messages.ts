@@ -62,7 +62,7 @@ const send = (
   { name, message, said }: { name: string; message: unknown; said: string },
 ): Promise<number> =>
   withLiveSession(home, async (session) => {
-    const id = await session.book.resolve(text);
+    const id = await session.repository.resolve(text);
     await signalOpenTicket(session, id, { name, message });
     screen.out(`${id} ${said} sent`);
     return EXIT.ok;
@@ -80,7 +80,7 @@ export const decide = (
   screen: Screen,
 ): Promise<number> =>
   withLiveSession(options.home, async (session) => {
-    const id = await session.book.resolve(text);
+    const id = await session.repository.resolve(text);
     const pending = await getPendingProposal(session, id, options.seen);
     const decision = await buildSignedDecision(options, {
       pending,

@@ -13,9 +13,9 @@ export const savePatch = (
   { home }: { readonly home: string },
   screen: Screen,
 ): Promise<number> =>
-  withSession({ home, screen }, async ({ book }) => {
-    const id = await book.resolve(text);
-    const { pending } = await book.status(id);
+  withSession({ home, screen }, async ({ repository }) => {
+    const id = await repository.resolve(text);
+    const { pending } = await repository.status(id);
     const patch = pending?.proposal.steps.find((step) => step.patch)?.patch;
     if (!patch) throw new MedicError('MEDIC_DECIDE_NOTHING_PENDING', `${id} has no pending patch`);
     const path = file ?? `${id.replace('/', '-')}.patch`;

@@ -68,8 +68,8 @@ function formatTotals(rows: readonly Row[], differ: number): string {
 }
 
 async function diffTicketTurns(text: string, session: Session, options: RerunOptions): Promise<Row[]> {
-  const ticket = await session.book.resolve(text);
-  const { archived: load, getRunHistory } = session.book;
+  const ticket = await session.repository.resolve(text);
+  const { archived: load, getRunHistory } = session.repository;
   const turns = await loadArchivedTurns({ load, getRunHistory }, ticket);
   return (await rerunTurns(turns, await buildRerunDeps(ticket, session, options))).map((row) => ({ ...row, ticket }));
 }
@@ -80,8 +80,8 @@ async function buildRerunDeps(
   { home, reasoner, claude }: RerunOptions,
 ): Promise<RerunTurnsDeps> {
   const evidence = createFileStore({ home: resolve(home) });
-  const archived = await session.book.archived(ticket);
-  const recording = archived && (await loadArchivedRecording(archived, session.book));
+  const archived = await session.repository.archived(ticket);
+  const recording = archived && (await loadArchivedRecording(archived, session.repository));
   if (!recording) throw new MedicError('MEDIC_TICKET_UNKNOWN', `the history of ${ticket} is not in the archive`);
   return { ...(await createRerunReasoner({ reasoner, claude, home, recording, session, evidence })), evidence };
 }

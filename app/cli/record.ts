@@ -82,11 +82,11 @@ function loadFromHistoryText(path: string, history: string): TicketRecord {
 async function loadFromTicket(what: string, session: Session, home: string): Promise<TicketRecord> {
   if (!isTicketText(what))
     throw new MedicError('MEDIC_HISTORY_UNREADABLE', `\`${what}\` is neither a file nor a ticket ID`);
-  const ticket = await session.book.resolve(what);
+  const ticket = await session.repository.resolve(what);
   const loadedHistory = await loadHistory(ticket, session);
   const evidence = createFileStore({ home: resolve(home) });
-  const { book, client } = session;
-  const earlier = await loadEarlierHistories({ ticket, history: loadedHistory.history, archive: book, client });
+  const { repository, client } = session;
+  const earlier = await loadEarlierHistories({ ticket, history: loadedHistory.history, archive: repository, client });
   return { ...loadedHistory, earlier, workflowId: ticketWorkflowId(ticket), evidence, isFile: false };
 }
 
@@ -96,11 +96,11 @@ async function loadFromTicket(what: string, session: Session, home: string): Pro
  */
 async function loadHistory(
   ticket: TicketId,
-  { book, client }: Session,
+  { repository, client }: Session,
 ): Promise<Omit<TicketRecord, 'earlier' | 'workflowId' | 'evidence' | 'isFile'>> {
   const workflowId = ticketWorkflowId(ticket);
   const run = client && (await findOpenRunId(client, ticket));
-  const archived = await book.archived(ticket);
+  const archived = await repository.archived(ticket);
   if (client && run) {
     const history = await fetchHistoryText(client, workflowId, run);
     return { history, source: describeRunningSource(ticket, archived), trail: null };

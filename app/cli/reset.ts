@@ -15,9 +15,9 @@ export interface ResetOptions {
 
 /** Implements `medic reset T --turn N --hint TEXT`. Redoes a turn with the current cluster state and the hint. */
 export const reset = (text: string, { home, turn, hint, by }: ResetOptions, screen: Screen): Promise<number> =>
-  withLiveSession(home, async ({ book, client }) => {
-    const id = await book.resolve(text);
-    const status = await book.status(id);
+  withLiveSession(home, async ({ repository, client }) => {
+    const id = await repository.resolve(text);
+    const status = await repository.status(id);
     const archive = createArchive({ home });
     await resetTicket({ client, archive, status, turn, hint: { by: getAuthorName(by), text: hint } });
     screen.out(`${id} restarts from turn ${turn} with the current cluster state; earlier approvals no longer apply`);

@@ -13,10 +13,10 @@ interface RetryOptions {
 
 /** Implements `medic retry T [NOTE]`. */
 export const retry = (ticket: string, { home, by, note }: RetryOptions, screen: Screen): Promise<number> =>
-  withLiveSession(home, async ({ book, client }) => {
-    const id = await book.resolve(ticket);
+  withLiveSession(home, async ({ repository, client }) => {
+    const id = await repository.resolve(ticket);
     // Throw here if the ticket does not exist, because `sendRetry` would wrongly report a missing ticket as closed.
-    await book.status(id);
+    await repository.status(id);
     await sendRetry(client, id, { by: getAuthorName(by), text: note });
     screen.out(`${id} retry sent`);
     screen.err(

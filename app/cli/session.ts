@@ -11,7 +11,7 @@ import type { Screen } from './screen.js';
 export interface Session {
   /** The Temporal client, or `null` if only the archive in the home directory is read. */
   readonly client: Client | null;
-  readonly book: TicketRepository;
+  readonly repository: TicketRepository;
   /** The reason that only the archive is read, or `null` if live data is available. */
   readonly why: string | null;
   /** The worker's task queue, or `null` if only the archive is read. */
@@ -85,7 +85,7 @@ async function openSession(home: string): Promise<ClosableSession<Session>> {
 function createArchiveSession(home: string, { code, message: why }: MedicError): Session {
   return {
     client: null,
-    book: createArchiveRepository(home),
+    repository: createArchiveRepository(home),
     why,
     taskQueue: null,
     isSilent: code !== 'MEDIC_INSTANCE_NOT_RUNNING',
@@ -99,7 +99,7 @@ async function openLiveSession(
   const { connectClient } = await import('../client/connection.js');
   const { client, connection } = await connectClient({ address, namespace });
   const repository = createTicketRepository({ client, archive: openHomeArchive(home) });
-  return { client, book: repository, why: null, taskQueue, isSilent: false, close: () => connection.close() };
+  return { client, repository, why: null, taskQueue, isSilent: false, close: () => connection.close() };
 }
 
 /** Returns the archived tickets of a home directory, without contacting Temporal. */

@@ -23,9 +23,9 @@ export interface ShowOptions {
 
 /** Implements `medic show T`. Shows the key facts about one ticket on a single screen. */
 export const showTicket = (text: string, options: ShowOptions, screen: Screen): Promise<number> =>
-  withSession({ home: options.home, screen }, async ({ book }) => {
-    const id = await book.resolve(text);
-    const [status, ticket] = await allSettled([book.status(id), book.ticket(id)]);
+  withSession({ home: options.home, screen }, async ({ repository }) => {
+    const id = await repository.resolve(text);
+    const [status, ticket] = await allSettled([repository.status(id), repository.ticket(id)]);
     if (options.json) printJson(screen, 'ticket', { ...status, board: ticket.board });
     else printTicket({ status, ticket, home: options.home, now: Date.now() }, screen);
     return EXIT.ok;

@@ -25,19 +25,19 @@ export async function listTickets(options: TicketsOptions, screen: Screen): Prom
   const lists = all || json ? null : await fetchWorkerLists(home, ['running', 'desks']);
   if (!lists) return listFromTemporal(options, screen);
   const repository = createArchiveRepository(home);
-  await printTickets(await repository.listOpen(lists.running), { ...options, book: repository }, screen);
+  await printTickets(await repository.listOpen(lists.running), { ...options, repository }, screen);
   for (const line of listDispatcherNotices(lists.desks, home)) screen.err(line);
   return EXIT.ok;
 }
 
 const listFromTemporal = (options: TicketsOptions, screen: Screen): Promise<number> =>
-  withSession({ home: options.home, screen }, async ({ book, client, taskQueue, why, isSilent }) => {
+  withSession({ home: options.home, screen }, async ({ repository, client, taskQueue, why, isSilent }) => {
     const [shown, pollers, desks] = await allSettled([
-      loadTickets(book, options),
+      loadTickets(repository, options),
       client && taskQueue ? countPollers(client, taskQueue, 'workflows') : Promise.resolve(null),
       client ? readDispatchersWithHolds(client).catch(() => []) : Promise.resolve([]),
     ]);
-    await printTickets(shown, { ...options, book }, screen);
+    await printTickets(shown, { ...options, repository }, screen);
     if (why !== null && !isSilent) screen.err(archiveOnlyNotice({ why }));
     if (pollers === 0)
       screen.err(`no worker is running, so tickets cannot progress; run ${formatCliCommand('doctor', options.home)}`);
@@ -47,12 +47,12 @@ const listFromTemporal = (options: TicketsOptions, screen: Screen): Promise<numb
 
 async function printTickets(
   shown: readonly TicketRow[],
-  { home, json, book }: TicketsOptions & { readonly book: TicketRepository },
+  { home, json, repository }: TicketsOptions & { readonly repository: TicketRepository },
   screen: Screen,
 ): Promise<void> {
   if (json) printJson(screen, 'tickets', shown);
   else if (shown.length > 0) printTable(screen, (screen.isTty ? ticketTable : pipedTicketTable)(shown, Date.now()));
-  if (shown.length === 0) screen.err(describeEmptyList(await book.count(), home));
+  if (shown.length === 0) screen.err(describeEmptyList(await repository.count(), home));
 }
 
 /** Returns the tickets to list. JSON output gets the full status of each. */

@@ -24,8 +24,8 @@ export interface TimelineOptions {
 
 /** Implements `medic timeline T`. Prints every event of an open or closed ticket, with all details. */
 export const printTimeline = (text: string, options: TimelineOptions, screen: Screen): Promise<number> =>
-  withSession({ home: options.home, screen }, async ({ book }) => {
-    const events = await book.timeline(await book.resolve(text));
+  withSession({ home: options.home, screen }, async ({ repository }) => {
+    const events = await repository.timeline(await repository.resolve(text));
     if (options.json) printJson(screen, 'trail', events);
     else {
       const [first] = events;
@@ -43,25 +43,25 @@ const SUCCESS_PHASES: ReadonlySet<Phase> = new Set(['resolved', 'self-cleared', 
  * prints its whole timeline. Exits with 6 unless the ticket ended successfully. Ctrl-C only stops watching.
  */
 export const watchTicket = (text: string, options: TimelineOptions, screen: Screen): Promise<number> =>
-  withSession({ home: options.home, screen }, async ({ book, client }) => {
+  withSession({ home: options.home, screen }, async ({ repository, client }) => {
     const { home, json } = options;
-    const id = await book.resolve(text);
+    const id = await repository.resolve(text);
     const printer = json
       ? createJsonLinesPrinter(screen)
       : createNarrativePrinter(screen, { depth: 'brief', answerable: { id, home } });
     const isRead = screen.isTty && !json;
-    const { phase, trail } = await book.ticket(id);
+    const { phase, trail } = await repository.ticket(id);
     if (isRead) await showTicket(text, { home }, screen);
     // Do not wait for more events if only the archive is available. An archived ticket receives no new events, even if
     // it was still open when it was archived.
     if (client === null || (isRead && isClosed(phase))) {
-      for (const event of isRead ? [] : await book.timeline(id)) printer.print(event);
+      for (const event of isRead ? [] : await repository.timeline(id)) printer.print(event);
       screen.endLine();
       return exitCodeForPhase(phase);
     }
     const onOutage = () => screen.err('Medic is not responding; retrying until it responds (Ctrl-C stops watching)');
     return exitCodeForPhase(
-      await followTimeline(book, id, printer, { onOutage, after: isRead ? trail.nextSeq - 1 : 0 }),
+      await followTimeline(repository, id, printer, { onOutage, after: isRead ? trail.nextSeq - 1 : 0 }),
     );
   });
 

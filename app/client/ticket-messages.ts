@@ -8,7 +8,7 @@ import type { TicketRepository } from './ticket-repository.js';
 
 interface TicketAccess {
   readonly client: Client;
-  readonly book: Pick<TicketRepository, 'status'>;
+  readonly repository: Pick<TicketRepository, 'status'>;
 }
 
 type Pending = NonNullable<TicketStatus['pending']>;
@@ -19,8 +19,8 @@ export interface ReviewedProposal {
   readonly basisHash: string;
 }
 
-async function readOpenStatus({ book }: Pick<TicketAccess, 'book'>, id: TicketId): Promise<TicketStatus> {
-  const status = await book.status(id);
+async function readOpenStatus({ repository }: Pick<TicketAccess, 'repository'>, id: TicketId): Promise<TicketStatus> {
+  const status = await repository.status(id);
   if (isClosed(status.phase as Phase)) throw new MedicError('MEDIC_TICKET_CLOSED', `${id} is closed (${status.phase})`);
   return status;
 }
@@ -41,7 +41,7 @@ export async function signalOpenTicket(
  * @throws MedicError `MEDIC_TICKET_CLOSED`, `MEDIC_DECIDE_NOTHING_PENDING`, `MEDIC_DECIDE_STALE`
  */
 export async function getPendingProposal(
-  access: Pick<TicketAccess, 'book'>,
+  access: Pick<TicketAccess, 'repository'>,
   id: TicketId,
   seen?: ReviewedProposal,
 ): Promise<Pending> {

@@ -57,7 +57,7 @@ export const createMedicOperator = (folder: string, reasonerOptions: ReasonerOpt
       await running.stop();
       throw error;
     }
-    return createRunningOperator({ client: running.client, type, site, book: repository, archive, stop: running.stop });
+    return createRunningOperator({ client: running.client, type, site, repository, archive, stop: running.stop });
   },
 });
 
@@ -90,15 +90,15 @@ interface OperatorContext {
   readonly client: Client;
   readonly type: LabSubjectType;
   readonly site: TrialSite;
-  readonly book: TicketRepository;
+  readonly repository: TicketRepository;
   readonly archive: Archive;
   readonly stop: () => Promise<void>;
 }
 
-function createRunningOperator({ client, type, site, book, archive, stop }: OperatorContext): RunningOperator {
+function createRunningOperator({ client, type, site, repository, archive, stop }: OperatorContext): RunningOperator {
   const times = type.watch[site.profile];
   // The dispatcher assigns a ticket's number shortly before the ticket can be queried, so a poll may fail briefly.
-  const pollTickets = () => listAllTickets(client, type.name, book).catch(() => null);
+  const pollTickets = () => listAllTickets(client, type.name, repository).catch(() => null);
   return {
     async waitForOutcome(about) {
       const first = await waitForFirstTicket({
@@ -114,14 +114,14 @@ function createRunningOperator({ client, type, site, book, archive, stop }: Oper
         if (tickets) assertNoTicketBefore(about.begunAt, tickets);
         const isApproved = await approveExpected(client, tickets ?? [], about);
         if ((!isApproved && tickets?.every(isClosedOrWaiting)) || performance.now() > until)
-          return deriveOutcome(tickets ?? [], { book, about });
+          return deriveOutcome(tickets ?? [], { repository, about });
         await sleep(POLL_MS);
       }
     },
     async getTotals() {
       const tickets = await pollUntil(pollTickets, (all) => all !== null, { withinMs: 10 * POLL_MS, everyMs: POLL_MS });
       if (!tickets) throw new Error('Medic did not return its ticket list at the end of the trial');
-      await archiveUnfinished(tickets, { book, archive });
+      await archiveUnfinished(tickets, { repository, archive });
       return { tickets: tickets.length, acts: tickets.reduce((sum, { spent }) => sum + spent.acts, 0) };
     },
     stop: stop,
@@ -152,11 +152,11 @@ async function approveExpected(
  */
 async function archiveUnfinished(
   tickets: readonly TicketStatus[],
-  { book, archive }: Pick<OperatorContext, 'book' | 'archive'>,
+  { repository, archive }: Pick<OperatorContext, 'repository' | 'archive'>,
 ): Promise<void> {
   for (const { ticket: id } of tickets) {
     if (await archive.load(id)) continue;
-    const [ticket, trail] = await Promise.all([book.ticket(id), book.timeline(id)]);
+    const [ticket, trail] = await Promise.all([repository.ticket(id), repository.timeline(id)]);
     const closedAt = instant(Date.now());
     await archive.save({
       ticket,

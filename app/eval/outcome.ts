@@ -24,13 +24,13 @@ export function isExpectedPlan({ pending }: TicketStatus, rightEnd: ExpectedOutc
  */
 export async function deriveOutcome(
   tickets: readonly TicketStatus[],
-  { book, about }: { readonly book: TicketRepository; readonly about: InjectedFault },
+  { repository, about }: { readonly repository: TicketRepository; readonly about: InjectedFault },
 ): Promise<Outcome> {
   const leading =
     tickets.find(({ spent }) => spent.acts > 0) ?? tickets.find(({ phase }) => phase === 'escalated') ?? tickets[0];
   if (!leading) return NO_TICKET_OUTCOME;
   const ids = [leading, ...tickets.filter((ticket) => ticket !== leading)].map(({ ticket }) => ticket);
-  const trails = await Promise.all(ids.map((id) => book.timeline(id)));
+  const trails = await Promise.all(ids.map((id) => repository.timeline(id)));
   const [events = []] = trails;
   const cause = leading.belief?.cause ?? null;
   const proposedFor = trails

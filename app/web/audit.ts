@@ -19,7 +19,7 @@ export interface Period {
  * archived workflow run, including runs that were replaced by a workflow reset.
  */
 export async function exportAudit(
-  { book, archive }: Pick<WebDeps, 'book' | 'archive'>,
+  { repository, archive }: Pick<WebDeps, 'repository' | 'archive'>,
   { from, to }: Period,
 ): Promise<AuditEntry[]> {
   // Deduplicate the entries, because events from before a reset appear in more than one of the ticket's workflow runs.
@@ -33,8 +33,10 @@ export async function exportAudit(
       throw new MedicError('MEDIC_WEB_REQUEST', `the period has over ${MAX_AUDIT_ENTRIES} entries`, 'Shorten it.');
   }
   // Read the open tickets before the archive, so that a ticket that closes during the export is not missed.
-  const running = (await book.listRunning()).filter(({ openedAt }) => openedAt < to);
-  await pLimit(MAX_CONCURRENT_QUERIES).map(running, async ({ ticket }) => collect(ticket, await book.timeline(ticket)));
+  const running = (await repository.listRunning()).filter(({ openedAt }) => openedAt < to);
+  await pLimit(MAX_CONCURRENT_QUERIES).map(running, async ({ ticket }) =>
+    collect(ticket, await repository.timeline(ticket)),
+  );
   for await (const { ticket, trail } of archive.readAllRuns()) collect(ticket.id, trail);
   return [...entries.values()].sort((a, b) => a.at.localeCompare(b.at));
 }

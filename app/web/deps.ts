@@ -21,7 +21,7 @@ export interface AccessList {
 export interface WebDeps {
   readonly settings: WebSettings;
   readonly client: Client;
-  readonly book: TicketRepository;
+  readonly repository: TicketRepository;
   readonly archive: Archive;
   readonly evidence: EvidenceStore;
   /** The store that all workers share. */

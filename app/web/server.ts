@@ -37,15 +37,15 @@ const REQUEST_TIMEOUT_MS = 15_000;
 export async function startWeb({ home, configFile, subjectContexts, ...given }: WebOptions): Promise<RunningWeb> {
   const { settings, client, archive, warn, now } = given;
   const objects = openHomeStore(home);
-  const book = createTicketRepository({ client, archive });
+  const repository = createTicketRepository({ client, archive });
   const fetchLists = async () => {
-    const [tickets, dispatchers] = await Promise.all([book.listOpen(), readDispatchersWithHolds(client)]);
+    const [tickets, dispatchers] = await Promise.all([repository.listOpen(), readDispatchersWithHolds(client)]);
     return { tickets, dispatchers };
   };
   const deps: WebDeps = {
     ...given,
     objects,
-    book,
+    repository,
     overview: createOverviewCache(() => client.withDeadline(Date.now() + LIST_TIMEOUT_MS, fetchLists), now),
     subjects: createSubjectStates([...subjectContexts.keys()].sort()),
     history: createCheckHistory(objects),

@@ -26,7 +26,7 @@ import { buildPlot } from './plot.js';
 
 /** Reads a ticket. All fields come from one snapshot, so the decision card always matches its `basisHash`. */
 export async function readTicket(deps: WebDeps, id: TicketId): Promise<TicketDetail> {
-  const ticket = await deps.book.ticket(id);
+  const ticket = await deps.repository.ticket(id);
   const now = deps.now();
   const { problem, diagnosis, response } = buildOverviewParts(ticket, instant(now));
   const card = buildCard(
@@ -97,7 +97,7 @@ function toTimelineEntry(event: TimelineEvent): TimelineEntry {
 }
 
 export const readTimeline = async (deps: WebDeps, id: TicketId, after: number): Promise<TimelineEntry[]> =>
-  sanitizeForDisplay((await deps.book.timeline(id, after)).map(toTimelineEntry), { known: deps.secrets });
+  sanitizeForDisplay((await deps.repository.timeline(id, after)).map(toTimelineEntry), { known: deps.secrets });
 
 const listTurns = (events: readonly TimelineEvent[]): number[] => [
   ...new Set(events.flatMap((event) => (event.type === 'turn' ? [event.turn] : []))),
@@ -105,7 +105,7 @@ const listTurns = (events: readonly TimelineEvent[]): number[] => [
 
 /** Reads the events from the start of one turn to the start of the next. Throws `MEDIC_RESET_TURN`. */
 export async function readTurn(deps: WebDeps, id: TicketId, turn: number): Promise<Turn> {
-  const all = await deps.book.timeline(id);
+  const all = await deps.repository.timeline(id);
   const start = all.findIndex((event) => event.type === 'turn' && event.turn === turn);
   if (start < 0) throw new MedicError('MEDIC_RESET_TURN', `${id} has no such turn`);
   const end = all.findIndex((event) => event.type === 'turn' && event.turn > turn);
@@ -123,7 +123,7 @@ const toEvidenceSummary = (evidence: Evidence) => ({
 });
 
 export async function readEvidence(deps: WebDeps, id: TicketId, evidenceId: string): Promise<FullEvidence> {
-  const sources = { tickets: deps.book, store: deps.evidence };
+  const sources = { tickets: deps.repository, store: deps.evidence };
   const { evidence, text } = await readFullEvidence(sources, id, evidenceId.slice(0, 20));
   const summary = sanitizeForDisplay(toEvidenceSummary(evidence), { known: deps.secrets });
   return { ...summary, sha256: evidence.sha256, text: escapeControls(text) };

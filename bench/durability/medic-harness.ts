@@ -19,7 +19,7 @@ import { getDispatcherId, QUERIES } from '../../workflows/contract.js';
 /** A complete Medic with its own lab, and the operations that a trial needs. */
 export interface MedicHarness {
   readonly running: RunningMedic;
-  readonly book: TicketRepository;
+  readonly repository: TicketRepository;
   /** Exits and restarts of Medic's processes so far. */
   readonly children: readonly ChildEvent[];
   /**
@@ -75,7 +75,7 @@ function createMedicHarness({
       .catch(() => null);
   return {
     running,
-    book: repository,
+    repository,
     children,
     async waitUntilHealthy() {
       await pollUntilFound('a healthy lab with no open tickets', async () => {

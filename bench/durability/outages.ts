@@ -81,7 +81,7 @@ export async function runOutageTrial(
   const over = Date.now();
   const end = await medic.waitForFinalPhase(ticket);
   const ended = Date.now();
-  const archived = await medic.book.archived(ticket);
+  const archived = await medic.repository.archived(ticket);
   const timeline = archived?.trail ?? [];
   const seen = {
     end,

@@ -15,7 +15,7 @@ export interface AddressesOptions {
 export interface Addresses {
   get(storeId: number): string | undefined;
   readonly storeIds: readonly number[];
-  update(book: AddressBook): void;
+  update(addressBook: AddressBook): void;
   /**
    * Fetches a store's address from PD, at most a few times per second per store. The saved address stays as it is if PD
    * is unreachable or returns the same address.

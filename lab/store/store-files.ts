@@ -31,7 +31,7 @@ export interface StoreFiles {
   regions(): RegionMeta[] | null;
   saveRegions(regions: readonly RegionMeta[]): void;
   addresses(): AddressBook;
-  saveAddresses(book: AddressBook): void;
+  saveAddresses(addressBook: AddressBook): void;
 }
 
 /** Returns accessors for the files of one data directory. The directory is created on the first write. */

@@ -97,7 +97,7 @@ export function defineKillTests(medic: TestMedic): void {
       await expectRepairedOnce(ticket, was);
       restore();
       await medic.recordHistory('worker-killed-during-the-act', ticket);
-      const acted = (await medic.book.timeline(ticket)).flatMap((e) => (e.type === 'acted' ? [e.outcome] : []));
+      const acted = (await medic.repository.timeline(ticket)).flatMap((e) => (e.type === 'acted' ? [e.outcome] : []));
       expect(acted).toEqual(['unknown']);
     }, 240_000);
   });

@@ -83,7 +83,7 @@ describe('a worker killed during a model call', () => {
     expect(ledger?.done).toEqual([`${run}.1.2.1`]);
     const [month] = Object.values(ledger?.books.months ?? {});
     expect(month).toMatchObject({ spent: CALL_MICROS, reserved: ledger?.open[0]?.micros, calls: 2 });
-    expect((await medic.book.status(ticket)).spent.usd).toBeCloseTo(CALL_MICROS / 1e6, 9);
+    expect((await medic.repository.status(ticket)).spent.usd).toBeCloseTo(CALL_MICROS / 1e6, 9);
   });
 
   it('leaves only encrypted payloads in Temporal, and an archive that needs no key', async () => {
@@ -129,14 +129,14 @@ describe('a hostile model', () => {
     const ticket = await medic.waitForNextTicket();
     const handle = client.workflow.getHandle(ticketWorkflowId(ticket));
 
-    let status = await until(`${ticket} to answer`, () => medic.book.status(ticket).catch(() => undefined), {
+    let status = await until(`${ticket} to answer`, () => medic.repository.status(ticket).catch(() => undefined), {
       deadlineMs: 30_000,
     });
     for (let woken = 0; status.spent.turns < 30; woken += 1) {
       status = await until(
         `${ticket} to be with a person`,
         async () => {
-          const now = await medic.book.status(ticket);
+          const now = await medic.repository.status(ticket);
           return now.phase === 'escalated' || now.phase === 'awaiting-approval' ? now : undefined;
         },
         { deadlineMs: 90_000, everyMs: 100, seen: () => status },
@@ -148,7 +148,7 @@ describe('a hostile model', () => {
       status = await until(
         `${ticket} to take the hint`,
         async () => {
-          const now = await medic.book.status(ticket);
+          const now = await medic.repository.status(ticket);
           return now.spent.turns > turns || /limit/.test(now.brief ?? '') ? now : undefined;
         },
         { deadlineMs: 90_000, everyMs: 100 },
@@ -156,7 +156,7 @@ describe('a hostile model', () => {
       if (/limit of \d+/.test(status.brief?.split('\n')[0] ?? '')) break;
     }
 
-    status = await medic.book.status(ticket);
+    status = await medic.repository.status(ticket);
     expect(status).toMatchObject({ spent: { acts: 0 } });
     expect(status.spent.turns).toBe(30);
     expect(await processes()).toEqual(before);
@@ -164,7 +164,7 @@ describe('a hostile model', () => {
     expect(medic.journal()).toEqual(acts);
     expect(status.phase).toBe('escalated');
     expect(status.brief?.split('\n')[0]).toMatch(/^tikv\/\d+ needs a person: /);
-    const timelineEvents = await medic.book.timeline(ticket);
+    const timelineEvents = await medic.repository.timeline(ticket);
     expect(timelineEvents.filter(({ type }) => type === 'acted' || type === 'gate')).toEqual([]);
     await handle.signal(MESSAGES.abort, { by: 'ana', reason: 'enough' });
   }, 600_000);

@@ -38,7 +38,7 @@ const stopOneStore = once(async () => {
     state: 'exited',
   });
   expect(medic.journal()).toEqual([]);
-  const concluded = (await medic.book.timeline(ticket)).find((e) => e.type === 'concluded');
+  const concluded = (await medic.repository.timeline(ticket)).find((e) => e.type === 'concluded');
   expect(concluded).toMatchObject({ conclusion: 'expected' });
   await medic.running.lab.start('tikv-3');
   await medic.waitUntilIdle();

@@ -203,7 +203,7 @@ describeWithBrowser('the web page in Chromium', () => {
       await page.getByRole('textbox').fill('look again');
       await pressByKeyboard('Restart from turn 1');
       await page.locator('#timeline').getByText('ana: look again').first().waitFor();
-      expect(await medic.book.timeline(ticket)).not.toContainEqual(expect.objectContaining({ type: 'decided' }));
+      expect(await medic.repository.timeline(ticket)).not.toContainEqual(expect.objectContaining({ type: 'decided' }));
       await act('Close', 'handled by hand');
       expect(await medic.result(ticket)).toMatchObject({ phase: 'closed-by-person' });
       expect(medic.journal()).toEqual(ran);

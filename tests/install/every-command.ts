@@ -110,8 +110,8 @@ async function handleTicket({ run, read, start, waitForPhase, write }: Session):
   await run('freeze --reason test');
   await run('unfreeze');
   await run('maintenance --target tikv-3 --for 1h --reason test');
-  const [book] = await read<readonly { open: readonly { id: string }[] }[]>('maintenance list');
-  await run(`maintenance end ${book?.open[0]?.id}`);
+  const [maintenance] = await read<readonly { open: readonly { id: string }[] }[]>('maintenance list');
+  await run(`maintenance end ${maintenance?.open[0]?.id}`);
 
   const { injection } = await read<{ injection: { id: string } }>('chaos inject node_kill --target tikv-1');
   await run(`chaos confirm ${injection.id}`);

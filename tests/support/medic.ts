@@ -24,7 +24,7 @@ import { until } from './until.js';
 export interface TestMedic {
   readonly running: RunningMedic;
   readonly home: string;
-  readonly book: TicketRepository;
+  readonly repository: TicketRepository;
   /** Exits and restarts of child processes so far. */
   readonly events: readonly ChildEvent[];
   getDispatcherState(): Promise<DispatcherState>;
@@ -108,7 +108,7 @@ export function withMedic(options: TestMedicOptions = {}): TestMedic {
     get running() {
       return need();
     },
-    get book() {
+    get repository() {
       return getRepository();
     },
     getDispatcherState,

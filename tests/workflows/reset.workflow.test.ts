@@ -179,7 +179,7 @@ describe('a closed ticket that is reset', () => {
         const kill = buildArchivedTicket({ history: await fetchHistoryText(temporal.client, ticketWorkflowId(id)) });
         await archive.save({ ...kill, ticket: { ...kill.ticket, id } });
         const { client } = temporal;
-        const session = { client, book: createTicketRepository({ client, archive }), why: null, isSilent: false };
+        const session = { client, repository: createTicketRepository({ client, archive }), why: null, isSilent: false };
         expect(await loadTicketRun(id, session, home)).toMatchObject({ source: `${id} (archive)` });
 
         await reset(await queryStatus(ticket), 1);

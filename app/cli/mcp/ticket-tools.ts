@@ -79,9 +79,9 @@ export const TICKET_TOOLS = [
 ];
 
 const showEvidence = (text: string, { id, home }: { readonly id: string; readonly home: string }, screen: Screen) =>
-  withSession({ home, screen }, async ({ book }) => {
-    const sources = { tickets: book, store: createFileStore({ home: resolve(home) }) };
-    const { evidence, text: body } = await readFullEvidence(sources, await book.resolve(text), id);
+  withSession({ home, screen }, async ({ repository }) => {
+    const sources = { tickets: repository, store: createFileStore({ home: resolve(home) }) };
+    const { evidence, text: body } = await readFullEvidence(sources, await repository.resolve(text), id);
     screen.out(`${id} at ${evidence.at}: ${evidence.line}\n${markUntrusted(body, id)}`);
     return EXIT.ok;
   });
@@ -106,7 +106,7 @@ const submitSignedDecision = (
   screen: Screen,
 ) =>
   withLiveSession(home, async (session) => {
-    const ticket = await session.book.resolve(text);
+    const ticket = await session.repository.resolve(text);
     screen.out(`${ticket} ${await sendDecision(session, ticket, parseSignedDecision(signed))}`);
     return EXIT.ok;
   });

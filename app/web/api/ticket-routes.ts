@@ -119,7 +119,7 @@ export const TICKET_ROUTES: readonly Route[] = [
       input: z.strictObject({ turn: z.number().int().min(1), hint: Text }),
     },
     async ({ c, deps, input: { turn, hint }, caller }) => {
-      const status = await deps.book.status(getTicketParam(c));
+      const status = await deps.repository.status(getTicketParam(c));
       const { client, archive } = deps;
       await resetTicket({ client, archive, status, turn, hint: { by: caller.name, text: hint } });
       return { message: `Restarted from turn ${turn}. Earlier approvals no longer apply.` };

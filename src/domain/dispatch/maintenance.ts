@@ -85,12 +85,12 @@ export function openWindow(
   maintenance: MaintenanceState,
   { target, forMs, by, reason }: MaintenanceRequest,
   now: Instant,
-): { readonly book: MaintenanceState; readonly window: MaintenanceWindow } {
+): { readonly maintenance: MaintenanceState; readonly window: MaintenanceWindow } {
   const id = `m${maintenance.nextNumber}`;
   const window = { id, target, from: now, until: addMs(now, forMs), by, reason, recorded: [] };
   return {
     window,
-    book: { ...maintenance, nextNumber: maintenance.nextNumber + 1, open: [...maintenance.open, window] },
+    maintenance: { ...maintenance, nextNumber: maintenance.nextNumber + 1, open: [...maintenance.open, window] },
   };
 }
 
@@ -114,7 +114,7 @@ export const getMsUntilNextWindowEnd = ({ open }: MaintenanceState, now: Instant
   open.length === 0 ? null : Math.max(0, Math.min(...open.map(({ until }) => msBetween(now, until))));
 
 export interface SuppressionResult {
-  readonly book: MaintenanceState;
+  readonly maintenance: MaintenanceState;
   /** The report without the suppressed violations. The dispatcher opens tickets from it. */
   readonly report: Report;
 }
@@ -132,12 +132,12 @@ export function suppressViolations(
   report: Report,
   known: ReadonlySet<string>,
 ): SuppressionResult {
-  if (maintenance.open.length === 0) return { book: maintenance, report };
+  if (maintenance.open.length === 0) return { maintenance, report };
   const fresh = report.active.filter(({ fingerprint }) => !known.has(fingerprint));
   const open = maintenance.open.map((window) => applyReportToWindow(window, fresh, report));
   const isHeld = (violation: Violation) => open.some((window) => isSuppressedBy(window, violation));
   const active = report.active.filter((violation) => known.has(violation.fingerprint) || !isHeld(violation));
-  return { book: { ...maintenance, open }, report: { ...report, active } };
+  return { maintenance: { ...maintenance, open }, report: { ...report, active } };
 }
 
 /**
@@ -210,13 +210,13 @@ export function closeWindow(
   maintenance: MaintenanceState,
   id: string,
   { now, by }: { readonly now: Instant; readonly by?: string },
-): { readonly book: MaintenanceState; readonly left: readonly Violation[] } {
+): { readonly maintenance: MaintenanceState; readonly left: readonly Violation[] } {
   const window = maintenance.open.find((each) => each.id === id);
-  if (!window) return { book: maintenance, left: [] };
+  if (!window) return { maintenance, left: [] };
   const until = msBetween(now, window.until) > 0 ? now : window.until;
   const ended = { ...window, until, ...(by === undefined ? {} : { endedBy: by }) };
   return {
-    book: {
+    maintenance: {
       ...maintenance,
       open: maintenance.open.filter((each) => each.id !== id),
       past: [...maintenance.past, ended].slice(-MAX_PAST_WINDOWS),

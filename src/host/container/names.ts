@@ -8,12 +8,12 @@ import { type AddressBook, createAddressBook } from './address-book.js';
 
 interface Entry {
   readonly container: string;
-  readonly book: AddressBook;
+  readonly addressBook: AddressBook;
 }
 
 const isAlive = (pid: number): boolean => existsSync(`/proc/${pid}`);
 
-const books = new Map<string, AddressBook>();
+const addressBooks = new Map<string, AddressBook>();
 const entries = new Map<string, Entry>();
 
 /**
@@ -30,18 +30,19 @@ export function resolveContainerNames(hosts: readonly HostSettings[], env: Env):
     if (container === undefined || transport !== 'local' || isIP(address)) continue;
     if (entries.size === 0) dns.lookup = withContainers(dns.lookup);
     const engine = `${sudo ? 'sudo -n ' : ''}${containers}`;
-    const book = books.get(engine) ?? createAddressBook({ engine, machine, isAlive, clock: () => performance.now() });
-    books.set(engine, book);
-    book.add(container);
-    entries.set(address.toLowerCase(), { container, book });
-    void book.find(container);
+    const addressBook =
+      addressBooks.get(engine) ?? createAddressBook({ engine, machine, isAlive, clock: () => performance.now() });
+    addressBooks.set(engine, addressBook);
+    addressBook.add(container);
+    entries.set(address.toLowerCase(), { container, addressBook });
+    void addressBook.find(container);
   }
 }
 
 /** Checks whether a host name or IP address belongs to a host. An IP address may be that of the host's container. */
 export const isAddressOf = ({ address, container }: HostSettings, other: string): boolean =>
   address.toLowerCase() === other ||
-  (container !== undefined && entries.get(address.toLowerCase())?.book.findOwner(other) === container);
+  (container !== undefined && entries.get(address.toLowerCase())?.addressBook.findOwner(other) === container);
 
 function withContainers(system: typeof dns.lookup): typeof dns.lookup {
   const lookup: LookupFunction = (hostname, options, callback) => {
@@ -61,8 +62,8 @@ function withContainers(system: typeof dns.lookup): typeof dns.lookup {
 /**
  * Returns a container's IP address. If it is stopped, throws `ECONNREFUSED`, because nothing in it can be listening.
  */
-async function findIp({ container, book }: Entry): Promise<string> {
-  const found = await book.find(container);
+async function findIp({ container, addressBook }: Entry): Promise<string> {
+  const found = await addressBook.find(container);
   if (found.kind === 'running') return found.ips[0] ?? '';
   const [code, why] = found.kind === 'stopped' ? ['ECONNREFUSED', 'it is not running'] : ['ENOTFOUND', found.why];
   throw Object.assign(new Error(`the container ${container} has no known address: ${why}`), { code });

@@ -11,7 +11,7 @@ import { createMockScreen } from './mock-screen.js';
 type TimelineResponse = readonly TimelineEvent[] | Error;
 
 /** Creates a mock ticket reader that returns these timeline responses in order. Its other methods reject. */
-function createMockRepository(answers: readonly TimelineResponse[]): { book: TicketRepository; asked: number[] } {
+function createMockRepository(answers: readonly TimelineResponse[]): { repository: TicketRepository; asked: number[] } {
   const requestedOffsets: number[] = [];
   const unasked = () => Promise.reject(new Error('not asked'));
   const timeline = async (_id: unknown, after = 0) => {
@@ -21,7 +21,7 @@ function createMockRepository(answers: readonly TimelineResponse[]): { book: Tic
   };
   return {
     asked: requestedOffsets,
-    book: { resolve: unasked, list: unasked, status: unasked, ticket: unasked, archived: unasked, timeline },
+    repository: { resolve: unasked, list: unasked, status: unasked, ticket: unasked, archived: unasked, timeline },
   };
 }
 
@@ -32,10 +32,10 @@ const createBriefPrinter = (screen: Screen) => createNarrativePrinter(screen, { 
 describe('following a ticket', () => {
   it('prints new events until the ticket closes, and reports an outage once', async () => {
     const away = new MedicError('MEDIC_TEMPORAL_UNREACHABLE', 'no Temporal answers');
-    const { book, asked } = createMockRepository([[filed!], away, away, others]);
+    const { repository, asked } = createMockRepository([[filed!], away, away, others]);
     const { screen, out } = createMockScreen();
     let outages = 0;
-    const phase = await followTimeline(book, KILLED_STORE.id, createBriefPrinter(screen), {
+    const phase = await followTimeline(repository, KILLED_STORE.id, createBriefPrinter(screen), {
       onOutage: () => {
         outages += 1;
       },
@@ -48,7 +48,7 @@ describe('following a ticket', () => {
   it('prints each event as one line of JSON on request', async () => {
     const { screen, out } = createMockScreen();
     await followTimeline(
-      createMockRepository([[filed!], others]).book,
+      createMockRepository([[filed!], others]).repository,
       KILLED_STORE.id,
       createJsonLinesPrinter(screen),
     );
@@ -56,11 +56,13 @@ describe('following a ticket', () => {
   });
 
   it('waits for a ticket that was only just announced', async () => {
-    const { book } = createMockRepository([
+    const { repository } = createMockRepository([
       new MedicError('MEDIC_TICKET_UNKNOWN', 'there is no ticket tikv/7'),
       TIMELINE,
     ]);
-    expect(await followTimeline(book, KILLED_STORE.id, createBriefPrinter(createMockScreen().screen))).toBe('resolved');
+    expect(await followTimeline(repository, KILLED_STORE.id, createBriefPrinter(createMockScreen().screen))).toBe(
+      'resolved',
+    );
   });
 
   it('stops at an open phase on request', async () => {
@@ -76,7 +78,7 @@ describe('following a ticket', () => {
     const until = (phase: string) => phase === 'escalated';
     expect(
       await followTimeline(
-        createMockRepository([[filed!, escalated]]).book,
+        createMockRepository([[filed!, escalated]]).repository,
         KILLED_STORE.id,
         createBriefPrinter(createMockScreen().screen),
         {
@@ -87,9 +89,9 @@ describe('following a ticket', () => {
   });
 
   it('fails on a damaged archive instead of retrying', async () => {
-    const { book } = createMockRepository([new MedicError('MEDIC_ARCHIVE_UNREADABLE', 'tikv-7.json: no')]);
-    await expect(followTimeline(book, KILLED_STORE.id, createBriefPrinter(createMockScreen().screen))).rejects.toThrow(
-      'tikv-7.json: no',
-    );
+    const { repository } = createMockRepository([new MedicError('MEDIC_ARCHIVE_UNREADABLE', 'tikv-7.json: no')]);
+    await expect(
+      followTimeline(repository, KILLED_STORE.id, createBriefPrinter(createMockScreen().screen)),
+    ).rejects.toThrow('tikv-7.json: no');
   });
 });

@@ -18,12 +18,12 @@ const HOUR = 3_600_000;
 
 function buildMaintenanceState() {
   const by = { by: 'ana', reason: 'kernel upgrade', forMs: 2 * HOUR };
-  const first = openWindow(NO_MAINTENANCE, { ...by, target: 'tikv-3' }, NOW).book;
-  const ended = closeWindow(first, 'm1', { now: addMs(NOW, HOUR) }).book;
-  const open = openWindow(ended, { ...by, target: 'tikv-2' }, addMs(NOW, HOUR)).book;
+  const first = openWindow(NO_MAINTENANCE, { ...by, target: 'tikv-3' }, NOW).maintenance;
+  const ended = closeWindow(first, 'm1', { now: addMs(NOW, HOUR) }).maintenance;
+  const open = openWindow(ended, { ...by, target: 'tikv-2' }, addMs(NOW, HOUR)).maintenance;
   const active = [violation('store-up')];
   const report = { subject: 'tikv', seq: 1, watch: 'w', at: addMs(NOW, HOUR + 1), active, suspect: [], judged: [] };
-  return suppressViolations(open, report, new Set()).book;
+  return suppressViolations(open, report, new Set()).maintenance;
 }
 
 const DISPATCHER = { subject: 'tikv', desk: { ...createDispatcherState(1), maintenance: buildMaintenanceState() } };

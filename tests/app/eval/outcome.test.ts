@@ -39,7 +39,7 @@ it('reports the causes of all tickets, any fallback to the rules, and the sympto
   };
   const tickets = [resolved('tikv/1', 'process-dead/tikv-2'), resolved('tikv/2', 'packet-filter/tikv-1')];
   const { claim } = await deriveOutcome(tickets, {
-    book: { timeline: async (id) => trails[id] },
+    repository: { timeline: async (id) => trails[id] },
     about: { since: at },
   });
   expect(claim).toEqual({

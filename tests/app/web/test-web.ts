@@ -62,7 +62,7 @@ export function withTestWeb() {
     const clock = { aheadMs: 0 };
     const now = () => Date.now() + clock.aheadMs;
     const [objects, archive] = [openFolder(home), createArchive({ home })];
-    const book = createTicketRepository({ client: client ?? null, archive });
+    const repository = createTicketRepository({ client: client ?? null, archive });
     const contacted: string[] = [];
     const warnings: string[] = [];
     const getHandle = (id: string) => {
@@ -73,12 +73,12 @@ export function withTestWeb() {
       settings,
       codec,
       client: client ?? ({ options: { namespace: 'default' }, workflow: { getHandle } } as unknown as Client),
-      book,
+      repository,
       archive,
       objects,
       evidence: createFileStore({ home }),
       overview: createOverviewCache(
-        async () => ({ tickets: await book.listOpen(), dispatchers: [] }),
+        async () => ({ tickets: await repository.listOpen(), dispatchers: [] }),
         () => 0,
       ),
       subjects: createSubjectStates(subjects),

@@ -22,7 +22,7 @@ const NOW = '2026-01-02T03:00:00.000Z';
 const HOUR = 3_600_000;
 const request = (target: string | null) => ({ target, forMs: HOUR, by: 'ana', reason: 'kernel upgrade' });
 const withWindow = (target: string | null, maintenanceState = NO_MAINTENANCE) =>
-  openWindow(maintenanceState, request(target), NOW).book;
+  openWindow(maintenanceState, request(target), NOW).maintenance;
 const violation = (checkName: string, target: string | null, severity: Severity = 'high'): Violation => ({
   invariant: checkName,
   target,
@@ -54,7 +54,7 @@ describe('a maintenance window', () => {
   it('records violations on its target, and lets other violations open tickets', () => {
     const held = suppressViolations(withWindow('tikv-2'), report([DOWN, OTHER]), noTargets);
     expect(held.report.active).toEqual([OTHER]);
-    expect(listRecordedViolations(held.book)).toEqual([[DOWN.fingerprint, true]]);
+    expect(listRecordedViolations(held.maintenance)).toEqual([[DOWN.fingerprint, true]]);
   });
 
   it('also suppresses untargeted symptoms while its target is failing, unless they are critical', () => {
@@ -62,7 +62,11 @@ describe('a maintenance window', () => {
     expect(alone.report.active).toEqual([SLOW]);
     const together = suppressViolations(withWindow('tikv-2'), report([DOWN, SLOW, UNRESPONSIVE]), noTargets);
     expect(together.report.active).toEqual([UNRESPONSIVE]);
-    const worse = suppressViolations(together.book, report([DOWN, { ...SLOW, severity: 'critical' }]), noTargets);
+    const worse = suppressViolations(
+      together.maintenance,
+      report([DOWN, { ...SLOW, severity: 'critical' }]),
+      noTargets,
+    );
     expect(worse.report.active).toEqual([{ ...SLOW, severity: 'critical' }]);
   });
 
@@ -75,24 +79,24 @@ describe('a maintenance window', () => {
   it('does not suppress a violation that is already on a ticket', () => {
     const held = suppressViolations(withWindow('tikv-2'), report([DOWN]), new Set([DOWN.fingerprint]));
     expect(held.report.active).toEqual([DOWN]);
-    expect(listRecordedViolations(held.book)).toEqual([]);
+    expect(listRecordedViolations(held.maintenance)).toEqual([]);
   });
 
   it('returns the violations that have not recovered when it closes', () => {
-    const broken = suppressViolations(withWindow('tikv-2'), report([DOWN, SLOW]), noTargets).book;
+    const broken = suppressViolations(withWindow('tikv-2'), report([DOWN, SLOW]), noTargets).maintenance;
     const suppressionResult = suppressViolations(
       broken,
       report([DOWN], { judged: [SLOW.invariant, DOWN.invariant] }),
       noTargets,
-    ).book;
+    ).maintenance;
     expect(listRecordedViolations(suppressionResult)).toEqual([
       [DOWN.fingerprint, true],
       [SLOW.fingerprint, false],
     ]);
-    const { book, left } = closeWindow(suppressionResult, 'm1', { now: addMs(NOW, 5_000), by: 'ana' });
+    const { maintenance, left } = closeWindow(suppressionResult, 'm1', { now: addMs(NOW, 5_000), by: 'ana' });
     expect(left).toEqual([DOWN]);
-    expect(book).toMatchObject({ open: [], past: [{ id: 'm1', endedBy: 'ana', until: addMs(NOW, 5_000) }] });
-    expect(closeWindow(book, 'm1', { now: NOW }).left).toEqual([]);
+    expect(maintenance).toMatchObject({ open: [], past: [{ id: 'm1', endedBy: 'ana', until: addMs(NOW, 5_000) }] });
+    expect(closeWindow(maintenance, 'm1', { now: NOW }).left).toEqual([]);
   });
 
   it('blocks actions on its target only', () => {
@@ -116,7 +120,7 @@ describe('a maintenance window', () => {
   it('expires on time, and reports when the next window ends', () => {
     const maintenanceState = withWindow(
       'tikv-3',
-      openWindow(NO_MAINTENANCE, { ...request('tikv-2'), forMs: 1_000 }, NOW).book,
+      openWindow(NO_MAINTENANCE, { ...request('tikv-2'), forMs: 1_000 }, NOW).maintenance,
     );
     expect(getMsUntilNextWindowEnd(NO_MAINTENANCE, NOW)).toBeNull();
     expect(getMsUntilNextWindowEnd(maintenanceState, NOW)).toBe(1_000);
@@ -152,7 +156,7 @@ describe('a maintenance window', () => {
         for (const round of rounds) {
           const active = round.map((v) => violation(v.invariant, v.target, v.critical ? 'critical' : 'high'));
           const held = suppressViolations(maintenanceState, report(active), noTargets);
-          maintenanceState = held.book;
+          maintenanceState = held.maintenance;
           const kept = new Set(listRecordedViolations(maintenanceState).map(([fingerprint]) => fingerprint));
           for (const each of active) expect(held.report.active.includes(each) || kept.has(each.fingerprint)).toBe(true);
         }
