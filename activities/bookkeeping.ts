@@ -10,7 +10,7 @@ import { getSubjectContext, type SubjectContexts } from './subject-context.js';
 
 export interface BookkeepingDeps {
   readonly subjectContexts: SubjectContexts;
-  readonly desk: DispatcherPort;
+  readonly dispatcher: DispatcherPort;
   readonly archive: Archive;
   /** Returns the current settings for a new ticket on this subject. Called again for each ticket. */
   readonly getAdmissionSettings: (subject: string) => Promise<Omit<TicketSettings, 'causes'>>;
@@ -44,7 +44,7 @@ function createStartLimiter(now: () => number): () => number {
  * them are short and safe to retry.
  */
 export function createBookkeepingActivities(deps: BookkeepingDeps): BookkeepingActivities {
-  const { subjectContexts, desk, archive } = deps;
+  const { subjectContexts, dispatcher, archive } = deps;
   const waitInARow = createStartLimiter(deps.now);
   return {
     async admit({ subject }) {
@@ -55,16 +55,16 @@ export function createBookkeepingActivities(deps: BookkeepingDeps): BookkeepingA
       return { ...(await deps.getAdmissionSettings(subject)), causes, times: { ...times, ...waits } };
     },
     async openTurn({ ticket }) {
-      const open = await desk.listOpenTickets(getTicketSubject(ticket));
+      const open = await dispatcher.listOpenTickets(getTicketSubject(ticket));
       return { run: getCurrentRunId(), others: open.filter((other) => other.ticket !== ticket) };
     },
     async gate(request) {
       const run = getCurrentRunId();
-      return desk.lease({ ...request, run, key: journalKey(run, request) });
+      return dispatcher.lease({ ...request, run, key: journalKey(run, request) });
     },
     async release({ unused, ...acting }) {
       const run = getCurrentRunId();
-      await desk.release({
+      await dispatcher.release({
         subject: getActionSubject(acting),
         run,
         ...(unused && { unused: journalKey(run, unused) }),

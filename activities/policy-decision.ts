@@ -18,7 +18,7 @@ import type { DispatcherPort } from '../workflows/contract.js';
 import { getClassifierRules, type SubjectContext } from './subject-context.js';
 
 export interface PolicyDecisionDeps {
-  readonly desk: Pick<DispatcherPort, 'countRecentRuns'>;
+  readonly dispatcher: Pick<DispatcherPort, 'countRecentRuns'>;
   /** Returns the current policy. The policy and the agent are reloaded for each decision. */
   readonly policy: (subject: string) => Promise<PolicyFile>;
   readonly agent: (name: string) => Promise<Agent>;
@@ -85,7 +85,7 @@ const hasRetryableGap = ({ gap, unlisted }: QuorumState): boolean =>
  * just before it runs.
  */
 export async function buildPolicyInput(
-  { desk, policy, agent, authority, self, now }: PolicyDecisionDeps,
+  { dispatcher, policy, agent, authority, self, now }: PolicyDecisionDeps,
   context: SubjectContext,
   request: {
     readonly step: Step;
@@ -113,7 +113,7 @@ export async function buildPolicyInput(
   // A rollback does not count as another run of the action.
   const runs = isUndo
     ? 0
-    : await countRecentActions(desk, context, policyFile, {
+    : await countRecentActions(dispatcher, context, policyFile, {
         step: request.step,
         agent: scope.name,
         except: request.key,
@@ -166,7 +166,7 @@ export async function loadApprovalRequest(
 }
 
 async function countRecentActions(
-  dispatcher: PolicyDecisionDeps['desk'],
+  dispatcher: PolicyDecisionDeps['dispatcher'],
   context: SubjectContext,
   policy: PolicyFile,
   { step, agent, except }: { readonly step: Step; readonly agent: string; readonly except?: string },

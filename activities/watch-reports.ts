@@ -8,7 +8,7 @@ import type { SubjectContext, SubjectContexts } from './subject-context.js';
 
 export interface ReporterDeps {
   readonly subjectContexts: SubjectContexts;
-  readonly desk: DispatcherPort;
+  readonly dispatcher: DispatcherPort;
   readonly now: () => number;
   readonly warn: (message: string, fields: Record<string, unknown>) => void;
 }
@@ -35,7 +35,7 @@ const ROUTINE_REPORTS_PER_SECOND = 2;
  * function returns whether it sent a report. A failed report is retried with the next sample.
  */
 export function createReporter(
-  { desk, now, warn, subjectContexts }: ReporterDeps,
+  { dispatcher, now, warn, subjectContexts }: ReporterDeps,
   { name: subject, rules }: SubjectContext['subject'],
   memory: ReportMemory,
 ) {
@@ -55,7 +55,7 @@ export function createReporter(
     seq += 1;
     try {
       const active = findings.active.map((violation) => withPriority(rules, violation));
-      await desk.report({ subject, watch, seq, at, givenOutMs, ...findings, active });
+      await dispatcher.report({ subject, watch, seq, at, givenOutMs, ...findings, active });
       last = { ...summary, atMs: now() };
       for (const fingerprint of cleared) memory.uncleared.delete(fingerprint);
       for (const { fingerprint, invariant } of active) memory.uncleared.set(fingerprint, invariant);

@@ -5,6 +5,6 @@ import type { Instant } from '../src/domain/ids.js';
 export interface DispatcherContext {
   readonly subject: string;
   readonly get: () => DispatcherState;
-  readonly update: (change: (desk: DispatcherState) => DispatcherState) => void;
+  readonly update: (change: (dispatcher: DispatcherState) => DispatcherState) => void;
   readonly now: () => Instant;
 }

@@ -121,7 +121,7 @@ export async function desk(input: DispatcherInput): Promise<void> {
     const holds: DispatcherHolds = { back: state.frozen !== null || getMaintenanceState(state).open.length > 0 };
     list(holds);
   };
-  const update = (change: (desk: DispatcherState) => DispatcherState) => {
+  const update = (change: (dispatcher: DispatcherState) => DispatcherState) => {
     state = change(state);
     show();
   };
@@ -135,7 +135,7 @@ export async function desk(input: DispatcherInput): Promise<void> {
   setHandler(releaseSignal, (given) => update((dispatcher) => releaseLease(dispatcher, given)));
   setHandler(leaseUpdate, (request) => {
     const granted = grantLease(state, request, now());
-    update(() => granted.desk);
+    update(() => granted.dispatcher);
     return granted.answer;
   });
   const dispatcherContext: DispatcherContext = { subject: input.subject, get: () => state, update, now };

@@ -8,7 +8,9 @@ import type { RunningMedic } from '../instance/bring-up.js';
  * demo's Temporal server stops with the demo, so open tickets would otherwise be lost.
  */
 export async function archiveOpenTickets({ client, home }: Pick<RunningMedic, 'client' | 'home'>): Promise<void> {
-  const open = (await readDispatchers(client)).flatMap(({ desk }) => desk.tickets.map(({ id }) => id));
+  const open = (await readDispatchers(client)).flatMap(({ desk: dispatcher }) =>
+    dispatcher.tickets.map(({ id }) => id),
+  );
   const archive = createArchive({ home });
   const snapshots = await Promise.all(open.map((id) => snapshotOpenRun(client, id)));
   await Promise.all(snapshots.map(async (snapshot) => snapshot && archive.save(snapshot)));

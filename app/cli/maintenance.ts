@@ -115,7 +115,11 @@ export const listMaintenance = (
       printJson(
         screen,
         'maintenance',
-        dispatchers.map(({ subject, desk }) => ({ subject, ...getMaintenanceState(desk), freezes: listFreezes(desk) })),
+        dispatchers.map(({ subject, desk: dispatcher }) => ({
+          subject,
+          ...getMaintenanceState(dispatcher),
+          freezes: listFreezes(dispatcher),
+        })),
       );
     else printWindows(dispatchers, { screen, now: Date.now() });
     return EXIT.ok;
@@ -127,14 +131,14 @@ export function printWindows(
   { screen, now }: { readonly screen: Screen; readonly now: number },
 ): void {
   const ago = (at: string) => `ended ${formatAge(now - Date.parse(at))} ago`;
-  const rows = dispatchers.flatMap(({ subject, desk }) => {
-    const { open, past } = getMaintenanceState(desk);
+  const rows = dispatchers.flatMap(({ subject, desk: dispatcher }) => {
+    const { open, past } = getMaintenanceState(dispatcher);
     const windows = [...open, ...[...past].reverse()].map((window) => {
       const { id, target, until, reason } = window;
       const state = open.includes(window) ? `${formatAge(Date.parse(until) - now)} left` : ago(until);
       return [id, subject, target ?? 'all', state, formatAuthors(window), reason, formatRecordedViolations(window)];
     });
-    const freezes = listFreezes(desk).map((freeze) => {
+    const freezes = listFreezes(dispatcher).map((freeze) => {
       const state = freeze.endedAt === undefined ? 'frozen' : ago(freeze.endedAt);
       return ['freeze', subject, 'all', state, formatAuthors(freeze), freeze.reason, '-'];
     });

@@ -108,9 +108,9 @@ function describeWaitingFor(
  * expected.
  */
 export function listDispatcherNotices(dispatchers: readonly NamedDispatcher[], home: string): string[] {
-  return dispatchers.flatMap(({ subject, desk }) => [
-    ...(desk.frozen ? [`${subject} is frozen by ${desk.frozen.by}: ${desk.frozen.reason}`] : []),
-    ...getMaintenanceState(desk).open.map(
+  return dispatchers.flatMap(({ subject, desk: dispatcher }) => [
+    ...(dispatcher.frozen ? [`${subject} is frozen by ${dispatcher.frozen.by}: ${dispatcher.frozen.reason}`] : []),
+    ...getMaintenanceState(dispatcher).open.map(
       (window) =>
         `${subject} maintenance ${window.id} on ${window.target ?? 'all nodes'} until ${window.until}; failures recorded without a ticket: ${window.recorded.length} (${formatCliCommand('maintenance list', home)})`,
     ),

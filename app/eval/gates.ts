@@ -89,7 +89,7 @@ export async function waitForFirstTicket(watched: GateOptions): Promise<TicketId
 
 async function poll(
   { client, type, withinMs, everyMs = POLL_MS }: GateOptions,
-  done: (desk: DispatcherState) => boolean,
+  done: (dispatcher: DispatcherState) => boolean,
 ): Promise<DispatcherState> {
   const until = performance.now() + withinMs;
   let seen = 'the dispatcher (the workflow that opens tickets) has not responded yet';

@@ -79,7 +79,7 @@ interface Deployment {
 export interface ActivityDeps {
   readonly settings: WorkerSettings;
   readonly client: Client;
-  readonly desk: DispatcherPort;
+  readonly dispatcher: DispatcherPort;
   readonly outbox: Outbox;
   readonly slack: SlackConnector | null;
   readonly subjectContexts: SubjectContexts;
@@ -116,10 +116,11 @@ export type MainActivities = BookkeepingActivities &
 
 /** Creates all activities of the main queue, wired to their real dependencies. */
 export function createMainActivities(deps: ActivityDeps): MainActivities {
-  const { settings, client, desk, outbox, oversight, subjectContexts, evidence, archive, metrics, log, now } = deps;
+  const { settings, client, dispatcher, outbox, oversight, subjectContexts, evidence, archive, metrics, log, now } =
+    deps;
   const self = buildSelfScope(settings);
   const policyDeps: PolicyDecisionDeps = {
-    desk,
+    dispatcher,
     self,
     now,
     policy: (subject) => loadSubjectPolicy(subject, settings),
@@ -141,7 +142,7 @@ export function createMainActivities(deps: ActivityDeps): MainActivities {
   return {
     ...createBookkeepingActivities({
       subjectContexts,
-      desk,
+      dispatcher,
       archive,
       now,
       getAdmissionSettings: async (subject) => {
@@ -235,13 +236,13 @@ export function createMainActivities(deps: ActivityDeps): MainActivities {
 }
 
 export const createWatchQueueActivities = (
-  { subjectContexts, desk, share, metrics, oversight, log, now }: ActivityDeps,
+  { subjectContexts, dispatcher, share, metrics, oversight, log, now }: ActivityDeps,
   coverage: Map<string, Coverage>,
   pacing: Pick<WatchDeps, 'heartbeatMs' | 'pacer' | 'countLapses'>,
 ): WatchActivities =>
   createWatchActivities({
     subjectContexts,
-    desk,
+    dispatcher,
     share,
     now,
     ...pacing,

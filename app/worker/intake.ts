@@ -43,7 +43,7 @@ export interface OpenIntakeOptions {
   readonly waits: AgentRunDeps['getWaitTimeouts'];
   readonly deploys: RoutingDeps['loadDeployRules'];
   readonly subjectContexts: SubjectContexts;
-  readonly desk: Pick<DispatcherPort, 'report'>;
+  readonly dispatcher: Pick<DispatcherPort, 'report'>;
   readonly evidence: DescribeDeps;
   readonly log: Logger;
   readonly now: () => number;
@@ -55,13 +55,13 @@ export interface OpenIntakeOptions {
  * @throws `MEDIC_PORT_TAKEN` if the port is in use.
  */
 export async function openIntake(options: OpenIntakeOptions): Promise<ListeningServer | null> {
-  const { intake, home, subjectContexts, desk, log, now } = options;
+  const { intake, home, subjectContexts, dispatcher, log, now } = options;
   if (!intake) return null;
   const getStateStore = (subject: string) => openJsonStore(home, `alerts/${subject}.json`);
   const take = createAlertTracker({
     getStateStore,
     isShared: getSharedStoreLocation(home) !== null,
-    report: (subject, alertUpdate) => desk.report(buildAlertReport(subject, alertUpdate, now())),
+    report: (subject, alertUpdate) => dispatcher.report(buildAlertReport(subject, alertUpdate, now())),
     storeAlertList: (lines) => storeAlertLines(lines, options),
   });
   const report = (alerts: AlertReport) => take(retargetAlerts(alerts, subjectContexts));

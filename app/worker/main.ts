@@ -185,7 +185,7 @@ const activityDeps: ActivityDeps = {
   diary: settingsTracker,
   subjectContexts,
   agents: await openAgentReasoners(settings, reasonerDeps),
-  desk: createDispatcherClient({
+  dispatcher: createDispatcherClient({
     client,
     taskQueue: settings.taskQueue,
     recurrenceMs: (subject) => getSubjectContext(subjectContexts, subject).watch.recurrenceMs,
@@ -293,7 +293,7 @@ const intake = await openIntake({
   waits: async () => ({ ...settings.waits, ...(await getConfig()).waits }),
   deploys: async () => listMeasurableDeploys(await getConfig()),
   subjectContexts,
-  desk: activityDeps.desk,
+  dispatcher: activityDeps.dispatcher,
   evidence: { store: evidence, known: secrets },
   log,
   now,

@@ -47,7 +47,7 @@ export async function watchApprovalFacts(
   const { policyFile, agentFile } = contentFiles();
   const [policy, agent] = await Promise.all([loadPolicy(policyFile), loadAgent(agentFile)]);
   const deps: PolicyDecisionDeps = {
-    desk: { countRecentRuns: async () => 0 },
+    dispatcher: { countRecentRuns: async () => 0 },
     policy: async () => policy.policy,
     agent: async () => agent,
     authority: async () => EMPTY_AUTHORITY,

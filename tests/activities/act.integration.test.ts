@@ -85,7 +85,7 @@ const deps = (): PolicyDecisionDeps & {
   onPolicyDecision: () => void;
 } => ({
   subjectContexts: new Map([['lamp', createTestContext()]]),
-  desk: { countRecentRuns: async () => recentRunCount },
+  dispatcher: { countRecentRuns: async () => recentRunCount },
   policy: async () => policy,
   agent: async () => AGENT,
   authority,

@@ -53,7 +53,7 @@ const AGENT = {
 /** Returns the approval facts for a proposal to stop a store, given this cluster state. */
 async function getFactsForState(clusterState: TikvState, { at = AT, step = STOP } = {}): Promise<ApprovalFacts> {
   const deps: PolicyDecisionDeps = {
-    desk: { countRecentRuns: async () => 0 },
+    dispatcher: { countRecentRuns: async () => 0 },
     agent: async () => AGENT,
     authority: async () => EMPTY_AUTHORITY,
     policy: async () => ({ version: 1, environment: 'lab', autonomy: 'playbooks', preApproved: [] }),

@@ -11,7 +11,7 @@ function createTestBookkeeping(open: readonly OtherTicket[]) {
   const unused = () => Promise.reject(new Error('not asked here'));
   const deps: BookkeepingDeps = {
     subjectContexts: new Map([['lamp', createLampContext({ on: true, serial: 's' }, '/bin')]]),
-    desk: {
+    dispatcher: {
       report: unused,
       lease: unused,
       release: unused,

@@ -35,7 +35,7 @@ async function watch<P>(subject: Subject<P>, ...runs: readonly P[][]): Promise<R
   };
   const activities = createWatchActivities({
     subjectContexts: new Map([[subject.name, context as unknown as SubjectContext]]),
-    desk: { report: async (report: Report) => void reports.push(report) } as DispatcherPort,
+    dispatcher: { report: async (report: Report) => void reports.push(report) } as DispatcherPort,
     now: Date.now,
     onSample: () => {},
     warn: () => {},

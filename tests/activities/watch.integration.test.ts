@@ -18,7 +18,7 @@ describe('the watch activity', () => {
    */
   async function watching(
     lamp: Lamp,
-    work: (reports: Report[], desk: { deaf: boolean; samples: number; aheadMs: number }) => Promise<void>,
+    work: (reports: Report[], dispatcher: { deaf: boolean; samples: number; aheadMs: number }) => Promise<void>,
     overrides: Partial<WatchDeps> = {},
   ): Promise<void> {
     const reports: Report[] = [];
@@ -32,7 +32,7 @@ describe('the watch activity', () => {
     const env = new MockActivityEnvironment();
     const watch = createWatchActivities({
       subjectContexts: createSubjectContexts(lamp),
-      desk: port as DispatcherPort,
+      dispatcher: port as DispatcherPort,
       now: () => Date.now() + dispatcher.aheadMs,
       onSample: () => {
         dispatcher.samples += 1;
@@ -151,7 +151,7 @@ describe('the watch activity', () => {
     let lapses = 0;
     const { watch } = createWatchActivities({
       subjectContexts: createSubjectContexts({ on: true, serial: 's' }),
-      desk: { report: async () => {} } as unknown as DispatcherPort,
+      dispatcher: { report: async () => {} } as unknown as DispatcherPort,
       now: Date.now,
       countLapses: () => lapses,
       onSample: () => {

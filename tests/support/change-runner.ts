@@ -62,7 +62,7 @@ export function createChangeRunner(context, { home, target = 'db-1', self }: Run
   const cause = { class: 'other', target };
   const deps = {
     subjectContexts: new Map([[context.subject.name, context]]),
-    desk: { countRecentRuns: async () => 0 },
+    dispatcher: { countRecentRuns: async () => 0 },
     policy: async () => ({ version: 1, environment: 'lab', autonomy: 'playbooks', preApproved: [] }),
     agent: async () => ({ name: 'agent', actions: [] }),
     authority: async () => EMPTY_AUTHORITY,

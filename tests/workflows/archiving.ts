@@ -13,7 +13,7 @@ export function createArchiveActivity({
     archive: createArchive({ home }),
     now: Date.now,
     fetchHistory,
-    desk: { report: unused, lease: unused, release: unused, countRecentRuns: unused, listOpenTickets: unused },
+    dispatcher: { report: unused, lease: unused, release: unused, countRecentRuns: unused, listOpenTickets: unused },
     getAdmissionSettings: unused,
     getWaitTimeouts: unused,
     sendNotice: unused,

@@ -32,7 +32,7 @@ export function withDispatcher<T>(
     firstNumber,
     real = {},
   }: { readonly subject: string; readonly firstNumber: number; readonly real?: Partial<AllActivities> },
-  work: (desk: DispatcherRun) => Promise<T>,
+  work: (dispatcher: DispatcherRun) => Promise<T>,
 ): Promise<T> {
   const activities = { ...createMockActivities(createActivityCalls()), ...real };
   activities.think = async () => buildReasonerResult({ kind: 'escalate', why: 'a double' }, false);

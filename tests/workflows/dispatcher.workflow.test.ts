@@ -16,7 +16,7 @@ let subjectCount = 0;
 /** `status` waits for the ticket's workflow, because the dispatcher lists a ticket before starting it. */
 type TestDispatcher = DispatcherRun & { status(number: number): Promise<TicketStatus> };
 
-function withTestDispatcher<T>(work: (desk: TestDispatcher) => Promise<T>): Promise<T> {
+function withTestDispatcher<T>(work: (dispatcher: TestDispatcher) => Promise<T>): Promise<T> {
   subjectCount += 1;
   const subject = `subject-${subjectCount}`;
   return runDesk(temporal, { subject, firstNumber: 7 }, (dispatcher) =>

@@ -100,7 +100,7 @@ function installActivities(
   const journalDir = join(folder, 'journal');
   const deps: PolicyDecisionDeps & { subjectContexts: Map<string, SubjectContext> } = {
     subjectContexts: new Map([['tikv', room]]),
-    desk: { countRecentRuns: async () => 0 },
+    dispatcher: { countRecentRuns: async () => 0 },
     policy: async () => house.policy,
     agent: async () => AGENT,
     authority: async () => house.authority,

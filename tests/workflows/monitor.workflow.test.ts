@@ -13,7 +13,7 @@ it("makes a running monitor adopt the worker's heartbeat timeout", async () => {
   let timeoutMs: number | undefined;
   const activities = createWatchActivities({
     subjectContexts: new Map([['lamp', createLampContext({ on: true, serial: 's' }, '/usr/bin') as SubjectContext]]),
-    desk: { report: async () => {} } as unknown as DispatcherPort,
+    dispatcher: { report: async () => {} } as unknown as DispatcherPort,
     now: Date.now,
     heartbeatMs: 100_000,
     onSample: () => {

@@ -16,7 +16,7 @@ const TEAM = buildAuthority([ANA]);
 
 let subjectCount = 0;
 /** Runs a dispatcher that checks permissions with the real `authorise` activity. */
-function withAuthority(authority: Authority, work: (desk: DispatcherRun) => Promise<void>): Promise<void> {
+function withAuthority(authority: Authority, work: (dispatcher: DispatcherRun) => Promise<void>): Promise<void> {
   subjectCount += 1;
   const policy = async () => ({ version: 1, environment: 'prod', autonomy: 'ask', preApproved: [] }) as const;
   const real = createAuthoriseActivities({ policy, authority: async () => authority, now: Date.now });

@@ -113,7 +113,7 @@ async function runPolicyActivity(
   const now = () => Date.parse(observedAt);
   const { judge } = createPolicyActivities({
     subjectContexts: new Map([[getTicketSubject(input.ticket), context]]),
-    desk: {
+    dispatcher: {
       countRecentRuns: async (runFilter) =>
         countActionRuns(filterActionsBefore((await deps.runs()).acts, at), runFilter, instant(at)),
     },

@@ -27,25 +27,28 @@ export type LeaseResponse =
  * action is not counted towards the rate limit again.
  */
 export function grantLease(
-  desk: DispatcherState,
+  dispatcher: DispatcherState,
   request: LeaseRequest,
   now: Instant,
-): { desk: DispatcherState; answer: LeaseResponse } {
-  const refusal = findLeaseRefusal(desk, request, now);
-  if (refusal) return { desk, answer: { granted: false, ...refusal } };
+): { dispatcher: DispatcherState; answer: LeaseResponse } {
+  const refusal = findLeaseRefusal(dispatcher, request, now);
+  if (refusal) return { dispatcher, answer: { granted: false, ...refusal } };
   const until = new Date(Date.parse(now) + request.forMs).toISOString();
   const lease: Lease = { run: request.run, ticket: request.ticket, target: request.target, until };
-  return { desk: { ...desk, lease, acts: recordAction(desk.acts, request, now) }, answer: { granted: true, lease } };
+  return {
+    dispatcher: { ...dispatcher, lease, acts: recordAction(dispatcher.acts, request, now) },
+    answer: { granted: true, lease },
+  };
 }
 
 function findLeaseRefusal(
-  desk: DispatcherState,
+  dispatcher: DispatcherState,
   request: LeaseRequest,
   now: Instant,
 ): Omit<Extract<LeaseResponse, { granted: false }>, 'granted'> | null {
-  const { frozen, lease, acts } = desk;
+  const { frozen, lease, acts } = dispatcher;
   if (frozen) return { why: 'frozen', reason: `frozen by ${frozen.by}: ${frozen.reason}` };
-  const window = findActiveWindow(getMaintenanceState(desk), request.target, now);
+  const window = findActiveWindow(getMaintenanceState(dispatcher), request.target, now);
   if (window)
     return {
       why: 'maintenance',
@@ -101,8 +104,8 @@ export interface LeaseRelease {
 }
 
 /** Releases a lease. A lease that belongs to another run is left in place. */
-export const releaseLease = (desk: DispatcherState, { run, unused }: LeaseRelease): DispatcherState => ({
-  ...desk,
-  lease: desk.lease?.run === run ? null : desk.lease,
-  acts: desk.acts.filter(({ key }) => key !== unused),
+export const releaseLease = (dispatcher: DispatcherState, { run, unused }: LeaseRelease): DispatcherState => ({
+  ...dispatcher,
+  lease: dispatcher.lease?.run === run ? null : dispatcher.lease,
+  acts: dispatcher.acts.filter(({ key }) => key !== unused),
 });

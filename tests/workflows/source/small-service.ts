@@ -202,7 +202,7 @@ function createActivities(
   const store = createFileStore({ home: folder });
   const journalDir = join(folder, 'journal');
   const policyDeps: PolicyDecisionDeps = {
-    desk: { countRecentRuns: async () => 0 },
+    dispatcher: { countRecentRuns: async () => 0 },
     policy: async () => ({ version: 1, environment: 'lab', autonomy: 'playbooks', preApproved }),
     agent: async (name) => ({ ...AGENT, name, actions: ['roll-back'] }),
     authority: async () => EMPTY_AUTHORITY,

@@ -74,7 +74,7 @@ function withLeases(house: LampHarness): LampHarness['activities'] {
     firstNumber: async () => 1,
   });
   const { gate, release } = createBookkeepingActivities({
-    desk: dispatcherClient,
+    dispatcher: dispatcherClient,
     now: Date.now,
   } as unknown as BookkeepingDeps);
   return Object.assign(house.activities, { gate, release });

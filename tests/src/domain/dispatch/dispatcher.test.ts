@@ -32,7 +32,7 @@ const initialDispatcher = createDispatcherState(1);
 
 describe('the action lease', () => {
   it('is held by one run at a time, until it expires or is released', () => {
-    const { desk: held, answer } = grantLease(initialDispatcher, request(), at(0));
+    const { dispatcher: held, answer } = grantLease(initialDispatcher, request(), at(0));
     expect(answer).toEqual({
       granted: true,
       lease: { run: 'run-1', ticket: 'tikv/1', target: 'tikv-2', until: at(60) },
@@ -58,10 +58,10 @@ describe('the action lease', () => {
   });
 
   it('rate-limits a pre-approved action per target and hour across tickets, counting a repeated request once', () => {
-    const once = grantLease(initialDispatcher, request(), at(0)).desk;
-    const again = grantLease(once, request(), at(1)).desk;
+    const once = grantLease(initialDispatcher, request(), at(0)).dispatcher;
+    const again = grantLease(once, request(), at(1)).dispatcher;
     expect(countActionRuns(again.acts, { action: 'start-store', target: 'tikv-2', withinMs: HOUR }, at(2))).toBe(1);
-    const second = releaseLease(grantLease(again, request({ key: 'run-1.q.1.1' }), at(2)).desk, { run: 'run-1' });
+    const second = releaseLease(grantLease(again, request({ key: 'run-1.q.1.1' }), at(2)).dispatcher, { run: 'run-1' });
     const third = request({ run: 'run-9', key: 'run-9.p.1.1' });
     expect(grantLease(second, third, at(3)).answer).toEqual({
       granted: false,
@@ -74,13 +74,13 @@ describe('the action lease', () => {
   });
 
   it('does not count an action that never ran', () => {
-    const held = grantLease(initialDispatcher, request(), at(0)).desk;
+    const held = grantLease(initialDispatcher, request(), at(0)).dispatcher;
     expect(releaseLease(held, { run: 'run-1' }).acts).toHaveLength(1);
     expect(releaseLease(held, { run: 'run-1', unused: 'run-1.p.1.1' }).acts).toEqual([]);
   });
 
   it('does not count the action that is requesting it', () => {
-    const { acts } = grantLease(initialDispatcher, request(), at(0)).desk;
+    const { acts } = grantLease(initialDispatcher, request(), at(0)).dispatcher;
     const runFilter = { action: 'start-store', target: 'tikv-2', withinMs: HOUR };
     expect(countActionRuns(acts, { ...runFilter, except: 'run-1.p.1.1' }, at(1))).toBe(0);
   });
