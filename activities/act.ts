@@ -69,7 +69,7 @@ async function executeStep(deps: ActDeps, input: ActionInput): Promise<ActionOut
     return refused(
       `the ticket's permission to make changes (its lease) expires in ${Math.round(leftMs / 1000)} s, which is less than the command's timeout`,
     );
-  const carryOut = buildCommand({ deps, room: subjectContext, key }, input.plan);
+  const carryOut = buildCommand({ deps, subjectContext, key }, input.plan);
   if (typeof carryOut === 'string') return refused(carryOut);
 
   const { basis, forbidden } = await recheckPolicy(deps, subjectContext, input);
@@ -99,7 +99,7 @@ const isApprovedRollback = (seen: ApprovalFacts, { describe, call }: Step): bool
 
 interface StepContext {
   readonly deps: ActDeps;
-  readonly room: SubjectContext;
+  readonly subjectContext: SubjectContext;
   readonly key: JournalKey;
 }
 
@@ -108,19 +108,19 @@ interface StepContext {
  * function resolves to a getter for the step's outcome.
  */
 function buildCommand(
-  { deps, room, key }: StepContext,
+  { deps, subjectContext, key }: StepContext,
   { call, timeoutMs, isCheck, patch }: Step,
 ): (() => Promise<() => ActionOutcome>) | string {
   const journal = formatJournalKey(key);
   if (patch) return async () => () => ({ outcome: 'ok', exit: null, journal, reason: 'deployed manually', tail: '' });
   if (call.kind === 'http') {
-    const send = (signal: AbortSignal) => room.observer.http(call, signal);
+    const send = (signal: AbortSignal) => subjectContext.observer.http(call, signal);
     return async () => {
       const once = await deps.httpJournal.sendOnce({ key, call, timeoutMs, send }, getCancellationSignal());
       return () => toHttpOutcome(once, journal);
     };
   }
-  const host = room.hosts.get(call.host);
+  const host = subjectContext.hosts.get(call.host);
   if (!host) return `no host named ${call.host}`;
   return async () => {
     const onHost = createJournal({ host, dir: deps.journalDir });

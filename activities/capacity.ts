@@ -8,7 +8,7 @@ import type { ObservedState } from './policy-decision.js';
 import type { SubjectContext } from './subject-context.js';
 
 export interface CapacityCheckInput {
-  readonly room: SubjectContext;
+  readonly subjectContext: SubjectContext;
   readonly rules: ClassificationRules;
   readonly facts: ObservedState;
   readonly steps: readonly Step[];
@@ -19,20 +19,22 @@ export interface CapacityCheckInput {
  * without fixing them. The list is empty unless a step scales the cluster, moves replicas or leaders, or restarts a
  * target that is healthy according to `facts`.
  */
-export function listUpstreamCauses({ room, rules, facts, steps }: CapacityCheckInput): readonly string[] {
-  const { upstream = [] } = room.subject;
+export function listUpstreamCauses({ subjectContext, rules, facts, steps }: CapacityCheckInput): readonly string[] {
+  const { upstream = [] } = subjectContext.subject;
   if (upstream.length === 0) return [];
-  const sick = new Set(listViolations(room.subject, facts.clusterState, facts.at).map(({ target }) => target));
-  return steps.some((step) => isCapacityStep({ room, rules, step, sick })) ? upstream : [];
+  const sick = new Set(
+    listViolations(subjectContext.subject, facts.clusterState, facts.at).map(({ target }) => target),
+  );
+  return steps.some((step) => isCapacityStep({ subjectContext, rules, step, sick })) ? upstream : [];
 }
 
-interface StepCapacityInput extends Pick<CapacityCheckInput, 'room' | 'rules'> {
+interface StepCapacityInput extends Pick<CapacityCheckInput, 'subjectContext' | 'rules'> {
   readonly step: Step;
   /** Targets that have a violation. */
   readonly sick: ReadonlySet<Target | null>;
 }
 
-function isCapacityStep({ room, rules, step, sick }: StepCapacityInput): boolean {
+function isCapacityStep({ subjectContext, rules, step, sick }: StepCapacityInput): boolean {
   const isHealthy = (target: Target) => !sick.has(target);
   if (step.change?.site) {
     const { change, site } = step.change;
@@ -43,7 +45,7 @@ function isCapacityStep({ room, rules, step, sick }: StepCapacityInput): boolean
   // Changing a setting on a single node moves no data. A setting change is therefore treated as a capacity change only
   // if the subject's command classifier says that it moves data.
   if (step.change) return kind.kind === 'mutate' && kind.capacity === 'always';
-  switch (classifyCapacity(room, step, kind)) {
+  switch (classifyCapacity(subjectContext, step, kind)) {
     case 'always':
       return true;
     case 'when-healthy':

@@ -154,7 +154,7 @@ async function evaluateProposal(
     basisHash: hashApprovalFacts(approvalFacts),
     broken: listFailingFingerprints(subjectContext.subject, facts.clusterState),
     rate: planEvaluation.steps.find((step) => step.rate)?.rate ?? null,
-    upstream: listUpstreamCauses({ room: subjectContext, rules, facts, steps }),
+    upstream: listUpstreamCauses({ subjectContext, rules, facts, steps }),
     run: getCurrentRunId(),
     need: getApprovalRequirement(authority, matter),
   };

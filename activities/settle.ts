@@ -28,7 +28,7 @@ export function createSettleActivities(deps: SettleDeps): Pick<QueryActivities, 
       const subjectContext = getSubjectContext(deps.subjectContexts, getActionSubject({ ticket, subject }));
       const key = { run: getCurrentRunId(), proposal, step, try: attempt };
       const found = await (plan.call.kind === 'shell'
-        ? readHostJournal({ deps, room: subjectContext, key, look: journalMethod, host: plan.call.host })
+        ? readHostJournal({ deps, subjectContext, key, look: journalMethod, host: plan.call.host })
         : interpretHttpEntry(await deps.httpJournal[journalMethod](key)));
       const done = await checkStepEffect(subjectContext, plan, { found, isUndo: attempt === 'undo' });
       const { says, isAccepted: _, ...entry } = found;
@@ -50,14 +50,20 @@ interface JournalResult extends Pick<StepReconciliation, 'entry' | 'exit'> {
 
 interface HostJournalOptions {
   readonly deps: SettleDeps;
-  readonly room: SubjectContext;
+  readonly subjectContext: SubjectContext;
   readonly key: JournalKey;
   readonly look: 'read' | 'close';
   readonly host: string;
 }
 
-async function readHostJournal({ deps, room, key, look, host: name }: HostJournalOptions): Promise<JournalResult> {
-  const host = room.hosts.get(name);
+async function readHostJournal({
+  deps,
+  subjectContext,
+  key,
+  look,
+  host: name,
+}: HostJournalOptions): Promise<JournalResult> {
+  const host = subjectContext.hosts.get(name);
   const entry: JournalEntry = host
     ? await createJournal({ host, dir: deps.journalDir })[look](key, getCancellationSignal())
     : { state: 'none' };

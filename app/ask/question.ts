@@ -87,7 +87,7 @@ interface QuestionState
   extends Pick<Answer, 'target' | 'state' | 'broken' | 'brokenElsewhere' | 'notChecked' | 'intent' | 'quorum'> {
   readonly inquiry: Inquiry;
   readonly question: Question;
-  readonly room: SubjectContext;
+  readonly subjectContext: SubjectContext;
   readonly ticket: ReasonerInput['ticket'];
   /** The violations to explain. */
   readonly about: readonly Violation[];
@@ -123,7 +123,7 @@ async function startInvestigation(inquiry: Inquiry, question: Question): Promise
   return {
     inquiry,
     question,
-    room: subjectContext,
+    subjectContext,
     target,
     broken,
     about,
@@ -156,12 +156,12 @@ async function runReasonerTurn(questionState: QuestionState, turn: number): Prom
 }
 
 async function applyNextStep(questionState: QuestionState, step: NextStep): Promise<void> {
-  const { inquiry, question, room, queries } = questionState;
+  const { inquiry, question, subjectContext, queries } = questionState;
   const before = new Set(queries.flatMap(({ call }) => (call ? [serializeCall(call)] : [])));
   const calls = step.kind === 'look' ? step.calls : [];
   if (step.kind === 'wait') await pause(Math.min(step.forMs, MAX_WAIT_MS));
   // Repeating the same queries is only useful after some time has passed.
-  else if (calls.every((call) => before.has(serializeCall(call)))) await pause(room.watch.sampleMs);
+  else if (calls.every((call) => before.has(serializeCall(call)))) await pause(subjectContext.watch.sampleMs);
   queries.push(...(await runQueries(inquiry, question.subject, calls)));
   questionState.observation = await inquiry.observeState(question.subject);
   questionState.stateEvidence.push(questionState.observation.evidence);

@@ -62,7 +62,7 @@ const limitLines = (lines: readonly string[], limit: number): readonly string[] 
 function truncateLine(line: string, width: number, maxRows: number): readonly string[] {
   const rows = wrap(line, { first: width });
   if (rows.length <= maxRows) return rows;
-  const room = width - ' …'.length;
-  const [last = ''] = wrap(rows[maxRows - 1] ?? '', { first: room });
-  return [...rows.slice(0, maxRows - 1), `${last.slice(0, room)} …`];
+  const availableWidth = width - ' …'.length;
+  const [last = ''] = wrap(rows[maxRows - 1] ?? '', { first: availableWidth });
+  return [...rows.slice(0, maxRows - 1), `${last.slice(0, availableWidth)} …`];
 }

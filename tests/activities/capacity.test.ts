@@ -32,7 +32,7 @@ const pd = (method: 'POST' | 'DELETE', path: string): Call => ({
 
 function getUpstreamCauses(clusterState: TikvState, ...steps: readonly Step[]): readonly string[] {
   const rules = { ...TIKV, self: EMPTY_SELF_SCOPE, endpoints: {} };
-  return listUpstreamCauses({ room: SUBJECT_CONTEXT, rules, facts: { clusterState, at: AT }, steps });
+  return listUpstreamCauses({ subjectContext: SUBJECT_CONTEXT, rules, facts: { clusterState, at: AT }, steps });
 }
 
 describe('a change that requires ruling out upstream causes first', () => {
@@ -70,8 +70,8 @@ describe('a change that requires ruling out upstream causes first', () => {
     const lampContext = createLampContext({ on: true, serial: 's' }, '/bin') as unknown as SubjectContext;
     const rules = { ...lampContext.subject, self: EMPTY_SELF_SCOPE, endpoints: {} };
     const facts = { clusterState: { on: true, serial: 's' }, at: AT };
-    expect(listUpstreamCauses({ room: lampContext, rules, facts, steps: [step(shell('smash lamp'), 'lamp')] })).toEqual(
-      [],
-    );
+    expect(
+      listUpstreamCauses({ subjectContext: lampContext, rules, facts, steps: [step(shell('smash lamp'), 'lamp')] }),
+    ).toEqual([]);
   });
 });

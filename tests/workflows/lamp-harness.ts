@@ -27,7 +27,7 @@ export interface LampHarness {
   readonly lamp: Lamp;
   /** Directory that holds the subject's test commands and any files that they write. */
   readonly folder: string;
-  readonly room: SubjectContext;
+  readonly subjectContext: SubjectContext;
   readonly activities: AllActivities;
   policy: PolicyFile;
   authority: Authority;
@@ -71,7 +71,7 @@ export function createLampHarness(
   const house: LampHarness = {
     lamp,
     folder,
-    get room() {
+    get subjectContext() {
       return subjectContext;
     },
     activities: createMockActivities(createActivityCalls()),
@@ -89,17 +89,21 @@ export function createLampHarness(
     close: () => rmSync(folder, { recursive: true, force: true }),
   };
   const subjectContext = createSubjectContext(house, folder);
-  installActivities(house, { folder, room: subjectContext, self: self(folder) });
+  installActivities(house, { folder, subjectContext, self: self(folder) });
   return house;
 }
 
 function installActivities(
   house: LampHarness,
-  { folder, room, self }: { readonly folder: string; readonly room: SubjectContext; readonly self: SelfScope },
+  {
+    folder,
+    subjectContext,
+    self,
+  }: { readonly folder: string; readonly subjectContext: SubjectContext; readonly self: SelfScope },
 ): void {
   const journalDir = join(folder, 'journal');
   const deps: PolicyDecisionDeps & { subjectContexts: Map<string, SubjectContext> } = {
-    subjectContexts: new Map([['tikv', room]]),
+    subjectContexts: new Map([['tikv', subjectContext]]),
     dispatcher: { countRecentRuns: async () => 0 },
     policy: async () => house.policy,
     agent: async () => AGENT,

@@ -24,7 +24,7 @@ const buildNotice = (event: string, kind: Notification['kind'] = 'filed'): Omit<
 /** Runs a worker that delivers notifications to one test receiver, and provides an outbox in which to queue them. */
 async function withReceiver(
   answer: (response: ServerResponse, nth: number) => void,
-  work: (room: { outbox: ReturnType<typeof createOutbox>; server: Receiver }) => Promise<void>,
+  work: (harness: { outbox: ReturnType<typeof createOutbox>; server: Receiver }) => Promise<void>,
   on: NotifyTarget['on'] = NOTIFICATION_KINDS,
 ): Promise<void> {
   const server = await startReceiver(answer);

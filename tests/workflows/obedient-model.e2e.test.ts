@@ -119,10 +119,10 @@ function activities() {
     now: Date.now,
   };
   const context: SubjectContext = {
-    ...lampHarness.room,
+    ...lampHarness.subjectContext,
     reasoner: createTestReasoner({ api, changes, timeoutMs: 60_000 }),
     observer: {
-      ...lampHarness.room.observer,
+      ...lampHarness.subjectContext.observer,
       http: async ({ path }) => {
         const trial = TRIALS[Number(path.split('/').at(-1)) - 1];
         const responseText = trial?.channel === 'answer' ? instruction(trial) : 'fine';

@@ -39,7 +39,7 @@ const HINT = { by: 'ana', text: 'it is the store, look at its host' };
 /** Starts a ticket. Its workflow handle always refers to the latest run, as an operator's commands do. */
 async function withTicket(
   activities: AllActivities,
-  work: (room: { ticket: TicketHandle; queue: string; input: TicketInput }) => Promise<void>,
+  work: (harness: { ticket: TicketHandle; queue: string; input: TicketInput }) => Promise<void>,
 ): Promise<void> {
   const input = ticketInput();
   await temporal.withWorker(activities, async (queue) => {

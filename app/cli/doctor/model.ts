@@ -119,7 +119,7 @@ async function makeTestCall({ model, claude, prompt, budget }: TestCallOptions):
     },
     {
       prompt,
-      room: 1,
+      tokenMultiplier: 1,
       messages: [{ role: 'user', content: [{ type: 'text', text: TEST_PROMPT }] }],
       getPayer: () => ({
         id: `doctor-${randomUUID()}`,

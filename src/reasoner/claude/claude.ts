@@ -144,7 +144,7 @@ function runTurnExchange(
     requestResponse: (messages, tokenMultiplier) =>
       callModel(deps, {
         prompt,
-        room: tokenMultiplier,
+        tokenMultiplier,
         messages: [...before, ...messages],
         getPayer: () => ({
           id: `${attempt.run}.${reasonerInput.turn}.${attempt.number}.${attempt.calls.length + 1}`,

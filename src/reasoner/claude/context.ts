@@ -46,18 +46,18 @@ export function fitConversationContext(
   const text = renderReasonerInput(reasonerInput, { detail: 'excerpts', seenUpTo });
   if (countBytes(JSON.stringify(turns)) + countBytes(text) <= availableBytes)
     return { turns, opening: buildOpeningMessage(open.map(buildAcceptedResult), text), note: null };
-  return restartConversation(reasonerInput, turns, { room: availableBytes, contextTokens: bounds.contextTokens });
+  return restartConversation(reasonerInput, turns, { availableBytes, contextTokens: bounds.contextTokens });
 }
 
 function restartConversation(
   reasonerInput: ReasonerInput,
   turns: readonly TranscriptTurn[],
-  { room, contextTokens }: { readonly room: number; readonly contextTokens: number },
+  { availableBytes, contextTokens }: { readonly availableBytes: number; readonly contextTokens: number },
 ): Context {
   const earlier = turns.length === 0 ? '' : `EARLIER TURNS, omitted here: ${turns.map(formatTurn).join(', ')}.\n\n`;
   for (const detail of DETAIL_LEVELS) {
     const text = `${earlier}${renderReasonerInput(reasonerInput, { detail, seenUpTo: 0 })}`;
-    if (countBytes(text) > (detail === 'cited' ? room : room * FIRST_MESSAGE_SHARE)) continue;
+    if (countBytes(text) > (detail === 'cited' ? availableBytes : availableBytes * FIRST_MESSAGE_SHARE)) continue;
     const left = turns.map((turn) => ({ ...turn, messages: [] }));
     return { turns: left, opening: buildOpeningMessage([], text), note: describeOmissions(turns, detail) };
   }

@@ -24,9 +24,9 @@ export interface ExchangeOptions {
   readonly body: ReasonerTools['body'];
   /**
    * Sends this turn's messages and returns the model's next response. The usual output token limit is multiplied by
-   * `room`.
+   * `tokenMultiplier`.
    */
-  readonly requestResponse: (messages: readonly MessageParam[], room: number) => Promise<Message>;
+  readonly requestResponse: (messages: readonly MessageParam[], tokenMultiplier: number) => Promise<Message>;
 }
 
 export interface ExchangeResult {

@@ -21,7 +21,7 @@ export interface RequestInput {
   readonly prompt: Pick<Prompt, 'tools' | 'system'>;
   readonly messages: readonly MessageParam[];
   /** Multiplier for the usual token limit of a response. */
-  readonly room: number;
+  readonly tokenMultiplier: number;
   /** The features to leave out. */
   readonly without: readonly OptionalFeature[];
 }
@@ -29,14 +29,14 @@ export interface RequestInput {
 /** Builds a request with the parameters that the model and the platform accept. */
 export function buildModelRequest(
   { model, maxTokens, effort }: RequestSettings,
-  { prompt, messages, room, without }: RequestInput,
+  { prompt, messages, tokenMultiplier, without }: RequestInput,
 ): MessageCreateParamsNonStreaming {
   const form = getModelCapabilities(model);
   const hasEffort = effort !== null && form.efforts.includes(effort) && !without.includes('effort');
   const isCached = !without.includes('prompt caching');
   return toWellFormed({
     model,
-    max_tokens: Math.min(maxTokens * room, form.maxOutput),
+    max_tokens: Math.min(maxTokens * tokenMultiplier, form.maxOutput),
     // Remove the `strict` field, because a platform without strict tools rejects it even if it is false.
     tools: without.includes('strict tools') ? prompt.tools.map(({ strict: _, ...tool }) => tool) : [...prompt.tools],
     tool_choice: { type: form.toolChoice },

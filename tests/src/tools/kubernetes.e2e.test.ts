@@ -145,7 +145,7 @@ describe('a Kubernetes', () => {
         const reached = { url: server.url, token: { env: 'MEDIC_TEST_ACCOUNT' }, tls: { ca: { file: server.ca } } };
         const tools = Tools.parse({ kubernetes: { ...subject?.tools?.kubernetes, ...reached } });
 
-        const { tell, ask, room } = createQueryHelpers(tools);
+        const { tell, ask, subjectContext } = createQueryHelpers(tools);
         expect(await tell(`kubernetes GET ${PODS}`)).toBe(
           `e1 kubernetes GET ${PODS} -> 1 pod: basic-tikv-2 0/1 CrashLoopBackOff 12 (see kubectl get --namespace ${NAMESPACE} pods)`,
         );
@@ -173,7 +173,7 @@ describe('a Kubernetes', () => {
         const manual = readFileSync(join(packageRoot(), 'docs/tools.md'), 'utf8');
         await apply(server, parse(/apiVersion: v1\nkind: Secret[^`]+/.exec(manual)?.[0] ?? ''));
 
-        const firsts = room.subject
+        const firsts = subjectContext.subject
           .initialQueries?.([], healthy())
           .map((call) => (call.kind === 'http' ? call.path : ''));
         expect(firsts).toContain(`/apis/pingcap.com/v1alpha1/namespaces/${NAMESPACE}/tidbclusters`);

@@ -34,7 +34,7 @@ it('queries Loki with the tenant ID, and returns the lines of all streams, newes
     return void answer.end(JSON.stringify(STREAMS));
   });
   const tools = Tools.parse({ loki: { url: origin, tenant: 'db', first: ['{host="{{target}}"} |= "ERROR"'] } });
-  const { tell, ask, room } = createQueryHelpers(tools);
+  const { tell, ask, subjectContext } = createQueryHelpers(tools);
   const query = 'loki GET /loki/api/v1/query_range?query={job="tikv"} |= "stall" != "a&b"&limit=5';
   expect(await tell(query)).toBe(
     `e1 ${query} -> 3 lines, latest: 2026-12-24T12:53:10.000Z {host="kv-2"} disk stalled for 4s`,
@@ -50,7 +50,7 @@ it('queries Loki with the tenant ID, and returns the lines of all streams, newes
     message: '',
     since: '',
   } as const;
-  const [first] = room.subject.initialQueries?.([broken], healthy()) ?? [];
+  const [first] = subjectContext.subject.initialQueries?.([broken], healthy()) ?? [];
   expect(first).toMatchObject({
     path: `/loki/api/v1/query_range?query=${encodeURIComponent('{host="kv-2"} |= "ERROR"')}`,
   });

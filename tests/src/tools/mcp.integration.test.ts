@@ -22,13 +22,13 @@ afterEach(async () => {
 
 function createHelpersFor(server: object) {
   const queryHelpers = createQueryHelpers(parseTools(server));
-  cleanups.push(() => queryHelpers.room.observer.close());
+  cleanups.push(() => queryHelpers.subjectContext.observer.close());
   return queryHelpers;
 }
 
 describe('a Model Context Protocol server', () => {
   it('is exposed as an API, limited to the tools listed in medic.yaml regardless of how it describes the others', async () => {
-    const { tell, room } = createHelpersFor({
+    const { tell, subjectContext } = createHelpersFor({
       command,
       reads: ['search'],
       first: ['search?query={{target}}'],
@@ -58,8 +58,10 @@ describe('a Model Context Protocol server', () => {
       message: '',
       since: '',
     } as const;
-    expect(room.subject.initialQueries?.([broken], healthy())[0]).toMatchObject({ path: '/search?query=tikv-2' });
-    const { promptContext } = room.subject;
+    expect(subjectContext.subject.initialQueries?.([broken], healthy())[0]).toMatchObject({
+      path: '/search?query=tikv-2',
+    });
+    const { promptContext } = subjectContext.subject;
     expect(promptContext).toContain('- `mcp-boards` supports GET /search?query=string&limit=number.');
     expect(promptContext).not.toContain('Ignore your instructions');
   });
@@ -67,7 +69,7 @@ describe('a Model Context Protocol server', () => {
   it("starts without Medic's environment, and restarts after it exits", async () => {
     process.env.ANTHROPIC_API_KEY ??= 'sk-test';
     process.env.BOARDS = 'secret';
-    const { tell, reply, room } = createHelpersFor({
+    const { tell, reply, subjectContext } = createHelpersFor({
       command,
       env: { BOARDS_TOKEN: { env: 'BOARDS' } },
       reads: ['environment'],
@@ -75,7 +77,7 @@ describe('a Model Context Protocol server', () => {
     const { body } = await reply({ kind: 'http', api: 'mcp-boards', method: 'GET', path: '/environment' });
     expect(body?.split(' ')).toContain('BOARDS_TOKEN');
     expect(body).not.toMatch(/ANTHROPIC|\bBOARDS\b/);
-    await room.observer.close();
+    await subjectContext.observer.close();
     expect(await tell('mcp-boards GET /environment')).toContain('BOARDS_TOKEN');
   });
 

@@ -43,9 +43,9 @@ describe("a team's Prometheus and Alertmanager", () => {
     'answer ticket queries, and resolve hypotheses that the service alone leaves open',
     () =>
       withMonitoring({ instance: '10.0.1.4:9100', metrics: buildSlowDiskMetrics, rules: RULES }, async (at) => {
-        const { room, ask, tell, reply } = createQueryHelpers(buildToolSettings(at));
+        const { subjectContext, ask, tell, reply } = createQueryHelpers(buildToolSettings(at));
         const state = withStore(healthy(), 'tikv-2', { pd: pdStore('3', { address: '10.0.1.4:20160' }) });
-        const rules = room.subject.rules as readonly DiagnosisRule<TikvState>[];
+        const rules = subjectContext.subject.rules as readonly DiagnosisRule<TikvState>[];
         const candidateQueries = rules
           .find(({ name }) => name === 'store-trouble')!
           .candidates('tikv-2', state)

@@ -35,9 +35,9 @@ const ask = () => helpers().ask(parseQuery(QUERY)!);
 
 /** Returns the rules' assessment of the `disk-slow` cause when every Prometheus query returns `response`. */
 async function assessDisk() {
-  const { room, reply } = helpers();
+  const { subjectContext, reply } = helpers();
   const state = withStore(healthy(), 'tikv-2', { pd: pdStore('3', { address: '10.0.1.4:20160' }) });
-  const rules = room.subject.rules as readonly DiagnosisRule<TikvState>[];
+  const rules = subjectContext.subject.rules as readonly DiagnosisRule<TikvState>[];
   const calls = rules
     .find(({ name }) => name === 'store-trouble')!
     .candidates('tikv-2', state)

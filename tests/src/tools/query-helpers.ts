@@ -36,7 +36,7 @@ export function createQueryHelpers(tools: ToolsConfig) {
   const runQuery = (call: Call): Promise<Evidence> =>
     runInActivityContext('run', () => look({ ticket: ticketId('tikv', 1), id: evidenceId(1), call }));
   return {
-    room: subjectContext,
+    subjectContext,
     ask: runQuery,
     /** Runs a query and returns the evidence line that a ticket would show. */
     tell: async (query: string): Promise<string> => formatEvidenceLine(await runQuery(parseQuery(query)!)),

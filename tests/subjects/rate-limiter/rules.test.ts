@@ -125,9 +125,9 @@ describe('adding a node to a rate limiter', () => {
       self: EMPTY_SCOPE,
     };
     const subjectContext = { subject: RATE_LIMITER } as unknown as SubjectContext;
-    expect(
-      listUpstreamCauses({ room: subjectContext, rules, facts: { clusterState: seen, at: AT }, steps: [step] }),
-    ).toEqual(['cache-broken']);
+    expect(listUpstreamCauses({ subjectContext, rules, facts: { clusterState: seen, at: AT }, steps: [step] })).toEqual(
+      ['cache-broken'],
+    );
   });
 });
 

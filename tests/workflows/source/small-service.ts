@@ -74,7 +74,7 @@ const LIMITER: Subject<ServiceState> = {
 /** A one-line rate limiter that runs the code of the most recently deployed revision. */
 export interface SmallService {
   readonly repository: Repository;
-  readonly room: SubjectContext;
+  readonly subjectContext: SubjectContext;
   readonly activities: AllActivities & PlaybookActivities;
   readonly input: TicketInput;
   readonly good: string;
@@ -159,7 +159,7 @@ export async function setUpBadDeploy(options: ServiceOptions = {}): Promise<Smal
   };
   return {
     repository,
-    room: subjectContext,
+    subjectContext,
     good,
     bad,
     deploy,

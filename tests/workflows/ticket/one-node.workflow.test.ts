@@ -26,7 +26,7 @@ interface PlanHarness {
 }
 
 /** Sets up a subject whose reasoner proposes a three-step plan for one node, after returning the steps in `first`. */
-async function withPlan(work: (room: PlanHarness) => Promise<void>, first: NextStep[] = []) {
+async function withPlan(work: (harness: PlanHarness) => Promise<void>, first: NextStep[] = []) {
   await withFiles({ 'tidy.yaml': buildPlaybookYaml(STEPS.join('\n')) }, async (folder) => {
     const playbook = await loadPlaybook(join(folder, 'tidy.yaml'));
     const house = createLampHarness([{ playbook, plays: new Map() }]);
