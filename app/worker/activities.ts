@@ -88,7 +88,7 @@ export interface ActivityDeps {
   readonly evidence: EvidenceStore;
   readonly archive: Archive;
   readonly metrics: Metrics;
-  readonly oversight: SelfMonitor;
+  readonly selfMonitor: SelfMonitor;
   readonly share: WatchShare;
   /** Returns the current medic.yaml, which sets the notification targets and how long to wait for operators. */
   readonly getMedicConfig: () => Promise<MedicConfig>;
@@ -116,7 +116,7 @@ export type MainActivities = BookkeepingActivities &
 
 /** Creates all activities of the main queue, wired to their real dependencies. */
 export function createMainActivities(deps: ActivityDeps): MainActivities {
-  const { settings, client, dispatcher, outbox, oversight, subjectContexts, evidence, archive, metrics, log, now } =
+  const { settings, client, dispatcher, outbox, selfMonitor, subjectContexts, evidence, archive, metrics, log, now } =
     deps;
   const self = buildSelfScope(settings);
   const policyDeps: PolicyDecisionDeps = {
@@ -184,7 +184,7 @@ export function createMainActivities(deps: ActivityDeps): MainActivities {
       sendNotice: async ({ kind, text, event }) => {
         log.warn({ budget: kind }, text);
         const severity = kind === 'warning' ? 'medium' : 'high';
-        await oversight.recordBudgetNotice();
+        await selfMonitor.recordBudgetNotice();
         await outbox.enqueue({ event, kind: 'budget', at: instant(now()), ticket: null, severity, text });
       },
     }),
@@ -194,7 +194,7 @@ export function createMainActivities(deps: ActivityDeps): MainActivities {
       targets: async () => (await loadMedicConfig(settings.configFile)).notify,
       secret: (source) => readSecret(source, process.env),
       deliverToSlack: deps.slack?.deliver,
-      isResolved: async (notice) => (notice.ticket ? hasEnded(client, notice.ticket) : oversight.isResolved(notice)),
+      isResolved: async (notice) => (notice.ticket ? hasEnded(client, notice.ticket) : selfMonitor.isResolved(notice)),
       now,
     }),
     ...withHeartbeats({
@@ -236,7 +236,7 @@ export function createMainActivities(deps: ActivityDeps): MainActivities {
 }
 
 export const createWatchQueueActivities = (
-  { subjectContexts, dispatcher, share, metrics, oversight, log, now }: ActivityDeps,
+  { subjectContexts, dispatcher, share, metrics, selfMonitor, log, now }: ActivityDeps,
   coverage: Map<string, Coverage>,
   pacing: Pick<WatchDeps, 'heartbeatMs' | 'pacer' | 'countLapses'>,
 ): WatchActivities =>
@@ -249,7 +249,7 @@ export const createWatchQueueActivities = (
     onSample: (subject, at, reported, gaps) => {
       metrics.recordSample({ subject, at, unknown: gaps.unknown });
       coverage.set(subject, gaps.coverage);
-      oversight.recordSample(subject);
+      selfMonitor.recordSample(subject);
       if (reported) metrics.recordReport();
     },
     warn: (message, fields) => log.warn(fields, message),

@@ -178,7 +178,7 @@ const activityDeps: ActivityDeps = {
   settings,
   client,
   outbox,
-  oversight: selfMonitor,
+  selfMonitor,
   share: loadBalancer,
   getMedicConfig: getConfig,
   knowledgeFolder: getKnowledgeFolder,

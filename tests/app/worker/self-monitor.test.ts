@@ -16,7 +16,7 @@ async function withSelfMonitor(
 ): Promise<void> {
   const harness = await createMonitorHarness(kept);
   const end = new AbortController();
-  const running = harness.oversight.run(end.signal);
+  const running = harness.selfMonitor.run(end.signal);
   try {
     await work(harness);
   } finally {
@@ -38,7 +38,7 @@ async function createMonitorHarness(kept: { value: unknown }) {
     each: () => {},
   };
   const notifications: Partial<Notification>[] = [];
-  const oversight = createSelfMonitor({
+  const selfMonitor = createSelfMonitor({
     subjects: ['east', 'west'],
     countTaskFailures: async () => {
       harness.looks += 1;
@@ -69,7 +69,7 @@ async function createMonitorHarness(kept: { value: unknown }) {
   });
   const waitForNotices = (count: number) =>
     until(`${count} notices`, () => (notifications.length >= count ? notifications : undefined));
-  return Object.assign(harness, { told: notifications, oversight, heard: waitForNotices });
+  return Object.assign(harness, { told: notifications, selfMonitor, heard: waitForNotices });
 }
 
 describe('worker self-monitoring', () => {
@@ -77,25 +77,25 @@ describe('worker self-monitoring', () => {
     withSelfMonitor(async (harness) => {
       harness.each = () => {
         harness.now += 20_000;
-        harness.oversight.recordSample('west');
+        harness.selfMonitor.recordSample('west');
       };
       expect(await harness.heard(1)).toEqual([
         { kind: 'trouble', about: 'watch', text: '1 of 2 subjects are not being monitored: east' },
       ]);
-      harness.each = () => harness.oversight.recordSample('east');
+      harness.each = () => harness.selfMonitor.recordSample('east');
       expect(await harness.heard(2)).toMatchObject([{}, { about: 'watch', over: true }]);
     }));
 
   it('reports an overload once, although the overdue subjects keep changing, and then its end', () =>
     withSelfMonitor(async (harness) => {
-      const sampleBoth = () => ['east', 'west'].forEach(harness.oversight.recordSample);
+      const sampleBoth = () => ['east', 'west'].forEach(harness.selfMonitor.recordSample);
       const waitForLooks = (count: number) => {
         const total = harness.looks + count;
         return until(`${count} more looks`, () => harness.looks >= total || undefined);
       };
       harness.behind = 'the worker is overloaded';
       harness.each = () => {
-        if (harness.looks % 2 === 0) harness.oversight.recordSample(harness.looks % 4 === 0 ? 'east' : 'west');
+        if (harness.looks % 2 === 0) harness.selfMonitor.recordSample(harness.looks % 4 === 0 ? 'east' : 'west');
         harness.now += 15_000;
       };
       await waitForLooks(20);
@@ -111,7 +111,7 @@ describe('worker self-monitoring', () => {
       harness.behind = 'the worker is overloaded';
       harness.each = () => {
         harness.now += 20_000;
-        harness.oversight.recordSample('west');
+        harness.selfMonitor.recordSample('west');
       };
       await harness.heard(1);
       harness.behind = null;
@@ -129,13 +129,13 @@ describe('worker self-monitoring', () => {
     withSelfMonitor(async (harness) => {
       harness.store = { about: 'store', of: ['s3://medic'], text: 'the store takes nothing' };
       await harness.heard(1);
-      expect(harness.oversight.isResolved({ about: 'store' })).toBe(false);
+      expect(harness.selfMonitor.isResolved({ about: 'store' })).toBe(false);
       harness.store = null;
       expect(await harness.heard(2)).toEqual([
         { kind: 'trouble', about: 'store', text: 'the store takes nothing' },
         { kind: 'trouble', about: 'store', over: true, text: 'resolved: the store takes nothing' },
       ]);
-      expect(harness.oversight.isResolved({ about: 'store' })).toBe(true);
+      expect(harness.selfMonitor.isResolved({ about: 'store' })).toBe(true);
     }));
 
   it('reports a stuck workflow once after a task fails, and its recovery', () =>
@@ -143,13 +143,13 @@ describe('worker self-monitoring', () => {
       harness.stuck = STUCK;
       harness.failures = 3;
       await harness.heard(1);
-      expect(harness.oversight.isResolved({ about: 'workflows' })).toBe(false);
+      expect(harness.selfMonitor.isResolved({ about: 'workflows' })).toBe(false);
       harness.stuck = null;
       expect(await harness.heard(2)).toEqual([
         { kind: 'trouble', about: 'workflows', text: '1 workflow cannot go on' },
         { kind: 'trouble', about: 'workflows', over: true, text: 'resolved: 1 workflow cannot go on' },
       ]);
-      expect(harness.oversight.isResolved({ about: 'workflows' })).toBe(true);
+      expect(harness.selfMonitor.isResolved({ about: 'workflows' })).toBe(true);
     }));
 
   it('resolves a problem that it reported before a restart', () =>
@@ -162,10 +162,10 @@ describe('worker self-monitoring', () => {
 
   it('resolves a budget notification once paid calls are allowed again, after at least an hour', () => {
     const kept = { value: { troubles: [], budgetMs: 998 * HOUR } };
-    return withSelfMonitor(async ({ heard, oversight }) => {
+    return withSelfMonitor(async ({ heard, selfMonitor }) => {
       expect(await heard(1)).toMatchObject([{ kind: 'budget', over: true }]);
-      await oversight.recordBudgetNotice();
-      expect(oversight.isResolved({})).toBe(false);
+      await selfMonitor.recordBudgetNotice();
+      expect(selfMonitor.isResolved({})).toBe(false);
     }, kept);
   });
 });
