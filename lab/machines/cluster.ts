@@ -99,7 +99,7 @@ function planClientsMachine(
   return {
     name: 'client',
     address: `${prefix}.10`,
-    sees: [{ here: process.execPath, there: node }, ...listSimulatorMounts()],
+    mounts: [{ source: process.execPath, target: node }, ...listSimulatorMounts()],
     files: [
       {
         path: '/etc/systemd/system/clients.service',
@@ -117,13 +117,13 @@ const MEDIC_INSTALL_DIR = '/opt/medic';
  * Data volume of a simulated store. It is small, so that it can be filled quickly without affecting the underlying
  * machine.
  */
-const VOLUME = { there: '/tidb-data', mib: 256 } as const;
+const VOLUME = { target: '/tidb-data', mib: 256 } as const;
 
 function planNodeDeployment(
   node: NodePlan,
   nodes: readonly NodePlan[],
   clusterOptions: MachineClusterSpec,
-): Pick<MachinePlan, 'sees' | 'volume' | 'files'> {
+): Pick<MachinePlan, 'mounts' | 'volume' | 'files'> {
   const { unit, folder, optionsFile } = getDeployment(node);
   const kind = getComponentName(node.role);
   const real = node.role === 'pd' ? clusterOptions.pdServer : clusterOptions.tikvServer;
@@ -132,10 +132,10 @@ function planNodeDeployment(
     real === undefined ? buildSimulatorArgs(node, nodes, clusterOptions) : buildRealServerArgs(node, nodes);
   return {
     ...(real === undefined && node.role === 'store' ? { volume: VOLUME } : {}),
-    sees:
+    mounts:
       real === undefined
-        ? [{ here: process.execPath, there: program }, ...listSimulatorMounts()]
-        : [{ here: real, there: program }],
+        ? [{ source: process.execPath, target: program }, ...listSimulatorMounts()]
+        : [{ source: real, target: program }],
     files: [
       {
         path: `${folder}/scripts/run_${kind}.sh`,
@@ -159,10 +159,10 @@ function planNodeDeployment(
 }
 
 /** Returns the mounts that make the simulator's code and dependencies available inside a machine. */
-const listSimulatorMounts = (): NonNullable<MachinePlan['sees']> =>
+const listSimulatorMounts = (): NonNullable<MachinePlan['mounts']> =>
   ['dist', 'lab', 'node_modules', 'package.json'].map((part) => ({
-    here: join(packageRoot(), part),
-    there: `${MEDIC_INSTALL_DIR}/${part}`,
+    source: join(packageRoot(), part),
+    target: `${MEDIC_INSTALL_DIR}/${part}`,
   }));
 
 /**

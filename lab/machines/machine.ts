@@ -15,9 +15,9 @@ export interface MachinePlan {
   readonly name: string;
   readonly address: string;
   /** Files and directories of the underlying machine to bind-mount read-only. */
-  readonly sees?: readonly { readonly here: string; readonly there: string }[];
+  readonly mounts?: readonly { readonly source: string; readonly target: string }[];
   /** A small in-memory file system mounted at the given directory. */
-  readonly volume?: { readonly there: string; readonly mib: number };
+  readonly volume?: { readonly target: string; readonly mib: number };
   /** Files to write to the machine before it starts. */
   readonly files?: readonly MachineFile[];
 }
@@ -95,7 +95,7 @@ const STOP_TIMEOUT_MS = 25_000;
 
 /** Powers on a machine whose file system has been prepared. */
 export function powerOnMachine(
-  { name, address, sees = [], volume }: MachinePlan,
+  { name, address, mounts = [], volume }: MachinePlan,
   { dir, network }: SharedResources,
 ): Machine {
   const console = join(dir, 'logs', `${name}.console`);
@@ -105,8 +105,8 @@ export function powerOnMachine(
     ...['--resolv-conf=off', '--timezone=off', '--capability=CAP_NET_ADMIN', `--network-bridge=${network.bridge}`],
     ...[`--directory=${getMachineRoot(dir, name)}`, `--machine=${name}-${getLabTag(dir)}`, `--hostname=${name}`],
     ...[`--setenv=${getLabMarker(dir)}`, `--setenv=${MACHINE_NAME_VARIABLE}=${name}`],
-    ...(volume ? [`--tmpfs=${escapeMountPath(volume.there)}:size=${volume.mib}M,mode=0755`] : []),
-    ...sees.map(({ here, there }) => `--bind-ro=${escapeMountPath(here)}:${escapeMountPath(there)}`),
+    ...(volume ? [`--tmpfs=${escapeMountPath(volume.target)}:size=${volume.mib}M,mode=0755`] : []),
+    ...mounts.map(({ source, target }) => `--bind-ro=${escapeMountPath(source)}:${escapeMountPath(target)}`),
   ];
   const [program, ...rest] = wrapInOwnCgroup(`${getLabTag(dir)}-${name}`, ['systemd-nspawn', ...args]);
   const child = spawn(program, rest, {

@@ -90,17 +90,17 @@ function findTiupPrograms(versions: MachinesRequest['versions']): Programs {
 function findTiupBinary(component: 'pd' | 'tikv', wanted?: readonly string[]): string | undefined {
   const folder = join(process.env.TIUP_HOME || join(homedir(), '.tiup'), 'components', component);
   const file = (version: string) => join(folder, version, `${component}-server`);
-  const here = listVersions(folder)
+  const installed = listVersions(folder)
     .sort((a, b) => b.localeCompare(a, 'en', { numeric: true }))
     .filter((version) => isExecutable(file(version)));
   // PD reports `v7.5.1`, whereas a store reports `7.5.1`.
   const isWanted = (version: string) => wanted?.some((one) => `v${one.replace(/^v/, '')}` === version) ?? true;
-  const found = here.find(isWanted);
-  if (found === undefined && here.length > 0) {
+  const found = installed.find(isWanted);
+  if (found === undefined && installed.length > 0) {
     const missing = `${component}:v${wanted?.[0]?.replace(/^v/, '')}`;
     throw new MedicError(
       'MEDIC_USAGE',
-      `${missing} is not installed in TiUP; the installed versions are ${here.join(', ')}`,
+      `${missing} is not installed in TiUP; the installed versions are ${installed.join(', ')}`,
       `Run \`tiup install ${missing}\`.`,
     );
   }

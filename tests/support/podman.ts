@@ -57,11 +57,11 @@ export function createIsolatedPodman(folder: string): IsolatedPodman {
     path,
     podman,
     run(name, extraMounts, command, options = []) {
-      const sees = [
+      const mounts = [
         ...['/usr', '/bin', '/lib', '/lib64'].map((systemPath) => `${systemPath}:${systemPath}:ro`),
         ...extraMounts,
       ];
-      const volumes = sees.flatMap((volumeSpec) => ['--volume', volumeSpec]);
+      const volumes = mounts.flatMap((volumeSpec) => ['--volume', volumeSpec]);
       podman('run', '--detach', '--interactive', '--name', name, ...options, ...volumes, 'empty', ...command);
     },
     async close() {

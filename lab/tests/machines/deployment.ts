@@ -116,8 +116,8 @@ async function buildStorePlan(): Promise<ServiceMachinePlan> {
   const { unit, disk } = SERVICE_LOCATIONS.store;
   const { command, environment } = readComposeService('workers', 'store');
   return {
-    sees: [{ here: await resolveSeaweedFs(), there: '/usr/local/bin/weed' }],
-    volume: { there: disk, mib: 128 },
+    mounts: [{ source: await resolveSeaweedFs(), target: '/usr/local/bin/weed' }],
+    volume: { target: disk, mib: 128 },
     files: [
       { path: '/etc/service.env', text: environment },
       ...buildUnitFiles(unit, buildServiceUnit(`weed ${command}`)),
@@ -137,11 +137,11 @@ function buildWorkerPlan({ dir, medicYaml }: { readonly dir: string; readonly me
   const unit = readFileSync(join(packageRoot(), 'deploy/medic.service'), 'utf8');
   const ofLab = (name: string) => readFileSync(join(dir, 'ssh', name), 'utf8');
   return {
-    sees: [
-      { here: process.execPath, there: '/usr/local/bin/node' },
-      { here: packageRoot(), there: '/opt/medic' },
+    mounts: [
+      { source: process.execPath, target: '/usr/local/bin/node' },
+      { source: packageRoot(), target: '/opt/medic' },
     ],
-    volume: { there: WORKER_LOCATION.disk, mib: 64 },
+    volume: { target: WORKER_LOCATION.disk, mib: 64 },
     files: [
       { path: '/usr/local/bin/medic', linkTo: '/opt/medic/medic' },
       { path: '/etc/medic/medic.yaml', text: stringify(medicYaml) },
@@ -202,7 +202,7 @@ async function buildCachesPlan(caches: readonly number[]): Promise<ServiceMachin
   // lacks.
   const { server } = await resolveRedisProgram({ env: { ...process.env, PATH: '' } });
   return {
-    sees: [{ here: dirname(dirname(server)), there: '/opt/redis' }],
+    mounts: [{ source: dirname(dirname(server)), target: '/opt/redis' }],
     files: caches.flatMap((port) => buildUnitFiles(`redis-server@${port}`, CACHE_UNIT)),
   };
 }

@@ -23,10 +23,10 @@ export const isOnPostgres = server !== '';
  * and PostgreSQL binaries are provided. Otherwise uses the dev server with an on-disk database.
  */
 export async function buildTemporalPlans(address: string): Promise<Readonly<Record<string, ServiceMachinePlan>>> {
-  const { sees = [], files } = isOnPostgres ? buildServerPlan(address) : buildDevServerPlan();
-  const cli = { here: (await temporalCli()).path, there: '/usr/local/bin/temporal' };
+  const { mounts = [], files } = isOnPostgres ? buildServerPlan(address) : buildDevServerPlan();
+  const cli = { source: (await temporalCli()).path, target: '/usr/local/bin/temporal' };
   return {
-    temporal: { sees: [cli, ...sees], volume: { there: TEMPORAL.disk, mib: 128 }, files },
+    temporal: { mounts: [cli, ...mounts], volume: { target: TEMPORAL.disk, mib: 128 }, files },
     ...(isOnPostgres && { postgres: buildPostgresPlan() }),
   };
 }
@@ -48,13 +48,13 @@ function buildServerPlan(address: string): ServiceMachinePlan {
     .map((name) => readComposeService('temporal', name).environment)
     .join('');
   return {
-    sees: [
+    mounts: [
       ...['temporal-server', 'temporal-sql-tool'].map((name) => ({
-        here: join(server, name),
-        there: `/usr/local/bin/${name}`,
+        source: join(server, name),
+        target: `/usr/local/bin/${name}`,
       })),
-      { here: join(server, 'schema'), there: '/etc/temporal/schema' },
-      { here: join(packageRoot(), 'deploy/temporal'), there: '/etc/temporal/medic' },
+      { source: join(server, 'schema'), target: '/etc/temporal/schema' },
+      { source: join(packageRoot(), 'deploy/temporal'), target: '/etc/temporal/medic' },
     ],
     files: [
       // Set the broadcast address explicitly. In a container, the image would detect it automatically.
@@ -79,8 +79,8 @@ fi
 exec postgres -c 'listen_addresses=*'`;
 
 const buildPostgresPlan = (): ServiceMachinePlan => ({
-  sees: [{ here: postgres, there: postgres }],
-  volume: { there: POSTGRES.disk, mib: 256 },
+  mounts: [{ source: postgres, target: postgres }],
+  volume: { target: POSTGRES.disk, mib: 256 },
   files: [
     { path: '/etc/service.env', text: readComposeService('temporal', 'postgres').environment },
     { path: '/etc/tmpfiles.d/postgres.conf', text: `d ${POSTGRES.disk} 0700 nobody\n` },
