@@ -29,8 +29,8 @@ export const badDeploy = limiterFault<DeployDetail>({
   async observe({ dir }, { detail: { good } }) {
     const { revision } = readLiveConfig(dir);
     return {
-      isThere: revision !== good,
-      words: `${revision.slice(0, 12)} is running; the revision before the fault was ${good.slice(0, 12)}`,
+      isPresent: revision !== good,
+      description: `${revision.slice(0, 12)} is running; the revision before the fault was ${good.slice(0, 12)}`,
     };
   },
   undo: async ({ dir }, { detail: { good } }) => deploy(dir, good),

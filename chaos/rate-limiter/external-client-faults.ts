@@ -12,15 +12,18 @@ interface ExternalClientFaultSpec extends Pick<Fault, 'name' | 'describe' | 'rig
 }
 
 /** Builds a fault in which another client starts using the service or its Redis. */
-const externalClientFault = ({ guest, getAffectedTarget, ...harm }: ExternalClientFaultSpec) =>
+const externalClientFault = ({ guest, getAffectedTarget, ...spec }: ExternalClientFaultSpec) =>
   limiterFault<null>({
-    ...harm,
+    ...spec,
     targets: 'service',
     plan: async (lab) => ({ target: await getAffectedTarget(lab), detail: null }),
     apply: (lab) => lab.start(guest),
     async observe(lab) {
       const { state } = await lab.inspect(guest);
-      return { isThere: state === 'running', words: `${guest} ${state === 'running' ? 'is running' : 'has stopped'}` };
+      return {
+        isPresent: state === 'running',
+        description: `${guest} ${state === 'running' ? 'is running' : 'has stopped'}`,
+      };
     },
     undo: (lab) => lab.stop(guest),
   });
@@ -54,8 +57,8 @@ export const keysWithoutExpiry = limiterFault<null>({
   plan: async (lab, selector) => ({ target: await chooseNode(lab, 'redis', selector), detail: null }),
   apply: (lab, { target }) => runRedisCommand(lab, target, 'EVAL', WRITE_SCRIPT, '0'),
   async observe(lab, { target }) {
-    const isThere = await hasKeys(lab, target);
-    return { isThere, words: `${target} has ${isThere ? KEY_COUNT : 'no'} keys with an unknown owner` };
+    const isPresent = await hasKeys(lab, target);
+    return { isPresent, description: `${target} has ${isPresent ? KEY_COUNT : 'no'} keys with an unknown owner` };
   },
   undo: (lab, { target }) => runRedisCommand(lab, target, 'EVAL', REMOVE_SCRIPT, '0'),
 });

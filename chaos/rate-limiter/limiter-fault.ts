@@ -7,8 +7,8 @@ import { openLimiterLab, type VerifiedLimiterLab } from './own-lab.js';
 
 /** An observation of whether a fault is present, with a description of what was seen. */
 export interface FaultObservation {
-  readonly isThere: boolean;
-  readonly words: string;
+  readonly isPresent: boolean;
+  readonly description: string;
 }
 
 /** The fault-specific parts of a rate limiter fault. */
@@ -28,10 +28,10 @@ const POLL_INTERVAL_MS = 100;
 
 export function limiterFault<Detail>(spec: LimiterFaultSpec<Detail>): Fault<Detail, LimiterLab> {
   const { name, describe, targets, rightEnd } = spec;
-  const observeUntil = async (injection: Injection<Detail>, isThere: boolean): Promise<FaultObservation> => {
+  const observeUntil = async (injection: Injection<Detail>, isPresent: boolean): Promise<FaultObservation> => {
     const { lab } = await openInjectedLab(injection);
     const observeFault = () => spec.observe(lab, injection);
-    return pollUntil(observeFault, (seen) => seen.isThere === isThere, {
+    return pollUntil(observeFault, (seen) => seen.isPresent === isPresent, {
       withinMs: CONFIRM_TIMEOUT_MS,
       everyMs: POLL_INTERVAL_MS,
     });
@@ -54,14 +54,14 @@ export function limiterFault<Detail>(spec: LimiterFaultSpec<Detail>): Fault<Deta
     },
 
     async confirm(injection) {
-      const { isThere, words } = await observeUntil(injection, true);
-      return { confirmed: isThere, seen: words };
+      const { isPresent, description } = await observeUntil(injection, true);
+      return { confirmed: isPresent, seen: description };
     },
 
     async checkPresence(injection) {
       try {
         const { lab } = await openInjectedLab(injection);
-        return (await spec.observe(lab, injection)).isThere ? 'present' : 'gone';
+        return (await spec.observe(lab, injection)).isPresent ? 'present' : 'gone';
       } catch {
         return 'unknown';
       }
@@ -70,9 +70,9 @@ export function limiterFault<Detail>(spec: LimiterFaultSpec<Detail>): Fault<Deta
     async heal(injection) {
       const { lab } = await openInjectedLab(injection);
       const before = await spec.observe(lab, injection);
-      if (!before.isThere) return { outcome: 'nothing-to-do', seen: before.words };
+      if (!before.isPresent) return { outcome: 'nothing-to-do', seen: before.description };
       await spec.undo(lab, injection);
-      return { outcome: 'healed', seen: (await observeUntil(injection, false)).words };
+      return { outcome: 'healed', seen: (await observeUntil(injection, false)).description };
     },
   };
 }

@@ -20,10 +20,10 @@ const execute = promisify(execFile);
 export async function runRedisCommand(
   lab: LimiterLab,
   server: string,
-  ...words: readonly string[]
+  ...commandArgs: readonly string[]
 ): Promise<readonly string[]> {
   const node = lab.topology().nodes.find(({ name }) => name === server);
-  const args = ['-p', String(node ? getNodePort(node) : 0), ...words];
+  const args = ['-p', String(node ? getNodePort(node) : 0), ...commandArgs];
   const { stdout } = await execute(join(lab.dir, 'bin', 'redis-cli'), args, { timeout: 5_000 });
   return stdout.trimEnd().split('\n');
 }

@@ -13,9 +13,9 @@ interface ProcessFaultSpec extends Pick<Fault, 'name' | 'describe' | 'rightEnd'>
 }
 
 /** Builds a fault that sends one signal to a node's process. The fault counts as gone once the node responds again. */
-const processFault = ({ role, signal, ...harm }: ProcessFaultSpec) =>
+const processFault = ({ role, signal, ...spec }: ProcessFaultSpec) =>
   limiterFault<ProcessIdentity>({
-    ...harm,
+    ...spec,
     targets: role,
     async plan(lab, selector) {
       const target = await chooseNode(lab, role, selector);
@@ -32,12 +32,14 @@ const processFault = ({ role, signal, ...harm }: ProcessFaultSpec) =>
 async function observeNode(lab: LimiterLab, target: string): Promise<FaultObservation> {
   const { state, pid, processStart: start } = await lab.inspect(target);
   // Check the process directly, because the lab daemon (labd) notices an exit slightly later than the kernel.
-  if (pid !== null && start !== null && !isAlive({ pid, start })) return { isThere: true, words: `${target} is dead` };
-  if (state !== 'running') return { isThere: true, words: `${target} is ${state === 'exited' ? 'dead' : 'frozen'}` };
+  if (pid !== null && start !== null && !isAlive({ pid, start }))
+    return { isPresent: true, description: `${target} is dead` };
+  if (state !== 'running')
+    return { isPresent: true, description: `${target} is ${state === 'exited' ? 'dead' : 'frozen'}` };
   const doesAnswer = await isResponding(lab, target);
   return {
-    isThere: !doesAnswer,
-    words: `${target} is running ${doesAnswer ? 'and responding' : 'but not responding'}`,
+    isPresent: !doesAnswer,
+    description: `${target} is running ${doesAnswer ? 'and responding' : 'but not responding'}`,
   };
 }
 

@@ -26,8 +26,8 @@ export const wrongLimit = limiterFault<null>({
     const { limits, deployed } = readLiveConfig(dir);
     const [now, agreed] = [limits.keys[KEY]?.limit, deployed.keys[KEY]?.limit];
     return {
-      isThere: now !== agreed,
-      words: `${KEY} is limited to ${now} calls per second; the agreed limit is ${agreed}`,
+      isPresent: now !== agreed,
+      description: `${KEY} is limited to ${now} calls per second; the agreed limit is ${agreed}`,
     };
   },
   async undo({ dir }) {
@@ -60,7 +60,7 @@ export const cacheBroken = limiterFault<null>({
     const full = statuses.flatMap((status) =>
       status && status.cache.entries >= status.cache.capacity ? [status.name] : [],
     );
-    return { isThere: full.length > 0, words: `full caches: ${full.join(', ') || 'none'}` };
+    return { isPresent: full.length > 0, description: `full caches: ${full.join(', ') || 'none'}` };
   },
   undo: (lab) => Promise.all(listActiveLimiters(lab).map((node) => post(node.address, '/cache/clear'))),
 });
@@ -101,11 +101,11 @@ export const clockOff = limiterFault<null>({
   apply: (lab, { target }) => restartWith(lab, target, [CLOCK_OFFSET_FLAG]),
   async observe(lab, { target }) {
     const node = lab.topology().nodes.find(({ name }) => name === target);
-    const isThere =
+    const isPresent =
       lab.options(target).includes(CLOCK_OFFSET_FLAG) &&
       node !== undefined &&
       (await fetchLimiterStatus(node)) !== null;
-    return { isThere, words: `the clock on ${target} is ${isThere ? '5 s ahead' : 'unchanged'}` };
+    return { isPresent, description: `the clock on ${target} is ${isPresent ? '5 s ahead' : 'unchanged'}` };
   },
   undo: (lab, { target }) => restartWith(lab, target, []),
 });

@@ -23,7 +23,10 @@ const settingFault = ({ name, describe, setting, value }: SettingFaultSpec) =>
     apply: (lab, { target }) => runRedisCommand(lab, target, 'CONFIG', 'SET', setting, value),
     async observe(lab, { target, detail }) {
       const [, now = ''] = await runRedisCommand(lab, target, 'CONFIG', 'GET', setting);
-      return { isThere: now !== detail.was, words: `${setting} on ${target} is ${now} (originally ${detail.was})` };
+      return {
+        isPresent: now !== detail.was,
+        description: `${setting} on ${target} is ${now} (originally ${detail.was})`,
+      };
     },
     undo: (lab, { target, detail }) => runRedisCommand(lab, target, 'CONFIG', 'SET', setting, detail.was),
   });

@@ -30,8 +30,8 @@ export const bandwidthCap = hostFault({
     const ms = await measureConnectMs(lab, other, node);
     const sent = await runOnHost(lab, node, `tc -s qdisc show dev host0 | grep -o 'overlimits [0-9]*' | cut -d' ' -f2`);
     return {
-      isThere: Number(sent) > 0,
-      words: `${node} was throttled ${sent.trim()} times; a connection from ${other} ${ms === null ? 'failed' : `took ${ms.toFixed(1)} ms`}`,
+      isPresent: Number(sent) > 0,
+      description: `${node} was throttled ${sent.trim()} times; a connection from ${other} ${ms === null ? 'failed' : `took ${ms.toFixed(1)} ms`}`,
     };
   },
 });

@@ -50,7 +50,7 @@ export const cpuThrottle = hostFault({
       `curl -s -o /dev/null -m 2 -w '%{time_total}' http://${host}:20180/status; true`,
     );
     const ms = Math.round(1_000 * Number(seconds));
-    return { isThere: ms >= SLOW_RESPONSE_MS, words: `${node} takes ${ms} ms to respond to ${other}` };
+    return { isPresent: ms >= SLOW_RESPONSE_MS, description: `${node} takes ${ms} ms to respond to ${other}` };
   },
 });
 

@@ -30,6 +30,6 @@ export const diskPressure = hostFault({
   },
   async measure(lab: Lab, { node }: HostDetail) {
     const used = Number.parseInt(await runOnHost(lab, node, `df --output=pcent ${VOLUME} | tail -1`), 10);
-    return { isThere: used >= 100 - 2 * FREE_PERCENT, words: `the disk on ${node} is ${used}% full` };
+    return { isPresent: used >= 100 - 2 * FREE_PERCENT, description: `the disk on ${node} is ${used}% full` };
   },
 });

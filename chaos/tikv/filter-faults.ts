@@ -49,8 +49,8 @@ export const asymmetricPartition = hostFault({
     const third = lab.topology().stores.find(({ name }) => name !== node && name !== other)?.name ?? other;
     const [cut, whole] = await Promise.all([measureConnectMs(lab, other, node), measureConnectMs(lab, third, node)]);
     return {
-      isThere: cut === null && (whole !== null || third === other),
-      words: `${describeConnection(other, node, cut)}; ${describeConnection(third, node, whole)}`,
+      isPresent: cut === null && (whole !== null || third === other),
+      description: `${describeConnection(other, node, cut)}; ${describeConnection(third, node, whole)}`,
     };
   },
 });
@@ -75,8 +75,8 @@ export const networkPartition = hostFault({
 async function measurePartition(lab: Lab, { pair: [node, other] }: HostDetail): Promise<Measurement> {
   const [there, back] = await Promise.all([measureConnectMs(lab, node, other), measureConnectMs(lab, other, node)]);
   return {
-    isThere: there === null && back === null,
-    words: `${describeConnection(node, other, there)}; ${describeConnection(other, node, back)}`,
+    isPresent: there === null && back === null,
+    description: `${describeConnection(node, other, there)}; ${describeConnection(other, node, back)}`,
   };
 }
 
@@ -104,8 +104,8 @@ export const packetLoss = hostFault({
     const tries = await Promise.all(Array.from({ length: PROBE_COUNT }, () => measureConnectMs(lab, other, node)));
     const late = tries.filter((ms) => ms === null || ms >= RETRANSMIT_THRESHOLD_MS).length;
     return {
-      isThere: late >= 2 && late < PROBE_COUNT,
-      words: `${late} of ${PROBE_COUNT} connections from ${other} to ${node} were slow or failed`,
+      isPresent: late >= 2 && late < PROBE_COUNT,
+      description: `${late} of ${PROBE_COUNT} connections from ${other} to ${node} were slow or failed`,
     };
   },
 });

@@ -30,8 +30,8 @@ export interface HostDetail extends HostFaultScripts {
 
 /** Result of measuring a fault's effect between two nodes. */
 export interface Measurement {
-  readonly isThere: boolean;
-  readonly words: string;
+  readonly isPresent: boolean;
+  readonly description: string;
 }
 
 /** A fault on one node's host, such as a firewall rule, qdisc, file or setting. */
@@ -90,10 +90,10 @@ export function hostFault(fault: HostFaultSpec): TikvFault<HostDetail> {
       const { lab } = await openTikvLab(labDir);
       const seen = await pollUntil(
         () => fault.measure(lab, detail),
-        ({ isThere }) => isThere,
+        ({ isPresent }) => isPresent,
         CONFIRM_POLL_OPTIONS,
       );
-      return { confirmed: seen.isThere, seen: seen.words };
+      return { confirmed: seen.isPresent, seen: seen.description };
     },
 
     async checkPresence(injection) {

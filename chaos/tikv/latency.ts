@@ -47,8 +47,8 @@ function latencyFault({ name, usualMs, fromMs, toMs }: LatencySpec) {
         await measureFastestConnect(() => measureConnectMs(lab, other, third)),
       ];
       return {
-        isThere: late - usual >= 0.8 * fromMs,
-        words: `${other} reaches ${node} in ${Math.round(late)} ms, and ${third} in ${Math.round(usual)} ms`,
+        isPresent: late - usual >= 0.8 * fromMs,
+        description: `${other} reaches ${node} in ${Math.round(late)} ms, and ${third} in ${Math.round(usual)} ms`,
       };
     },
   });

@@ -90,9 +90,9 @@ export const leaderConcentrationWeight = pdConfigFault({
     const led = Math.max(...others.map(({ leaders }) => leaders));
     const { leaders = 0 } = stores.find(({ name }) => name === target) ?? {};
     return {
-      stands: others.some(({ leaderWeight }) => leaderWeight === 0),
+      isApplied: others.some(({ leaderWeight }) => leaderWeight === 0),
       hasEffect: leaders > led && leaders >= evenShare(stores) + MIN_EXTRA_LEADERS,
-      words: `${target} has ${leaders} leaders; every other store has at most ${led}`,
+      description: `${target} has ${leaders} leaders; every other store has at most ${led}`,
     };
   },
 });
@@ -108,11 +108,11 @@ async function observeLeaders(topology: LabTopology, { target }: Injection<PdCon
   const { leaders = 0, regions = 0 } = stores.find(({ name }) => name === target) ?? {};
   const isPresent = names.includes(scheduler);
   return {
-    stands: isPresent,
+    isApplied: isPresent,
     // The target can only lead regions that have a replica on it, so the fault has its full effect once the target
     // leads all of those regions.
     hasEffect: regions > 0 && leaders === regions,
-    words: `${target} leads ${leaders} of its ${regions} regions; ${scheduler} ${isPresent ? 'is present' : 'is gone'}`,
+    description: `${target} leads ${leaders} of its ${regions} regions; ${scheduler} ${isPresent ? 'is present' : 'is gone'}`,
   };
 }
 

@@ -51,8 +51,8 @@ export const linkFlap = hostFault({
       runOnHost(lab, node, LINK_STATE_COMMAND),
     ]);
     return {
-      isThere: ms === null && state.trim() === 'down',
-      words: `${other} ${ms === null ? 'has no connection to' : 'can reach'} ${node}, whose interface is ${state.trim()}`,
+      isPresent: ms === null && state.trim() === 'down',
+      description: `${other} ${ms === null ? 'has no connection to' : 'can reach'} ${node}, whose interface is ${state.trim()}`,
     };
   },
 });

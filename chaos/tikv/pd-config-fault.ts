@@ -20,10 +20,10 @@ export interface PdConfigDetail {
 /** State of a fault's PD configuration changes, as reported by PD. */
 export interface PdConfigObservation {
   /** True if the fault's configuration changes are still in place. */
-  readonly stands: boolean;
+  readonly isApplied: boolean;
   /** True if the fault's intended effect is visible. For most faults, the effect is the configuration change itself. */
   readonly hasEffect: boolean;
-  readonly words: string;
+  readonly description: string;
 }
 
 /** A fault that only changes PD's configuration and touches no process. */
@@ -73,23 +73,23 @@ export function pdConfigFault(spec: PdConfigFaultSpec): TikvFault<PdConfigDetail
         (now) => now?.hasEffect ?? false,
         patience,
       );
-      return { confirmed: seen?.hasEffect ?? false, seen: seen?.words ?? PD_UNREACHABLE_MESSAGE };
+      return { confirmed: seen?.hasEffect ?? false, seen: seen?.description ?? PD_UNREACHABLE_MESSAGE };
     },
 
     async checkPresence(injection) {
       const seen = await observeFault(spec, injection);
       if (seen === null) return 'unknown';
-      return seen.stands || (spec.moves === 'leaders' && seen.hasEffect) ? 'present' : 'gone';
+      return seen.isApplied || (spec.moves === 'leaders' && seen.hasEffect) ? 'present' : 'gone';
     },
 
     async heal(injection) {
       const seen = await observeFault(spec, injection);
       if (seen === null)
         throw new MedicError('MEDIC_CHAOS_TARGET', `cannot remove the fault: ${PD_UNREACHABLE_MESSAGE}`);
-      if (!seen.stands) return { outcome: 'nothing-to-do', seen: seen.words };
+      if (!seen.isApplied) return { outcome: 'nothing-to-do', seen: seen.description };
       const { lab } = await openTikvLab(injection.labDir);
       for (const order of injection.detail.undo) await sendPdChange(lab.topology(), order).catch(ignoreNotFound);
-      return { outcome: 'healed', seen: (await observeFault(spec, injection))?.words ?? PD_UNREACHABLE_MESSAGE };
+      return { outcome: 'healed', seen: (await observeFault(spec, injection))?.description ?? PD_UNREACHABLE_MESSAGE };
     },
   };
 }

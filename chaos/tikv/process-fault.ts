@@ -39,7 +39,7 @@ export interface ProcessFaultSpec extends Pick<Fault, 'name' | 'describe' | 'tar
 
 export function processFault(spec: ProcessFaultSpec): TikvFault<NodeProcessDetail> {
   const { name, describe, targets, rightEnd, role, effect } = spec;
-  const isThere = ({ process, port }: NodeObservation) => process === effect.process && port === effect.port;
+  const isPresent = ({ process, port }: NodeObservation) => process === effect.process && port === effect.port;
   return {
     name,
     describe,
@@ -57,8 +57,8 @@ export function processFault(spec: ProcessFaultSpec): TikvFault<NodeProcessDetai
     },
 
     async confirm(injection) {
-      const seen = await pollNodeUntil(injection, isThere, spec.confirmWithinMs);
-      return { confirmed: isThere(seen), seen: describeNodeObservation(injection, seen) };
+      const seen = await pollNodeUntil(injection, isPresent, spec.confirmWithinMs);
+      return { confirmed: isPresent(seen), seen: describeNodeObservation(injection, seen) };
     },
 
     async checkPresence(injection) {

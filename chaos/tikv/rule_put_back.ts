@@ -41,6 +41,9 @@ export const rulePutBack = hostFault({
   },
   async measure(lab, { pair: [other, node] }) {
     const ms = await measureConnectMs(lab, other, node);
-    return { isThere: ms === null, words: `${other} ${ms === null ? 'has no connection to' : 'can reach'} ${node}` };
+    return {
+      isPresent: ms === null,
+      description: `${other} ${ms === null ? 'has no connection to' : 'can reach'} ${node}`,
+    };
   },
 });

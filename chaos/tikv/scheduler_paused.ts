@@ -22,6 +22,10 @@ export const schedulerPaused = pdConfigFault({
   observe: async (topology) => {
     const paused = await readPd<readonly string[] | null>(topology, '/schedulers?status=paused');
     const isPresent = paused?.includes(SCHEDULER) ?? false;
-    return { stands: isPresent, hasEffect: isPresent, words: `paused PD schedulers: ${paused?.join(', ') || 'none'}` };
+    return {
+      isApplied: isPresent,
+      hasEffect: isPresent,
+      description: `paused PD schedulers: ${paused?.join(', ') || 'none'}`,
+    };
   },
 });

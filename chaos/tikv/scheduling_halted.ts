@@ -24,7 +24,7 @@ const haltFault = pdConfigFault({
   observe: async (topology) => {
     const { 'halt-scheduling': value = 'false' } = await readPd<Record<string, unknown>>(topology, '/config/schedule');
     const isPresent = String(value) === 'true';
-    return { stands: isPresent, hasEffect: isPresent, words: `PD's halt-scheduling is ${String(value)}` };
+    return { isApplied: isPresent, hasEffect: isPresent, description: `PD's halt-scheduling is ${String(value)}` };
   },
 });
 

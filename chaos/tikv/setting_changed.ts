@@ -40,8 +40,8 @@ export const settingChanged = hostFault({
     const ms = await measureConnectMs(lab, other, node);
     const limit = await runOnHost(lab, node, `systemctl show -p LimitNOFILE ${UNIT}`);
     return {
-      isThere: ms === null && limit.trim() === SETTING,
-      words: `the unit of ${node} has ${limit.trim()}; ${other} ${ms === null ? 'cannot reach that node' : 'can reach that node'}`,
+      isPresent: ms === null && limit.trim() === SETTING,
+      description: `the unit of ${node} has ${limit.trim()}; ${other} ${ms === null ? 'cannot reach that node' : 'can reach that node'}`,
     };
   },
 });

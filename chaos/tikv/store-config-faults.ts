@@ -30,7 +30,7 @@ export const storeOfflineByMistake = pdConfigFault({
   observe: async (topology, { target }) => {
     const state = (await listPdStores(topology)).find(({ name }) => name === target)?.state ?? 'not listed';
     const isPresent = state === 'Offline' || state === 'Tombstone' || state === 'not listed';
-    return { stands: isPresent, hasEffect: isPresent, words: `PD reports ${target} as ${state}` };
+    return { isApplied: isPresent, hasEffect: isPresent, description: `PD reports ${target} as ${state}` };
   },
 });
 
@@ -65,9 +65,9 @@ export const storeLimitStrangled = pdConfigFault({
     const [add, remove] = [limit?.['add-peer'], limit?.['remove-peer']];
     const isPresent = add === THROTTLED_LIMIT || remove === THROTTLED_LIMIT;
     return {
-      stands: isPresent,
+      isApplied: isPresent,
       hasEffect: isPresent,
-      words: `${target} is limited to adding ${add} and removing ${remove} peers per minute`,
+      description: `${target} is limited to adding ${add} and removing ${remove} peers per minute`,
     };
   },
 });

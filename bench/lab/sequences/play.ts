@@ -70,7 +70,7 @@ async function playScene({ lab, load, scene, folder }: PlaySceneOptions): Promis
     await waitForHeartbeatAge({ lab, recorder, store: most, ageS: scene.heartbeatAgeS });
   const target =
     scene.heartbeatAgeS === undefined ? ({ pick: 'most-leaders' } as const) : ({ pick: 'named', name: most } as const);
-  const done = await injectSceneFault(scene.harm, { lab, most, target, folder });
+  const done = await injectSceneFault(scene.fault, { lab, most, target, folder });
   await sleep(done.at + (scene.heldS * 1_000) / getTimeScale(lab) - Date.now());
   await done.heal();
   const healedAt = Date.now();

@@ -10,7 +10,7 @@ export type SceneFault =
 export interface FaultScene {
   /** Name of the real cluster recording. */
   readonly scene: string;
-  readonly harm: SceneFault;
+  readonly fault: SceneFault;
   /** Seconds from the injection of the fault to its removal, scaled to the `real` timing profile. */
   readonly heldS: number;
   /** Seconds to keep recording after the fault is removed. */
@@ -29,13 +29,13 @@ const fault = (name: string): SceneFault => ({ kind: 'fault', name });
  * cluster.
  */
 export const SCENES: readonly FaultScene[] = [
-  { scene: 'baseline', harm: { kind: 'nothing' }, heldS: 60, watchedS: 0 },
-  { scene: 'node_kill', harm: fault('node_kill'), heldS: 40, watchedS: 45, heartbeatAgeS: 5 },
-  { scene: 'process_pause', harm: fault('process_pause'), heldS: 60, watchedS: 20, heartbeatAgeS: 4 },
-  { scene: 'graceful_restart', harm: { kind: 'restart' }, heldS: 30, watchedS: 20 },
-  { scene: 'pd_leader_kill', harm: fault('pd_leader_kill'), heldS: 30, watchedS: 20 },
-  { scene: 'two_pds_killed', harm: fault('two_pds_down'), heldS: 46, watchedS: 30 },
-  { scene: 'leader_concentration', harm: fault('leader_concentration'), heldS: 60, watchedS: 20 },
-  { scene: 'leader_concentration_grant', harm: fault('leader_concentration_grant'), heldS: 28, watchedS: 20 },
-  { scene: 'store_offline_by_mistake', harm: fault('store_offline_by_mistake'), heldS: 41, watchedS: 20 },
+  { scene: 'baseline', fault: { kind: 'nothing' }, heldS: 60, watchedS: 0 },
+  { scene: 'node_kill', fault: fault('node_kill'), heldS: 40, watchedS: 45, heartbeatAgeS: 5 },
+  { scene: 'process_pause', fault: fault('process_pause'), heldS: 60, watchedS: 20, heartbeatAgeS: 4 },
+  { scene: 'graceful_restart', fault: { kind: 'restart' }, heldS: 30, watchedS: 20 },
+  { scene: 'pd_leader_kill', fault: fault('pd_leader_kill'), heldS: 30, watchedS: 20 },
+  { scene: 'two_pds_killed', fault: fault('two_pds_down'), heldS: 46, watchedS: 30 },
+  { scene: 'leader_concentration', fault: fault('leader_concentration'), heldS: 60, watchedS: 20 },
+  { scene: 'leader_concentration_grant', fault: fault('leader_concentration_grant'), heldS: 28, watchedS: 20 },
+  { scene: 'store_offline_by_mistake', fault: fault('store_offline_by_mistake'), heldS: 41, watchedS: 20 },
 ];
