@@ -75,9 +75,9 @@ function measureWorkload({ agent, what, usualSize, verdict, generate }: Workload
 const measureSearch = () =>
   withFolder((home, write) => {
     writeKnowledgePages(PAGES, (path, text) => write(join('knowledge', path), text));
-    const search = (words: string) => runMedic(['knowledge', 'search', words, '--home', home], 'page-4321');
-    const measureIndexed = (words: string) => {
-      const runs = Array.from({ length: SEARCH_RUNS }, () => search(words));
+    const search = (query: string) => runMedic(['knowledge', 'search', query, '--home', home], 'page-4321');
+    const measureIndexed = (query: string) => {
+      const runs = Array.from({ length: SEARCH_RUNS }, () => search(query));
       return { wallMs: median(runs.map(({ wallMs }) => wallMs)), cpuMs: median(runs.map(({ cpuMs }) => cpuMs)) };
     };
     // Every page has the words `replica`, `lagging` and `node`, so the last search must rank all pages.

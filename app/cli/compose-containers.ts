@@ -64,8 +64,8 @@ function buildProjectError(source: string, { matching, all }: Record<'matching' 
       );
 }
 
-async function runDocker(machine: Host, words: string): Promise<readonly string[]> {
-  const request = { command: `docker ${words}`, timeoutMs: TIMEOUT_MS, maxBytes: MAX_BYTES };
+async function runDocker(machine: Host, args: string): Promise<readonly string[]> {
+  const request = { command: `docker ${args}`, timeoutMs: TIMEOUT_MS, maxBytes: MAX_BYTES };
   const { outcome, output } = await runAndCollect(machine, request);
   if (outcome.exitCode === 0) return output.split('\n');
   throw new MedicError(

@@ -48,7 +48,7 @@ export function printTicket(view: TicketView, screen: Screen): void {
       head: [formatStatusLine(view), ...problem.flatMap(([, symptoms]) => symptoms)],
       groups: [diagnosis, [...response, ...buildReportSection(view)]],
       foot: packCommands(
-        listNextCommands(ticket).map(({ words }) => formatCliCommand(words, home)),
+        listNextCommands(ticket).map(({ args }) => formatCliCommand(args, home)),
         screen.isTty ? screen.columns : 0,
       ),
     },

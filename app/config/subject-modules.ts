@@ -46,7 +46,7 @@ export async function loadConfigModules(text: YamlText): Promise<void> {
     problems.map(({ index, message }) => ({
       code: 'MEDIC_CONFIG_MODULE',
       at: source.getPosition(['subjects', index, 'module']),
-      words: message,
+      message,
     })),
   );
 }

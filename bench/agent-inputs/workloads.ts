@@ -100,9 +100,9 @@ export function writeKnowledgePages(pages: number, write: WriteFile): void {
   const spell = (rank: number) =>
     (rank * 7_919 + 500_000).toString(26).replaceAll(/\d/g, (digit) => 'qrstuvwxyz'.charAt(Number(digit)));
   for (let page = 0; page < pages; page += 1) {
-    const words = times(WORDS_PER_PAGE, (at) =>
+    const query = times(WORDS_PER_PAGE, (at) =>
       spell(Math.floor(VOCABULARY ** (((page * WORDS_PER_PAGE + at) * Math.SQRT2) % 1))),
     );
-    write(`team-${page % 50}/page-${page}.md`, `# A replica is lagging on node-${page}\n\n${words.join(' ')}\n`);
+    write(`team-${page % 50}/page-${page}.md`, `# A replica is lagging on node-${page}\n\n${query.join(' ')}\n`);
   }
 }

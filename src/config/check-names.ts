@@ -56,7 +56,7 @@ export function checkNames(text: YamlText, uses: readonly NameReference[]): read
       slips.map(({ at, name, path, what, meant }) => ({
         code: 'MEDIC_CONFIG_INVALID',
         at,
-        words: `\`${formatYamlPath(path)}\` must be ${what} (did you mean \`${meant}\`?), not \`${name}\`.`,
+        message: `\`${formatYamlPath(path)}\` must be ${what} (did you mean \`${meant}\`?), not \`${name}\`.`,
       })),
     );
   const leftOver = found.filter(({ isOpen }) => !isOpen);
@@ -82,9 +82,9 @@ const suggestName = (name: string, known: readonly string[]): string | undefined
  */
 function isLikelyTypo(name: string, other: string): boolean {
   if (name.replace(/\D/g, '') !== other.replace(/\D/g, '')) return false;
-  const [words, others] = [splitWords(name), splitWords(other)];
-  if (words.length !== others.length) return editDistance(words.join(''), others.join('')) <= 1;
-  return words.every((word, at) => isNear(word, others[at] ?? ''));
+  const [message, others] = [splitWords(name), splitWords(other)];
+  if (message.length !== others.length) return editDistance(message.join(''), others.join('')) <= 1;
+  return message.every((word, at) => isNear(word, others[at] ?? ''));
 }
 
 const splitWords = (name: string): string[] => name.toLowerCase().split(/[^a-z0-9]+/);

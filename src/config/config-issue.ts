@@ -12,7 +12,7 @@ export interface ConfigIssue {
   readonly code: ErrorCode;
   readonly at: Position;
   /** The message, as a complete sentence. */
-  readonly words: string;
+  readonly message: string;
 }
 
 /** An error that keeps the position of each problem. */
@@ -29,6 +29,6 @@ export class ConfigError extends MedicError {
 /** Combines all of a file's errors into one, with a `file:line:column message` line for each, in file order. */
 export function buildConfigError(path: string, complaints: readonly ConfigIssue[]): MedicError {
   const ordered = [...complaints].sort((a, b) => a.at.line - b.at.line || a.at.column - b.at.column);
-  const lines = ordered.map(({ at, words }) => `${path}:${at.line}:${at.column}  ${words}`);
+  const lines = ordered.map(({ at, message }) => `${path}:${at.line}:${at.column}  ${message}`);
   return new ConfigError(ordered[0]?.code ?? 'MEDIC_CONFIG_INVALID', lines.join('\n'), ordered);
 }

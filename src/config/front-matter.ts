@@ -10,5 +10,5 @@ export function splitFrontMatter(path: string, text: string): { head: string; bo
   const message = text.startsWith('---')
     ? 'The front matter has no closing `---` line.'
     : 'The file must begin with a `---` line.';
-  throw buildConfigError(path, [{ code: 'MEDIC_CONFIG_SYNTAX', at: { line: 1, column: 1 }, words: message }]);
+  throw buildConfigError(path, [{ code: 'MEDIC_CONFIG_SYNTAX', at: { line: 1, column: 1 }, message }]);
 }

@@ -29,9 +29,9 @@ export function parsePolicyCases(path: string, text: string): readonly PolicyCas
   const found = /^\s*(\[|- )/.test(text) ? parseList(path, text) : parseLines(path, text);
   if (found.length === 0) throw new MedicError('MEDIC_CONFIG_INVALID', `${path}  the file contains no test cases`);
   const read = found.map(toCase);
-  const complaints = read.flatMap((one) => ('words' in one ? [one] : []));
+  const complaints = read.flatMap((one) => ('message' in one ? [one] : []));
   if (complaints.length > 0) throw buildConfigError(path, complaints);
-  return read.flatMap((one) => ('words' in one ? [] : [one]));
+  return read.flatMap((one) => ('message' in one ? [] : [one]));
 }
 
 interface Entry {
@@ -61,7 +61,7 @@ function parseValue(path: string, text: string, firstLine: number): unknown {
 }
 
 function toCase({ line, value }: Entry): PolicyCase | ConfigIssue {
-  const no = (text: string): ConfigIssue => ({ code: 'MEDIC_CONFIG_INVALID', at: { line, column: 1 }, words: text });
+  const no = (text: string): ConfigIssue => ({ code: 'MEDIC_CONFIG_INVALID', at: { line, column: 1 }, message: text });
   if (typeof value !== 'object' || value === null || Array.isArray(value))
     return no('a case must be an object like {"command": "df -h", "expect": "read"}.');
   const fields = new Map(Object.entries(value).map(([key, field]) => [key.trim().toLowerCase(), field as unknown]));

@@ -110,7 +110,7 @@ function reportUnknownKeys(
     const complaint = {
       code: 'MEDIC_CONFIG_UNKNOWN_KEY',
       at: source.getKeyPosition(issue.path, key),
-      words: errorText,
+      message: errorText,
     } as const;
     return { complaint, meant: near && formatYamlPath([...issue.path, near]) };
   });
@@ -120,7 +120,7 @@ function reportInvalidValue(issue: z.core.$ZodIssue, source: YamlSource): Config
   const name = issue.path.length === 0 ? 'The file' : `\`${formatYamlPath(issue.path)}\``;
   const errorText =
     issue.input === undefined ? `${name} is missing.` : `${name} ${issue.message}${describeReceived(issue)}.`;
-  return { code: 'MEDIC_CONFIG_INVALID', at: source.getPosition(issue.path), words: errorText };
+  return { code: 'MEDIC_CONFIG_INVALID', at: source.getPosition(issue.path), message: errorText };
 }
 
 /** Describes the value received, unless the key's name suggests a secret. */

@@ -60,26 +60,26 @@ export function parseYamlSource({ path, text: given, firstLine = 1 }: YamlText):
 
 function listSyntaxIssues(document: Document.Parsed, text: string, at: (offset: number) => Position): ConfigIssue[] {
   const found = [...document.errors, ...document.warnings].map(({ code, message, pos: [offset] }): SyntaxIssue => {
-    const cause = code === 'TAB_AS_INDENT' ? { offset, words: TAB_ERROR } : findRootCause(text, offset);
+    const cause = code === 'TAB_AS_INDENT' ? { offset, message: TAB_ERROR } : findRootCause(text, offset);
     if (cause) return cause;
     const errorText =
       code === 'DUPLICATE_KEY' ? `\`${getKeyAt(text, offset)}\` is given more than once` : MESSAGE_OVERRIDES[code];
-    return { offset, words: errorText ?? message };
+    return { offset, message: errorText ?? message };
   });
-  const causes = found.filter(({ words }) => [TAB_ERROR, FENCE_ERROR, QUOTES_ERROR].includes(words));
+  const causes = found.filter(({ message }) => [TAB_ERROR, FENCE_ERROR, QUOTES_ERROR].includes(message));
   const uniqueFaults = new Map(
-    (causes.length > 0 ? causes : found).map((fault) => [`${fault.offset} ${fault.words}`, fault]),
+    (causes.length > 0 ? causes : found).map((fault) => [`${fault.offset} ${fault.message}`, fault]),
   );
-  return [...uniqueFaults.values()].map(({ offset, words }) => ({
+  return [...uniqueFaults.values()].map(({ offset, message }) => ({
     code: 'MEDIC_CONFIG_SYNTAX',
     at: at(offset),
-    words: `${words}.`,
+    message: `${message}.`,
   }));
 }
 
 interface SyntaxIssue {
   readonly offset: number;
-  readonly words: string;
+  readonly message: string;
 }
 
 /** Replacements for parser messages that are aimed at programmers. */
@@ -99,11 +99,11 @@ const FENCE_ERROR = 'This line is a Markdown code fence, not YAML: keep only the
 function findRootCause(text: string, offset: number): SyntaxIssue | null {
   const start = text.lastIndexOf('\n', offset - 1) + 1;
   const lines = text.slice(start);
-  if (/^ *(?:```|~~~)/.test(lines)) return { offset: start, words: FENCE_ERROR };
+  if (/^ *(?:```|~~~)/.test(lines)) return { offset: start, message: FENCE_ERROR };
   const unquoted = /^[ -]*[\w-]+: +(?=\{\{|![\w(])/.exec(lines);
-  if (unquoted) return { offset: start + unquoted[0].length, words: QUOTES_ERROR };
+  if (unquoted) return { offset: start + unquoted[0].length, message: QUOTES_ERROR };
   const tab = /^(?:[^\n]*\n)?? *\t/.exec(lines);
-  return tab && { offset: start + tab[0].length - 1, words: TAB_ERROR };
+  return tab && { offset: start + tab[0].length - 1, message: TAB_ERROR };
 }
 
 const getKeyAt = (text: string, offset: number): string => /^[^\s:]+/.exec(text.slice(offset))?.[0] ?? '';
@@ -112,7 +112,7 @@ const getKeyAt = (text: string, offset: number): string => /^[^\s:]+/.exec(text.
 function listUnusableValues(document: Document.Parsed, at: (offset: number) => Position): ConfigIssue[] {
   const found: ConfigIssue[] = [];
   const complain = (errorText: string, { range }: Node) =>
-    found.push({ code: 'MEDIC_CONFIG_SYNTAX', at: at(range?.[0] ?? 0), words: errorText });
+    found.push({ code: 'MEDIC_CONFIG_SYNTAX', at: at(range?.[0] ?? 0), message: errorText });
   visit(document, {
     Alias(_key, alias) {
       if (!alias.resolve(document)) complain(`\`*${alias.source}\` does not match any anchor defined above it.`, alias);
@@ -136,7 +136,9 @@ function toPlainValue(document: Document.Parsed, path: string, at: (offset: numb
   try {
     return document.toJS();
   } catch (failure) {
-    throw buildConfigError(path, [{ code: 'MEDIC_CONFIG_SYNTAX', at: at(0), words: `${(failure as Error).message}.` }]);
+    throw buildConfigError(path, [
+      { code: 'MEDIC_CONFIG_SYNTAX', at: at(0), message: `${(failure as Error).message}.` },
+    ]);
   }
 }
 

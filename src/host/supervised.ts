@@ -16,7 +16,7 @@ export interface Transport extends Pick<Host, 'name' | 'journalDir' | 'isRemote'
   /** The host on which `enter` runs. */
   readonly from: LocalHost;
   /** Builds an error message from the output that was received when bash did not start. */
-  readonly explain: (words: string) => string;
+  readonly explain: (message: string) => string;
 }
 
 /** The bash that runs a host's commands, and how it is started on the machine. */

@@ -5,7 +5,7 @@ import type { QuorumState } from './quorum-state.js';
 /** A member that is not healthy. */
 export interface ImpairedMember {
   readonly id: Target;
-  readonly words: string;
+  readonly description: string;
   /** `false` if the only problem is that the member's liveness is unknown. */
   readonly certain: boolean;
 }
@@ -23,7 +23,7 @@ export function listOtherImpairedMembers({ members }: QuorumState, acted: readon
     .filter(({ alive, impaired }) => impaired !== null || alive !== 'yes')
     .map(({ id, alive, impaired }) => ({
       id,
-      words: impaired ?? (alive === 'no' ? 'down' : 'possibly down'),
+      description: impaired ?? (alive === 'no' ? 'down' : 'possibly down'),
       certain: impaired !== null || alive === 'no',
     }))
     .sort((a, b) => (a.id < b.id ? -1 : 1));

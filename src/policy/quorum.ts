@@ -202,6 +202,6 @@ function checkOneMemberAtATime(state: QuorumState, influence: Influence): Quorum
   const elsewhere = listOtherImpairedMembers(state, acted);
   const other = elsewhere.find(({ certain }) => certain) ?? elsewhere[0];
   if (acted.length === 0 || !other) return null;
-  const reason = `${prefixMemberName(other.id, other.words)}; action on ${acted.join(' and ')} must wait until that member recovers`;
+  const reason = `${prefixMemberName(other.id, other.description)}; action on ${acted.join(' and ')} must wait until that member recovers`;
   return { kind: other.certain ? 'broken' : 'unproven', reason };
 }

@@ -58,7 +58,7 @@ export interface ResponderDeps {
   };
   readonly answerUnrecorded: (query: UnrecordedQuery) => Promise<Evidence>;
   /** Receives notes for the user about how an activity's result was obtained. Each note is shown once. */
-  readonly note: (words: string) => void;
+  readonly note: (message: string) => void;
 }
 
 /**

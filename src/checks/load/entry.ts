@@ -39,15 +39,15 @@ export class InvalidEntry extends Error {
 
 export const selectEntry = (entry: Entry, path: YamlPath): Entry => ({ ...entry, yaml: selectYaml(entry.yaml, path) });
 
-export const toMistake = (file: string, { code, at, words }: ConfigIssue): Mistake => ({
+export const toMistake = (file: string, { code, at, message }: ConfigIssue): Mistake => ({
   code,
   file,
   ...at,
-  message: words,
+  message,
 });
 
 export const buildMistake = ({ file }: Entry, at: Position, message: string): Mistake =>
-  toMistake(file, { code: 'MEDIC_CONFIG_INVALID', at, words: message });
+  toMistake(file, { code: 'MEDIC_CONFIG_INVALID', at, message });
 
 /**
  * Throws `InvalidEntry` for the entry's value at `path`, so that the entry is skipped. `offset` is a position within

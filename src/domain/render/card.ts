@@ -32,7 +32,7 @@ export const buildRationaleSections = (rationale: ProposalRationale): readonly [
   ['ticket', [`${rationale.id}  severity ${rationale.severity}`]],
   ['symptom', [rationale.symptom]],
   ['why', formatReasoning(rationale)],
-  ...describeJustification(rationale.proposal).map(({ name, words }): Section => [name, [words]]),
+  ...describeJustification(rationale.proposal).map(({ name, text }): Section => [name, [text]]),
 ];
 
 /** A plan and its policy decisions. */

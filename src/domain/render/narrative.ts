@@ -320,7 +320,7 @@ function describeProposal({
   return {
     lines: [
       by === undefined ? title : `${title} (by ${formatAuthor({ by, signed })})`,
-      ...describeJustification(grounds).map(({ name, words }) => `${name}: ${words}`),
+      ...describeJustification(grounds).map(({ name, text }) => `${name}: ${text}`),
       ...steps.flatMap((step, i) => [
         `step ${i + 1}: ${describeStep(step)} (undo: ${describeRollback(step)})`,
         ...(step.change?.diff ?? []).map((line) => `  ${line}`),

@@ -20,15 +20,15 @@ export function describeJustification({
   probeResult,
 }: Pick<Proposal, 'test' | 'alternative' | 'probe' | 'probeResult'>): {
   readonly name: string;
-  readonly words: string;
+  readonly text: string;
 }[] {
   return [
     ...(test
-      ? [{ name: 'test', words: `${test.evidence}; the cause would have been refuted by: ${test.wouldHaveRefuted}` }]
+      ? [{ name: 'test', text: `${test.evidence}; the cause would have been refuted by: ${test.wouldHaveRefuted}` }]
       : []),
-    ...(alternative ? [{ name: 'weighed', words: `${formatCause(alternative.cause)}: ${alternative.why}` }] : []),
-    ...(probeResult ? [{ name: 'probe', words: probeResult }] : []),
-    ...(probe ? [{ name: 'verify', words: `${describeProbeGoal(probe)}, and the health checks pass` }] : []),
+    ...(alternative ? [{ name: 'weighed', text: `${formatCause(alternative.cause)}: ${alternative.why}` }] : []),
+    ...(probeResult ? [{ name: 'probe', text: probeResult }] : []),
+    ...(probe ? [{ name: 'verify', text: `${describeProbeGoal(probe)}, and the health checks pass` }] : []),
   ];
 }
 

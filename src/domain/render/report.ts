@@ -16,7 +16,7 @@ import { buildOverview, formatSectionsAsText } from './overview.js';
  */
 export function renderHandoffSummary(ticket: Ticket, reason: string): string {
   const nextCommands = listNextCommands({ ...ticket, phase: 'escalated' }).map(
-    ({ words, what }) => `./medic ${words}  (${what})`,
+    ({ args, what }) => `./medic ${args}  (${what})`,
   );
   return [
     `${ticket.id} needs a person: ${reason}`,

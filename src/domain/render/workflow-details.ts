@@ -39,7 +39,7 @@ export function formatWorkflowDetails(
   { awaiting, command, options = '', rejected }: DetailsContext,
 ): string {
   const { phase, severity, pending } = ticket;
-  const formatCommand = (words: string) => formatCodeBlock(`${command} ${words}${options}`);
+  const formatCommand = (args: string) => formatCodeBlock(`${command} ${args}${options}`);
   const instructions = formatInstructions(ticket, formatCommand);
   const advice =
     instructions.length > 0 ? 'Follow the instructions below.' : 'The ticket is not waiting for your input.';
@@ -57,7 +57,7 @@ export function formatWorkflowDetails(
     formatSections(sections.slice(0, planAt)),
     ...(pending?.proposal.steps ?? []).flatMap(formatStep),
     formatSections(sections.slice(planAt)),
-    ...commands.flatMap(({ words, what }) => [`${capitalise(what)}:`, formatCommand(words)]),
+    ...commands.flatMap(({ args, what }) => [`${capitalise(what)}:`, formatCommand(args)]),
   ]
     .filter((part) => part !== '')
     .join('\n\n');
@@ -72,7 +72,7 @@ export function describeNeed(ticket: Ticket): string | null {
   return phase === 'escalated' ? (findLastHandover(ticket)?.because ?? ticket.symptom) : null;
 }
 
-type CommandFormatter = (words: string) => string;
+type CommandFormatter = (args: string) => string;
 
 function formatInstructions(ticket: Ticket, formatCommand: CommandFormatter): string[] {
   const { id, phase, pending, errand, taken } = ticket;

@@ -69,7 +69,7 @@ function diagnoseFromHosts(state: TikvState, store: Target): HostDiagnosis | nul
   if (cuts.length > 0)
     return {
       cause: cuts.length === 1 ? 'peer-link-loss' : 'link-loss',
-      because: cuts.map(({ words }) => words).join('; '),
+      because: cuts.map(({ description }) => description).join('; '),
     };
   const networkQuality = getNetworkQuality(state, store);
   if (networkQuality?.isSlow || networkQuality?.isLossy)

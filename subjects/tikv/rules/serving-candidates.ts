@@ -57,14 +57,15 @@ function assessPaused(facts: TikvFacts, store: Target): Assessment {
     const message = `the client port is failing (${describeClientPort(endpoint.value)}), but the status port responds`;
     return supported(endpoint.value.kind === 'refused' ? 0.9 : 0.7, message, { for: against });
   }
-  const words = `the store's client port was not checked (${endpoint.reason})`;
-  if (!getLeaderLoss(facts.state, store)?.known) return open(0.2, `${words}, and the store's leader count is unknown`);
+  const description = `the store's client port was not checked (${endpoint.reason})`;
+  if (!getLeaderLoss(facts.state, store)?.known)
+    return open(0.2, `${description}, and the store's leader count is unknown`);
   if (!isDrained(facts.state, store))
     return refuted(
-      `${words}, and there is no sign that the store lost its leaders while it was still sending heartbeats to PD`,
+      `${description}, and there is no sign that the store lost its leaders while it was still sending heartbeats to PD`,
       { against },
     );
-  return undecided(`${words}, and the store lost its leaders although it is running`, {
+  return undecided(`${description}, and the store lost its leaders although it is running`, {
     checkNext: `connectivity to the client port of ${store}`,
   });
 }

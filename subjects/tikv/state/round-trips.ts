@@ -54,7 +54,7 @@ const formatMs = (ms: number): string => (ms < 10 ? ms.toFixed(1) : ms.toFixed(0
 export interface BrokenLink {
   readonly other: Target;
   /** Description of the loss, such as `packets from tikv-2 to tikv-0 are lost`. */
-  readonly words: string;
+  readonly description: string;
 }
 
 /**
@@ -70,9 +70,9 @@ export function listBrokenLinks(state: TikvState, node: Target): readonly Broken
   return members.flatMap(({ name: other }) => {
     const [here, there] = [hears(node, other), hears(other, node)];
     if (other === node || (here === undefined && there === undefined)) return [];
-    if (here === 'calls') return [{ other, words: `packets from ${node} to ${other} are lost` }];
-    if (there === 'calls') return [{ other, words: `packets from ${other} to ${node} are lost` }];
-    return here === there ? [{ other, words: `${node} and ${other} cannot reach each other` }] : [];
+    if (here === 'calls') return [{ other, description: `packets from ${node} to ${other} are lost` }];
+    if (there === 'calls') return [{ other, description: `packets from ${other} to ${node} are lost` }];
+    return here === there ? [{ other, description: `${node} and ${other} cannot reach each other` }] : [];
   });
 }
 

@@ -18,19 +18,19 @@ const FILES = {
 /** Runs `use` with a search that reports whether it had to read the documents. */
 const withSearch = (
   use: (
-    search: (words: string) => Promise<{ names: string[]; hasRead: boolean }>,
+    search: (query: string) => Promise<{ names: string[]; hasRead: boolean }>,
     folder: string,
     knowledge: KnowledgeBase,
   ) => Promise<void>,
 ) =>
   withKnowledge(FILES, (knowledge, folder) => {
-    const search = async (words: string) => {
+    const search = async (query: string) => {
       let hasRead = false;
       const read = () => {
         hasRead = true;
         return knowledge.read();
       };
-      const { found } = await searchWithSavedIndex(words, {
+      const { found } = await searchWithSavedIndex(query, {
         settings: '',
         open: async () => ({ folder, knowledge: { read } }),
         indexFile: join(folder, '.index'),
@@ -45,10 +45,10 @@ describe('the saved search index', () => {
     withSearch(async (search, _folder, knowledge) => {
       expect(await search('split brain')).toEqual({ names: ['cache'], hasRead: true });
       const { search: full } = await knowledge.read();
-      for (const words of ['restart node-12', 'dashbord', 'FAIL'])
-        expect(await search(words)).toEqual({
+      for (const query of ['restart node-12', 'dashbord', 'FAIL'])
+        expect(await search(query)).toEqual({
           names: full
-            .find(words)
+            .find(query)
             .slice(0, 20)
             .map(({ document }) => document.name),
           hasRead: false,
