@@ -39,7 +39,7 @@ const SPOOL_AFTER_MS = 7_000;
 
 /** An intake endpoint: its size limit, authentication and handler. */
 interface IntakeEndpoint {
-  readonly mostBytes: number;
+  readonly maxBytes: number;
   /** The sender whose signature is required. If omitted, the bearer token is required. */
   readonly signer?: Signer;
   readonly handle: (sent: IntakeRequest, options: IntakeOptions) => Promise<Reply>;
@@ -54,10 +54,10 @@ interface IntakeRequest {
 const ENDPOINTS: Readonly<Record<string, IntakeEndpoint>> = {
   // The size limit is high, because Alertmanager sends a whole alert group in one request and does not retry after a
   // 413. The body is read only after the token has been checked.
-  '/intake/alertmanager': { mostBytes: 32 * MIB, handle: handleAlerts },
-  '/intake/github': { mostBytes: MIB, signer: 'github', handle: handleGithub },
-  '/intake/pagerduty': { mostBytes: MIB, signer: 'pagerduty', handle: handlePagerduty },
-  '/intake/files': { mostBytes: 4 * MIB, handle: handleFile },
+  '/intake/alertmanager': { maxBytes: 32 * MIB, handle: handleAlerts },
+  '/intake/github': { maxBytes: MIB, signer: 'github', handle: handleGithub },
+  '/intake/pagerduty': { maxBytes: MIB, signer: 'pagerduty', handle: handlePagerduty },
+  '/intake/files': { maxBytes: 4 * MIB, handle: handleFile },
 };
 
 /**
@@ -94,8 +94,8 @@ async function handleRequest(request: IncomingMessage, options: IntakeOptions): 
   if (request.method !== 'POST') return errorReply(405, 'only POST is allowed');
   const authFailure = endpoint.signer === undefined ? await checkBearerToken(request, options) : null;
   if (authFailure) return authFailure;
-  const body = await readBody(request, endpoint.mostBytes);
-  if (body === null) return errorReply(413, `the body exceeds the limit of ${endpoint.mostBytes} bytes`);
+  const body = await readBody(request, endpoint.maxBytes);
+  if (body === null) return errorReply(413, `the body exceeds the limit of ${endpoint.maxBytes} bytes`);
   const sent = { url, headers: request.headers, body };
   return (endpoint.signer && (await checkSignature(endpoint.signer, sent, options))) ?? endpoint.handle(sent, options);
 }

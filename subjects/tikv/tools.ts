@@ -26,12 +26,12 @@ const PD_SUBCOMMANDS: Readonly<Record<string, ReadOnlySpec>> = {
   'cluster|health|member|ping|label|service-gc-safepoint|min-resolved-ts|store|stores': {},
   'member leader show, cluster status, store limit, stores show, stores show limit, scheduler show, operator show': {},
   'hot (read|write|store), config placement-rules show, unsafe remove-failed-stores show': { operands: [ID] },
-  'store|region|tso, region (store|sibling), operator check': { operands: [ID], least: 1 },
-  'store check': { operands: [WORD], least: 1, most: 1 },
-  'config show, region check, operator show, scheduler (show|describe)': { operands: [WORD], least: 0 },
-  'region (topread|topwrite|topsize|topconfver|topversion|topcpu)': { operands: [WORD], most: 2 },
-  'region key': { values: { format: WORD }, operands: ['text'], least: 1, most: 1 },
-  'label store': { operands: ['text'], least: 1 },
+  'store|region|tso, region (store|sibling), operator check': { operands: [ID], minOperands: 1 },
+  'store check': { operands: [WORD], minOperands: 1, maxOperands: 1 },
+  'config show, region check, operator show, scheduler (show|describe)': { operands: [WORD], minOperands: 0 },
+  'region (topread|topwrite|topsize|topconfver|topversion|topcpu)': { operands: [WORD], maxOperands: 2 },
+  'region key': { values: { format: WORD }, operands: ['text'], minOperands: 1, maxOperands: 1 },
+  'label store': { operands: ['text'], minOperands: 1 },
 };
 
 const TIKV_CTL: ReadOnlySpec = {
@@ -73,7 +73,7 @@ export const READ_ONLY_TOOL_CLASSIFIERS: readonly CommandClassifier[] = [
   ...buildSubcommandClassifiers('tiup', TIUP, {
     '': { checkOptions: ({ given }): Finding => (given.length > 0 ? 'reads' : 'unknown') },
     'cluster (list|audit), status': {},
-    'cluster (display|audit)': { operands: [/^(?!cleanup$)[\w-]+$/], least: 1, most: 1 },
+    'cluster (display|audit)': { operands: [/^(?!cleanup$)[\w-]+$/], minOperands: 1, maxOperands: 1 },
   }),
   ...buildProgramClassifiers(
     Object.fromEntries(

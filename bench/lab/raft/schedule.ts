@@ -54,7 +54,7 @@ function pickSettings(random: Random): Settings {
  */
 function generateRequests(random: Random): ScheduledEvent[] {
   const writeShare = random.pick([0, 0.05, 0.5]);
-  return generateEventTimes(random, { least: 20, most: 2 * TICK }).map((at) => ({
+  return generateEventTimes(random, { min: 20, max: 2 * TICK }).map((at) => ({
     at,
     deed: random.chance(writeShare) ? 'write' : 'read',
     dice: at,
@@ -73,15 +73,15 @@ function generateFaults(random: Random): ScheduledEvent[] {
   const chosen = names.filter(() => random.chance(share));
   if (chosen.includes('enterJoint') || chosen.includes('splitHalves')) chosen.push('leaveJoint');
   const maxDuration = random.pick([10, 20, 40]) * TICK;
-  return generateEventTimes(random, { least: 2 * TICK, most: maxDuration }).map((at) => ({
+  return generateEventTimes(random, { min: 2 * TICK, max: maxDuration }).map((at) => ({
     at,
     deed: random.pick<SimulationActionName>(['heal', ...chosen]),
     dice: random.between(0, 2 ** 31),
   }));
 }
 
-function generateEventTimes(random: Random, { least, most }: { least: number; most: number }): number[] {
+function generateEventTimes(random: Random, { min, max }: { min: number; max: number }): number[] {
   const all: number[] = [];
-  for (let at = random.between(least, most); at < FAULT_PHASE_DURATION; at += random.between(least, most)) all.push(at);
+  for (let at = random.between(min, max); at < FAULT_PHASE_DURATION; at += random.between(min, max)) all.push(at);
   return all;
 }

@@ -18,7 +18,7 @@ export interface InjectedFault {
 export interface InjectFaultOptions {
   readonly lab: Lab;
   /** The store with the most leaders. */
-  readonly most: string;
+  readonly busiestStore: string;
   readonly target: TargetSelector;
   readonly folder: string;
 }
@@ -33,14 +33,14 @@ function ignoreTombstoneError(error: unknown): void {
 /** Injects a scene's fault into the lab. For a restart, resolves once the store has started again. */
 export async function injectSceneFault(
   fault: SceneFault,
-  { lab, most, target, folder }: InjectFaultOptions,
+  { lab, busiestStore, target, folder }: InjectFaultOptions,
 ): Promise<InjectedFault> {
   const at = Date.now();
   if (fault.kind === 'nothing') return { what: 'no fault', at, heal: noop };
   if (fault.kind === 'restart') {
-    await lab.stop(most);
-    await lab.start(most);
-    return { what: `${most} was stopped with SIGTERM and restarted`, at, heal: noop };
+    await lab.stop(busiestStore);
+    await lab.start(busiestStore);
+    return { what: `${busiestStore} was stopped with SIGTERM and restarted`, at, heal: noop };
   }
   const journal = openChaosJournal(join(folder, 'chaos'));
   const { injection } = await injectFault({ fault: fault.name, labDir: lab.dir, target, journal });

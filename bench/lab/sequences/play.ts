@@ -65,12 +65,14 @@ async function playScene({ lab, load, scene, folder }: PlaySceneOptions): Promis
   const recorder = startRecorder({ lab, load });
   await realSeconds(PRE_FAULT_S);
   const names = await fetchStoreNames(lab);
-  const [most = ''] = [...(await leadersByStore(lab.topology()))].sort(([, a], [, b]) => b - a)[0] ?? [];
+  const [busiestStore = ''] = [...(await leadersByStore(lab.topology()))].sort(([, a], [, b]) => b - a)[0] ?? [];
   if (scene.heartbeatAgeS !== undefined)
-    await waitForHeartbeatAge({ lab, recorder, store: most, ageS: scene.heartbeatAgeS });
+    await waitForHeartbeatAge({ lab, recorder, store: busiestStore, ageS: scene.heartbeatAgeS });
   const target =
-    scene.heartbeatAgeS === undefined ? ({ pick: 'most-leaders' } as const) : ({ pick: 'named', name: most } as const);
-  const done = await injectSceneFault(scene.fault, { lab, most, target, folder });
+    scene.heartbeatAgeS === undefined
+      ? ({ pick: 'most-leaders' } as const)
+      : ({ pick: 'named', name: busiestStore } as const);
+  const done = await injectSceneFault(scene.fault, { lab, busiestStore, target, folder });
   await sleep(done.at + (scene.heldS * 1_000) / getTimeScale(lab) - Date.now());
   await done.heal();
   const healedAt = Date.now();

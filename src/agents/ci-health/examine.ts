@@ -23,7 +23,7 @@ export function examineRuns(inputFiles: readonly InputFile[]): Analysis {
   if (runs.length === 0) return inconclusive('no test report could be read', { gaps });
   const groups = groupFailures(histories).sort((a, b) => rank(a) - rank(b) || b.tests.length - a.tests.length);
   const worst = groups[0]?.course.kind;
-  const tests = runs.reduce((most, run) => Math.max(most, run.passedInSummary ?? 0), histories.size);
+  const tests = runs.reduce((max, run) => Math.max(max, run.passedInSummary ?? 0), histories.size);
   if (tests === 0 && gaps.length === 0) return inconclusive('no tests ran, according to the reports', { gaps });
   return {
     verdict: worst === 'once' ? CANNOT_TELL : (worst ?? 'healthy'),

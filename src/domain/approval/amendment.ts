@@ -75,10 +75,10 @@ function findShapeError(amendment: unknown): string | null {
   const { proposal, basisHash, by, note, steps, expiresAt, signature } = amendment;
   if (![proposal, basisHash, by, note].every(isText)) return 'expected {proposal, basisHash, by, note, steps}';
   if (![expiresAt, signature].every(isOptionalText)) return 'expiresAt and signature must be strings if present';
-  for (const [name, most] of Object.entries(MAX_CHARACTERS)) {
+  for (const [name, max] of Object.entries(MAX_CHARACTERS)) {
     const text = amendment[name];
-    if (!isOptionalText(text) || String(text ?? '').length > most)
-      return `the ${name} must be text of at most ${most} characters`;
+    if (!isOptionalText(text) || String(text ?? '').length > max)
+      return `the ${name} must be text of at most ${max} characters`;
   }
   if (!Array.isArray(steps) || steps.length === 0)
     return 'a plan needs at least one step; to reject the plan, use `./medic deny`';

@@ -58,7 +58,7 @@ const COMPRESSED_GREP: ReadOnlySpec = { ...GREP, flags: 'abcEFGHhiIlLnoPqsvwxz',
 const JSON_TOOL: ReadOnlySpec = {
   values: { m: /^json\.tool$/ },
   operands: ['file'],
-  most: 1,
+  maxOperands: 1,
   must: 'm',
   order: 'first',
 };
@@ -106,7 +106,13 @@ export const FILE_READERS: Readonly<Record<string, ReadOnlySpec>> = {
     values: { 'k t key field-separator': 'text' },
     operands: ['file'],
   },
-  uniq: { flags: 'cdiuD', longs: ['count', 'repeated'], values: { 'f s w': 'text' }, operands: ['file'], most: 1 },
+  uniq: {
+    flags: 'cdiuD',
+    longs: ['count', 'repeated'],
+    values: { 'f s w': 'text' },
+    operands: ['file'],
+    maxOperands: 1,
+  },
   tr: { flags: 'cCdst', operands: ['text'] },
   column: { flags: 'tnxJ', longs: ['table'], values: { 's o c N': 'text' }, operands: ['file'] },
   numfmt: {
@@ -117,7 +123,7 @@ export const FILE_READERS: Readonly<Record<string, ReadOnlySpec>> = {
   strings: { flags: 'a', values: { n: 'text' }, operands: ['file'] },
   od: { flags: 'abcdoxv', values: { 'A N j t w': 'text' }, operands: ['file'] },
   hexdump: { flags: 'Cbcdoxv', values: { 'n s': 'text' }, operands: ['file'] },
-  xxd: { flags: 'bpu', values: { 'l s c g': 'text' }, operands: ['file'], most: 1 },
+  xxd: { flags: 'bpu', values: { 'l s c g': 'text' }, operands: ['file'], maxOperands: 1 },
   cmp: { flags: 'ls', operands: ['file'] },
   diff: {
     flags: 'uqrsiwbBNy',

@@ -77,7 +77,7 @@ const SUBCOMMANDS: Readonly<Record<string, ReadOnlySpec>> = {
   },
   blame: { flags: 'wMCslef', longs: ['date'], values: { 'L date': 'text' }, operands: [checkRepositoryArgument] },
   'ls-tree': { flags: 'rtdlz', longs: ['name-only', 'name-status', 'long'], operands: [checkRepositoryArgument] },
-  'cat-file': { flags: 'pts', operands: [checkRepositoryArgument], most: 2 },
+  'cat-file': { flags: 'pts', operands: [checkRepositoryArgument], maxOperands: 2 },
   'rev-parse': {
     longs: ['short', 'verify', 'quiet', 'abbrev-ref'],
     values: { short: 'text' },

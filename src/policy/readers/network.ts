@@ -23,20 +23,20 @@ export const NETWORK_READERS: Readonly<Record<string, ReadOnlySpec>> = {
     flags: 'nqDv46',
     values: { c: 20, 'W w': 60, i: /^(0\.[2-9]\d*|[1-9]\d*(\.\d+)?)$/, s: 9_000, 'I t M': 'text' },
     operands: ['host'],
-    least: 1,
-    most: 1,
+    minOperands: 1,
+    maxOperands: 1,
     needs: 'c',
     getWaitSeconds: durationFromOptions('c', 'i', 1),
   },
-  traceroute: { flags: 'nITU46', values: { 'm q w p': 60 }, operands: ['host'], least: 1, most: 1 },
-  tracepath: { flags: 'n46b', values: { 'm p': 60 }, operands: ['host'], least: 1, most: 1 },
+  traceroute: { flags: 'nITU46', values: { 'm q w p': 60 }, operands: ['host'], minOperands: 1, maxOperands: 1 },
+  tracepath: { flags: 'n46b', values: { 'm p': 60 }, operands: ['host'], minOperands: 1, maxOperands: 1 },
   mtr: {
     flags: 'rnwbz46T',
     longs: ['report', 'no-dns', 'report-wide'],
     values: { c: 20, 'i P': 60 },
     operands: ['host'],
-    least: 1,
-    most: 1,
+    minOperands: 1,
+    maxOperands: 1,
     needs: 'c',
     checkOptions: ({ given }) =>
       given.some(({ name }) => /^(r|report|w|report-wide)$/.test(name))
@@ -44,17 +44,17 @@ export const NETWORK_READERS: Readonly<Record<string, ReadOnlySpec>> = {
         : { ask: 'mtr does not exit unless it is run with --report' },
   },
   dig: { flags: '46', values: { x: 'host', t: 'text', p: PORTS }, operands: [checkDigOperand] },
-  nslookup: { operands: ['host'], least: 1, most: 2 },
-  host: { flags: 'av46', values: { 't W': 'text' }, operands: ['host'], least: 1, most: 2 },
-  getent: { operands: [/^a?hosts(v[46])?$/, 'host'], least: 2 },
+  nslookup: { operands: ['host'], minOperands: 1, maxOperands: 2 },
+  host: { flags: 'av46', values: { 't W': 'text' }, operands: ['host'], minOperands: 1, maxOperands: 2 },
+  getent: { operands: [/^a?hosts(v[46])?$/, 'host'], minOperands: 2 },
   nc: buildPortProbeSpec(),
   ncat: buildPortProbeSpec(),
   ethtool: {
     flags: 'Sikgcam',
     longs: ['statistics', 'driver', 'show-features', 'show-ring', 'show-coalesce', 'show-pause'],
     operands: [/^[\w.@-]+$/],
-    least: 1,
-    most: 1,
+    minOperands: 1,
+    maxOperands: 1,
   },
   iptables: buildFirewallListSpec(),
   ip6tables: buildFirewallListSpec(),
@@ -85,7 +85,7 @@ export const NETWORK_READERS: Readonly<Record<string, ReadOnlySpec>> = {
       connect: 'host',
     },
     operands: [/^(x509|s_client|verify|version|crl)$/, 'file'],
-    least: 1,
+    minOperands: 1,
     checkOptions: ({ operands, given }) =>
       operands[0]?.text === 's_client' && !given.some(({ name }) => name === 'connect') ? 'unknown' : 'reads',
   },
@@ -96,8 +96,8 @@ function buildPortProbeSpec(): ReadOnlySpec {
     flags: 'zvnu46',
     values: { 'w G': 60 },
     operands: ['host', PORTS],
-    least: 2,
-    most: 8,
+    minOperands: 2,
+    maxOperands: 8,
     must: 'z',
   };
 }
@@ -108,7 +108,7 @@ function buildFirewallListSpec(): ReadOnlySpec {
     longs: ['line-numbers'],
     values: { t: 'text' },
     operands: ['text'],
-    most: 1,
+    maxOperands: 1,
     checkOptions: ({ given }: ParsedArguments): Finding =>
       given.some(({ name }) => /^[LS]$/.test(name)) ? 'reads' : 'unknown',
   };
@@ -153,7 +153,7 @@ export const NETWORK_CLASSIFIERS: readonly CommandClassifier[] = [
     {
       [IP_OBJECTS]: {},
       [`${IP_OBJECTS} (show|sh|s|list|ls|lst)`]: TEXT_OPERANDS,
-      'r(oute|o)? (get|g)': { operands: [/^[\da-fA-F.:/]+$/, 'text'], least: 1 },
+      'r(oute|o)? (get|g)': { operands: [/^[\da-fA-F.:/]+$/, 'text'], minOperands: 1 },
     },
   ),
   ...buildSubcommandClassifiers(

@@ -54,11 +54,11 @@ export interface ReadOnlySpec extends Omit<OptionSpec, 'valued' | 'longValued'> 
    */
   readonly operands?: readonly ArgumentKind[] | ((given: readonly ParsedOption[]) => readonly ArgumentKind[]);
   /** Maximum number of operands in a read-only call. For example, `uniq IN OUT` writes to its second operand. */
-  readonly most?: number;
+  readonly maxOperands?: number;
   /**
    * Minimum number of operands in a read-only call. With fewer operands, the program performs a different operation.
    */
-  readonly least?: number;
+  readonly minOperands?: number;
   /** Options that make the program run forever, such as `-f`. */
   readonly endless?: readonly string[];
   /** An option without which the program is not read-only. */
@@ -172,8 +172,9 @@ function withSubcommand(subcommand: readonly string[], common: ReadOnlySpec, rea
     longs: [...(common.longs ?? []), ...(reader.longs ?? [])],
     values: { ...common.values, ...reader.values },
     operands: [...subcommand.map((word) => new RegExp(`^(?:${word})$`)), ...operands],
-    least: subcommand.length + (reader.least ?? 0),
-    most: operands.length === 0 ? subcommand.length : subcommand.length + (reader.most ?? Number.POSITIVE_INFINITY),
+    minOperands: subcommand.length + (reader.minOperands ?? 0),
+    maxOperands:
+      operands.length === 0 ? subcommand.length : subcommand.length + (reader.maxOperands ?? Number.POSITIVE_INFINITY),
   };
 }
 
@@ -196,9 +197,9 @@ function checkOperands(
   { inventory, folder }: OperandContext,
 ): Finding[] {
   const { given, operands } = options;
-  const { least = 0, most = Number.POSITIVE_INFINITY, descends = [], operands: declared = [] } = reader;
+  const { minOperands = 0, maxOperands = Number.POSITIVE_INFINITY, descends = [], operands: declared = [] } = reader;
   const kinds = typeof declared === 'function' ? declared(given) : declared;
-  if (operands.length < least || operands.length > (kinds.length === 0 ? 0 : most)) return ['unknown'];
+  if (operands.length < minOperands || operands.length > (kinds.length === 0 ? 0 : maxOperands)) return ['unknown'];
   const whole = given.some(({ name }) => descends.includes(name));
   return operands.map((word, at) => {
     const kind = kinds[Math.min(at, kinds.length - 1)] ?? 'text';

@@ -71,7 +71,7 @@ const CONTAINERS: Readonly<Record<string, ReadOnlySpec>> = {
     values: { 'f filter format o output name state label last': 'text' },
     operands: [NAME],
   },
-  'top|port|diff': { operands: [NAME, /^-?[\w,]+$/], least: 1 },
+  'top|port|diff': { operands: [NAME, /^-?[\w,]+$/], minOperands: 1 },
   'inspect, container inspect': {
     flags: 's',
     longs: ['size'],
@@ -80,7 +80,7 @@ const CONTAINERS: Readonly<Record<string, ReadOnlySpec>> = {
       type: 'text',
     },
     operands: [NAME],
-    least: 1,
+    minOperands: 1,
   },
   'logs, container logs': {
     flags: 't',
@@ -88,8 +88,8 @@ const CONTAINERS: Readonly<Record<string, ReadOnlySpec>> = {
     values: { 'n tail since until': 'text' },
     endless: ['f', 'follow'],
     operands: [NAME],
-    least: 1,
-    most: 1,
+    minOperands: 1,
+    maxOperands: 1,
   },
   stats: {
     flags: 'a',
@@ -163,7 +163,7 @@ const KUBERNETES = buildSubcommandClassifiers(
       longs: ['watch=false'],
       values: { timeout: 'text' },
       operands: [NAME],
-      least: 1,
+      minOperands: 1,
       needs: 'watch=false',
     },
   },

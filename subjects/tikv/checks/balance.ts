@@ -40,9 +40,9 @@ function checkLeaderBalance(state: TikvState): Finding {
     .map((store) => getPdStoreView(state, store));
   const counts = opinions.flatMap((pdView) => (pdView.kind === 'listed' ? [pdView.store.leaders] : []));
   if (counts.length < opinions.length || counts.length === 0) return UNKNOWN;
-  const [most, least] = [Math.max(...counts), Math.min(...counts)];
-  if (most - least <= PROFILES[state.profile].thresholds.leaderSpread) return PASSED;
-  return broken('info', `leaders per store range from ${least} to ${most}`);
+  const [max, min] = [Math.max(...counts), Math.min(...counts)];
+  if (max - min <= PROFILES[state.profile].thresholds.leaderSpread) return PASSED;
+  return broken('info', `leaders per store range from ${min} to ${max}`);
 }
 
 /** TiKV reserves 5% of a disk by default, and refuses writes when no more than that is free. */

@@ -54,9 +54,9 @@ function listEqualScoreExpectations(clusterState: TikvState): Expectation[] {
   if (stores.length < opinions.length || stores.some(({ state }) => state !== 'Up')) return [];
   const { leaderSpread } = PROFILES[clusterState.profile].thresholds;
   return BALANCED_RESOURCES.flatMap(({ what, count, score }) => {
-    const [least, most] = getMinMax(stores.map(count));
-    if (most - least <= leaderSpread || !areEqual(stores.map(score))) return [];
-    const reason = `${what} per store range from ${least} to ${most}, but PD's balance scores for the stores are equal`;
+    const [min, max] = getMinMax(stores.map(count));
+    if (max - min <= leaderSpread || !areEqual(stores.map(score))) return [];
+    const reason = `${what} per store range from ${min} to ${max}, but PD's balance scores for the stores are equal`;
     return [{ kind: 'even-by-score' as const, target: null, reason }];
   });
 }
@@ -74,8 +74,8 @@ const BALANCED_RESOURCES: readonly {
 const SCORE_TOLERANCE = 0.1;
 
 function areEqual(scores: readonly number[]): boolean {
-  const [least, most] = getMinMax(scores);
-  return most > 0 && most - least <= SCORE_TOLERANCE * most;
+  const [min, max] = getMinMax(scores);
+  return max > 0 && max - min <= SCORE_TOLERANCE * max;
 }
 
 const getMinMax = (values: readonly number[]): readonly [number, number] => [Math.min(...values), Math.max(...values)];

@@ -22,7 +22,7 @@ function createMemoryClient({ failing = {} as Record<string, string>, losesWrite
     },
     get: async (key) => ({ ok: true, value: kept.get(key) ?? null, address: ADDRESS }),
   };
-  return { client, most: concurrency };
+  return { client, concurrency };
 }
 
 const waitForProbedRegions = (probe: ServiceProbe, regions = KEYS.length) =>
@@ -98,9 +98,9 @@ describe('the service probe', () => {
   });
 
   it('never exceeds its limit on concurrent requests', async () => {
-    const { client, most } = createMemoryClient();
+    const { client, concurrency } = createMemoryClient();
     const probe = start(client);
     await waitForProbedRegions(probe);
-    expect(most.ever).toBeLessThanOrEqual(2);
+    expect(concurrency.ever).toBeLessThanOrEqual(2);
   });
 });
