@@ -44,14 +44,16 @@ export function createOutbox({ client, taskQueue, targets, webUrl }: OutboxOptio
   }
 
   return {
-    async enqueue({ to, ...told }) {
+    async enqueue({ to, ...content }) {
       const notification = {
-        ...told,
-        title: formatNotificationTitle(told),
-        next: getSuggestedCommand(told),
-        ...(webUrl && { url: getPageUrl(webUrl, told.ticket) }),
+        ...content,
+        title: formatNotificationTitle(content),
+        next: getSuggestedCommand(content),
+        ...(webUrl && { url: getPageUrl(webUrl, content.ticket) }),
       };
-      const listening = (await targets()).filter(({ name, on }) => (to ? to.includes(name) : on.includes(told.kind)));
+      const listening = (await targets()).filter(({ name, on }) =>
+        to ? to.includes(name) : on.includes(content.kind),
+      );
       await Promise.all(listening.map(({ name }) => start({ notification, target: name })));
     },
   };

@@ -164,9 +164,9 @@ function findEvidenceIds(inputText: string, ...names: readonly string[]): string
 
 /** Diagnoses scheduler configuration changes from the signals in the cluster state. */
 function diagnoseSchedulerConfig(inputText: string): Diagnosis | null {
-  const [, told] = /non-default PD settings: (.*)$/m.exec(/^- notes: .*$/m.exec(inputText)?.[0] ?? '') ?? [];
-  if (!told) return null;
-  const orders = told.split(', ').map(getRestoreStep);
+  const [, settingsText] = /non-default PD settings: (.*)$/m.exec(/^- notes: .*$/m.exec(inputText)?.[0] ?? '') ?? [];
+  if (!settingsText) return null;
+  const orders = settingsText.split(', ').map(getRestoreStep);
   const shown = findEvidenceIds(inputText, '/schedulers', '/config/schedule', 'labctl ps', '/stores');
   const name = orders.some(([action]) => action === 'remove-scheduler') ? 'foreign-scheduler' : 'scheduling-stopped';
   return buildDiagnosis(name, 'cluster', { shown, steps: orders });

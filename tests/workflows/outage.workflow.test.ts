@@ -85,7 +85,7 @@ function createRecordingActivities(counts: ActivityCalls, decisionKind: 'needs-a
       ? buildReasonerResult({ kind: 'escalate', why: 'no decision' }, true)
       : think(input);
   const listNotices = () => notices.map(({ kind, to }) => (to ? `${kind} to ${to.join()}` : kind));
-  return { activities, told: listNotices };
+  return { activities, notifications: listNotices };
 }
 
 const approve = async (ticket: TicketHandle): Promise<string> => {
@@ -99,7 +99,7 @@ const close = async (ticket: TicketHandle) =>
 describe('a worker outage during an approval request', () => {
   it('expires the request once, without a late reminder, and escalates if it outlasts every timer', async () => {
     const counts = createActivityCalls();
-    const { activities, told } = createRecordingActivities(counts, 'needs-approval');
+    const { activities, notifications } = createRecordingActivities(counts, 'needs-approval');
     const input = ticketInput({ remindMs: 5_000, expireMs: 7_000, escalation: [{ afterMs: 6_000, tell: ['pager'] }] });
     await runAcrossOutage(
       { activities, input },
@@ -110,22 +110,22 @@ describe('a worker outage during an approval request', () => {
           await waitForPhase(ticket, 'escalated');
           await eventually(
             'the chain for the escalated ticket',
-            () => told().includes('escalated to pager') || undefined,
+            () => notifications().includes('escalated to pager') || undefined,
           );
           await close(ticket);
         },
       },
     );
-    const before = told().slice(0, 3);
+    const before = notifications().slice(0, 3);
     expect(before).toEqual(['filed', 'needs-you', 'escalated']);
-    expect(told().filter((one) => one === 'escalated to pager')).toHaveLength(1);
-    expect(told()).not.toContain('needs-you to pager');
+    expect(notifications().filter((one) => one === 'escalated to pager')).toHaveLength(1);
+    expect(notifications()).not.toContain('needs-you to pager');
     expect(counts.acts).toBe(0);
   });
 
   it('sends one reminder, notifies the next in the chain once, and still accepts approval if it ends before the expiry', async () => {
     const counts = createActivityCalls();
-    const { activities, told } = createRecordingActivities(counts, 'needs-approval');
+    const { activities, notifications } = createRecordingActivities(counts, 'needs-approval');
     const since = Date.now();
     const input = ticketInput({ remindMs: 20_000, escalation: [{ afterMs: 4_000, tell: ['pager'] }] });
     const times = { ...input.times, remindMs: 4_000 };
@@ -138,17 +138,17 @@ describe('a worker outage during an approval request', () => {
         after: async (ticket) => {
           await eventually(
             'both',
-            () => (told().includes('reminder') && told().includes('needs-you to pager')) || undefined,
+            () => (notifications().includes('reminder') && notifications().includes('needs-you to pager')) || undefined,
           );
-          const late = told().filter((one) => one === 'reminder');
+          const late = notifications().filter((one) => one === 'reminder');
           expect(late).toHaveLength(1);
           expect(await approve(ticket)).toBe('#1 approve: accepted');
           expect(await ticket.result()).toMatchObject({ phase: 'resolved' });
         },
       },
     );
-    expect(told().filter((one) => one === 'needs-you')).toHaveLength(1);
-    expect(told().filter((one) => one === 'needs-you to pager')).toHaveLength(1);
+    expect(notifications().filter((one) => one === 'needs-you')).toHaveLength(1);
+    expect(notifications().filter((one) => one === 'needs-you to pager')).toHaveLength(1);
     expect(counts).toMatchObject({ acts: 1, judged: 1 });
   });
 });
@@ -159,7 +159,7 @@ describe('a worker outage that outlasts the wait for a closed gate', () => {
     { opens }: { opens: 'meanwhile' | 'never' },
   ) {
     const counts = createActivityCalls();
-    const { activities, told } = createRecordingActivities(counts, 'pre-approved');
+    const { activities, notifications } = createRecordingActivities(counts, 'pre-approved');
     const { gate } = activities;
     let isOpen = false;
     activities.gate = async (request) =>
@@ -176,20 +176,20 @@ describe('a worker outage that outlasts the wait for a closed gate', () => {
         after,
       },
     );
-    return { counts, told: told() };
+    return { counts, notifications: notifications() };
   }
 
   it('leads to one more gate check, and one action if the gate has opened', async () => {
-    const { counts, told } = await atTheGate(
+    const { counts, notifications } = await atTheGate(
       async (ticket) => expect(await ticket.result()).toMatchObject({ phase: 'resolved' }),
       { opens: 'meanwhile' },
     );
     expect(counts).toMatchObject({ acts: 1, judged: 1, gates: 1 });
-    expect(told).toEqual(['filed', 'closed']);
+    expect(notifications).toEqual(['filed', 'closed']);
   });
 
   it('escalates the ticket without running anything if the gate is still closed', async () => {
-    const { counts, told } = await atTheGate(
+    const { counts, notifications } = await atTheGate(
       async (ticket) => {
         expect((await waitForPhase(ticket, 'escalated')).brief).toContain('tikv is frozen');
         await close(ticket);
@@ -198,7 +198,7 @@ describe('a worker outage that outlasts the wait for a closed gate', () => {
     );
     expect(counts.acts).toBe(0);
     expect(counts.releases).toBeGreaterThan(0);
-    expect(told).toEqual(['filed', 'escalated', 'closed']);
+    expect(notifications).toEqual(['filed', 'escalated', 'closed']);
   });
 });
 
@@ -207,7 +207,7 @@ describe('a worker outage that outlasts the verification deadline', () => {
 
   it('is followed by more samples that verify the repair, which ran once', async () => {
     const counts = createActivityCalls();
-    const { activities, told } = createRecordingActivities(counts, 'pre-approved');
+    const { activities, notifications } = createRecordingActivities(counts, 'pre-approved');
     await runAcrossOutage(
       { activities, input: ticketInput({ proof: verificationRule }) },
       {
@@ -232,7 +232,7 @@ describe('a worker outage that outlasts the verification deadline', () => {
       },
     );
     expect(counts.acts).toBe(1);
-    expect(told()).toEqual(['filed', 'closed']);
+    expect(notifications()).toEqual(['filed', 'closed']);
   });
 
   it('still leaves a deadline for a repair that cannot be verified after the worker returns', async () => {

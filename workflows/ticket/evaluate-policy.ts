@@ -173,11 +173,11 @@ function recordPolicyDecision(run: TicketRun, { proposal, ruling, steps, basisHa
 
 /** Lists the changes since the plan's previous policy decision. Returns `undefined` for a new plan. */
 function listChanges(
-  { ruling, basis, changes: told = [] }: PendingProposal,
+  { ruling, basis, changes: reportedChanges = [] }: PendingProposal,
   evaluation: PolicyEvaluation,
 ): readonly string[] | undefined {
   if (!ruling) return undefined;
-  return listPlanChanges({ before: { ruling, basis }, now: evaluation, told });
+  return listPlanChanges({ before: { ruling, basis }, now: evaluation, reportedChanges });
 }
 
 /**

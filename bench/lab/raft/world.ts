@@ -47,7 +47,7 @@ export class World {
   private readonly founders: NodeId[];
   private isCalm = false;
   private ids = 0;
-  private told = '';
+  private lastTraced = '';
 
   constructor(private readonly options: WorldOptions) {
     const { seed, settings, judge = 'everybody' } = options;
@@ -258,8 +258,8 @@ export class World {
     const leaders = this.leaders().map(({ id, node }) => `${id} is the leader in term ${node?.term}`);
     const { index, membership } = this.checker.newest;
     const now = `${leaders.join(', ') || 'there is no leader'}; the membership since entry ${index} is ${formatMembership(membership)}`;
-    if (now === this.told) return;
-    this.told = now;
+    if (now === this.lastTraced) return;
+    this.lastTraced = now;
     this.trace(now);
   }
 }

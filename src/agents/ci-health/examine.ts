@@ -65,8 +65,8 @@ const rank = ({ course }: FailureGroup): number => KIND_ORDER.indexOf(course.kin
 /** Groups tests that started failing in the same run with the same message, since they likely share a cause. */
 function groupFailures(histories: ReadonlyMap<string, readonly ResultWithRun[]>): FailureGroup[] {
   const groups = new Map<string, FailureGroup & { tests: string[] }>();
-  for (const [test, told] of histories) {
-    const course = classifyTestHistory(told);
+  for (const [test, history] of histories) {
+    const course = classifyTestHistory(history);
     if (course.kind === 'passing') continue;
     const [first] = course.failed;
     const key = `${course.kind} ${first?.run.name} ${first?.says.replaceAll(/\d+/g, '#') || test}`;

@@ -65,15 +65,15 @@ export const parseJsonOrYaml = ({ text }: Pick<InputFile, 'text'>, json: unknown
 export function readDeploy(written: unknown): Deploy | null {
   const status = DeploymentStatusSchema.safeParse(written);
   if (status.success) {
-    const { deployment_status: told, deployment, repository } = status.data;
+    const { deployment_status: deploymentStatus, deployment, repository } = status.data;
     return {
-      at: Date.parse(told.created_at),
+      at: Date.parse(deploymentStatus.created_at),
       revision: deployment.sha,
       previous: null,
       objectives: [],
       repository: repository?.full_name,
       environment: deployment.environment,
-      hasFailed: ['failure', 'error'].includes(told.state),
+      hasFailed: ['failure', 'error'].includes(deploymentStatus.state),
     };
   }
   const { data } = DeployFileSchema.safeParse(written);

@@ -8,16 +8,16 @@ export interface PlanComparison {
   readonly before: { readonly basis: ApprovalFacts; readonly ruling: PolicyDecision };
   readonly now: { readonly basis: ApprovalFacts; readonly ruling: PolicyDecision };
   /** Observations or messages that were recorded while the plan was blocked from running. */
-  readonly told: readonly string[];
+  readonly reportedChanges: readonly string[];
 }
 
 /** Lists the changes since a user last saw the plan, one per line: each changed fact, then the policy decision. */
-export function listPlanChanges({ before, now, told }: PlanComparison): readonly string[] {
+export function listPlanChanges({ before, now, reportedChanges }: PlanComparison): readonly string[] {
   const facts = basisChanges(before.basis, now.basis);
   const policyChanges =
     before.ruling.kind === now.ruling.kind
       ? []
       : [`policy: ${before.ruling.kind} -> ${now.ruling.kind} (${now.ruling.reason})`];
-  const seen = told.filter((line) => !facts.some((fact) => fact.endsWith(line)));
+  const seen = reportedChanges.filter((line) => !facts.some((fact) => fact.endsWith(line)));
   return [...seen, ...facts, ...policyChanges];
 }

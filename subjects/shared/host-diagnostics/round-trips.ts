@@ -63,10 +63,12 @@ export function parseRoundTrips(output: string): RoundTrips | null {
 }
 
 const parseSockets = (output: string): readonly Socket[] =>
-  [...output.matchAll(SOCKET)].flatMap(([, state = '', address = '', told = '']) => {
+  [...output.matchAll(SOCKET)].flatMap(([, state = '', address = '', socketInfo = '']) => {
     if (address.startsWith('127.') || address === '::1') return [];
-    const rtt = state === 'ESTAB' ? / rtt:([\d.]+)/.exec(told)?.[1] : undefined;
-    return [{ state, address, rttMs: rtt === undefined ? null : Number(rtt), resends: / retrans:[1-9]/.test(told) }];
+    const rtt = state === 'ESTAB' ? / rtt:([\d.]+)/.exec(socketInfo)?.[1] : undefined;
+    return [
+      { state, address, rttMs: rtt === undefined ? null : Number(rtt), resends: / retrans:[1-9]/.test(socketInfo) },
+    ];
   });
 
 function buildRoundTrip(address: string, sockets: readonly Socket[]): RoundTrip {

@@ -108,9 +108,9 @@ export function createFleetObserver(options: FleetObserverOptions): FleetObserve
  */
 function hasMembershipChanged({ vitals }: TikvState, { pd, stores }: TikvInventory): boolean {
   const knownAddresses = new Map(stores.map(({ name, address }) => [name, address]));
-  const isOther = vitals.stores.some(({ name, pd: told }) => {
-    if (!knownAddresses.has(name) || (told.known && told.value === null)) return true;
-    return told.known && told.value?.address !== undefined && told.value.address !== knownAddresses.get(name);
+  const isOther = vitals.stores.some(({ name, pd: pdView }) => {
+    if (!knownAddresses.has(name) || (pdView.known && pdView.value === null)) return true;
+    return pdView.known && pdView.value?.address !== undefined && pdView.value.address !== knownAddresses.get(name);
   });
   if (isOther || !vitals.leadership.known) return isOther;
   const names = (members: readonly string[]) => [...members].sort().join();

@@ -151,13 +151,13 @@ export function createTikvObserver(options: TikvObserverOptions): SubjectObserve
     const stalledBeforeMs = totalStallMs();
     const goodForMs = tier === 'vitals' ? pollingBudget?.portsMs : 0;
     const portOptions = { inventory, requestMs, clock, access, ports, goodForMs };
-    const [lookupStatus, members, told, rotated] = await Promise.all([
+    const [lookupStatus, members, pdView, rotated] = await Promise.all([
       fetchProcessStatus(tier, signal, processes),
       observeMembers(tier, signal),
       observePd(tier, signal),
       observeStorePorts(portOptions, signal),
     ]);
-    const { listed, stores, regions, scheduling, held } = told;
+    const { listed, stores, regions, scheduling, held } = pdView;
     const entries = mapReading(stores, (list) => list.stores);
     const names = nameStores(getValueOrNull(entries) ?? [], inventory);
     const storePorts = await recheckOverdueStores(

@@ -69,7 +69,7 @@ async function createMonitorHarness(kept: { value: unknown }) {
   });
   const waitForNotices = (count: number) =>
     until(`${count} notices`, () => (notifications.length >= count ? notifications : undefined));
-  return Object.assign(harness, { told: notifications, selfMonitor, heard: waitForNotices });
+  return Object.assign(harness, { notifications, selfMonitor, heard: waitForNotices });
 }
 
 describe('worker self-monitoring', () => {
@@ -101,7 +101,7 @@ describe('worker self-monitoring', () => {
       await waitForLooks(20);
       harness.each = sampleBoth;
       await waitForLooks(5);
-      expect(harness.told).toEqual([{ kind: 'trouble', about: 'watch', text: 'the worker is overloaded' }]);
+      expect(harness.notifications).toEqual([{ kind: 'trouble', about: 'watch', text: 'the worker is overloaded' }]);
       harness.behind = null;
       expect(await harness.heard(2)).toMatchObject([{}, { about: 'watch', over: true }]);
     }));
@@ -122,7 +122,7 @@ describe('worker self-monitoring', () => {
     withSelfMonitor(async (harness) => {
       harness.now += HOUR;
       await until('some looks', () => (harness.looks > 5 ? true : undefined));
-      expect(harness.told).toEqual([]);
+      expect(harness.notifications).toEqual([]);
     }));
 
   it('reports an unwritable store, although its own state is stored there, and its recovery', () =>

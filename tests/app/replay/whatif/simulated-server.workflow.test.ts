@@ -21,23 +21,25 @@ function createMockWorkflow(...answers: readonly (readonly Command[])[]) {
     query: () => Promise.reject(new Error('not asked here')),
     close: async () => {},
   };
-  return { stage: new SimulatedServer(sandbox), told: receivedJobs };
+  return { stage: new SimulatedServer(sandbox), receivedJobs };
 }
 
 describe('an activity that the workflow cancels', () => {
   it('is resolved as cancelled within the same task', async () => {
-    const { stage, told } = createMockWorkflow([SCHEDULE_ACTIVITY], [CANCEL_ACTIVITY]);
+    const { stage, receivedJobs } = createMockWorkflow([SCHEDULE_ACTIVITY], [CANCEL_ACTIVITY]);
     await stage.perform([], MOMENT, null);
     await stage.perform([signalJob('abort', [])], MOMENT, null);
-    expect(told.slice(2)).toEqual([[{ resolveActivity: { seq: 1, result: { cancelled: expect.anything() } } }]]);
+    expect(receivedJobs.slice(2)).toEqual([
+      [{ resolveActivity: { seq: 1, result: { cancelled: expect.anything() } } }],
+    ]);
   });
 
   it('is resolved only once when it completes at the same moment', async () => {
-    const { stage, told } = createMockWorkflow([SCHEDULE_ACTIVITY], [CANCEL_ACTIVITY]);
+    const { stage, receivedJobs } = createMockWorkflow([SCHEDULE_ACTIVITY], [CANCEL_ACTIVITY]);
     await stage.perform([], MOMENT, null);
     const [archive] = stage.activities.values();
     const ended = stage.resolveActivity(archive!, { kind: 'completed', result: null });
     await stage.perform([signalJob('abort', []), ended], MOMENT, null);
-    expect(told).toHaveLength(2);
+    expect(receivedJobs).toHaveLength(2);
   });
 });

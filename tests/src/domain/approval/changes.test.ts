@@ -13,7 +13,7 @@ describe('the list of changes since an approver last saw a plan', () => {
       buildDecisionWithFacts('pre-approved', 'exited'),
       buildDecisionWithFacts('needs-approval', 'running'),
     ];
-    expect(listPlanChanges({ before, now, told: [] })).toEqual([
+    expect(listPlanChanges({ before, now, reportedChanges: [] })).toEqual([
       'step 1: process: exited -> running',
       'policy: pre-approved -> needs-approval (because)',
     ]);
@@ -24,20 +24,20 @@ describe('the list of changes since an approver last saw a plan', () => {
       buildDecisionWithFacts('needs-approval', 'exited'),
       buildDecisionWithFacts('needs-approval', 'running'),
     ];
-    expect(listPlanChanges({ before, now, told: ['process: exited -> running'] })).toEqual([
+    expect(listPlanChanges({ before, now, reportedChanges: ['process: exited -> running'] })).toEqual([
       'step 1: process: exited -> running',
     ]);
   });
 
   it('includes a change that the action detected, even if the facts have since reverted', () => {
     const same = buildDecisionWithFacts('needs-approval', 'exited');
-    expect(listPlanChanges({ before: same, now: same, told: ['process: exited -> running'] })).toEqual([
+    expect(listPlanChanges({ before: same, now: same, reportedChanges: ['process: exited -> running'] })).toEqual([
       'process: exited -> running',
     ]);
   });
 
   it('is empty when nothing changed', () => {
     const same = buildDecisionWithFacts('needs-approval', 'exited');
-    expect(listPlanChanges({ before: same, now: same, told: [] })).toEqual([]);
+    expect(listPlanChanges({ before: same, now: same, reportedChanges: [] })).toEqual([]);
   });
 });
