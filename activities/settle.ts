@@ -28,7 +28,7 @@ export function createSettleActivities(deps: SettleDeps): Pick<QueryActivities, 
       const subjectContext = getSubjectContext(deps.subjectContexts, getActionSubject({ ticket, subject }));
       const key = { run: getCurrentRunId(), proposal, step, try: attempt };
       const found = await (plan.call.kind === 'shell'
-        ? readHostJournal({ deps, subjectContext, key, look: journalMethod, host: plan.call.host })
+        ? readHostJournal({ deps, subjectContext, key, journalMethod, host: plan.call.host })
         : interpretHttpEntry(await deps.httpJournal[journalMethod](key)));
       const done = await checkStepEffect(subjectContext, plan, { found, isUndo: attempt === 'undo' });
       const { says, isAccepted: _, ...entry } = found;
@@ -52,7 +52,7 @@ interface HostJournalOptions {
   readonly deps: SettleDeps;
   readonly subjectContext: SubjectContext;
   readonly key: JournalKey;
-  readonly look: 'read' | 'close';
+  readonly journalMethod: 'read' | 'close';
   readonly host: string;
 }
 
@@ -60,12 +60,12 @@ async function readHostJournal({
   deps,
   subjectContext,
   key,
-  look,
+  journalMethod,
   host: name,
 }: HostJournalOptions): Promise<JournalResult> {
   const host = subjectContext.hosts.get(name);
   const entry: JournalEntry = host
-    ? await createJournal({ host, dir: deps.journalDir })[look](key, getCancellationSignal())
+    ? await createJournal({ host, dir: deps.journalDir })[journalMethod](key, getCancellationSignal())
     : { state: 'none' };
   return {
     entry: entry.state === 'started' ? (entry.running ? 'running' : 'finished') : entry.state,

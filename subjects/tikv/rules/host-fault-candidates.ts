@@ -50,9 +50,9 @@ export function withHostFaultCandidates(
       store,
       node,
       clusterState,
-      look: isOfNft ? buildNftQuery(unit) : hostQuery,
+      hostQuery: isOfNft ? buildNftQuery(unit) : hostQuery,
     }),
-    buildHostFaultCandidate('slow-queue', { store, node, clusterState, look: hostQuery }),
+    buildHostFaultCandidate('slow-queue', { store, node, clusterState, hostQuery }),
     buildLinkFlappingCandidate(unit, clusterState),
     ...candidates.map((candidate) =>
       HOST_FAULT_LOOKALIKES.some((name) => name === candidate.cause.class)
@@ -121,23 +121,23 @@ interface HostFaultContext {
   /** The node whose host is suspected of having the fault. */
   readonly node: Target;
   readonly clusterState: TikvState;
-  readonly look: ShellCall;
+  readonly hostQuery: ShellCall;
 }
 
 function buildHostFaultCandidate(
   kind: HostFaultKind,
-  { store, node, clusterState, look }: HostFaultContext,
+  { store, node, clusterState, hostQuery }: HostFaultContext,
 ): TikvCandidate {
   const { what, decides } = HOST_FAULT_LABELS[kind];
   const found = listForRepair(clusterState, { store, node, kind });
   const isRule = kind === 'packet-filter' && found.length > 0;
-  const origin = isRule ? buildFirewallJobsQuery(look.host) : null;
+  const origin = isRule ? buildFirewallJobsQuery(hostQuery.host) : null;
   return {
     cause: { class: kind, target: node },
     claim: `a ${what} on ${node} disrupts its traffic with other nodes`,
-    queries: [look, ...(origin ? [origin] : [])],
+    queries: [hostQuery, ...(origin ? [origin] : [])],
     assess(facts) {
-      const answer = facts.getResponse(look);
+      const answer = facts.getResponse(hostQuery);
       const now = listForRepair(facts.state, { store, node, kind });
       if (!answer) return assessBeforeQuery(kind, now, facts.state);
       const ids = [answer.evidence.id, facts.stateId];
