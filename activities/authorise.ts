@@ -64,12 +64,19 @@ const toRefusal = ({ code, reason }: Extract<ApprovalValidation, { ok: false }>)
 
 async function loadApprovalContext(deps: AuthoriseDeps, input: AuthoriseInput): Promise<ApprovalContext> {
   const { proposal, ruling, basisHash } = input;
-  const { authority, matter } = await loadApprovalRequest(deps, {
+  const { authority, approvalRequest } = await loadApprovalRequest(deps, {
     subject: getTicketSubject(input.ticket),
     ruling,
     steps: proposal.steps,
   });
-  return { authority, matter, run: getCurrentRunId(), proposal: proposal.id, basisHash, now: instant(deps.now()) };
+  return {
+    authority,
+    approvalRequest,
+    run: getCurrentRunId(),
+    proposal: proposal.id,
+    basisHash,
+    now: instant(deps.now()),
+  };
 }
 
 async function authoriseDecision(
@@ -87,7 +94,7 @@ async function authoriseDecision(
   return {
     kind: 'more',
     approvals: validApprovals,
-    need: getApprovalRequirement(approvalContext.authority, approvalContext.matter),
+    need: getApprovalRequirement(approvalContext.authority, approvalContext.approvalRequest),
   };
 }
 

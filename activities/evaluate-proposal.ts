@@ -140,7 +140,7 @@ async function evaluateProposal(
   );
   const policyDecision = getStrictestDecision([planEvaluation.ruling, ...stepDecisions.map((step) => step.ruling)]);
   const approvalInput = { subject: subjectContext.subject.name, ruling: policyDecision.kind, steps };
-  const { authority, matter } = await loadApprovalRequest(deps, approvalInput);
+  const { authority, approvalRequest } = await loadApprovalRequest(deps, approvalInput);
   const plan = {
     proposal: { ...proposal, steps },
     steps: stepDecisions,
@@ -156,7 +156,7 @@ async function evaluateProposal(
     rate: planEvaluation.steps.find((step) => step.rate)?.rate ?? null,
     upstream: listUpstreamCauses({ subjectContext, rules, facts, steps }),
     run: getCurrentRunId(),
-    need: getApprovalRequirement(authority, matter),
+    need: getApprovalRequirement(authority, approvalRequest),
   };
 }
 

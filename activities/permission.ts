@@ -30,13 +30,13 @@ export async function getRefusalReason(
     return `the policy decision is now ${policyDecision.kind}: ${policyDecision.reason}`;
   if (input.run !== undefined && input.run !== getCurrentRunId()) return 'the ticket was reset after it was approved';
   const approvalInput = { subject: getActionSubject(input), ruling: policyDecision.kind, steps: [input.plan] };
-  const { authority, matter } = await loadApprovalRequest(deps, approvalInput);
+  const { authority, approvalRequest } = await loadApprovalRequest(deps, approvalInput);
   const factsHash = hashApprovalFacts(input.basis);
   // An approval also covers the rollback, even if the approval has since expired.
   const now = input.undoes ?? instant(deps.now());
   const approvalContext: ApprovalContext = {
     authority,
-    matter,
+    approvalRequest,
     run: getCurrentRunId(),
     proposal: input.proposal,
     basisHash: factsHash,
@@ -59,7 +59,7 @@ async function describeMissingApprovals(
     const validation = await validateApproval(approvalContext, approval);
     if (!validation.ok) lost.push(`the approval by ${approval.by} is no longer valid: ${validation.reason}`);
   }
-  const { people } = getApprovalRequirement(approvalContext.authority, approvalContext.matter);
+  const { people } = getApprovalRequirement(approvalContext.authority, approvalContext.approvalRequest);
   return [...lost, `the plan has ${validApprovals.length} of ${people} required approvals`].join('; ');
 }
 

@@ -159,10 +159,10 @@ function checkPatchPrecondition(
 export async function loadApprovalRequest(
   deps: Pick<PolicyDecisionDeps, 'policy' | 'authority'>,
   { subject, ruling, steps }: Pick<ApprovalRequest, 'subject' | 'ruling' | 'steps'>,
-): Promise<{ readonly authority: Authority; readonly matter: ApprovalRequest }> {
+): Promise<{ readonly authority: Authority; readonly approvalRequest: ApprovalRequest }> {
   const [{ environment, autonomy }, authority] = await Promise.all([deps.policy(subject), deps.authority()]);
   const inForce = getEffectiveAutonomy(autonomy, authority.autonomy[subject]);
-  return { authority, matter: { subject, environment, autonomy: inForce, ruling, steps } };
+  return { authority, approvalRequest: { subject, environment, autonomy: inForce, ruling, steps } };
 }
 
 async function countRecentActions(

@@ -64,26 +64,26 @@ export interface ApprovalRequest {
 }
 
 /** Determines who must approve a request. No one can approve on an observe-only subject. */
-export function getApprovalRequirement(authority: Authority, matter: ApprovalRequest): ApprovalRequirement {
-  const people = getTwoApproverReason(matter) === null ? 1 : 2;
-  if (matter.autonomy === 'observe') return { people, unsigned: false, who: [] };
-  const unsigned = people === 1 && isCoveredByGrants([getAnonymousGrant(authority, matter)], matter);
-  const who = authority.people.filter((person) => isCoveredByGrants(listGrants(authority, person), matter));
+export function getApprovalRequirement(authority: Authority, approvalRequest: ApprovalRequest): ApprovalRequirement {
+  const people = getTwoApproverReason(approvalRequest) === null ? 1 : 2;
+  if (approvalRequest.autonomy === 'observe') return { people, unsigned: false, who: [] };
+  const unsigned = people === 1 && isCoveredByGrants([getAnonymousGrant(authority, approvalRequest)], approvalRequest);
+  const who = authority.people.filter((person) => isCoveredByGrants(listGrants(authority, person), approvalRequest));
   return { people, unsigned, who: who.map(({ name }) => name) };
 }
 
 /** Checks whether a person who may approve a request is also allowed by their roles to approve it from Slack. */
-export function canApproveFromSlack(authority: Authority, name: string, matter: ApprovalRequest): boolean {
+export function canApproveFromSlack(authority: Authority, name: string, approvalRequest: ApprovalRequest): boolean {
   const grants = authority.people
     .flatMap((person) => (person.name === name ? listGrants(authority, person) : []))
-    .filter((grant) => isGrantForSubject(grant, matter.subject));
+    .filter((grant) => isGrantForSubject(grant, approvalRequest.subject));
   // A single role must cover the step in both `approve` and `slack`. Otherwise one role's `slack` list would apply to
   // another role's approvals.
   const isAllowed = (covers: (names: readonly string[]) => boolean) =>
     grants.some(({ approve, slack = ['reversible'] }) => covers(approve) && covers(slack));
   return (
-    matter.steps.every((step) => isAllowed((names) => coversStep(names, step))) &&
-    (matter.ruling !== 'unproven' || isAllowed((names) => names.includes('unproven')))
+    approvalRequest.steps.every((step) => isAllowed((names) => coversStep(names, step))) &&
+    (approvalRequest.ruling !== 'unproven' || isAllowed((names) => names.includes('unproven')))
   );
 }
 

@@ -23,7 +23,7 @@ import { isAttestedBySlack } from './slack-attestation.js';
 /** The context for validating an answer: the approval request, and the identifiers that the answer must match. */
 export interface ApprovalContext {
   readonly authority: Authority;
-  readonly matter: ApprovalRequest;
+  readonly approvalRequest: ApprovalRequest;
   /** The ticket's workflow run in which approval was requested. */
   readonly run: string;
   readonly proposal: string;
@@ -118,9 +118,9 @@ const getApproverKey = ({ by, signature }: ProposalResponse): string =>
  * one.
  */
 export const hasEnoughApprovals = (
-  { authority, matter }: ApprovalContext,
+  { authority, approvalRequest }: ApprovalContext,
   validApprovals: readonly Approval[],
-): boolean => validApprovals.length >= getApprovalRequirement(authority, matter).people;
+): boolean => validApprovals.length >= getApprovalRequirement(authority, approvalRequest).people;
 
 function checkNotStale({ proposal, basisHash }: ApprovalContext, answer: ProposalResponse): ApprovalValidation | null {
   if (answer.proposal === proposal && answer.basisHash === basisHash) return null;
@@ -164,25 +164,25 @@ function checkExpiry(
 }
 
 function checkAuthorisation(
-  { authority, matter }: ApprovalContext,
+  { authority, approvalRequest }: ApprovalContext,
   answer: ProposalResponse,
 ): ApprovalValidation | null {
-  if (matter.autonomy === 'observe')
-    return no('MEDIC_POLICY_OBSERVE', `${matter.subject} is observe-only, so nothing can be approved`);
-  const { unsigned, who } = getApprovalRequirement(authority, matter);
+  if (approvalRequest.autonomy === 'observe')
+    return no('MEDIC_POLICY_OBSERVE', `${approvalRequest.subject} is observe-only, so nothing can be approved`);
+  const { unsigned, who } = getApprovalRequirement(authority, approvalRequest);
   if (unsigned) return null;
   const hasRole = answer.signature !== undefined && who.includes(answer.by);
   const isFromSlack = getSignatureKind(answer.signature ?? '') === 'slack';
-  if (hasRole && (!isFromSlack || canApproveFromSlack(authority, answer.by, matter))) return null;
-  const why = getTwoApproverReason(matter);
-  const what = `${matter.steps.map(getStepName).join(', ')} on ${matter.subject}${why ? `: ${why}, so two people must approve` : ''}`;
+  if (hasRole && (!isFromSlack || canApproveFromSlack(authority, answer.by, approvalRequest))) return null;
+  const why = getTwoApproverReason(approvalRequest);
+  const what = `${approvalRequest.steps.map(getStepName).join(', ')} on ${approvalRequest.subject}${why ? `: ${why}, so two people must approve` : ''}`;
   if (hasRole)
     return no(
       'MEDIC_DECIDE_NOT_ALLOWED',
       `${answer.by} may not use Slack to approve ${what}. Use the web page or the command line`,
     );
   return answer.signature === undefined
-    ? no('MEDIC_DECIDE_UNSIGNED', `environment ${matter.environment} requires a signed approval for ${what}`)
+    ? no('MEDIC_DECIDE_UNSIGNED', `environment ${approvalRequest.environment} requires a signed approval for ${what}`)
     : no('MEDIC_DECIDE_NOT_ALLOWED', `${answer.by} has no role that can approve ${what}`);
 }
 

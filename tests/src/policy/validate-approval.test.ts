@@ -53,7 +53,7 @@ const buildRequest = (part: Partial<ApprovalRequest> = {}): ApprovalRequest => (
 });
 const buildContext = (part: Partial<ApprovalRequest> = {}, authority: Authority = TEAM): ApprovalContext => ({
   authority,
-  matter: buildRequest(part),
+  approvalRequest: buildRequest(part),
   run: 'run-1',
   proposal: 'p',
   basisHash: 'b',
