@@ -262,11 +262,11 @@ function isDuplicateReport({ get, update }: DispatcherContext, message: Report):
 async function reportViolations(
   { context }: ReportContext,
   ticket: TicketId,
-  sighting: ViolationUpdate,
+  violationUpdate: ViolationUpdate,
 ): Promise<void> {
   const { get, update } = context;
   if (!listOpenTickets(get()).some((open) => open.id === ticket)) return;
-  if (await signalWorkflow(ticketWorkflowId(ticket), MESSAGES.sighting, sighting)) return;
+  if (await signalWorkflow(ticketWorkflowId(ticket), MESSAGES.sighting, violationUpdate)) return;
   const gone = { ticket, phase: 'gone', at: now(), fingerprints: [], target: null };
   update((dispatcher) => closeTicket(dispatcher, gone));
 }

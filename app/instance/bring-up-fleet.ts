@@ -63,7 +63,7 @@ async function startAll(options: FleetOptions, instanceHandle: InstanceHandle): 
   const worker = workerChild({ stage, subjectCount: options.subjects.length, env: options.workerEnv });
   supervisor.preload(worker);
   const { temporal, uiUrl, web, connected } = await startOrJoinTemporal(options, {
-    foundation: instanceHandle,
+    instanceHandle,
     stage,
     metrics,
   });
@@ -118,10 +118,10 @@ interface TemporalConnection {
 async function startOrJoinTemporal(
   options: FleetOptions,
   {
-    foundation: { instance, supervisor, port },
+    instanceHandle: { instance, supervisor, port },
     stage,
     metrics,
-  }: { foundation: InstanceHandle; stage: string; metrics: number },
+  }: { instanceHandle: InstanceHandle; stage: string; metrics: number },
 ): Promise<TemporalConnection> {
   const claimWeb = (uiUrl: string | null) => claimWebSettings(options.web, { home: instance.home, port }, uiUrl);
   if (options.temporal) {

@@ -59,7 +59,7 @@ const MAX_ATTEMPTS = 3;
  */
 export async function withInstanceHandle<T>(
   { home, report, intake }: Pick<InstanceOptions, 'home' | 'report' | 'intake'>,
-  start: (foundation: InstanceHandle) => Promise<T>,
+  start: (instanceHandle: InstanceHandle) => Promise<T>,
   attempt = 1,
 ): Promise<T> {
   // Read the encryption keys now, so that an invalid key file stops Medic before any process is started.

@@ -110,7 +110,7 @@ registerBudgetMetrics({ registry: metrics.registry, read: budget.view });
 const stopPump = pumpSdkMetrics({ source: buffer, registry: metrics.registry });
 const evidence = createFileStore({ home: settings.home });
 const reasonerDeps = { evidence, budget: budget.port, secrets, now, files: settings, claude: settings.claude };
-const { subjectContexts, close: closeRooms } = await openSubjectContexts(settings, {
+const { subjectContexts, close: closeSubjectContexts } = await openSubjectContexts(settings, {
   ...reasonerDeps,
   archive,
   pacer,
@@ -352,7 +352,7 @@ await web?.close();
 await lists.close();
 await server.close();
 stopPump();
-await closeRooms();
+await closeSubjectContexts();
 slowdown.close();
 await native.close();
 await connection.close();

@@ -67,11 +67,11 @@ export function pdConfigFault(spec: PdConfigFaultSpec): TikvFault<PdConfigDetail
     },
 
     async confirm(injection) {
-      const patience = { withinMs: spec.confirmWithinMs, everyMs: POLL_INTERVAL_MS };
+      const pollOptions = { withinMs: spec.confirmWithinMs, everyMs: POLL_INTERVAL_MS };
       const seen = await pollUntil(
         () => observeFault(spec, injection),
         (now) => now?.hasEffect ?? false,
-        patience,
+        pollOptions,
       );
       return { confirmed: seen?.hasEffect ?? false, seen: seen?.description ?? PD_UNREACHABLE_MESSAGE };
     },

@@ -44,7 +44,7 @@ interface Match {
   readonly isSameSymptom: boolean;
   readonly isSameNode: boolean;
   /** Text similarity relative to the best match, from 0 to 1. It only orders matches, and is never shown. */
-  readonly likeness: number;
+  readonly textSimilarity: number;
   /** The words that appear in both the symptoms and the document. */
   readonly words: readonly string[];
 }
@@ -95,10 +95,10 @@ function findMatches({ documents, search }: KnowledgeIndex, question: RecallQuer
       cause: getDocumentCause(document, classes),
       isSameSymptom: (document.facts.symptoms ?? []).some((one) => symptoms.has(one)),
       isSameNode: isAboutNodes(getDocumentNodes(document), nodes),
-      likeness: similarity.get(document) ?? 0,
+      textSimilarity: similarity.get(document) ?? 0,
       words: sharedWords.get(document) ?? [],
     };
-    return match.isSameSymptom || match.likeness >= MIN_SIMILARITY ? [match] : [];
+    return match.isSameSymptom || match.textSimilarity >= MIN_SIMILARITY ? [match] : [];
   });
 }
 
@@ -117,7 +117,7 @@ function findMatchesByCause(likely: string | null, { documents, alike, question 
     const cause =
       found.has(document) || isAboutOtherSubject(document, question) ? null : getDocumentCause(document, classes);
     const isSame = cause?.class === likely;
-    return isSame ? [{ document, cause, isSameSymptom: false, isSameNode: false, likeness: 0, words: [] }] : [];
+    return isSame ? [{ document, cause, isSameSymptom: false, isSameNode: false, textSimilarity: 0, words: [] }] : [];
   });
 }
 
@@ -135,8 +135,8 @@ const isAboutNodes = (written: readonly Target[], nodes: ReadonlySet<Target>): b
 const getDocumentNodes = ({ facts }: KnowledgeDocument): readonly Target[] =>
   (facts.node ?? []).flatMap((text) => text.split(/[,\s]+/));
 
-const scoreMatch = ({ isSameSymptom, isSameNode, likeness, cause }: Match): number =>
-  (isSameSymptom ? 2 : 0) + (isSameNode ? 1 : 0) + (cause?.isSure ? 0.5 : 0) + likeness;
+const scoreMatch = ({ isSameSymptom, isSameNode, textSimilarity, cause }: Match): number =>
+  (isSameSymptom ? 2 : 0) + (isSameNode ? 1 : 0) + (cause?.isSure ? 0.5 : 0) + textSimilarity;
 
 const byDate = (a: Match, b: Match): number => (a.document.at ?? '').localeCompare(b.document.at ?? '');
 
@@ -222,9 +222,9 @@ function getDetails(document: KnowledgeDocument): Pick<KnowledgeHit, 'claim' | '
  * Describes what the document has in common with the ticket. If the same check failed in both, the description warns
  * that the cause may still differ.
  */
-function describeMatch({ isSameSymptom, isSameNode, likeness, words }: Match): string {
+function describeMatch({ isSameSymptom, isSameNode, textSimilarity, words }: Match): string {
   if (isSameSymptom) return `the same check failed${isSameNode ? ' on the same node' : ''}, and the cause may differ`;
-  if (likeness === 0) return 'the same cause';
+  if (textSimilarity === 0) return 'the same cause';
   const shared = words.toSorted((a, b) => b.length - a.length).slice(0, MAX_SHARED_WORDS);
   return `${isSameNode ? 'the same node, and ' : 'only '}words in common: ${shared.join(', ')}`;
 }

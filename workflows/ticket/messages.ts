@@ -69,7 +69,7 @@ export function registerHandlers(run: TicketRun): Inbox {
   });
   registerCardAnswers(run, inbox, arrived);
   registerInterventions(run, inbox);
-  setHandler(violationUpdateSignal, (sighting) => handleViolationUpdate(run, sighting));
+  setHandler(violationUpdateSignal, (violationUpdate) => handleViolationUpdate(run, violationUpdate));
   setHandler(statusQuery, () => buildTicketStatus(run), {
     description: 'Current phase, leading hypothesis, and what the ticket is waiting for.',
   });

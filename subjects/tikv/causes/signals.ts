@@ -97,8 +97,8 @@ export function checkMemberInQuorum(state: TikvState, name: Target): CheckVerdic
 
 /** Checks that the PD leader has led long enough to have received a heartbeat from every store. */
 export function checkLeaderKnowsStores(state: TikvState): CheckVerdict {
-  const youth = explainNewPdLeader(state, getTimings(state).disconnectedMs);
-  return youth === null
+  const newLeaderReason = explainNewPdLeader(state, getTimings(state).disconnectedMs);
+  return newLeaderReason === null
     ? yes('the PD leader has been in place long enough to receive heartbeats from all stores')
-    : unknown(youth);
+    : unknown(newLeaderReason);
 }

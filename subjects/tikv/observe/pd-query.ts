@@ -39,7 +39,7 @@ export interface PdQueryOptions {
 export function createPdQuery({ reader, everyMs, isSchedulingOutdated, pollingBudget, endpointNames }: PdQueryOptions) {
   const observeScheduling = createSchedulingQuery(reader, pollingBudget?.everyMs ?? everyMs, isSchedulingOutdated);
   const countRegions = createRegionCounts(reader, 0);
-  const countGently = createRegionTotals({ reader, everyMs: pollingBudget?.everyMs ?? 0, endpointNames });
+  const fetchRegionTotals = createRegionTotals({ reader, everyMs: pollingBudget?.everyMs ?? 0, endpointNames });
   const members = (signal?: AbortSignal) =>
     readPd(reader, { path: '/pd/api/v1/members', schema: membersSchema, signal });
   const stores = (signal?: AbortSignal) => readPd(reader, { path: '/pd/api/v1/stores', schema: storesSchema, signal });
@@ -60,7 +60,7 @@ export function createPdQuery({ reader, everyMs, isSchedulingOutdated, pollingBu
     if (!listed.known) return buildUnreadableObservation(listed);
     const leader = listed.value.leader ?? null;
     const [counted, scheduling] = await Promise.all([
-      countGently(tier, { leader: leader?.name ?? null, fetchStores: () => stores(signal) }, signal),
+      fetchRegionTotals(tier, { leader: leader?.name ?? null, fetchStores: () => stores(signal) }, signal),
       observeScheduling(tier, signal),
     ]);
     const version = leader?.binary_version ?? null;

@@ -38,8 +38,8 @@ function assessStale(facts: TikvFacts): Assessment {
   const { leadership } = facts.state.vitals;
   const evidenceIds = [facts.stateId, getEvidenceId(facts, buildPdMembersQuery())];
   if (!leadership.known) return open(0.2, `PD cannot be read: ${leadership.reason}`);
-  const youth = explainNewPdLeader(facts.state, getTimings(facts.state).disconnectedMs);
-  if (youth !== null) return tooEarly(0.5, youth, { for: evidenceIds });
+  const newLeaderReason = explainNewPdLeader(facts.state, getTimings(facts.state).disconnectedMs);
+  if (newLeaderReason !== null) return tooEarly(0.5, newLeaderReason, { for: evidenceIds });
   return refuted(`the PD leader is ${leadership.value.leader ?? 'none'} and no recent leader change was seen`, {
     against: evidenceIds,
   });

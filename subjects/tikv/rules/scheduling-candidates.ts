@@ -21,7 +21,7 @@ type TikvCandidate = CandidateCause<TikvState>;
  * the setting responsible.
  */
 export function listSchedulingCandidates(state: TikvState): readonly TikvCandidate[] {
-  const [foreign, brakes] = [buildForeignSchedulerRepair(state), buildUnblockRepair(state)];
+  const [foreign, unblockRepair] = [buildForeignSchedulerRepair(state), buildUnblockRepair(state)];
   return [
     {
       cause: { class: 'foreign-scheduler', target: 'cluster' },
@@ -36,7 +36,7 @@ export function listSchedulingCandidates(state: TikvState): readonly TikvCandida
       queries: [buildPausedSchedulersQuery(), buildScheduleConfigQuery()],
       assess: assessSchedulingStopped,
       isNeeded: isLikelyImporting(state),
-      ...(brakes ? { repair: brakes } : {}),
+      ...(unblockRepair ? { repair: unblockRepair } : {}),
     },
   ];
 }

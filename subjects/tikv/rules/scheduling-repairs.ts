@@ -28,15 +28,15 @@ const MAX_INDIVIDUAL_RESUMES = 2;
 export function buildUnblockSteps(state: TikvState): readonly StepDraft[] | null {
   const blockers = listSchedulingBlockers(state);
   if (blockers === null || blockers.some(({ kind }) => kind === 'halt')) return null;
-  const paused = blockers.flatMap((brake) => (brake.kind === 'paused' ? [brake.scheduler] : []));
+  const paused = blockers.flatMap((blocker) => (blocker.kind === 'paused' ? [blocker.scheduler] : []));
   const resumed = paused.length > MAX_INDIVIDUAL_RESUMES ? ['all'] : paused;
   return [...resumed.map((name) => buildActionStep('resume-scheduler', name)), ...blockers.flatMap(buildRestoreSteps)];
 }
 
-function buildRestoreSteps(brake: SchedulingBlocker): StepDraft[] {
-  if (brake.kind === 'limit') return [buildActionStep('restore-limit', brake.limit)];
-  if (brake.kind === 'leader-weight') return [buildActionStep('restore-leader-weight', brake.store)];
-  return brake.kind === 'store-limit' ? [buildActionStep(`restore-${brake.limit}-limit`, brake.store)] : [];
+function buildRestoreSteps(blocker: SchedulingBlocker): StepDraft[] {
+  if (blocker.kind === 'limit') return [buildActionStep('restore-limit', blocker.limit)];
+  if (blocker.kind === 'leader-weight') return [buildActionStep('restore-leader-weight', blocker.store)];
+  return blocker.kind === 'store-limit' ? [buildActionStep(`restore-${blocker.limit}-limit`, blocker.store)] : [];
 }
 
 const buildActionStep = (action: string, target: Target): StepDraft => ({ kind: 'action', action, target });

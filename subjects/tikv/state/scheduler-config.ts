@@ -74,18 +74,18 @@ export function listSchedulingBlockers(state: TikvState): readonly SchedulingBlo
   return blockers.length === 0 && !(isKnownOrUnavailable(paused) && isKnownOrUnavailable(limits)) ? null : blockers;
 }
 
-export function describeSchedulingBlocker(brake: SchedulingBlocker): string {
-  switch (brake.kind) {
+export function describeSchedulingBlocker(blocker: SchedulingBlocker): string {
+  switch (blocker.kind) {
     case 'paused':
-      return `${brake.scheduler} is paused`;
+      return `${blocker.scheduler} is paused`;
     case 'limit':
-      return `${brake.limit} is 0`;
+      return `${blocker.limit} is 0`;
     case 'halt':
       return 'halt-scheduling is on';
     case 'leader-weight':
-      return `the leader weight of ${brake.store} is 0`;
+      return `the leader weight of ${blocker.store} is 0`;
     case 'store-limit':
-      return `the ${brake.limit} limit of ${brake.store} is ${brake.rate} per minute`;
+      return `the ${blocker.limit} limit of ${blocker.store} is ${blocker.rate} per minute`;
   }
 }
 

@@ -62,8 +62,8 @@ describe("a team's Prometheus and Alertmanager", () => {
           replies = await Promise.all(monitoringQueries.map(reply));
           return replies.every(({ body = '' }) => /"value":|"alertname"/.test(body)) || undefined;
         };
-        const patience = { deadlineMs: 30_000, everyMs: 500, seen: () => replies };
-        await until('the slow disk and its alert', areThere, patience);
+        const pollOptions = { deadlineMs: 30_000, everyMs: 500, seen: () => replies };
+        await until('the slow disk and its alert', areThere, pollOptions);
         expect(diskIn(replies)).toMatchObject({
           status: 'supported',
           because: expect.stringMatching(/^disk write latency on its host, in ms: 40; /),
@@ -148,11 +148,11 @@ receivers:
       endsAt: inHours(1),
     }));
     const down = { labels: { alertname: 'NodeDown', cluster: 'east' }, startsAt: inHours(-1), endsAt: inHours(1) };
-    const patience = { deadlineMs: 60_000, everyMs: 250, seen: countFiring };
+    const pollOptions = { deadlineMs: 60_000, everyMs: 250, seen: countFiring };
     await withMonitoring({ instance: 'none', metrics: () => '', rules: 'groups: []', routing }, async (at) => {
       alertmanager = at.alertmanager;
       await post('alerts', [...storm, down]);
-      await until('all alerts have arrived', () => countFiring() === 1_501 || undefined, patience);
+      await until('all alerts have arrived', () => countFiring() === 1_501 || undefined, pollOptions);
 
       const matchers = [{ name: 'alertname', value: 'NodeDown', isRegex: false }];
       await post('silences', {
@@ -165,7 +165,7 @@ receivers:
       expect([await sweepLater(), await sweepLater()]).toEqual([1_501, 1_501]);
 
       await post('alerts', [{ ...down, endsAt: inHours(-0.01) }]);
-      await until('the alert has ended', async () => (await list()).keys.size === 1_500 || undefined, patience);
+      await until('the alert has ended', async () => (await list()).keys.size === 1_500 || undefined, pollOptions);
       expect([await sweepLater(), await sweepLater()]).toEqual([1_501, 1_500]);
     }).finally(() => intake.close());
   }, 180_000);

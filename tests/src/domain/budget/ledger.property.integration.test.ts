@@ -84,7 +84,7 @@ interface Call {
 }
 
 function run(
-  happenings: readonly LedgerOperation[],
+  events: readonly LedgerOperation[],
   check: (ledger: Ledger, calls: Map<string, Call>, nowMs: number) => void,
 ) {
   let ledger = EMPTY_LEDGER;
@@ -96,7 +96,7 @@ function run(
       if (call.state === 'open' && nowMs - call.atMs >= EXPIRY_MS)
         Object.assign(call, { state: 'unknown', spent: call.micros });
   };
-  for (const what of happenings) {
+  for (const what of events) {
     const now = instant(nowMs);
     switch (what.do) {
       case 'wait':
@@ -206,8 +206,8 @@ describe('a ledger under any sequence of operations', () => {
   it('never lets spent plus reserved exceed an unchanged limit', () => {
     const steady = fc.array(arbitraryOperation(fc.constant(1)), LONG_SEQUENCE);
     fc.assert(
-      fc.property(steady, (happenings) => {
-        run(happenings, ({ books }) => {
+      fc.property(steady, (events) => {
+        run(events, ({ books }) => {
           for (const [key, month] of Object.entries(books.months)) {
             assertAtMost(key, month, CEILINGS.monthUsd);
             assertAtMost('triage', month.agents.triage, 1.2);
@@ -222,8 +222,8 @@ describe('a ledger under any sequence of operations', () => {
   it('counts each call exactly once, despite repeats, expiry, late settlement and limit changes', () => {
     const any = fc.array(arbitraryOperation(fc.constantFrom(0, 0.3, 1, 2)), LONG_SEQUENCE);
     fc.assert(
-      fc.property(any, (happenings) => {
-        run(happenings, (ledger, calls) => {
+      fc.property(any, (events) => {
+        run(events, (ledger, calls) => {
           const granted = [...calls.values()].filter((call) => call.answer.granted);
           const total = (callList: readonly Call[]) => ({
             spent: callList.reduce((sum, call) => sum + call.spent, 0),

@@ -5,8 +5,8 @@ import { appendTimelineEvent, EMPTY_TIMELINE, type TimelineEventData } from '../
 import { buildArchivedTicket, KILLED_STORE } from '../../../support/killed-store.js';
 
 /** Builds a ticket in the remediating phase, with the given timeline events. */
-function buildRemediatingTicket(...happenings: readonly TimelineEventData[]): Ticket {
-  const timeline = happenings.reduce(
+function buildRemediatingTicket(...events: readonly TimelineEventData[]): Ticket {
+  const timeline = events.reduce(
     (sum, next) => appendTimelineEvent(sum, KILLED_STORE.filedAt, next).trail,
     EMPTY_TIMELINE,
   );
