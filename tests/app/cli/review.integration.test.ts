@@ -1,7 +1,7 @@
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, afterEach, expect, it, jest } from '@jest/globals';
+import { afterAll, expect, it } from '@jest/globals';
 import type { Review } from '../../../app/review/review.js';
 import { withServers } from '../../subjects/redis/servers.js';
 import { buildToolCall, getLastMessageText, respondWith, serveMessagesApi } from '../../support/messages-api.js';
@@ -10,7 +10,6 @@ import { createCommandRunner } from './command-runner.js';
 const runCommand = createCommandRunner(['review']);
 const root = mkdtempSync(join(tmpdir(), 'medic-review-'));
 afterAll(() => rmSync(root, { recursive: true, force: true }));
-afterEach(() => void jest.restoreAllMocks());
 
 function createInstallation(address: string) {
   const folder = mkdtempSync(join(root, 'case-'));
@@ -60,17 +59,15 @@ it('lists failures, both kinds of risk and unchecked checks of a real Redis, and
 it("gives the findings to Claude, and prints Claude's assessment beside them", () =>
   withServers(async ({ start }) => {
     const api = await serveMessagesApi(() => respondWith(buildToolCall('escalate', { why: 'Add the replica first.' })));
-    jest.replaceProperty(process, 'env', {
-      ...process.env,
-      ANTHROPIC_API_KEY: 'test-key',
-      ANTHROPIC_BASE_URL: api.origin,
-    });
+    const { env } = process;
+    process.env = { ...env, ANTHROPIC_API_KEY: 'test-key', ANTHROPIC_BASE_URL: api.origin };
     try {
       const { code, out } = await createInstallation((await start()).address).review('cache', '--reasoner', 'claude');
       expect(code).toBe(3);
       expect(out.join('\n')).toMatch(/^latent .*my-latent.*advice: Add a replica\..*^model +Add the replica first\./ms);
       expect(api.requests.map(getLastMessageText).join('\n')).toContain('latent risk, medium, my-latent');
     } finally {
+      process.env = env;
       await api.close();
     }
   }));
