@@ -1,15 +1,44 @@
 import Sequencer from '@jest/test-sequencer';
 
 /**
- * The slowest test file, which takes a third of its lane's run time. The file is small, so Jest would start it late:
- * without timings from an earlier run, Jest starts the largest files first.
+ * The test files that start first, in this order. Without timings from an earlier run, Jest starts the largest files
+ * first, so a small but slow file would start late and leave the other workers idle at the end.
  */
-const SLOWEST = /\/install\.e2e\.test\.ts$/;
+const FIRST = [
+  'install/install.e2e',
+  // These run beside the installation test, which uses both cores at times. Most have no cluster with short timers.
+  'cli/processes.e2e',
+  'e2e/workers.e2e',
+  'workflows/obedient-model.e2e',
+  'e2e/learning.e2e',
+  'e2e/service.e2e',
+  'e2e/checks.e2e',
+  'e2e/unlisted-demo.e2e',
+  'tikv/live-lab.e2e',
+  'process/orphans.e2e',
+  'compatibility/running-instance.e2e',
+  'eval/resume.e2e',
+  'machines/templates.e2e',
+  // The other slow files.
+  'e2e/start-up.e2e',
+  'eval/trial.e2e',
+  'e2e/model-faults.e2e',
+  'e2e/one-medic.e2e',
+  'machines/deployment.e2e',
+  'docs/tutorial.e2e',
+  'workflows/stuck.workflow',
+  'cli/lost-connection.integration',
+  'tests/changes.lab',
+];
 
-/** Starts the slowest test file first, so that no worker is idle at the end of a run. */
+function getRank({ path }) {
+  const index = FIRST.findIndex((name) => path.endsWith(`/${name}.test.ts`));
+  return index === -1 ? FIRST.length : index;
+}
+
+/** Starts the files in `FIRST`, and then the others in Jest's order. */
 export default class extends Sequencer {
   sort(tests) {
-    const isSlowest = ({ path }) => Number(SLOWEST.test(path));
-    return super.sort(tests).toSorted((a, b) => isSlowest(b) - isSlowest(a));
+    return super.sort(tests).toSorted((a, b) => getRank(a) - getRank(b));
   }
 }
