@@ -1,4 +1,4 @@
-import { readFileSync, symlinkSync } from 'node:fs';
+import { chmodSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
 import { execa } from 'execa';
@@ -7,15 +7,17 @@ import { createFixtureRoot } from './fixture-root.js';
 // Remove the script's PATH line. It adds the sbin folders, which would expose programs installed on this machine.
 const SCRIPT = readFileSync('.ci/run', 'utf8').replace(/^export PATH=.*$/m, '');
 const PROGRAMS = /^programs=\((.*)\)$/m.exec(SCRIPT)?.[1]?.split(' ') ?? [];
-const UTILITIES = ['dirname', 'id', 'mktemp', 'rm', 'tail', 'tee'];
+const UTILITIES = ['cat', 'dirname', 'id', 'mktemp', 'rm', 'tail', 'tee'];
 
 /** Runs the script with a mock npm, which behaves as the shell `case` branches in `npmCases` say and otherwise succeeds. */
 async function runCi(npmCases: string, programs = PROGRAMS) {
   const root = createFixtureRoot({
     '.ci/run': SCRIPT,
+    '.ci/low-priority': '#!/bin/sh\n[ "$1" = npm ] && exec "$@"\n',
     'bin/npm': `#!/bin/sh\ncase "$*" in\n${npmCases}\n*test*) echo '2 passed, 0 failed, 1 skipped';;\nesac\n`,
     ...Object.fromEntries(programs.map((name) => [`bin/${name}`, '#!/bin/sh\n'])),
   });
+  chmodSync(join(root, '.ci/low-priority'), 0o755);
   for (const name of UTILITIES) symlinkSync(`/usr/bin/${name}`, join(root, 'bin', name));
   const env = { PATH: join(root, 'bin') };
   const { exitCode, stdout, stderr } = await execa('/bin/bash', ['.ci/run'], { cwd: root, reject: false, env });
@@ -23,13 +25,17 @@ async function runCi(npmCases: string, programs = PROGRAMS) {
 }
 
 describe('.ci/run', () => {
-  it('ends with the total of npm test, the three parts of the e2e lane and the lab lane', async () => {
-    expect(await runCi('')).toMatchObject({ exitCode: 0, lastLine: '10 passed, 0 failed, 5 skipped' });
+  it('ends with the total of npm test, the four parts of the e2e lane and the lab lane', async () => {
+    expect(await runCi('')).toMatchObject({ exitCode: 0, lastLine: '12 passed, 0 failed, 6 skipped' });
+  });
+
+  it('reports a failed preparation without failing the run', async () => {
+    expect(await runCi('')).toMatchObject({ exitCode: 0, stdout: expect.stringContaining('The preparation failed.') });
   });
 
   it('runs the remaining lanes after a lane fails', async () => {
     const result = await runCi("*Ignore*) echo '1 passed, 3 failed, 0 skipped'; exit 1;;");
-    expect(result).toMatchObject({ exitCode: 1, lastLine: '9 passed, 3 failed, 4 skipped' });
+    expect(result).toMatchObject({ exitCode: 1, lastLine: '11 passed, 3 failed, 5 skipped' });
   });
 
   it('repeats every failure just before the total', async () => {
@@ -37,16 +43,16 @@ describe('.ci/run', () => {
       "*check) exit 7;;\n*Ignore*) echo 'FAILED a.test.ts: adds: 100% wrong'; echo '1 passed, 1 failed, 0 skipped'; exit 1;;",
     );
     expect(stdout.split('\n').slice(-3)).toEqual([
-      'FAILED npm run check: exit code 7',
       'FAILED a.test.ts: adds: 100% wrong',
-      '9 passed, 2 failed, 4 skipped',
+      'FAILED npm run check: exit code 7',
+      '11 passed, 2 failed, 5 skipped',
     ]);
   });
 
   it.each([
     ['setup', '0 passed, 1 failed, 0 skipped'],
-    ['check', '10 passed, 1 failed, 5 skipped'],
-    ['test:lab', '8 passed, 1 failed, 4 skipped'],
+    ['check', '12 passed, 1 failed, 6 skipped'],
+    ['test:lab', '10 passed, 1 failed, 5 skipped'],
   ])('counts one failure if %s fails without printing counts', async (script, lastLine) => {
     expect(await runCi(`*${script}) exit 7;;`)).toMatchObject({ exitCode: 1, lastLine });
   });

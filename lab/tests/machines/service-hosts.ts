@@ -24,6 +24,8 @@ export interface ServiceHostsOptions {
   readonly sql: readonly string[];
 }
 
+export const SERVICE_PACKAGES = ['etcd-server', 'etcd-client', 'postgresql', 'nginx'];
+
 const MACHINES = [1, 2, 3];
 
 /** etcd's storage quota, set low enough for a test to reach it. */
@@ -35,7 +37,7 @@ export async function startServiceHosts(dir: string, { sudoers, sql }: ServiceHo
   const stop = await startMachines({
     dir,
     network,
-    packages: ['etcd-server', 'etcd-client', 'postgresql', 'nginx'],
+    packages: SERVICE_PACKAGES,
     machines: MACHINES.map((machine) => ({
       name: `m${machine}`,
       address: `${prefix}.1${machine}`,

@@ -20,7 +20,7 @@ export function describeImage(image: MedicImage): void {
     let engine: DockerEngine;
     beforeAll(async () => {
       engine = await startDockerEngine();
-      await image.build(engine);
+      await image.addTo(engine);
     }, 900_000);
     afterAll(() => engine?.stop(), 120_000);
 

@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll } from '@jest/globals';
@@ -8,28 +8,31 @@ import { describeNodeImage, downloadsLayer } from './substitutes.js';
 
 export const MEDIC_IMAGE = 'medic:0.1.0';
 
+/** The tar file in which `.ci/run` saves this checkout's image ahead of the tests. It is missing if that build failed. */
+export const PREBUILT_IMAGE = process.env.MEDIC_TEST_IMAGE;
+
 /** Medic's image, shared by the tests of one file because a build is slow. */
 export interface MedicImage {
-  build(engine: DockerEngine): Promise<void>;
+  /** Gives the engine the image, and builds it there unless it is already built. */
+  addTo(engine: DockerEngine): Promise<void>;
   /** Returns the image as a tar file. If no test has built the image yet, this starts a Docker engine and builds it. */
   getTar(): Promise<string>;
 }
 
 export function withMedicImage(): MedicImage {
   let folder: string | undefined;
-  let tar: string | undefined;
+  let tar = PREBUILT_IMAGE && existsSync(PREBUILT_IMAGE) ? PREBUILT_IMAGE : undefined;
   afterAll(() => {
     if (folder) rmSync(folder, { recursive: true });
   });
   const buildAndSave = async (engine: DockerEngine) => {
-    await buildMedicImage(engine);
     folder ??= mkdtempSync(join(tmpdir(), 'medic-image-'));
-    await engine.docker('save', `--output=${join(folder, 'medic.tar')}`, MEDIC_IMAGE);
+    await buildMedicImage(engine, join(folder, 'medic.tar'));
     tar = join(folder, 'medic.tar');
     return tar;
   };
   return {
-    build: async (engine) => void (await buildAndSave(engine)),
+    addTo: async (engine) => void (await (tar ? engine.loadImage(tar) : buildAndSave(engine))),
     async getTar() {
       if (tar) return tar;
       const engine = await startDockerEngine();
@@ -40,9 +43,9 @@ export function withMedicImage(): MedicImage {
 
 /**
  * Builds deploy/Dockerfile from this checkout without network access, using a locally built substitute for the base
- * image.
+ * image. Saves the result as `tar`, which Docker creates only once it is complete.
  */
-async function buildMedicImage(engine: DockerEngine): Promise<void> {
+export async function buildMedicImage(engine: DockerEngine, tar: string): Promise<void> {
   const base = await describeNodeImage();
   const builder = { name: 'localhost/builder:1', layers: [...base.layers, await downloadsLayer()] };
   await Promise.all([engine.loadImage(base), engine.loadImage(builder)]);
@@ -53,4 +56,5 @@ async function buildMedicImage(engine: DockerEngine): Promise<void> {
     env: { DOCKER_BUILDKIT: '1' },
     timeoutMs: 600_000,
   });
+  await engine.docker('save', `--output=${tar}`, MEDIC_IMAGE);
 }

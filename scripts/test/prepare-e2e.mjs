@@ -1,0 +1,6 @@
+/** Runs `tests/support/prepare-e2e.ts` outside Jest. Needs root. */
+import { register } from 'node:module';
+
+register('./shared-modules/loader.mjs', import.meta.url);
+const { prepareEndToEndTests } = await import('../../tests/support/prepare-e2e.ts');
+await prepareEndToEndTests();

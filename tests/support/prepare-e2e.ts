@@ -1,0 +1,35 @@
+import { mkdtempSync, rmdirSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { execa } from 'execa';
+import { ensureRootFsWith } from '../../lab/machines/root-fs.js';
+import { SERVICE_PACKAGES } from '../../lab/tests/machines/service-hosts.js';
+import { startDockerEngine } from './docker/engine.js';
+import { buildMedicImage, PREBUILT_IMAGE } from './images/medic.js';
+import { installKubernetes } from './kubernetes-node/programs.js';
+import { resolveSeaweedFs } from './seaweedfs.js';
+
+/**
+ * Downloads and builds the slowest prerequisites of the end-to-end tests, in the order in which `.ci/run` needs them.
+ * This only saves time: a test downloads or builds whatever is still missing.
+ */
+export async function prepareEndToEndTests(): Promise<void> {
+  await ensureRootFsWith(SERVICE_PACKAGES, (message) => process.stderr.write(`${message}\n`));
+  await resolveSeaweedFs();
+  await installKubernetes();
+  if (PREBUILT_IMAGE) await buildImageInMemory(PREBUILT_IMAGE);
+}
+
+/** Builds on a tmpfs, because the build writes gigabytes, which would delay the disk writes of running tests. */
+async function buildImageInMemory(tar: string): Promise<void> {
+  const folder = mkdtempSync(join(tmpdir(), 'medic-build-'));
+  await execa('mount', ['-t', 'tmpfs', 'tmpfs', folder]);
+  process.env.TMPDIR = folder;
+  try {
+    const engine = await startDockerEngine();
+    await buildMedicImage(engine, tar).finally(engine.stop);
+  } finally {
+    await execa('umount', ['--lazy', folder]);
+    rmdirSync(folder);
+  }
+}
