@@ -21,4 +21,21 @@ describe("a member's replica of the group state", () => {
     expect(group.state).toEqual({ ...EMPTY_STATE, ...old });
     expect(group.state.schedulers).toHaveLength(5);
   });
+
+  it.each([
+    { self: 'pd-0', term: 0, role: 'pre-candidate' },
+    { self: 'pd-1', term: 0, role: 'follower' },
+    { self: 'pd-0', term: 1, role: 'follower' },
+  ])('starts $self in term $term as a $role', ({ self, term, role }) => {
+    const group = new Group({
+      self,
+      voters: ['pd-0', 'pd-1', 'pd-2'],
+      tickMs: 100,
+      electionMs: 600,
+      random: () => 0.5,
+      nowMs: () => 0,
+      restored: { hardState: { term, vote: null, commit: 0 }, entries: [], snapshot: null },
+    } as unknown as GroupOptions);
+    expect(group.raft.role).toBe(role);
+  });
 });
