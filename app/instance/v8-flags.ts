@@ -7,8 +7,9 @@ const MAX_TUNED_SUBJECTS = 10;
 /**
  * A worker with few subjects runs a lot of different code in one short burst per sample. V8's optimising compiler and
  * parallel garbage collection then use more CPU than they save, so these flags make V8 optimise later and more cheaply.
+ * `--liftoff-only` leaves WebAssembly unoptimised, such as the HTTP parser in `fetch`.
  */
-const COMMON_FLAGS = ['--no-turbo-inlining', '--no-parallel-scavenge', '--heap-growing-percent=100'];
+const COMMON_FLAGS = ['--no-turbo-inlining', '--no-parallel-scavenge', '--heap-growing-percent=100', '--liftoff-only'];
 
 /**
  * V8 flags by Node major version. An unlisted version gets no flags, because Node refuses to start with a flag that it

@@ -28,9 +28,16 @@ export function buildNodeArguments(input: NodeArgumentsInput): string[] {
  *
  * A small young generation in the heap stops uncollected garbage from increasing memory usage. Little code runs often
  * enough to need the optimising compiler, so disabling it cuts an idle lab's CPU usage by a third in its first 30 s.
- * Skipping baseline compilation of code that runs only once cuts start-up work by 20%.
+ * Skipping baseline compilation of code that runs only once cuts start-up work by 20%. `--liftoff-only` skips the
+ * optimisation of the WebAssembly HTTP parser in `fetch`, which costs each process about 0.2 s of CPU time.
  */
-export const V8_FLAGS = ['--max-semi-space-size=2', '--max-old-space-size=128', '--no-opt', '--sparkplug'];
+export const V8_FLAGS = [
+  '--max-semi-space-size=2',
+  '--max-old-space-size=128',
+  '--no-opt',
+  '--sparkplug',
+  '--liftoff-only',
+];
 
 function buildPdOptions({ node, nodes, profile }: NodeArgumentsInput): string[] {
   const group = nodes.filter(({ role }) => role === 'pd');
