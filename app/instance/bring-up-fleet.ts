@@ -139,6 +139,7 @@ async function startOrJoinTemporal(
   const web = await claimWeb(uiUrl);
   const connected = await startTemporal(supervisor, {
     stage,
+    isDisposable: options.stage === 'demo',
     address,
     ports,
     webUrl: web?.url,

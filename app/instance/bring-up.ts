@@ -92,7 +92,14 @@ async function startAll(
   const worker = workerChild({ stage, subjectCount: 1, env: options.workerEnv });
   supervisor.preload(worker);
   const [connected, lab] = await Promise.all([
-    startTemporal(supervisor, { stage, address, ports, webUrl: web?.url, report: options.report }),
+    startTemporal(supervisor, {
+      stage,
+      isDisposable: options.stage === 'demo',
+      address,
+      ports,
+      webUrl: web?.url,
+      report: options.report,
+    }),
     options.labDir ? kind.connect(labDir) : startLab(supervisor, { kind, stage, labDir, options }),
   ]);
   await startWorker(supervisor, {

@@ -3,7 +3,7 @@ import type { Connection } from '@temporalio/client';
 import { msNumberToTs } from '@temporalio/common/lib/time.js';
 import { CODEC_PATH } from '../../src/config/web.js';
 import { type ConnectedClient, connectClient } from '../client/connection.js';
-import { devServerChild } from './process/dev-server.js';
+import { type DevServerOptions, devServerChild } from './process/dev-server.js';
 import type { ChildEvent, Supervisor } from './process/supervisor.js';
 import { ensureSearchAttributes } from './search-attributes.js';
 import { temporalCli } from './temporal-cli/provide.js';
@@ -28,7 +28,7 @@ export interface Ports {
   readonly metrics: number;
 }
 
-interface StartTemporalOptions {
+interface StartTemporalOptions extends Pick<DevServerOptions, 'isDisposable'> {
   readonly stage: string;
   readonly address: string;
   readonly ports: Ports;
@@ -39,7 +39,7 @@ interface StartTemporalOptions {
 
 export async function startTemporal(
   supervisor: Supervisor,
-  { stage, address, ports, webUrl, report }: StartTemporalOptions,
+  { stage, isDisposable, address, ports, webUrl, report }: StartTemporalOptions,
 ): Promise<ConnectedClient> {
   const cli = await temporalCli({
     onProgress: (message) => report({ name: 'temporal', what: 'fetching', words: message }),
@@ -50,6 +50,7 @@ export async function startTemporal(
     uiPort: ports.ui,
     codecEndpoint: webUrl && process.env.MEDIC_PAYLOAD_KEYS_FILE ? `${webUrl}${CODEC_PATH}` : undefined,
     dbFile: join(stage, 'temporal.db'),
+    isDisposable,
     logFile: join(stage, 'logs', 'temporal.log'),
   });
   const isUp = () => connectOnce(address).then((up) => up !== null);

@@ -133,6 +133,9 @@ export function createLabNode({ plan, command, log, now, saved, onChange, onStar
     async stopForShutdown({ graceMs }) {
       if (!running) return;
       change({ endedWithLabd: !record.stoppedByRequest });
+      // A closed stdin tells the node that the whole lab is stopping. On SIGTERM alone, a store would wait for its
+      // leaders to move to other stores.
+      running.child.stdin?.end();
       await terminate(running, { graceMs: getNodeState(running.child) === 'paused' ? 0 : graceMs });
     },
   };

@@ -8,6 +8,11 @@ import type { Readiness } from './supervisor.js';
 const LOOPBACK = '127.0.0.1';
 const START_TIMEOUT_MS = 30_000;
 const PROBE_TIMEOUT_MS = 1000;
+/**
+ * Delay between SIGTERM and SIGKILL. It is shorter than the timeouts of `dieWithParent` and the supervisor, because the
+ * server must exit before its wrapper does.
+ */
+const TERM_TO_KILL_MS = 1000;
 
 /**
  * Dynamic configuration that speeds up the Temporal dev server. By default the server sleeps 50 ms between a shard's
@@ -40,6 +45,8 @@ export interface DevServerOptions {
   readonly codecEndpoint?: string;
   /** Database file. If omitted, the database is in memory and is lost when the process exits. */
   readonly dbFile?: string;
+  /** True if no later Medic instance uses the database. The server then gets no time for a graceful shutdown. */
+  readonly isDisposable?: boolean;
   /** Namespace to create at startup, unless it is `default`. */
   readonly namespace?: string;
   readonly logFile: string;
@@ -53,7 +60,12 @@ export function devServerChild(options: DevServerOptions): ChildSpec {
   return {
     name: 'temporal',
     command: process.execPath,
-    args: [compiledFile('app/instance/process/keeper.ts'), options.cli, ...devServerArguments(options)],
+    args: [
+      compiledFile('app/instance/process/keeper.ts'),
+      String(options.isDisposable ? 0 : TERM_TO_KILL_MS),
+      options.cli,
+      ...devServerArguments(options),
+    ],
     // Provide a default user name. Without one in the environment, the server fails to start under a UID that has no
     // name, as can happen in a container.
     env: { USER: 'medic', HOME: '/', ...withoutSecrets(process.env), TEMPORAL_VERSION_CHECK_DISABLED: '1' },

@@ -3,19 +3,13 @@
  * which cannot detect its parent's exit. The program stays in the wrapper's process group, so killing that group ends
  * both.
  *
- * Usage: keeper.js COMMAND ARGUMENT...
+ * Usage: keeper.js TERM_TO_KILL_MS COMMAND ARGUMENT...
  */
 import { spawn } from 'node:child_process';
 import { constants } from 'node:os';
 import { dieWithParent } from './die-with-parent.js';
 
-/**
- * Delay between SIGTERM and SIGKILL. It is shorter than the timeouts of `dieWithParent` and the supervisor, because the
- * program must exit before this wrapper does.
- */
-const TERM_TO_KILL_MS = 1000;
-
-const [command = '', ...args] = process.argv.slice(2);
+const [termToKillMs, command = '', ...args] = process.argv.slice(2);
 const childProcess = spawn(command, args, { stdio: ['ignore', 'inherit', 'inherit'] });
 
 const childExited = new Promise<number>((resolve) => {
@@ -28,7 +22,7 @@ const childExited = new Promise<number>((resolve) => {
 
 async function stopChild(): Promise<void> {
   childProcess.kill('SIGTERM');
-  setTimeout(() => childProcess.kill('SIGKILL'), TERM_TO_KILL_MS);
+  setTimeout(() => childProcess.kill('SIGKILL'), Number(termToKillMs));
   await childExited;
 }
 
