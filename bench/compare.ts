@@ -10,7 +10,7 @@ import { measureObserve } from './compare/observe.js';
 
 /*
  * Compares this checkout with another one in the same run, through their command lines. Run `npm run setup` in both
- * first. The clusters are simulated.
+ * first. The clusters are simulated. Each total is also broken down, by phase or by process.
  *
  *     node dist/bench/compare.js --against DIR [--parts start,observe,proposal] [--runs 3] [--out FILE] [--note TEXT]
  *

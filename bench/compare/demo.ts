@@ -1,68 +1,69 @@
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { pollUntil } from '../../chaos/poll-until.js';
-import { listProcessGroupPids } from '../process-cost.js';
-import { type Checkouts, type Figures, type Pair, roundToTenths } from './figures.js';
+import { listProcessGroupPids, readProcessCost } from '../process-cost.js';
+import { type Checkouts, type Figures, pairFigures, roundToTenths } from './figures.js';
+import { type DemoLine, parseDemoLine, sumPhases } from './phases.js';
 
-const TICKET_LINE = /\bticket +tikv\/1 /;
-const PLAN_LINE = /\bplan #1 /;
 const STOP_POLLING = { withinMs: 120_000, everyMs: 500 };
 
+/** The phases of start-up, keyed by the tag of the line that ends each one. */
+const START_PHASES = {
+  medic: 'setupAndCliSeconds',
+  up: 'bringUpSeconds',
+  quiet: 'healthySamplesSeconds',
+  ticket: 'faultAndDetectionSeconds',
+};
+
+/** The phases of a ticket, keyed in the same way. A ticket with several turns repeats them. */
+const TICKET_PHASES = {
+  state: 'clusterStateSeconds',
+  queries: 'queriesSeconds',
+  causes: 'reasoningSeconds',
+  plan: 'policySeconds',
+};
+
 /** Measures the time from `npm start` to the first ticket, with everything installed and built. */
-export async function measureWarmStart(checkouts: Checkouts): Promise<Figures> {
-  const seconds = await measureInTurn(checkouts, async (checkout) => {
-    const [ticket = 0] = await timeLines(checkout, [], [TICKET_LINE]);
-    return ticket;
+export const measureWarmStart = (checkouts: Checkouts): Promise<Figures> =>
+  measureInTurn(checkouts, async (checkout) => {
+    const { startedAtMs, endedAtMs, cpuUntilUpMs, lines } = await runDemoUntil('ticket', checkout, []);
+    return {
+      startToTicketSeconds: endedAtMs - startedAtMs,
+      ...sumPhases(START_PHASES, lines, startedAtMs),
+      cpuUntilUpSeconds: cpuUntilUpMs,
+    };
   });
-  return { startToTicketSeconds: seconds };
-}
 
 /**
  * Measures the time from opening a ticket for a killed store until a plan is proposed. Uses the rule-based reasoner and
  * one SSH host per node.
  */
-export async function measureProposal(checkouts: Checkouts): Promise<Figures> {
-  const flags = ['--machines', '--fault', 'node_kill', '--profile', 'real'];
-  const seconds = await measureInTurn(checkouts, async (checkout) => {
-    const [ticket = 0, plan = 0] = await timeLines(checkout, flags, [TICKET_LINE, PLAN_LINE], readEventTime);
-    return plan - ticket;
+export const measureProposal = (checkouts: Checkouts): Promise<Figures> =>
+  measureInTurn(checkouts, async (checkout) => {
+    const flags = ['--machines', '--fault', 'node_kill', '--profile', 'real'];
+    const { lines } = await runDemoUntil('plan', checkout, flags);
+    const findTimeMs = (tag: string) => lines.find((line) => line.tag === tag)?.atMs ?? Number.NaN;
+    return {
+      ticketToProposalSeconds: findTimeMs('plan') - findTimeMs('ticket'),
+      ...sumPhases(TICKET_PHASES, lines, findTimeMs('ticket')),
+    };
   });
-  return { ticketToProposalSeconds: seconds };
-}
 
+/** Measures one checkout after the other, and converts the figures from milliseconds to seconds. */
 async function measureInTurn(
   checkouts: Checkouts,
-  measure: (checkout: string) => Promise<number>,
-): Promise<Pair<number>> {
-  const baseline = roundToTenths(await measure(checkouts.baseline));
-  return { baseline, current: roundToTenths(await measure(checkouts.current)) };
+  measureMs: (checkout: string) => Promise<Record<string, number>>,
+): Promise<Figures> {
+  const baseline = await measureMs(checkouts.baseline);
+  return pairFigures({ baseline, current: await measureMs(checkouts.current) }, (ms) => roundToTenths(ms / 1_000));
 }
 
-/**
- * Parses the timestamp at the start of a line of piped output, and returns it in seconds. The timestamp is that of the
- * event in the ticket's timeline.
- */
-function readEventTime(line: string): number {
-  const ms = Date.parse(line.split(' ')[0] ?? '');
-  if (Number.isNaN(ms)) throw new Error(`the line does not start with a timestamp: ${line}`);
-  return ms / 1_000;
-}
-
-/**
- * Runs `npm start` until it has printed a line for each pattern in turn, and returns their times in seconds.
- *
- * @param getSeconds - By default, a line's time is when it arrives, counted from the start of the command.
- */
-async function timeLines(
-  checkout: string,
-  flags: readonly string[],
-  patterns: readonly RegExp[],
-  getSeconds?: (line: string) => number,
-): Promise<readonly number[]> {
+/** Runs `npm start` until it prints a line with the tag `lastTag`. `endedAtMs` is when that line arrived. */
+async function runDemoUntil(lastTag: string, checkout: string, flags: readonly string[]) {
   const home = mkdtempSync(join(tmpdir(), 'medic-compare-'));
-  const startMs = performance.now();
+  const startedAtMs = Date.now();
   const demo = execa('npm', ['start', '--', '--home', home, '--reasoner', 'rules', ...flags], {
     cwd: checkout,
     stdin: 'ignore',
@@ -71,11 +72,17 @@ async function timeLines(
     forceKillAfterDelay: false,
     detached: true,
   });
-  const times: number[] = [];
-  for await (const line of demo.iterable({ from: 'all' })) {
-    if (!patterns[times.length]?.test(line)) continue;
-    times.push(getSeconds?.(line) ?? (performance.now() - startMs) / 1_000);
-    if (times.length === patterns.length) demo.kill();
+  const lines: DemoLine[] = [];
+  let cpuUntilUpMs = 0;
+  let endedAtMs: number | undefined;
+  for await (const text of demo.iterable({ from: 'all' })) {
+    const line = parseDemoLine(text);
+    if (!line || endedAtMs !== undefined) continue;
+    lines.push(line);
+    if (line.tag === 'up') cpuUntilUpMs = readProcessTreeCpuMs(demo.pid ?? 0);
+    if (line.tag !== lastTag) continue;
+    endedAtMs = Date.now();
+    demo.kill();
   }
   const { all } = await demo;
   // Wait for the whole process group to exit, because npm exits before the demo has stopped its lab.
@@ -85,6 +92,17 @@ async function timeLines(
     STOP_POLLING,
   );
   rmSync(home, { recursive: true, force: true });
-  if (times.length < patterns.length) throw new Error(`the demo in ${checkout} ended too early:\n${all}`);
-  return times;
+  if (endedAtMs === undefined) throw new Error(`the demo in ${checkout} ended too early:\n${all}`);
+  return { startedAtMs, endedAtMs, cpuUntilUpMs, lines };
+}
+
+/** Returns the CPU time of a process and of its running descendants. */
+function readProcessTreeCpuMs(pid: number): number {
+  try {
+    const children: string[] = readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8').match(/\d+/g) ?? [];
+    return children.reduce((sum, child) => sum + readProcessTreeCpuMs(Number(child)), readProcessCost(pid).cpuMs);
+  } catch {
+    // The process has exited since it was listed.
+    return 0;
+  }
 }

@@ -16,3 +16,9 @@ export const mapPair = <T, U>({ current, baseline }: Pair<T>, map: (one: T) => U
   current: map(current),
   baseline: map(baseline),
 });
+
+/** Combines the values of the two checkouts by name, and converts each one. */
+export const pairFigures = (values: Pair<Record<string, number>>, convert: (value: number) => number): Figures =>
+  Object.fromEntries(
+    Object.keys(values.current).map((name) => [name, mapPair(values, (one) => convert(one[name] ?? Number.NaN))]),
+  );

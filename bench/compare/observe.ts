@@ -9,7 +9,7 @@ import { claimPort } from '../../app/instance/process/ports.js';
 import { pollUntil } from '../../chaos/poll-until.js';
 import { launchLab } from '../../lab/labd/launch.js';
 import { listProcessGroupPids, readTotalProcessCost } from '../process-cost.js';
-import { type Checkouts, type Figures, mapPair, roundToTenths } from './figures.js';
+import { type Checkouts, type Figures, mapPair, pairFigures, roundToTenths } from './figures.js';
 
 const WARM_UP_MS = 60_000;
 const IDLE_MS = 60_000;
@@ -37,7 +37,7 @@ export async function measureObserve(checkouts: Checkouts): Promise<Figures> {
     const observers = { current: start(checkouts.current, []), baseline: start(checkouts.baseline, portFlags) };
     try {
       await sleep(WARM_UP_MS);
-      const meters = mapPair(observers, ({ listPids }) => startMeter(listPids()));
+      const meters = mapPair(observers, ({ listPids }) => startMeters(listPids()));
       await sleep(IDLE_MS);
       const idle = mapPair(meters, (read) => read());
       const { pid } = await lab.inspect('tikv-1');
@@ -52,8 +52,7 @@ export async function measureObserve(checkouts: Checkouts): Promise<Figures> {
         baseline: await observers.baseline.waitForTicket(),
       };
       return {
-        idlePercentOfOneCore: mapPair(idle, ({ percent }) => roundToTenths(percent)),
-        idlePssMb: mapPair(idle, ({ pssMb }) => Math.round(pssMb)),
+        ...pairFigures(idle, roundToTenths),
         deathToTicketSeconds: mapPair(openedAtMs, (ms) => roundToTenths((ms - killedAtMs) / 1_000)),
       };
     } finally {
@@ -89,10 +88,12 @@ function startObserver(checkout: string, home: string, flags: readonly string[])
   const listTickets = async (): Promise<readonly { readonly openedAt: string }[]> =>
     JSON.parse((await execa(medic, ['tickets', '--all', '--json', '--home', home], { reject: false })).stdout).value;
   return {
-    listPids: () => [
-      observer.pid ?? 0,
-      ...Object.values(readInstance({ home }).processes).flatMap(listProcessGroupPids),
-    ],
+    listPids: (): Record<string, readonly number[]> => ({
+      cli: [observer.pid ?? 0],
+      ...Object.fromEntries(
+        Object.entries(readInstance({ home }).processes).map(([name, pid]) => [name, listProcessGroupPids(pid)]),
+      ),
+    }),
     async waitForTicket(): Promise<number> {
       const tickets = await pollUntil(listTickets, ({ length }) => length > 0, { withinMs: 60_000, everyMs: 3_000 });
       if (tickets.length !== 1) throw new Error(`${medic} opened ${tickets.length} tickets for one dead store`);
@@ -103,6 +104,24 @@ function startObserver(checkout: string, home: string, flags: readonly string[])
       await observer;
     },
   };
+}
+
+/** Starts measuring each named group of processes, and all of them together under the name `idle`. */
+function startMeters(groups: Record<string, readonly number[]>): () => Record<string, number> {
+  const meters = Object.entries({ idle: Object.values(groups).flat(), ...groups }).map(([name, pids]) => ({
+    name,
+    read: startMeter(pids),
+  }));
+  return () =>
+    Object.fromEntries(
+      meters.flatMap(({ name, read }) => {
+        const { percent, pssMb } = read();
+        return [
+          [`${name}PercentOfOneCore`, percent],
+          [`${name}PssMb`, Math.round(pssMb)],
+        ];
+      }),
+    );
 }
 
 /**

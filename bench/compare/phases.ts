@@ -1,0 +1,32 @@
+/** The start of a line of the demo's piped output. A line from a ticket's timeline has the time of its event. */
+export interface DemoLine {
+  readonly atMs: number;
+  readonly tag: string;
+}
+
+/** Returns `null` for a line without a timestamp and a tag, such as a continuation line or npm's own output. */
+export function parseDemoLine(text: string): DemoLine | null {
+  const [, at, tag] = /^([\d-]+T[\d:.]+Z) (\S+)/.exec(text) ?? [];
+  return at && tag ? { atMs: Date.parse(at), tag } : null;
+}
+
+/**
+ * Returns the total duration of each phase in milliseconds. A phase starts where the previous one ended.
+ *
+ * @param phases - The names of the phases, keyed by the tag of the line that ends each one.
+ */
+export function sumPhases(
+  phases: Readonly<Record<string, string>>,
+  lines: readonly DemoLine[],
+  startedAtMs: number,
+): Record<string, number> {
+  const totals = Object.fromEntries(Object.values(phases).map((name) => [name, 0]));
+  let previousMs = startedAtMs;
+  for (const { tag, atMs } of lines) {
+    const name = phases[tag];
+    if (name === undefined) continue;
+    totals[name] = (totals[name] ?? 0) + atMs - previousMs;
+    previousMs = atMs;
+  }
+  return totals;
+}
