@@ -219,6 +219,8 @@ const common = {
   interceptors: { activity: [...(tracer ? [tracer.interceptor] : []), createFailureRedactor({ known: secrets })] },
 };
 const countEvent = createEventCounter(metrics);
+// Only a worker that serves the web page loads the web framework. It loads while the workflow thread starts.
+const webModule = settings.web && import('../web/server.js');
 const mainWorker = await Worker.create({
   ...common,
   taskQueue: main,
@@ -235,11 +237,11 @@ const mainWorker = await Worker.create({
   shutdownGraceTime: SHUTDOWN_GRACE_MS,
   shutdownForceTime: SHUTDOWN_GRACE_MS + 10_000,
 });
-// Import lazily, so that a worker that serves no web page does not load the web framework.
 const web =
   settings.web &&
+  webModule &&
   (await (
-    await import('../web/server.js')
+    await webModule
   )
     .startWeb({
       home: settings.home,
