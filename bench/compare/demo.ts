@@ -28,7 +28,9 @@ const TICKET_PHASES = {
 /** Measures the time from `npm start` to the first ticket, with everything installed and built. */
 export const measureWarmStart = (checkouts: Checkouts): Promise<Figures> =>
   measureInTurn(checkouts, async (checkout) => {
-    const { startedAtMs, endedAtMs, cpuUntilUpMs, lines } = await runDemoUntil('ticket', checkout, []);
+    // Without the flag, a busy moment can switch one of the two demos to the much slower `real` timers.
+    const flags = ['--profile', 'fast'];
+    const { startedAtMs, endedAtMs, cpuUntilUpMs, lines } = await runDemoUntil('ticket', checkout, flags);
     return {
       startToTicketSeconds: endedAtMs - startedAtMs,
       ...sumPhases(START_PHASES, lines, startedAtMs),
