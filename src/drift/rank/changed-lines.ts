@@ -91,11 +91,31 @@ function listLineSignals(part: HunkPart, { file, comparison, clues }: LineContex
       const caused = classes.find(({ settings }) => keys.some((key) => settings?.test(key)));
       return caused ? { points: POINTS.related, reason: `the changed setting can cause ${caused.name}` } : null;
     }),
+    ...listNewPathSignals({ before, after, keys }, clues),
     ...(lost ? [{ points: POINTS.related, reason: `it no longer names ${lost}, which the node needs` }] : []),
     ...(breaksScript
-      ? [{ points: POINTS.related, reason: 'a shell reads a carriage return as part of a command' }]
+      ? [{ points: POINTS.related, reason: 'the script now has CRLF line endings, which a shell cannot run' }]
       : []),
   ];
+}
+
+/**
+ * Links a setting that names a new path to a file access error that gives only the path's purpose. For example, "cannot
+ * open cache dir" is linked to `proxy-cache-dir`.
+ */
+function listNewPathSignals(
+  { before, after, keys }: { readonly before: string; readonly after: string; readonly keys: readonly string[] },
+  clues: readonly Clue[],
+): readonly Signal[] {
+  if (listNamedPaths(after, null).every((path) => before.includes(path))) return [];
+  const purposes = keys.flatMap((key) => /[a-z]+[-_.][a-z]+$/.exec(key)?.[0].replace(/[-_.]/, ' ') ?? []);
+  return findStrongest(clues, ({ text, label, paths, classes }) => {
+    const caused = classes.find(({ kinds }) => kinds.includes('owner') || kinds.includes('entry'));
+    const purpose = purposes.find((words) => text.toLowerCase().includes(words));
+    return caused && purpose && paths.length === 0
+      ? { points: POINTS.related, reason: `it changes the ${purpose}, for which ${label} reports ${caused.name}` }
+      : null;
+  });
 }
 
 /** Finds an address or path that the node needs, and that an edit removed or replaced. */

@@ -54,7 +54,7 @@ export function listErrors(collection: Collection, options: ErrorOptions): reado
  * consequence, such as `Failed to start`, do not match.
  */
 const MANAGER_FATAL =
-  /Failed (at step|to (?!start))|process exited|OOM killer|timed out|bad unit file|unmet condition|refusing/i;
+  /Failed (at step|to (?!start))|process exited|OOM killer|timed out|bad unit file|unmet condition|(dependency|assertion) failed|refusing/i;
 
 const shorten = (text: string): string =>
   text.length <= MAX_MESSAGE_LENGTH

@@ -1,9 +1,10 @@
 import { describe, expect, it } from '@jest/globals';
 import { type Notice, REPLACED_DATA } from '../../../src/domain/drift/comparison.js';
 import { listDifferences } from '../../../src/drift/compare/compare.js';
+import { listErrors } from '../../../src/drift/snapshot/errors.js';
 import { listNotices } from '../../../src/drift/snapshot/notices.js';
 import { Records } from '../../../src/drift/snapshot/records.js';
-import { CONFIG, comparisonWith, differs, fatal } from './comparisons.js';
+import { CONFIG, comparisonWith, DROP_IN, differs, edited, fatal, minutesAgo } from './comparisons.js';
 import { diagnose, RESTART } from './diagnose.js';
 import { buildBaseline, buildContext, buildSnapshot } from './snapshots.js';
 
@@ -148,6 +149,37 @@ it('moves a shared library back, although the loader does not name its directory
   const differences = [differs('entry', path, ['file', null], { movedTo: `${path}.off` })];
   expect(diagnose({ dependencies, errors, differences })?.changes).toEqual([
     { kind: 'move', path: `${path}.off`, to: path },
+    RESTART,
+  ]);
+});
+
+describe('a setting that names a new path', () => {
+  const differences = [edited(CONFIG, [], ['trace-log-dir = "/var/log/app"'])];
+
+  it('is reverted if an access error gives the purpose of the path', () => {
+    const errors = [fatal('cannot create log directory: Permission denied')];
+    expect(diagnose({ errors, differences })?.changes).toMatchObject([{ kind: 'edit-file', path: CONFIG }, RESTART]);
+  });
+
+  it.each(['cannot create data dir: Permission denied', 'cannot create log dir /opt/other: Permission denied'])(
+    'is left alone after "%s"',
+    (text) => {
+      expect(diagnose({ errors: [fatal(text)], differences })?.changes ?? []).toEqual([]);
+    },
+  );
+});
+
+it.each([
+  ['Dependency failed for app.service.', 'Requires=backup.mount'],
+  ['Assertion failed for app.service.', 'AssertPathExists=/backup'],
+])('blames the unit setting, not an earlier kill, if systemd logs "%s"', (message, setting) => {
+  const records = new Records(`out\0journal\0${minutesAgo(1)} host-1 systemd[1]: ${message}\0`);
+  const errors = listErrors(
+    { records, report: { failure: 'killed by signal SIGKILL' } },
+    { sinceMs: 0, healthy: null, isFailing: true, secrets: [] },
+  );
+  expect(diagnose({ errors, differences: [edited(DROP_IN, [], [setting])] })?.changes).toMatchObject([
+    { kind: 'edit-file', path: DROP_IN },
     RESTART,
   ]);
 });
