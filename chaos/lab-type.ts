@@ -144,7 +144,7 @@ export interface LabDescription {
   /** Says whether the service is `simulated`, or names the real program that it uses. */
   readonly kind: string;
   /** The client entry point, such as `PD http://127.0.0.1:1234`. */
-  readonly entrance: string;
+  readonly endpoints: string;
   /** Name that shell calls use for the host that runs all the nodes. */
   readonly host: string;
 }

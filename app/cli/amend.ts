@@ -127,14 +127,14 @@ async function toAmendment(
   plan: PlanInput,
   options: AmendOptions,
 ): Promise<Amendment> {
-  const said = {
+  const fields = {
     proposal,
     basisHash,
     note: options.reason,
     ...plan,
     expiresAt: getShortExpiry(Date.now()),
   };
-  const amendment = await signUserMessage(options, { purpose: 'amendment', run, said });
+  const amendment = await signUserMessage(options, { purpose: 'amendment', run, fields });
   const fault = validateAmendment(amendment);
   if (fault) throw new MedicError(fault.code, fault.message);
   return amendment;

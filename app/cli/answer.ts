@@ -25,7 +25,7 @@ export interface AnswerOptions extends SpeakerOptions {
 export interface DecisionInput {
   /** The pending proposal. */
   readonly pending: NonNullable<TicketStatus['pending']>;
-  readonly said: Omit<Decision, 'by' | 'proposal' | 'basisHash' | 'expiresAt' | 'signature'>;
+  readonly fields: Omit<Decision, 'by' | 'proposal' | 'basisHash' | 'expiresAt' | 'signature'>;
   /** Current time, in epoch ms. */
   readonly now: number;
 }
@@ -34,11 +34,14 @@ export interface DecisionInput {
  * Builds a decision on the pending proposal. It is valid only for this workflow run and for the facts that the approver
  * was shown. Throws the same errors as `signUserMessage`.
  */
-export const buildSignedDecision = (options: AnswerOptions, { pending, said, now }: DecisionInput): Promise<Decision> =>
+export const buildSignedDecision = (
+  options: AnswerOptions,
+  { pending, fields, now }: DecisionInput,
+): Promise<Decision> =>
   signUserMessage(options, {
     run: pending.run,
-    said: {
-      ...said,
+    fields: {
+      ...fields,
       proposal: pending.proposal.id,
       basisHash: pending.basisHash,
       expiresAt: options.for === undefined ? getDecisionExpiry(pending, now) : instant(now + options.for),
@@ -50,7 +53,7 @@ export interface UserMessage<S> {
   /** The kind of message that is signed. Defaults to a decision on a proposal. */
   readonly purpose?: SignaturePurpose;
   readonly run: string;
-  readonly said: S & { readonly expiresAt: string };
+  readonly fields: S & { readonly expiresAt: string };
 }
 
 /**
@@ -60,12 +63,12 @@ export interface UserMessage<S> {
  */
 export async function signUserMessage<S extends object>(
   { by, identity: file, unsigned }: SpeakerOptions,
-  { purpose, run, said }: UserMessage<S>,
+  { purpose, run, fields }: UserMessage<S>,
 ) {
   const identity = unsigned ? null : await loadSigningIdentity(file);
-  if (!identity) return { ...said, by: getAuthorName(by) };
+  if (!identity) return { ...fields, by: getAuthorName(by) };
   if (by !== undefined && by !== identity.name) throw identityMismatchError(by, identity.name);
-  return signMessage({ purpose, run, answer: { ...said, by: identity.name }, key: identity.key });
+  return signMessage({ purpose, run, answer: { ...fields, by: identity.name }, key: identity.key });
 }
 
 const identityMismatchError = (by: string, name: string): MedicError =>

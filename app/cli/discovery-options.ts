@@ -12,7 +12,7 @@ export interface DiscoveryCliOptions {
   readonly cert?: string;
   readonly key?: string;
   readonly serverName?: string;
-  readonly [entrance: string]: unknown;
+  readonly [option: string]: unknown;
 }
 
 /** The `medic init` options that locate a service and are not specific to a subject type. */

@@ -71,10 +71,10 @@ export async function machinesUp(
     screen.err(`the machines are running, but the cluster is not healthy yet: ${missing.join('; ')}`);
     return EXIT.findings;
   }
-  const { parts, entrance } = (await type.lab()).describe(machinesDir(options.home));
+  const { parts, endpoints } = (await type.lab()).describe(machinesDir(options.home));
   const took = ((performance.now() - began) / 1000).toFixed(1);
   screen.out(`lab up: ${parts.join(', ')} (${programs}) on machines, healthy after ${took} s`);
-  screen.out(entrance);
+  screen.out(endpoints);
   screen.out(`log in to a host: ${login}`);
   screen.out(`run Medic against this lab: ./medic up --config ${configFile}`);
   return EXIT.ok;

@@ -32,9 +32,9 @@ export async function labUp(
     screen.err(`the lab is running but not healthy yet: ${health.missing.join('; ')}`);
     return EXIT.findings;
   }
-  const { parts, kind: how, entrance } = kind.describe(dir);
+  const { parts, kind: how, endpoints } = kind.describe(dir);
   screen.out(`lab up: ${parts.join(', ')} (${how}), healthy after ${(health.tookMs / 1000).toFixed(1)} s`);
-  screen.out(entrance);
+  screen.out(endpoints);
   return EXIT.ok;
 }
 

@@ -97,7 +97,7 @@ function buildWindowEnd(
   return signUserMessage(options, {
     purpose: 'end of maintenance',
     run,
-    said: { id, expiresAt: getShortExpiry(Date.now()) },
+    fields: { id, expiresAt: getShortExpiry(Date.now()) },
   });
 }
 

@@ -27,7 +27,7 @@ export const hint = (ticket: string, text: string, options: CommonOptions, scree
   send(ticket, options, screen, {
     name: MESSAGES.hint,
     message: { by: getAuthorName(options.by), text },
-    said: 'hint',
+    label: 'hint',
   });
 
 /** Implements `medic abort T --reason [--kill] [--undo]`, `medic close T --reason` and `medic take T --reason`. */
@@ -44,7 +44,7 @@ export async function endTicket(
   screen: Screen,
 ): Promise<number> {
   const message = { by: getAuthorName(by), reason, ...(kill ? { kill } : {}), ...(undo ? { undo } : {}) };
-  const code = await send(ticket, { home }, screen, { name: MESSAGES[kind], message, said: kind });
+  const code = await send(ticket, { home }, screen, { name: MESSAGES[kind], message, label: kind });
   if (kind === 'take') {
     screen.err('Medic is now only monitoring this ticket. When you are done:');
     screen.err(
@@ -59,12 +59,12 @@ const send = (
   text: string,
   { home }: CommonOptions,
   screen: Screen,
-  { name, message, said }: { name: string; message: unknown; said: string },
+  { name, message, label }: { name: string; message: unknown; label: string },
 ): Promise<number> =>
   withLiveSession(home, async (session) => {
     const id = await session.repository.resolve(text);
     await signalOpenTicket(session, id, { name, message });
-    screen.out(`${id} ${said} sent`);
+    screen.out(`${id} ${label} sent`);
     return EXIT.ok;
   });
 
@@ -84,7 +84,7 @@ export const decide = (
     const pending = await getPendingProposal(session, id, options.seen);
     const decision = await buildSignedDecision(options, {
       pending,
-      said: { answer, note: options.reason },
+      fields: { answer, note: options.reason },
       now: Date.now(),
     });
     if (options.print) return printSigned(decision, screen);
@@ -129,7 +129,7 @@ export const unfreeze = (
       const request = await signUserMessage(options, {
         purpose: 'unfreeze',
         run: getFreezeId(subject, frozen),
-        said: expiry,
+        fields: expiry,
       });
       await controls.unfreeze(request);
     }

@@ -70,8 +70,8 @@ export function connectMachines(folder: string): Lab {
       const { state, pid, processStart, ...rest } = await inspect(name);
       const node = { state, pid, processStart, ...rest };
       if (state === 'running') return { outcome: 'already-running', node };
-      const isThere = pid !== null && signalProcess({ pid, start: processStart ?? '' }, 'SIGCONT') === 'sent';
-      return { outcome: isThere ? 'resumed' : 'not-running', node: await inspect(name) };
+      const isResumed = pid !== null && signalProcess({ pid, start: processStart ?? '' }, 'SIGCONT') === 'sent';
+      return { outcome: isResumed ? 'resumed' : 'not-running', node: await inspect(name) };
     },
     hosts: createLabHosts(dir),
     logs: async (name, { tail = 1_000 } = {}) => splitLines(readFileSync(file(name, 'logFile'), 'utf8')).slice(-tail),

@@ -41,12 +41,12 @@ const ESCAPE_TIMEOUT_MS = 500;
  * Creates a host that enforces each command's timeout and resource limits on the host itself, so the command ends even
  * if the caller is gone. The script is sent on standard input, so the user's login shell never parses it.
  */
-export function createSupervisedHost({ name, journalDir, isRemote, ...entrance }: Transport): Host {
+export function createSupervisedHost({ name, journalDir, isRemote, ...transport }: Transport): Host {
   return {
     name,
     ...(journalDir === undefined ? {} : { journalDir }),
     ...(isRemote ? { isRemote } : {}),
-    run: (request, signal) => run({ ...DEFAULTS, ...request }, { name, ...entrance }, signal),
+    run: (request, signal) => run({ ...DEFAULTS, ...request }, { name, ...transport }, signal),
   };
 }
 

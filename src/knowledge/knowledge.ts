@@ -18,7 +18,11 @@ export interface KnowledgeBase {
   recall(question: RecallQuery): Promise<Omit<RecalledKnowledge, 'settings'>>;
   /** Returns the name of the newest document that mentions a setting, or `null` if none does. */
   findDocumentMentioning(setting: string): Promise<string | null>;
-  /** Writes a draft post-mortem, unless the existing one has been edited. `error` is what the failed process reported. */
+  /**
+   * Writes a draft post-mortem, unless the existing one has been edited.
+   *
+   * @param error - The error message that the monitored service reported during the incident.
+   */
   draftPostMortem(ticket: Ticket, error?: string): Promise<PostMortemDraftResult>;
 }
 

@@ -41,7 +41,7 @@ export function withSignals<P>(
 interface SignalQuery {
   readonly call: HttpCall;
   /** Interprets the response. Returns `null` if it is inconclusive. */
-  interpret(answer: QueryResponse): { readonly isThere: boolean; readonly words: string } | null;
+  interpret(answer: QueryResponse): { readonly isPresent: boolean; readonly description: string } | null;
 }
 
 /** Builds the queries for a signal. Returns none if the target's address is unknown. */
@@ -59,7 +59,10 @@ function buildSignalQueries(
         ({ labels }) => alerts?.includes(labels.alertname ?? '') && parseAddress(labels.instance ?? '').host === host,
       );
       return found
-        ? { isThere: true, words: `the alert ${found.labels.alertname} has been firing since ${found.startsAt}` }
+        ? {
+            isPresent: true,
+            description: `the alert ${found.labels.alertname} has been firing since ${found.startsAt}`,
+          }
         : null;
     },
   };
@@ -69,10 +72,10 @@ function buildSignalQueries(
       const values = parsePromValues(body);
       if (values === null) return null;
       const worst = Math.max(...values);
-      const isThere = worst > (above ?? 0);
+      const isPresent = worst > (above ?? 0);
       // A partial result cannot refute the cause, because the series that shows the fault may be missing from it.
       const canRefute = refutes && findPartialWarning(parseJsonOrUndefined(body)) === undefined;
-      return isThere || canRefute ? { isThere, words: `${label} ${Number(worst.toPrecision(3))}` } : null;
+      return isPresent || canRefute ? { isPresent, description: `${label} ${Number(worst.toPrecision(3))}` } : null;
     },
   });
   return [
@@ -114,17 +117,23 @@ function assessBySignals<P>(
     const interpretation = found && found.evidence.exit === 200 ? interpret(found) : null;
     return interpretation && found ? [{ ...interpretation, id: found.evidence.id }] : [];
   });
-  const selectedReading = signalReadings.find(({ isThere }) => isThere) ?? signalReadings[0];
+  const selectedReading = signalReadings.find(({ isPresent }) => isPresent) ?? signalReadings[0];
   if (!selectedReading) return null;
   const { decidedBy: _, tooEarly: __, ...rest } = assessed;
-  const ids = [...new Set([...(selectedReading.isThere ? assessed.for : assessed.against), selectedReading.id])];
-  return selectedReading.isThere
+  const ids = [...new Set([...(selectedReading.isPresent ? assessed.for : assessed.against), selectedReading.id])];
+  return selectedReading.isPresent
     ? {
         ...rest,
         status: 'supported',
         confidence: SIGNAL_CONFIDENCE,
         for: ids,
-        because: `${selectedReading.words}; ${assessed.because}`,
+        because: `${selectedReading.description}; ${assessed.because}`,
       }
-    : { ...rest, status: 'refuted', confidence: REFUTED_CONFIDENCE, against: ids, because: selectedReading.words };
+    : {
+        ...rest,
+        status: 'refuted',
+        confidence: REFUTED_CONFIDENCE,
+        against: ids,
+        because: selectedReading.description,
+      };
 }

@@ -108,14 +108,14 @@ function hasFullCache(state: LimiterState, target: Target): CheckVerdict {
 function checkProcessStatus(
   state: LimiterState,
   target: Target,
-  isSo: (status: ProcessStatus) => boolean,
+  matches: (status: ProcessStatus) => boolean,
 ): CheckVerdict {
   const node = findNode(state, target);
   if (!node) return no(`${target} is not a rate limiter node`);
   if (!node.witness.known)
     return unknown(`the host did not report the process status of ${target}: ${node.witness.reason}`);
   const message = `${target} ${describeProcessStatus(node.witness.value)}`;
-  return isSo(node.witness.value) ? yes(message) : no(message);
+  return matches(node.witness.value) ? yes(message) : no(message);
 }
 
 function checkProcessRunning(clusterState: LimiterState, target: Target): CheckVerdict {

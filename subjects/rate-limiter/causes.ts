@@ -26,7 +26,7 @@ const cacheBroken: Cause = {
   class: 'cache-broken',
   title: 'rejections are not being cached, so every call goes to Redis',
   isGone(state) {
-    const full = listRespondingNodes(state).filter(({ said }) => isCacheFull(said));
+    const full = listRespondingNodes(state).filter(({ nodeStatus }) => isCacheFull(nodeStatus));
     if (full.length > 0) return no(`the cache is full on ${full.map(({ name }) => name).join(' and ')}`);
     const unread = state.nodes.filter((node) => !node.isSpare && getNodeStatus(node) === null).map(({ name }) => name);
     if (unread.length > 0) return unknown(`the cache could not be checked on ${unread.join(' and ')}`);

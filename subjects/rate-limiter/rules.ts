@@ -64,7 +64,7 @@ const clientSymptomsRule: Rule = {
     const [primary] = listReplicaSets(state.redis).flatMap((set) => listPrimaries(state.redis, set));
     // A full cache already explains the slowness, so skip the candidates for slow Redis commands. The slow log covers
     // the last few minutes, so its entries may be unrelated to the current problem.
-    const isExplained = listRespondingNodes(state).some(({ said }) => isCacheFull(said));
+    const isExplained = listRespondingNodes(state).some(({ nodeStatus }) => isCacheFull(nodeStatus));
     const slow = primary && !isExplained ? listRedisCandidates('slow', primary.name, state) : [];
     return [...listServiceCandidates(state), ...slow];
   },

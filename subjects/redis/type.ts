@@ -14,7 +14,7 @@ export const REDIS_TYPE: SubjectType<RedisSettings> = {
     {
       flag: 'redis',
       value: 'urls',
-      what: 'Redis or Valkey server or Sentinel addresses, comma-separated',
+      what: 'Addresses of Redis servers, Valkey servers or Sentinels, comma-separated',
       of: 'observe and init',
     },
   ],

@@ -66,20 +66,20 @@ it("lets an assistant read a ticket and submit an approver's answer, which count
       const approve = async (...commandArgs: readonly string[]) => {
         const { screen, out, err } = createMockScreen();
         const code = await runCommandLine(['approve', ticket, '--print', '--home', home, ...commandArgs], screen);
-        return { code, said: [...out(), ...err()].join('\n') };
+        return { code, output: [...out(), ...err()].join('\n') };
       };
       const unsignedResult = await approve('--reason', 'go', '--unsigned');
       expect(unsignedResult).toEqual({
         code: 5,
-        said: expect.stringMatching(
+        output: expect.stringMatching(
           /^MEDIC_DECIDE_UNSIGNED {2}a decision must be signed before it can be submitted on your behalf/,
         ),
       });
       expect(await approve()).toMatchObject({
         code: 2,
-        said: expect.stringContaining('requires --reason with --print'),
+        output: expect.stringContaining('requires --reason with --print'),
       });
-      const { code, said: signed } = await approve('--reason', 'go', '--identity', identity);
+      const { code, output: signed } = await approve('--reason', 'go', '--identity', identity);
       expect(code).toBe(0);
       const { signature: _, ...without } = JSON.parse(signed) as Record<string, string>;
       expect(await handIn(JSON.stringify(without))).toEqual({ isError: true, text: expect.stringContaining(unsigned) });

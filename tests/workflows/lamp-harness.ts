@@ -35,7 +35,7 @@ export interface LampHarness {
   inverse: Inverse;
   /** Playbooks for the subject's cause, loaded from a directory. */
   readonly playbooks: readonly PreparedPlaybook[];
-  /** Whether the dispatcher allows any action. */
+  /** If false, the dispatcher refuses every action. */
   gateIsOpen: boolean;
   /** How far the activities' clock is ahead of real time. */
   aheadMs: number;

@@ -58,7 +58,7 @@ export async function awaitApproval(run: TicketRun, inbox: Inbox): Promise<void>
       run.recordEvent({ type: 'reminded', waitingFor: 'a decision' });
       await notifyPerson(run, 'reminder', `still waiting for a decision; the approval request expires at ${expiresAt}`);
     },
-    telling: { kind: 'needs-you', text: question },
+    notice: { kind: 'needs-you', text: question },
   });
   run.updateState({ waitedMs: run.ticket.waitedMs + msBetween(started, run.now()) });
   const isSuperseded = hasNewSymptoms(run.ticket) || run.ticket.retryRequest !== undefined;

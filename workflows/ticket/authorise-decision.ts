@@ -33,9 +33,9 @@ export async function authoriseDecision(run: TicketRun, answers: DecisionState):
   if (run.stopRequest) return 'answered';
   switch (authorisation.kind) {
     case 'counts':
-      return acceptDecision(run, answers, { decision, said: authorisation });
+      return acceptDecision(run, answers, { decision, authorisation });
     case 'more':
-      return awaitMoreApprovals(run, answers, { decision, said: authorisation });
+      return awaitMoreApprovals(run, answers, { decision, authorisation });
     case 'refused':
       return rejectDecision(run, answers, authorisation);
     case 'reset':
@@ -62,15 +62,15 @@ const requestAuthorisation = (run: TicketRun, pending: PendingProposal, decision
 
 interface CheckedDecision<K extends Authorisation['kind']> {
   readonly decision: Decision;
-  readonly said: Extract<Authorisation, { kind: K }>;
+  readonly authorisation: Extract<Authorisation, { kind: K }>;
 }
 
 function acceptDecision(
   run: TicketRun,
   answers: DecisionState,
-  { decision, said }: CheckedDecision<'counts'>,
+  { decision, authorisation }: CheckedDecision<'counts'>,
 ): ApprovalWaitResult {
-  storeApprovals(run, decision, said.approvals);
+  storeApprovals(run, decision, authorisation.approvals);
   answers.replies.set(decision, formatAccepted(run, decision));
   return 'answered';
 }
@@ -79,12 +79,12 @@ function acceptDecision(
 function awaitMoreApprovals(
   run: TicketRun,
   answers: DecisionState,
-  { decision, said }: CheckedDecision<'more'>,
+  { decision, authorisation }: CheckedDecision<'more'>,
 ): ApprovalWaitResult {
   const before = run.ticket.pending?.approvals ?? [];
   const isNew = !before.some(({ by }) => by === decision.by);
-  const count = { have: said.approvals.length, need: said.need.people };
-  storeApprovals(run, decision, said.approvals);
+  const count = { have: authorisation.approvals.length, need: authorisation.need.people };
+  storeApprovals(run, decision, authorisation.approvals);
   const number = run.ticket.pending?.proposal.number ?? 0;
   const { answer, by, note } = decision;
   if (isNew)

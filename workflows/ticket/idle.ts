@@ -78,7 +78,7 @@ export async function waitWhileEscalated(run: TicketRun, inbox: Inbox, remind: (
       hasRecoveredAlone() ||
       hasNewSymptoms(run.ticket),
     remind,
-    telling: { kind: 'escalated', text: run.ticket.brief ?? run.ticket.symptom },
+    notice: { kind: 'escalated', text: run.ticket.brief ?? run.ticket.symptom },
   });
   run.updateState({ waitedMs: run.ticket.waitedMs + (Date.now() - started) });
   if (run.stopRequest || run.ticket.retryRequest || inbox.amendment?.isOwnPlan) return;

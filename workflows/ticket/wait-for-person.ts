@@ -16,7 +16,7 @@ export interface WaitForPersonOptions {
   readonly shouldKeepWaiting?: () => Promise<boolean>;
   readonly remind: () => Promise<void>;
   /** The notification to send to the escalation chain. */
-  readonly telling: { readonly kind: NoticeKind; readonly text: string };
+  readonly notice: { readonly kind: NoticeKind; readonly text: string };
 }
 
 /**
@@ -32,7 +32,7 @@ export async function waitForPerson(run: TicketRun, awaited: WaitForPersonOption
 }
 
 async function waitWithReminders(run: TicketRun, awaited: WaitForPersonOptions): Promise<void> {
-  const { what, expiresAt, isWoken, shouldKeepWaiting = async () => false, remind, telling } = awaited;
+  const { what, expiresAt, isWoken, shouldKeepWaiting = async () => false, remind, notice } = awaited;
   const since = run.now();
   const nextReminder = () => addMs(run.now(), run.times.remindMs);
   let chain = run.waitsOn ? [] : (run.times.escalation ?? []);
@@ -54,7 +54,7 @@ async function waitWithReminders(run: TicketRun, awaited: WaitForPersonOptions):
     if (expiresAt && msBetween(run.now(), expiresAt) <= 0) return;
     if (next.what === 'tell') {
       chain = chain.slice(1);
-      await notifyEscalationContacts(run, next.who, { what, ...telling });
+      await notifyEscalationContacts(run, next.who, { what, ...notice });
     } else {
       await remind();
       remindAt = nextReminder();
@@ -68,7 +68,7 @@ const hasExpired = ({ what, at }: ScheduledWaitEvent, now: Instant): boolean =>
 async function notifyEscalationContacts(
   run: TicketRun,
   who: readonly string[],
-  { what, kind, text }: WaitForPersonOptions['telling'] & { readonly what: string },
+  { what, kind, text }: WaitForPersonOptions['notice'] & { readonly what: string },
 ): Promise<void> {
   run.recordEvent({ type: 'told', who, waitingFor: what });
   await bookkeepingActivities.notify.executeWithOptions({ summary: `no response: notify ${who.join(', ')}` }, [

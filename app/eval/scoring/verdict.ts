@@ -103,11 +103,11 @@ function listExpectedCauses({
 }
 
 function isDetected(seen: TrialObservations, symptoms: Symptoms): boolean {
-  const { end, symptoms: said = [] } = seen.claim;
+  const { end, symptoms: reported = [] } = seen.claim;
   if (end === 'silent') return false;
   return listExpectedCauses(seen).every(({ cause, hit }) => {
     const { there = [], anywhere = [] } = symptoms[cause.split('/')[0] ?? ''] ?? {};
-    return matchesAnyLocation([...anywhere, ...there.flatMap((name) => qualifyWithTargets(name, hit))], said);
+    return matchesAnyLocation([...anywhere, ...there.flatMap((name) => qualifyWithTargets(name, hit))], reported);
   });
 }
 

@@ -58,7 +58,7 @@ export const LIMITER_LAB: LabType = {
         `${filterByRole(nodes, 'sentinel').length} Sentinels`,
       ],
       kind: 'real Redis',
-      entrance: `limiter ${limiters.map(({ address }) => `http://${address}`).join(' ')}`,
+      endpoints: `limiter ${limiters.map(({ address }) => `http://${address}`).join(' ')}`,
       host,
     };
   },

@@ -80,7 +80,7 @@ export const TIKV_LAB: LabType = {
     return {
       parts: [`${pd.length} PD`, `${stores.length} stores`],
       kind: 'simulated',
-      entrance: `PD ${pd.map(({ clientUrl }) => clientUrl).join(' ')}`,
+      endpoints: `PD ${pd.map(({ clientUrl }) => clientUrl).join(' ')}`,
       host,
     };
   },

@@ -81,7 +81,7 @@ export function movePeer(spec: DraftBase, { from, to, newLeader, joint }: MovePe
   const handOver = buildLeaderTransferSteps(spec.report, { from, newLeader });
   if (old === undefined || handOver === null) return null;
   const gone = { storeId: from, peerId: old.id };
-  const isThere = findPeerOnStore(spec.report, to.storeId)?.id === to.peerId;
+  const hasPeer = findPeerOnStore(spec.report, to.storeId)?.id === to.peerId;
   const roles = { promote: [to], demote: [gone] };
   const exchange: Step[] =
     joint === 'on'
@@ -91,7 +91,7 @@ export function movePeer(spec: DraftBase, { from, to, newLeader, joint }: MovePe
     ...withRegionKind(spec, handOver),
     brief: `mv peer: store [${from}] to [${to.storeId}]`,
     steps: [
-      ...(isThere ? [] : [{ kind: 'add-learner', ...to } as const]),
+      ...(hasPeer ? [] : [{ kind: 'add-learner', ...to } as const]),
       ...(old.role === 'Learner' ? [] : exchange),
       { kind: 'remove-peer', ...gone },
     ],

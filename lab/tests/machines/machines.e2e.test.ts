@@ -97,7 +97,7 @@ async function startInChildProcess(dir: string): Promise<ChildProcess> {
     parentLink: 'pipe',
   };
   const script = `import { launchMachines } from ${JSON.stringify(compiledFile('lab/machines/launch.ts'))};
-    await launchMachines({ ...${JSON.stringify(options)}, tell: () => undefined });
+    await launchMachines({ ...${JSON.stringify(options)}, onProgress: () => undefined });
     console.log('up');
     setInterval(() => undefined, 1_000);`;
   const child = spawn(process.execPath, ['--input-type=module', '--eval', script], {

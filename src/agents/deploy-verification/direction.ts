@@ -33,9 +33,9 @@ export function inferBadDirection(name: string): BadDirection {
   // A latency histogram's `_count`, `_bucket` and `_sum` grow with traffic, so a rise does not imply higher latency.
   // For these series, use only the labels to decide whether a rise is bad.
   const isRequestCount = /(?:seconds|duration|latency)_(?:count|bucket|sum)$/.test(metric);
-  const telling =
+  const relevantWords =
     !isRequestCount && words.some((word) => BAD_WORD.test(word) || GOOD_WORD.test(word)) ? words : outcomes;
-  const [isBad, isGood] = [BAD_WORD, GOOD_WORD].map((pattern) => telling.some((word) => pattern.test(word)));
+  const [isBad, isGood] = [BAD_WORD, GOOD_WORD].map((pattern) => relevantWords.some((word) => pattern.test(word)));
   if (isBad) return isGood || words.some((word) => COMPLIANCE_WORD.test(word)) ? 0 : 1;
   const isDoubtful = words.some((word) => DOUBTFUL_WORD.test(word)) || outcomes.some((word) => BAD_WORD.test(word));
   return isGood && !isDoubtful ? -1 : 0;

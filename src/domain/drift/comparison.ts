@@ -145,7 +145,7 @@ export interface Dependencies {
   readonly unit: string | null;
   /** The `user:group` that runs the process. */
   readonly user: string | null;
-  /** That user's numeric ID. */
+  /** The numeric ID of the user that runs the node. */
   readonly uid?: string;
   /** The network interfaces that have the node's addresses. Omitted if none is known. */
   readonly devices?: readonly string[];

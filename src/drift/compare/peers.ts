@@ -21,8 +21,8 @@ export function translatePeers(
     const isCommon = (label: string) => peers.every((peer) => peer.latest.identity[label] === latest.identity[label]);
     const replaceAll = createReplacer(latest.identity, identity, labels);
     const replaceCommon = createReplacer(latest.identity, identity, labels.filter(isCommon));
-    // Text that is identical on all peers, such as a member list, is not node-specific. Leave such text unchanged if
-    // this node has it too. Otherwise, replace only the names, addresses and ports that are the same for all peers.
+    // Text that all peers share, such as a member list, must keep the individual peers' names and addresses. If this
+    // node lacks that text, it may just use another port or path than all the peers do, so substitute only those.
     const translate = (text: string) => {
       if (!texts.every((set) => set.has(text))) return replaceAll(text);
       return ownTexts.has(text) ? text : replaceCommon(text);

@@ -27,8 +27,8 @@ export async function publishOnBranch(
   const git = async (args: readonly string[], input = ''): Promise<string> => {
     const ran = await execa('git', args, { cwd: folder, env, input, reject: false, timeout: 30_000 });
     if (ran.exitCode === 0) return ran.stdout.trim();
-    const [said = ''] = `${ran.stderr || (ran.originalMessage ?? '')}`.trim().split('\n');
-    throw createPublishError(`git ${args[0]}: ${said}`);
+    const [firstLine = ''] = `${ran.stderr || (ran.originalMessage ?? '')}`.trim().split('\n');
+    throw createPublishError(`git ${args[0]}: ${firstLine}`);
   };
   try {
     const root = await git(['rev-parse', '--show-toplevel']);

@@ -67,13 +67,13 @@ function appliesToAffectedTenant({ clients }: LimiterState, changed: string): bo
  */
 function buildCacheBrokenCandidate(state: LimiterState): LimiterCandidate {
   const queries = buildNodeQueries(state);
-  const full = listRespondingNodes(state).filter(({ said }) => isCacheFull(said));
+  const full = listRespondingNodes(state).filter(({ nodeStatus }) => isCacheFull(nodeStatus));
   return {
     cause: { class: 'cache-broken', target: CLUSTER_TARGET },
     claim: 'rejections are not being cached, so every call goes to Redis',
     queries,
     assess(facts) {
-      const now = listRespondingNodes(facts.state).filter(({ said }) => isCacheFull(said));
+      const now = listRespondingNodes(facts.state).filter(({ nodeStatus }) => isCacheFull(nodeStatus));
       const evidenceIds = [...queries.map((query) => getEvidenceId(facts, query)), facts.stateId];
       if (queries.length === 0) return open(0.3, 'no node is reporting its cache status');
       if (now.length === 0) return refuted('no cache is full', { against: evidenceIds });
@@ -94,7 +94,7 @@ const buildClearCachesRepair = (nodes: readonly string[]): RepairPlan => ({
 
 /** Describes the share of calls that reach Redis, for example `97% of calls go to Redis`. */
 function describeRedisLoad(state: LimiterState): string {
-  const all = listRespondingNodes(state).map(({ said }) => said.lately);
+  const all = listRespondingNodes(state).map(({ nodeStatus }) => nodeStatus.lately);
   const calls = all.reduce((sum, { allowed, refused, failed }) => sum + allowed + refused + failed, 0);
   const redisCalls = all.reduce((sum, counters) => sum + counters.redisCalls, 0);
   return `${Math.min(100, Math.round((100 * redisCalls) / Math.max(1, calls)))}% of calls go to Redis`;
@@ -102,17 +102,17 @@ function describeRedisLoad(state: LimiterState): string {
 
 function buildClockSkewCandidate(state: LimiterState): LimiterCandidate {
   const queries = buildNodeQueries(state);
-  const off = listRespondingNodes(state).find(({ said }) => hasClockSkew(said));
+  const off = listRespondingNodes(state).find(({ nodeStatus }) => hasClockSkew(nodeStatus));
   return {
     cause: { class: 'clock-off', target: off?.name ?? state.nodes[0]?.name ?? CLUSTER_TARGET },
     claim: "a node's clock is skewed, which shifts its rate-limit windows",
     queries,
     assess(facts) {
       const evidenceIds = [...queries.map((query) => getEvidenceId(facts, query)), facts.stateId];
-      const now = listRespondingNodes(facts.state).find(({ said }) => hasClockSkew(said));
+      const now = listRespondingNodes(facts.state).find(({ nodeStatus }) => hasClockSkew(nodeStatus));
       if (queries.length === 0) return open(0.2, 'no node is reporting its time');
       if (!now) return refuted("all node clocks match Medic's clock", { against: evidenceIds });
-      const { clockAheadMs } = now.said;
+      const { clockAheadMs } = now.nodeStatus;
       const message = `the clock on ${now.name} is ${Math.abs(clockAheadMs)} ms ${clockAheadMs > 0 ? 'ahead' : 'behind'}`;
       return supported(0.95, `${message}, so that node counts calls in a different time window than the other nodes`, {
         for: evidenceIds,
@@ -133,7 +133,7 @@ function buildTooFewNodesCandidate(state: LimiterState): LimiterCandidate {
     queries,
     assess(facts): Assessment {
       const evidenceIds = [...queries.map((query) => getEvidenceId(facts, query)), facts.stateId];
-      const isFull = listRespondingNodes(facts.state).some(({ said }) => isCacheFull(said));
+      const isFull = listRespondingNodes(facts.state).some(({ nodeStatus }) => isCacheFull(nodeStatus));
       if (isFull)
         return refuted(`${describeRedisLoad(facts.state)}: more nodes would only add load on Redis`, {
           against: evidenceIds,

@@ -11,15 +11,15 @@ export const getNodeStatus = ({ status }: LimiterNode): NodeStatus | null =>
 /** Lists the responding nodes with their statuses. */
 export const listRespondingNodes = ({
   nodes,
-}: LimiterState): readonly { readonly name: Target; readonly said: NodeStatus }[] =>
+}: LimiterState): readonly { readonly name: Target; readonly nodeStatus: NodeStatus }[] =>
   nodes.flatMap((node) => {
     const nodeStatus = getNodeStatus(node);
-    return nodeStatus ? [{ name: node.name, said: nodeStatus }] : [];
+    return nodeStatus ? [{ name: node.name, nodeStatus }] : [];
   });
 
 /** Returns the limits changed since the deploy, or `null` if no node is responding. All nodes use the same limits. */
 export const getChangedLimits = (state: LimiterState): readonly LimitChange[] | null =>
-  listRespondingNodes(state)[0]?.said.changedLimits ?? null;
+  listRespondingNodes(state)[0]?.nodeStatus.changedLimits ?? null;
 
 /** Describes limit changes, for example `the limit for acme changed from 10/1000ms to 1/1000ms`. */
 export const describeLimitChanges = (changes: readonly LimitChange[]): string =>

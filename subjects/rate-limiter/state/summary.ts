@@ -18,16 +18,16 @@ export function summarizeLimiterState(state: LimiterState): readonly string[] {
   const { nodes, redis } = state;
   const answer = listRespondingNodes(state);
   const changes = getChangedLimits(state) ?? [];
-  const revisions = [...new Set(answer.map(({ said }) => said.revision.slice(0, 7)))];
+  const revisions = [...new Set(answer.map(({ nodeStatus }) => nodeStatus.revision.slice(0, 7)))];
   const lines = [
     `${answer.length} of ${nodes.filter(({ isSpare }) => !isSpare).length} nodes responding; revision ${revisions.join(', ') || 'unknown'}`,
     ...nodes.filter((node) => !node.isSpare && getNodeStatus(node) === null).map(describeUnresponsiveNode),
     summarizeClients(state) ?? 'no report from the clients is available',
     ...(changes.length > 0 ? [`since the last deploy, ${describeLimitChanges(changes)}`] : []),
-    ...answer.filter(({ said }) => isCacheFull(said)).map(({ name }) => `the cache on ${name} is full`),
+    ...answer.filter(({ nodeStatus }) => isCacheFull(nodeStatus)).map(({ name }) => `the cache on ${name} is full`),
     ...answer
-      .filter(({ said }) => hasClockSkew(said))
-      .map(({ name, said }) => `the clock on ${name} is ${said.clockAheadMs} ms ahead`),
+      .filter(({ nodeStatus }) => hasClockSkew(nodeStatus))
+      .map(({ name, nodeStatus }) => `the clock on ${name} is ${nodeStatus.clockAheadMs} ms ahead`),
   ];
   return [...lines, ...ofRedis(redis)].slice(0, MAX_LINES);
 }

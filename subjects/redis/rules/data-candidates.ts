@@ -38,14 +38,14 @@ const hasClientBufferProblem = (state: RedisState, name: Target): boolean =>
 function assessMemory(server: Server, state: RedisState): ServerSignal {
   const { usedBytes = 0, maxBytes = 0, policy = 'unknown' } = getLastInfo(server)?.memory ?? {};
   if (hasClientBufferProblem(state, server.name))
-    return { isSo: false, words: 'the memory is being used by client buffers, not by data' };
+    return { isPresent: false, description: 'the memory is being used by client buffers, not by data' };
   const { keys = 0, expiring = 0 } = getLastInfo(server) ?? {};
   const evictable = policy.startsWith('volatile')
     ? `, which can evict only the ${expiring} of ${keys} keys with an expiry`
     : '';
   return {
-    isSo: getWriteRefusal(server)?.kind === 'memory' || (server.lately?.evictedKeys ?? 0) > 0,
-    words: `${formatBytes(usedBytes)} of ${formatBytes(maxBytes)} of memory is in use, and maxmemory-policy is ${policy}${evictable}`,
+    isPresent: getWriteRefusal(server)?.kind === 'memory' || (server.lately?.evictedKeys ?? 0) > 0,
+    description: `${formatBytes(usedBytes)} of ${formatBytes(maxBytes)} of memory is in use, and maxmemory-policy is ${policy}${evictable}`,
   };
 }
 
@@ -53,8 +53,8 @@ function assessReplicaCount(server: Server): ServerSignal {
   const settings = server.settings.known ? server.settings.value : {};
   const { 'min-replicas-to-write': needed = 'unknown', 'min-replicas-max-lag': lagS = 'unknown' } = settings;
   return {
-    isSo: getWriteRefusal(server)?.kind === 'replicas',
-    words: `${getLastInfo(server)?.replicas.length ?? 0} replicas connected; min-replicas-to-write is ${needed} and min-replicas-max-lag is ${lagS}`,
+    isPresent: getWriteRefusal(server)?.kind === 'replicas',
+    description: `${getLastInfo(server)?.replicas.length ?? 0} replicas connected; min-replicas-to-write is ${needed} and min-replicas-max-lag is ${lagS}`,
   };
 }
 
@@ -69,8 +69,8 @@ const buildDiskFailureCandidate = (name: Target): RedisCandidate =>
       ...(details?.isAofRewriteFailing ? ['the last AOF rewrite failed (aof_last_bgrewrite_status:err)'] : []),
     ];
     return {
-      isSo: errors.length > 0,
-      words: errors.join('; ') || 'the server reports no snapshot or AOF errors',
+      isPresent: errors.length > 0,
+      description: errors.join('; ') || 'the server reports no snapshot or AOF errors',
     };
   });
 
@@ -79,7 +79,7 @@ export function listClientCandidates(name: Target, state: RedisState): readonly 
   const listQuery = buildRedisCall(name, 'CLIENT', 'LIST');
   const full = buildServerCandidate({ cause: 'clients-full', target: name, section: 'clients' }, (server) => {
     const { connected = 0, max = null } = getLastInfo(server)?.clients ?? {};
-    return { isSo: true, words: `${connected} clients connected, and maxclients is ${max ?? 'unknown'}` };
+    return { isPresent: true, description: `${connected} clients connected, and maxclients is ${max ?? 'unknown'}` };
   });
   const assess: RedisCandidate['assess'] = (facts) => {
     const response = facts.getResponse(listQuery);

@@ -103,13 +103,13 @@ function describeSyncs(source: Server): string {
 }
 
 const assessBufferLimit = (source: Server): ServerSignal => ({
-  isSo: overflowsBuffer(source),
-  words: describeSyncs(source),
+  isPresent: overflowsBuffer(source),
+  description: describeSyncs(source),
 });
 
 const assessLoop = (source: Server): ServerSignal => ({
-  isSo: isRepeatingSyncs(source) && !overflowsBuffer(source),
-  words: describeSyncs(source),
+  isPresent: isRepeatingSyncs(source) && !overflowsBuffer(source),
+  description: describeSyncs(source),
 });
 
 const hasReplicationPassword = ({ settings }: Server): string | undefined =>
@@ -129,8 +129,8 @@ function explainAuthFailure(replica: Server, state: RedisState): string | null {
 function assessAuth(replica: Server, state: RedisState): ServerSignal {
   const why = explainAuthFailure(replica, state);
   return {
-    isSo: why !== null,
-    words: why ?? `there is no sign that ${replica.name} is failing to authenticate`,
+    isPresent: why !== null,
+    description: why ?? `there is no sign that ${replica.name} is failing to authenticate`,
   };
 }
 
@@ -138,19 +138,21 @@ function assessStuckSync(replica: Server, state: RedisState): ServerSignal {
   const why = explainStuckSync(state, replica);
   const received = formatBytes(getLastInfo(replica)?.details?.receivedBytes ?? 0);
   return {
-    isSo: why !== null && !isRepeatingSyncs(findUpstream(state, replica)),
-    words: why ? `the full sync of ${replica.name} ${why} (${received} received so far)` : 'no full sync is stuck',
+    isPresent: why !== null && !isRepeatingSyncs(findUpstream(state, replica)),
+    description: why
+      ? `the full sync of ${replica.name} ${why} (${received} received so far)`
+      : 'no full sync is stuck',
   };
 }
 
 function assessCutOff(replica: Server, state: RedisState): ServerSignal {
   const link = getLastInfo(replica)?.primary;
-  if (!link) return { isSo: false, words: 'the server is not a replica' };
+  if (!link) return { isPresent: false, description: 'the server is not a replica' };
   const source = findUpstream(state, replica) ?? listPrimaries(state, replica.set)[0] ?? null;
   const hasOtherCause =
     isRepeatingSyncs(source) || isInFullSync(state, replica) || explainAuthFailure(replica, state) !== null;
   return {
-    isSo: !link.isUp && !hasOtherCause,
-    words: `the replication link to ${link.address} is ${link.isUp ? 'up' : 'down'}`,
+    isPresent: !link.isUp && !hasOtherCause,
+    description: `the replication link to ${link.address} is ${link.isUp ? 'up' : 'down'}`,
   };
 }

@@ -13,8 +13,8 @@ import { getEvidenceId } from './responses.js';
 type RedisCandidate = CandidateCause<RedisState>;
 
 export interface ServerSignal {
-  readonly isSo: boolean;
-  readonly words: string;
+  readonly isPresent: boolean;
+  readonly description: string;
 }
 
 interface ServerCandidateOptions {
@@ -39,12 +39,12 @@ export function buildServerCandidate(
     assess(facts): Assessment {
       const server = findServer(facts.state, by);
       if (!server?.info.known) return open(0.2, `no INFO data from ${by}`);
-      const { isSo, words } = getSignal(server, facts.state);
+      const { isPresent, description } = getSignal(server, facts.state);
       const evidenceIds = [getEvidenceId(facts, infoQuery), facts.stateId];
-      if (!isSo) return refuted(words, { against: evidenceIds });
+      if (!isPresent) return refuted(description, { against: evidenceIds });
       return hasRelatedSettingChange(server, name)
-        ? open(0.5, `${words}, after a setting was changed`, { for: evidenceIds })
-        : supported(0.85, words, { for: evidenceIds });
+        ? open(0.5, `${description}, after a setting was changed`, { for: evidenceIds })
+        : supported(0.85, description, { for: evidenceIds });
     },
   };
 }

@@ -12,7 +12,7 @@ const STALL_DEADLINE_RATIO = 0.25;
 export interface LocalStall {
   readonly lostMs: number;
   readonly requestMs: number;
-  /** Description of the overload that delays everything on this machine. Omitted if there is none. */
+  /** If Medic's own machine is overloaded, a description of that overload. */
   readonly busy?: string;
 }
 

@@ -82,7 +82,7 @@ export function listMemberCandidates(member: Target, state: TikvState): readonly
       queries: [status],
       assess: (facts) =>
         assessStarting(getMemberFacts(facts, member), facts.state.at) ?? assessFrozen(getMemberFacts(facts, member)),
-      repair: buildResumeRepair(member, 'a response on its client port'),
+      repair: buildResumeRepair(member, 'client'),
     },
     buildCrashLoopCandidate(member, state),
     buildMemberStoppedCandidate(member, state),

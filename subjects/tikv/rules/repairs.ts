@@ -6,11 +6,11 @@ import type { StrayFile } from '../../shared/host-diagnostics/volume.js';
 /**
  * Repair for a process that the host reports as frozen.
  *
- * @param otherwise - An observation, other than the host's report, that would have refuted the diagnosis.
+ * @param port - The port on which the node is not responding.
  */
-export const buildResumeRepair = (node: Target, otherwise: string): RepairPlan => ({
+export const buildResumeRepair = (node: Target, port: 'client' | 'status'): RepairPlan => ({
   title: `resume the ${node} process`,
-  wouldHaveRefuted: `the host showing ${node} as running, or ${otherwise}`,
+  wouldHaveRefuted: `the host showing ${node} as running, or a response on its ${port} port`,
   effect: `${node} continues where it stopped, with its data and connections intact`,
   risk: 'low: no other node is affected, and the resumed node revalidates its leases before serving requests',
   steps: [buildResumeStep(node)],

@@ -133,7 +133,7 @@ function buildProcessFrozenCandidate(store: Target, state: TikvState): TikvCandi
     claim: `the ${store} process exists but is frozen`,
     queries: [getProcessCommands(state, store).status, buildStatusPortQuery(store)],
     assess: (facts) => assessFrozen(facts, store),
-    repair: buildResumeRepair(store, 'a response on its status port'),
+    repair: buildResumeRepair(store, 'status'),
   };
 }
 

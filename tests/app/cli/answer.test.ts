@@ -21,7 +21,7 @@ const PENDING = {
   approvals: [],
 };
 const answer = (options: AnswerOptions = {}, pending = PENDING) =>
-  buildSignedDecision(options, { pending, said: { answer: 'approve', note: 'go' }, now: NOW });
+  buildSignedDecision(options, { pending, fields: { answer: 'approve', note: 'go' }, now: NOW });
 
 let originalEnvValue: string | undefined;
 beforeEach(() => {

@@ -54,7 +54,7 @@ async function runPromptSession({ lines, view = CARD, failure, next = CARD }: Pr
       reread: async () => next,
     },
   });
-  return { code, said: recordedCalls, prompts, out: out(), err: err() };
+  return { code, calls: recordedCalls, prompts, out: out(), err: err() };
 }
 
 describe("the decision card's keys", () => {
@@ -80,18 +80,18 @@ describe("the decision card's keys", () => {
       ['take', 'mine'],
     ],
   ])('send the matching answer for %j, bound to the approval facts that were shown', async (lines, expected) => {
-    expect(await runPromptSession({ lines })).toMatchObject({ code: 0, said: [expected] });
+    expect(await runPromptSession({ lines })).toMatchObject({ code: 0, calls: [expected] });
   });
 
   it.each([[['q']], [[]], [['x', 'q']]])('defer the decision for %j, with the pending exit code', async (lines) => {
-    const { code, said, err } = await runPromptSession({ lines });
-    expect({ code, said }).toEqual({ code: 8, said: [] });
+    const { code, calls, err } = await runPromptSession({ lines });
+    expect({ code, calls }).toEqual({ code: 8, calls: [] });
     expect(err.at(-1)).toBe('tikv/7 is still waiting for a decision; nothing will run');
   });
 
   it('do nothing without a reason', async () => {
-    const { code, said, err } = await runPromptSession({ lines: ['a', '', 'q'] });
-    expect({ code, said }).toEqual({ code: 8, said: [] });
+    const { code, calls, err } = await runPromptSession({ lines: ['a', '', 'q'] });
+    expect({ code, calls }).toEqual({ code: 8, calls: [] });
     expect(err[0]).toBe('no input, so nothing was done');
   });
 
@@ -118,26 +118,26 @@ describe("the decision card's keys", () => {
     const short = await runPromptSession({ view, lines: ['a', 'yes', 'q'] });
     expect(short).toMatchObject({
       code: 8,
-      said: [],
+      calls: [],
       err: ['the confirmation did not match, so nothing was done', expect.any(String)],
     });
     const whole = await runPromptSession({ view, lines: ['a', 'approve #1', 'it is empty'] });
-    expect(whole).toMatchObject({ code: 0, said: [['approve', 'it is empty', 'cafe']] });
+    expect(whole).toMatchObject({ code: 0, calls: [['approve', 'it is empty', 'cafe']] });
   });
 
   it('show the plan again, with the changes, when it changed after it was displayed', async () => {
     const failure = new MedicError('MEDIC_DECIDE_STALE', 'tikv/7 has changed');
     const next = buildCard({ basisHash: 'beef', changes: ['process: exited -> running'] });
-    const { code, said, out, err } = await runPromptSession({ lines: ['a', 'go', 'a', 'still'], failure, next });
-    expect({ code, said }).toEqual({ code: 0, said: [['approve', 'still', 'beef']] });
+    const { code, calls, out, err } = await runPromptSession({ lines: ['a', 'go', 'a', 'still'], failure, next });
+    expect({ code, calls }).toEqual({ code: 0, calls: [['approve', 'still', 'beef']] });
     expect(err).toEqual(['MEDIC_DECIDE_STALE  tikv/7 has changed']);
     expect(out.join('\n')).toContain('- process: exited -> running');
   });
 
   it('return to the original plan when policy refuses an amendment', async () => {
     const failure = new MedicError('MEDIC_POLICY_QUORUM', '#2 forbidden; #1 waits again');
-    const { said, err } = await runPromptSession({ lines: ['m', 'stop it', 'd', 'no then'], failure });
-    expect(said).toEqual([['deny', 'no then', 'cafe']]);
+    const { calls, err } = await runPromptSession({ lines: ['m', 'stop it', 'd', 'no then'], failure });
+    expect(calls).toEqual([['deny', 'no then', 'cafe']]);
     expect(err).toEqual(['MEDIC_POLICY_QUORUM  #2 forbidden; #1 waits again']);
   });
 
