@@ -23,6 +23,8 @@ const LINK_UP_MESSAGE =
 const CARRIER_CHANGES_LINE = /^\/sys\/class\/net\/([\w.-]+)\/carrier_changes:(\d+)$/gm;
 /** Messages within this many seconds count as one event, because several programs log the same link change. */
 const SAME_EVENT_SECONDS = 2;
+/** Many drivers report the carrier as off and then as on when the host boots. That is not a link loss. */
+const CHANGES_AT_BOOT = 2;
 
 /**
  * Parses the output of `LINK_STATUS_COMMAND`. Link losses are counted from link-up messages, but never exceed what the
@@ -34,7 +36,7 @@ export function parseUnstableLinks(output: string): readonly UnstableLink[] {
   return [...output.matchAll(CARRIER_CHANGES_LINE)].flatMap(([, device = '', changes]) => {
     const times = parseLinkUpTimes(output, device);
     const losses = Math.min(times.length, Math.floor(Number(changes) / 2));
-    if (device === 'lo' || losses === 0) return [];
+    if (device === 'lo' || losses === 0 || Number(changes) <= CHANGES_AT_BOOT) return [];
     const last = times.slice(-MIN_FLAP_COUNT);
     const gaps = last.slice(1).map((time, at) => time - (last[at] ?? time));
     return [{ device, losses, everyS: Math.max(0, ...gaps), steadyS: now - (times.at(-1) ?? now) }];
@@ -63,7 +65,7 @@ export const isFlapping = (link: UnstableLink): boolean =>
  * has now been up for 3 s`.
  */
 export const describeUnstableLink = (host: string, { device, losses, everyS, steadyS }: UnstableLink): string =>
-  `${device} on ${host} lost its link ${losses} times in 5 minutes, at most ${everyS} s apart, and has now been up for ${steadyS} s`;
+  `${device} on ${host} lost its link ${losses === 1 ? 'once in 5 minutes' : `${losses} times in 5 minutes, at most ${everyS} s apart`}, and has now been up for ${steadyS} s`;
 
 const LINK_DOWN_PATTERN = 'ip link set .*down|ifdown|ethtool -r';
 

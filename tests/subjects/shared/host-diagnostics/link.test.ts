@@ -36,6 +36,11 @@ describe('a link', () => {
     );
   });
 
+  it('has not been lost if it only came up at boot', () => {
+    expect(parseUnstableLinks(buildLinkOutput(2, 40))).toEqual([]);
+    expect(parseUnstableLinks(buildLinkOutput(4, 40))).toMatchObject([{ losses: 1 }]);
+  });
+
   it.each([
     ['went down only twice', buildLinkOutput(8, 20, 6)],
     ['has since stayed up for long enough', buildLinkOutput(8, 65, 50, 36)],
