@@ -57,10 +57,7 @@ export function addDifference<P>(
   });
   if (!candidate || isHandled) return known;
   const rest = known.filter((other) => formatCause(other.candidate.cause) !== formatCause(candidate.cause));
-  return [
-    ...assessCandidates([preferAction(candidate, actions, facts.state)], facts),
-    ...rest.map(rankBelowDifference),
-  ];
+  return [...assessCandidates([preferAction(candidate, actions, facts)], facts), ...rest.map(rankBelowDifference)];
 }
 
 const MAX_EXPLAINED_CONFIDENCE = 0.95;
@@ -112,13 +109,19 @@ export function waitForNextExit<P>(
 
 /**
  * Replaces the repair's steps with an equivalent catalogue action, if one exists, so that policy can pre-approve it.
+ * Such actions only start the process, so they are not equivalent if it is still running with the faulty change.
  */
-function preferAction<P>(candidate: CandidateCause<P>, actions: readonly Action<P>[], state: P): CandidateCause<P> {
+function preferAction<P>(
+  candidate: CandidateCause<P>,
+  actions: readonly Action<P>[],
+  facts: Facts<P>,
+): CandidateCause<P> {
   const { repair, cause } = candidate;
+  if (getComparison(facts, cause.target)?.comparison.process === 'running') return candidate;
   const changes = repair?.steps.flatMap((step) => (step.kind === 'change' ? [step.change] : [])) ?? [];
   for (const { name, findEquivalentTarget, precondition } of actions) {
     const target = findEquivalentTarget?.(changes, cause.target);
-    if (repair && target && precondition(state, target).verdict === 'yes')
+    if (repair && target && precondition(facts.state, target).verdict === 'yes')
       return { ...candidate, repair: { ...repair, steps: [{ kind: 'action', action: name, target }] } };
   }
   return candidate;

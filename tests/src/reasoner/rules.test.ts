@@ -659,3 +659,27 @@ describe("a running node that another node's host cuts off", () => {
     });
   });
 });
+
+it.each([
+  ['failing', ['action']],
+  ['running', ['change', 'change']],
+])('reverts a change to a %s process with the steps %j, since only typed steps restart it', async (process, kinds) => {
+  const engine = createRulesReasoner<Lamps>({
+    rules: [{ name: 'dark', matches: () => 'lamp-1', candidates: () => [] }],
+    checks: [],
+    rulesVersion: 'lamps-1',
+    tools: ['diff'],
+    nodes: () => [{ name: 'lamp-1' }],
+    actions: [{ name: 'revert', findEquivalentTarget: () => 'lamp-1', precondition: () => ({ verdict: 'yes' }) }],
+  });
+  const comparison = comparisonWith({
+    node: 'lamp-1',
+    process,
+    errors: [fatal('invalid max-watts')],
+    differences: [edited(CONFIG, [], ['max-watts = 0'])],
+  });
+  const evidence = [buildQueryEvidence(2, buildDiffCall('lamp-1'), { exit: 200 })];
+  const body = async (id: EvidenceId) => JSON.stringify(id === STATE_EVIDENCE_ID ? { lit: 'some' } : comparison);
+  const { nextStep } = await engine.reason(buildInput({ evidence }), { body, attempt: firstAttempt() });
+  expect(nextStep.proposal.steps.map(({ kind }) => kind)).toEqual(kinds);
+});
