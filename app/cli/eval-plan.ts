@@ -128,6 +128,6 @@ async function observeClusterSpec(
     throw new MedicError('MEDIC_USAGE', `${like} ${what}`, 'Choose one with `--subject NAME`.');
   }
   const readSpec = (await getSubjectType(type).onboarding?.())?.readClusterSpec;
-  if (!readSpec) throw new MedicError('MEDIC_USAGE', `labs cannot be modeled on a ${type} service`);
+  if (!readSpec) throw new MedicError('MEDIC_USAGE', `--like cannot build a lab that mirrors a ${type} service`);
   return { name: found.name, ...(await readSpec(found, getConnectionDeps())) };
 }

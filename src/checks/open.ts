@@ -116,7 +116,7 @@ class CheckMonitor {
     return { ...(state as object), checks: this.last };
   }
 
-  /** Evaluates one check on fresh readings. */
+  /** Evaluates one check on demand. */
   async query(id: string, target: Target | undefined): Promise<HttpResult> {
     const check = this.checks.find((one) => one.id === id);
     if (!check) return { status: 404, body: 'there is no YAML check with this ID', node: null };

@@ -11,8 +11,9 @@ import { tuneChecks } from './tuning.js';
 /** Version of the diagnosis rules for YAML checks. It is appended to the version of the subject's own rules. */
 const RULES_VERSION = 'checks-2';
 
-const PROMPT_CONTEXT = `Some checks are defined in YAML. The ID of each is also a cause class, which is gone when the check passes. Name it as the cause only if you
-find no deeper one. \`GET /ID\` on the API \`${CHECKS_API}\`, with the node, evaluates a check on fresh values and returns its condition and its advice.`;
+const PROMPT_CONTEXT = `Some checks are defined in YAML. If you find no deeper cause, you may use a failing check's ID as the cause class. That cause counts as
+repaired once the check passes. \`GET /ID\` on the API \`${CHECKS_API}\` evaluates a check again and returns its condition and its advice. Set the
+query's \`node\` field to choose the node.`;
 
 /**
  * Extends a subject with YAML checks. Every method remains a pure function of the cluster state, so a recorded state is

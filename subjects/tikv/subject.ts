@@ -109,8 +109,8 @@ const SOME_HOSTS_PROMPT = `- Each node runs as a systemd unit on its host (\`tik
   write their logs to files under their deployment directory. Hosts that are not listed cannot be queried. Medic does not
   read or write keys in this cluster.`;
 
-const CONTAINERS_PROMPT = `- A host whose name contains \`@\` is a machine that runs containers. The other hosts on it are its containers: a command there
-  sees the container's network and files, runs as root, and uses the machine's programs.`;
+const CONTAINERS_PROMPT = `- A host whose name contains \`@\` is a machine that runs containers. Each container is listed as a host too. A command sent to a
+  container sees that container's network and files, runs as root, and uses the machine's programs.`;
 
 function describeHostAccess(hosts: readonly string[]): string {
   if (hosts.length === 0) return NO_HOSTS_PROMPT;

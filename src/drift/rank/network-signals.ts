@@ -8,8 +8,8 @@ import { POINTS, type Signal } from './clues.js';
  */
 export function listNetworkSignals(difference: Difference, comparison: Comparison): readonly Signal[] {
   const reach = measureReach(difference, comparison);
-  // Halve the score if the process has exited. A network change then scores high enough to explain the failure only if
-  // an error message also points to the network.
+  // A network change rarely makes a process exit. If the process is down or in a crash loop, halve the score, so that
+  // the change is blamed only if an error message also points to the network.
   const points = comparison.process === 'failing' ? reach / 2 : reach;
   return points > 0 ? [{ points, reason: 'the change affects traffic between the node and other members' }] : [];
 }

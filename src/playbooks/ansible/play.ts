@@ -76,7 +76,7 @@ class PlayReader {
 
   /**
    * Checks every file in the project for forbidden lookups, because Ansible also loads variables and templates that no
-   * task names.
+   * task refers to.
    */
   checkLookups(): void {
     for (const [file, content] of this.#project.files) {

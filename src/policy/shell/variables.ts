@@ -38,8 +38,8 @@ const PUBLIC_VARIABLES =
   /^(HOME|USER|LOGNAME|HOSTNAME|HOSTTYPE|OSTYPE|MACHTYPE|PWD|OLDPWD|PATH|SHELL|SHLVL|LANG|LANGUAGE|LC_\w+|TZ|TERM|COLUMNS|LINES|RANDOM|SECONDS|EPOCH\w+|PPID|UID|EUID|GROUPS|BASHPID|BASH_VERSION|LINENO|IFS|REPLY|PIPESTATUS|OPTARG|OPTIND|TMPDIR|[\d?$!#@*_-]+)$/;
 
 /**
- * Checks whether a variable never contains secrets. A command line may print such a variable even if the value is
- * inherited from the environment.
+ * Checks whether a variable is known to be free of secrets. A command line may print such a variable even if the value
+ * is inherited from the environment.
  */
 export const isPublicVariable = (name: string): boolean => PUBLIC_VARIABLES.test(name);
 

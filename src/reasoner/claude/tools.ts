@@ -113,7 +113,7 @@ function buildToolSpecs(catalogue: Catalogue) {
       .nullable()
       .describe('required for `expected`; otherwise null'),
     of: TicketIdText.nullable().describe(
-      'for `duplicate`, the other ticket, such as `tikv/7`, which takes over these symptoms. It is either an older ticket about the same target, or about the target of a supported hypothesis of this ticket. Otherwise null',
+      'null unless you conclude `duplicate`. In that case, the ticket that takes over these symptoms, such as `tikv/7`. It must be an older ticket for the same target, or a ticket for a target that one of your supported hypotheses blames',
     ),
   });
 

@@ -16,7 +16,7 @@ export const listPods = (state: WithPods): readonly PodInWorkload[] =>
 export const findPod = (state: WithPods, target: Target): PodInWorkload | undefined =>
   listPods(state).find(({ pod }) => pod.name === target || pod.nodes.includes(target));
 
-/** Finds the workload of a target. A Deployment's pod that has been replaced is recognised by the start of its name. */
+/** Finds the workload of a target. If a Deployment has already replaced the pod, it is matched by name prefix. */
 export const findWorkload = (state: WithPods, target: Target): Workload | undefined =>
   findPod(state, target)?.workload ??
   listWorkloads(state)
