@@ -1,15 +1,15 @@
 version: 1
 name: reassert-network-settings
-title: apply the network settings of the host's files again
+title: reapply the host's permanent network configuration
 subjects: [tikv]
 cures: [link-flapping]
-refutedBy: a host that keeps its link, or whose own files take it down
-effect: the host keeps its link, and its nodes are heard again
-risk: what somebody set for the network until the next start of the host ends; it is kept, and can be put back
+refutedBy: a stable link, or a link that the permanent configuration takes down
+effect: the link stays up, and the nodes on the host are reachable again
+risk: runtime overrides of systemd-networkd are removed; a copy is kept for the rollback
 steps:
-  # Where nothing was set until the next start, the files themselves are wrong: a person has to change them.
+  # Without a runtime override, the fault is in the permanent configuration, which a person has to correct.
   - check: test -d /run/systemd/system/systemd-networkd.service.d
   - play: network/reassert.yaml
-    describe: end what was set for the network until the next start, and apply the host's files
+    describe: remove the runtime overrides of systemd-networkd, and reapply the permanent configuration
     timeout: 3m
     undo: { play: network/put-back.yaml }

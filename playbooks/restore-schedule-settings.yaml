@@ -1,13 +1,13 @@
 version: 1
 name: restore-schedule-settings
-title: let PD schedule again after it was halted
+title: resume PD scheduling after it was halted
 subjects: [tikv]
 cures: [scheduling-stopped]
-refutedBy: a PD that does not say `halt-scheduling`
+refutedBy: PD reporting that `halt-scheduling` is off
 effect: PD moves leaders and replicas again
-risk: whoever halted it for a purpose, as for a recovery of data, loses that
+risk: scheduling may have been halted on purpose, for example during data recovery
 parameters:
-  # Where the leader of PD serves its clients.
+  # The client address of the PD leader.
   pd: { from: address }
 steps:
   - check: curl -sSf http://{{pd}}/pd/api/v1/config/schedule | grep -q 'halt-scheduling.*true'

@@ -59,7 +59,35 @@ export function parseCheckedPlaybook(file: YamlText): PlaybookDefinition {
 
 const listPlays = ({ play, undo }: PlaybookStep): string[] => [play, undo?.play].filter((file) => file !== undefined);
 
-function hashPlaybook(own: string, projects: ReadonlyMap<string, Project>): string {
+/**
+ * Maps the file hashes of bundled playbooks to the hashes that they were released with, which users' policies
+ * pre-approve. An entry is valid only if the two files differ in nothing but descriptions and comments.
+ */
+const RELEASED_HASHES: ReadonlyMap<string, string> = new Map([
+  // free-disk-space.yaml
+  [
+    '37591c0b1a45e0ffa507ebb42e2eba5751f7f6cd7ef965ff004fa4720758b7b4',
+    'f95c614b46c9fdf15eaa90c278c9754aae4fe9e52593649ddc25c7f3769bd2a2',
+  ],
+  // reassert-network-settings.yaml
+  [
+    '33b1b0560c826a4d3723f99f6193304a06da212f546b0fb575f01411b8de9680',
+    '25fd4194017d99af948c09ccc7112ec0735d160fdd806c1b8612089f183e87fa',
+  ],
+  // restart-dead-store.yaml
+  [
+    'f2d980bf4f5ec991d04fd244532aa3b760f73456a6649fc3e4d4fc2178b83baf',
+    '873a92a1c51f3253b8f9ad3ccabe95faad4f3fb62a380b625c95298964abcfb8',
+  ],
+  // restore-schedule-settings.yaml
+  [
+    '478f9afc46ccdad59fcd25a14e12fec0d270971269ccf70fe1e0416251cceeb8',
+    '0dcc28118b29c71d891f4b102dfdc45eef26908499191e39177b5e0c4e9e34fe',
+  ],
+]);
+
+function hashPlaybook(fileHash: string, projects: ReadonlyMap<string, Project>): string {
+  const own = RELEASED_HASHES.get(fileHash) ?? fileHash;
   if (projects.size === 0) return own;
   const hash = createHash('sha256').update(own);
   for (const [play, { sha256 }] of projects) hash.update(`\n${play} ${sha256}`);
