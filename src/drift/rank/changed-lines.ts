@@ -2,7 +2,7 @@ import type { TextEdit } from '../../domain/changes/change.js';
 import type { Comparison, Difference, Hunk } from '../../domain/drift/comparison.js';
 import { isInert } from '../compare/hunks.js';
 import { type Clue, findStrongest, POINTS, type Signal, sumPoints } from './clues.js';
-import { RESOURCE_LIMIT } from './error-classes.js';
+import { findCausedClass, RESOURCE_LIMIT } from './error-classes.js';
 import {
   containsTerm,
   isRaised,
@@ -14,8 +14,9 @@ import {
   listWords,
   measureMention,
 } from './mentions.js';
-import { listSettingNames } from './setting-names.js';
+import { listSettingNames, subtractAssignments } from './setting-names.js';
 import { type HunkPart, hasNewLineEndings, splitHunk } from './split-hunk.js';
+import { listValueSignals } from './value-signals.js';
 
 /** One independent edit of a file, and its links to the failure. */
 export interface LineChange extends HunkPart {
@@ -56,13 +57,7 @@ function listLineSignals(part: HunkPart, { file, comparison, clues }: LineContex
     ...listDistinctiveTerms(after).filter((term) => !containsTerm(before, term)),
     ...listDistinctiveTerms(before).filter((term) => !containsTerm(after, term)),
   ];
-  const included = Object.entries(file.includes ?? {}).flatMap(([path, lines]) => (after.includes(path) ? lines : []));
-  const keys = [...part.healthy, ...part.current, ...included]
-    .filter(
-      (line) =>
-        !isInert(line) && !IGNORES_FAILURE.test(line) && (line.length < MAX_SETTING_LINE || SETS_VARIABLES.test(line)),
-    )
-    .flatMap(listSettingNames);
+  const keys = listChangedKeys(part, file);
   const first = part.hunk.line + part.offset;
   const isCited = (line: number) => line >= first && line < first + Math.max(1, part.current.length);
   const { unit } = comparison.dependencies;
@@ -70,8 +65,11 @@ function listLineSignals(part: HunkPart, { file, comparison, clues }: LineContex
   const breaksScript = hasNewLineEndings(part) && (file.name.endsWith('.sh') || before.startsWith('#!'));
   const values = listQuotedValues(after).filter((value) => !containsTerm(before, value));
   const newWords = (after.match(/[\w-]{3,}/g) ?? []).filter((word) => !containsTerm(before, word));
+  const flags = keys.filter((key) => /^--\w/.test(key));
   // Ignore terms that are part of the unit's name, which appears in every systemd message and in many paths.
-  const quoted = [...terms, ...values, ...keys.flatMap(listDistinctiveTerms)].filter((term) => !unit?.includes(term));
+  const quoted = [...terms, ...values, ...keys.flatMap(listDistinctiveTerms), ...flags].filter(
+    (term) => !unit?.includes(term),
+  );
   return [
     ...findStrongest(clues, ({ text, label, paths, isFatal }) => {
       const mention = Math.max(
@@ -87,11 +85,15 @@ function listLineSignals(part: HunkPart, { file, comparison, clues }: LineContex
       const points = isFatal ? POINTS.related : POINTS.weak;
       return mention === 1 ? { points, reason: `${label} appears to refer to the changed setting` } : null;
     }),
-    ...findStrongest(clues, ({ classes }) => {
-      const caused = classes.find(({ settings }) => keys.some((key) => settings?.test(key)));
+    ...findStrongest(clues, (clue) => {
+      const [caused] = keys.flatMap((key) => findCausedClass(key, comparison.dependencies, clue) ?? []);
+      // systemd names most steps of starting a process after the directive that they apply.
+      const step = /Failed at step (?!EXEC)(\w+)/.exec(clue.text)?.[1]?.replaceAll('_', '');
+      if (!caused && step && file.name.includes('/systemd/') && keys.some((key) => key.toUpperCase().startsWith(step)))
+        return { points: POINTS.related, reason: 'systemd could not apply the changed setting' };
       return caused ? { points: POINTS.related, reason: `the changed setting can cause ${caused.name}` } : null;
     }),
-    ...listNewPathSignals({ before, after, keys }, clues),
+    ...listValueSignals(subtractAssignments(listEffective(part.current), listEffective(part.healthy)), clues),
     ...(lost ? [{ points: POINTS.related, reason: `it no longer names ${lost}, which the node needs` }] : []),
     ...(breaksScript
       ? [{ points: POINTS.related, reason: 'the script now has CRLF line endings, which a shell cannot run' }]
@@ -99,23 +101,31 @@ function listLineSignals(part: HunkPart, { file, comparison, clues }: LineContex
   ];
 }
 
+/** Lists the settings, variables and long flags that an edit changes, directly or in a file that it includes. */
+function listChangedKeys(part: HunkPart, { includes = {} }: Difference): readonly string[] {
+  const [before, after] = [listEffective(part.healthy), listEffective(part.current)];
+  const included = Object.entries(includes).flatMap(([path, lines]) => (after.join().includes(path) ? lines : []));
+  const settings = [...before, ...after, ...listEffective(included)]
+    .filter((line) => !IGNORES_FAILURE.test(line) && (line.length < MAX_SETTING_LINE || SETS_VARIABLES.test(line)))
+    .flatMap(listSettingNames);
+  const flags = [...subtractAssignments(after, before), ...subtractAssignments(before, after)];
+  return [...settings, ...flags.map(({ name }) => name).filter((name) => name.startsWith('--'))];
+}
+
 /**
- * Links a setting that names a new path to a file access error that gives only the path's purpose. For example, "cannot
- * open cache dir" is linked to `proxy-cache-dir`.
+ * Checks whether an edit only adjusts the process's environment, in a way that no error points to and that is not known
+ * to cause errors.
  */
-function listNewPathSignals(
-  { before, after, keys }: { readonly before: string; readonly after: string; readonly keys: readonly string[] },
-  clues: readonly Clue[],
-): readonly Signal[] {
-  if (listNamedPaths(after, null).every((path) => before.includes(path))) return [];
-  const purposes = keys.flatMap((key) => /[a-z]+[-_.][a-z]+$/.exec(key)?.[0].replace(/[-_.]/, ' ') ?? []);
-  return findStrongest(clues, ({ text, label, paths, classes }) => {
-    const caused = classes.find(({ kinds }) => kinds.includes('owner') || kinds.includes('entry'));
-    const purpose = purposes.find((words) => text.toLowerCase().includes(words));
-    return caused && purpose && paths.length === 0
-      ? { points: POINTS.related, reason: `it changes the ${purpose}, for which ${label} reports ${caused.name}` }
-      : null;
-  });
+export function isIncidental(change: LineChange, file: Difference, { dependencies }: Comparison): boolean {
+  const isEnvironment =
+    file.name.includes('/systemd/') ||
+    listEffective(change.current).every((line) => /^\s*(export|umask|ulimit) /.test(line));
+  return (
+    isEnvironment &&
+    listEffective(change.healthy).length === 0 &&
+    change.signals.length === 0 &&
+    !listChangedKeys(change, file).some((key) => findCausedClass(key, dependencies))
+  );
 }
 
 /** Finds an address or path that the node needs, and that an edit removed or replaced. */

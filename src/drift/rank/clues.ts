@@ -28,6 +28,9 @@ export interface Signal {
 /** Matches advice that a language runtime appends to every crash. The variable that it names is not the cause. */
 const RUNTIME_HINT = /\s*note: [^\n]*run with `\w+=\w+`.*/g;
 
+/** Matches a stack trace or usage text after an error. Both name many things that are unrelated to the error. */
+const APPENDIX = /(?: \[stack=|\ngoroutine \d+ |\nstack backtrace:|\nusage:).*/is;
+
 /** Lists a node's errors and symptoms as clues, with those marked `isDecisive` first. */
 export function listClues(
   { errors, dependencies, isCrashLooping }: Comparison,
@@ -45,7 +48,9 @@ export function listClues(
   const clues = [
     ...errors.map(({ source, text, isFatal }) =>
       build(
-        source === 'exit status' && isCrashLooping ? `${text}, repeatedly` : text.replace(RUNTIME_HINT, ''),
+        source === 'exit status' && isCrashLooping
+          ? `${text}, repeatedly`
+          : text.replace(RUNTIME_HINT, '').replace(APPENDIX, ''),
         isFatal ? 'the fatal error' : 'an error',
         isFatal,
       ),

@@ -1,4 +1,4 @@
-import type { FactKind } from '../../domain/drift/comparison.js';
+import type { Dependencies, FactKind } from '../../domain/drift/comparison.js';
 
 /**
  * A class of errors from the kernel, systemd or a common library, and the kinds of host state (such as routes or
@@ -13,6 +13,8 @@ export interface ErrorClass {
    * of errors.
    */
   readonly settings?: RegExp;
+  /** Set if systemd reports the error before it runs the program. */
+  readonly isSetup?: true;
 }
 
 export const NETWORK_KINDS: readonly FactKind[] = [
@@ -32,15 +34,15 @@ const ERROR_CLASSES: readonly ErrorClass[] = [
     pattern: /permission|not permitted|access.{0,8}denied|\bEACCES|\bEPERM|\/(EXEC|CHDIR)\b|\b126\b/i,
     kinds: ['owner', 'mode', 'attribute', 'account', 'mount'],
     settings:
-      /^(User|Group|DynamicUser|UMask|Standard(Out|Err)|Private(Users|Devices)|Protect|Inaccessible|NoExec|Capability|Restrict|SystemCall)|unprivileged_port/,
+      /^(User|Group|DynamicUser|UMask|Standard(Out|Err)|Private(Users|Devices)|Protect|Inaccessible|NoExec|Capability|Restrict|SystemCall(Filter|ErrorNumber))|unprivileged_port/,
   },
   {
     name: 'a missing or wrong file',
     pattern:
-      /no such file|not[ -](a directory|exist|found)|is a directory|file exists|symbolic links|\bE(NOENT|NOTDIR|ISDIR|EXIST|LOOP)\b|\/(EXEC|CHDIR)\b|\b127(?!\.)\b/i,
+      /no such file|cannot find|not[ -](a directory|exist|found)|is a directory|file exists|symbolic links|\bE(NOENT|NOTDIR|ISDIR|EXIST|LOOP)\b|\/(EXEC|CHDIR)\b|\b127(?!\.)\b/i,
     kinds: ['entry', 'program', 'mount'],
     settings:
-      /^(WorkingDirectory|RootDirectory|EnvironmentFile|ExecStart|Inaccessible|PrivateTmp|TemporaryFile|Bind\w*Paths|Standard(Out|Err))/,
+      /^(WorkingDirectory|RootDirectory|EnvironmentFile|ExecStart|Inaccessible|PrivateTmp|TemporaryFile|Bind\w*Paths|Standard(In|Out|Err))/,
   },
   {
     name: 'a broken executable',
@@ -70,7 +72,7 @@ const ERROR_CLASSES: readonly ErrorClass[] = [
   { name: 'a lock conflict', pattern: /\b(f?lock(ed|ing)?|another instance|already running)\b/i, kinds: ['lock'] },
   {
     name: 'a lack of file descriptors',
-    pattern: /too many open files|file descriptors|\bE[MN]FILE/i,
+    pattern: /too many open files|file descriptor(s| limit)|\bE[MN]FILE/i,
     kinds: [],
     settings: /nofile|file-max|nr_open|open.files/i,
   },
@@ -100,27 +102,37 @@ const ERROR_CLASSES: readonly ErrorClass[] = [
     kinds: [],
     settings: /^(Watchdog|Runtime(Max)?|TimeoutStart|Type$|(Limit)?CPU$)/i,
   },
+  { name: 'a failure to map the program', pattern: /SEGV/, kinds: [], settings: /^(limit)?as$/i },
   { name: 'a stack overflow', pattern: /stack overflow|overflowed its stack|SEGV/, kinds: [], settings: /stack/i },
   {
     name: 'a failure to set up the sandbox',
+    isSetup: true,
     pattern: /\/(NAMESPACE|CHROOT|NETWORK|\w+_DIRECTORY|CREDENTIALS)\b/,
     kinds: [],
     settings: /^[A-Z]\w*(Paths?|Directory|Directories|FileSystem|Image|Credential)$/,
   },
   {
     name: 'a failure to apply scheduling settings',
+    isSetup: true,
     pattern: /\/(NICE|CPUAFFINITY|SETSCHEDULER|IOPRIO|NUMA_POLICY|OOM_ADJUST)\b/,
     kinds: [],
     settings: /^(Nice|CPUAffinity|(CPU|IO)Scheduling|NUMA|OOMScore)/,
   },
-  { name: 'a failure to apply limits', pattern: /\/LIMITS\b/, kinds: [], settings: /^(Default)?Limit|nr_open/ },
+  {
+    name: 'a failure to apply limits',
+    isSetup: true,
+    pattern: /\/LIMITS\b/,
+    kinds: [],
+    settings: /^(Default)?Limit|nr_open/,
+  },
   {
     name: 'a failure to set capabilities',
+    isSetup: true,
     pattern: /\/(CAPABILITIES|SECUREBITS)\b/,
     kinds: [],
     settings: /Capabilit|^SecureBits/,
   },
-  { name: 'a forbidden system call', pattern: /\bSIGSYS|\/SYS\b/, kinds: [], settings: /^SystemCall/ },
+  { name: 'a forbidden system call', pattern: /\bSIGSYS|\/SYS\b/, kinds: [], settings: /^SystemCallFilter/ },
   {
     name: 'a failed pre-start check',
     pattern: /control process exited|unmet condition|assertion failed for|dependency failed/i,
@@ -158,6 +170,25 @@ const ERROR_CLASSES: readonly ErrorClass[] = [
 
 export const classifyError = (message: string): readonly ErrorClass[] =>
   ERROR_CLASSES.filter(({ pattern }) => pattern.test(message));
+
+const HOME_DIRECTORY = /^\/(home|root|run\/user)(\/|$)/;
+
+/**
+ * Finds the class of an error that a setting can cause on this node. Without an error, it considers every class that
+ * could go unreported.
+ */
+export function findCausedClass(
+  setting: string,
+  { startFiles, dataDirs, paths, workingDirectory }: Dependencies,
+  error: { readonly classes: readonly ErrorClass[]; readonly paths: readonly string[] } = {
+    classes: ERROR_CLASSES.filter(({ isSetup }) => !isSetup),
+    paths: [],
+  },
+): ErrorClass | undefined {
+  const used = [startFiles, dataDirs, paths, workingDirectory ?? [], error.paths];
+  if (setting === 'ProtectHome' && !used.flat().some((path) => HOME_DIRECTORY.test(path))) return undefined;
+  return error.classes.find(({ settings }) => settings?.test(setting));
+}
 
 /** Matches the unit properties and kernel parameters that cap a resource. */
 export const RESOURCE_LIMIT = /^(Limit[A-Z]|Memory(Max|High|Limit|$)|TasksMax|(fs|kernel|vm)\.\S*(max|nr_open))/;

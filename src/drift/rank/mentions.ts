@@ -4,10 +4,11 @@ import { posix } from 'node:path';
 const PATH_WORD = /[\w.@+-]*(?:\/[\w.@+-]+)+|[\w@+-]+\.[a-z]\w*/g;
 /** Matches the position in a program's own source that many loggers print, such as `[server.rs:41]`. */
 const SOURCE_POSITION = /[\w./-]+\.(?:rs|go|cc?|cpp|h|java|py|[mc]?js):\d+(?::\d+)?/g;
+const DATE = /(?<![\w/])\d{4}\/\d\d\/\d\d(?= )/g;
 
 /** Lists the absolute paths that a message names. Relative paths are resolved against the working directory. */
 export function listNamedPaths(message: string, workingDirectory: string | null): readonly string[] {
-  const words = message.replace(SOURCE_POSITION, '').match(PATH_WORD) ?? [];
+  const words = message.replace(SOURCE_POSITION, '').replace(DATE, '').match(PATH_WORD) ?? [];
   return words.map((word) => posix.resolve(workingDirectory ?? '/', word.replace(/\.+$/, '')));
 }
 
@@ -67,7 +68,11 @@ export const listQuotedNames = (message: string): readonly string[] =>
   ].map(([, name = '']) => name);
 
 /** Matches a report of damaged data. Such a report shares words with the storage engine's settings only by chance. */
-const DATA_DAMAGE = /corrupt|(checksum|crc|size) mismatch/i;
+export const DATA_DAMAGE = /corrupt|(checksum|crc|size) mismatch/i;
+
+/** Matches an error that rejects the configuration, or a crash in the code that reads it. */
+export const REJECTED_CONFIGURATION =
+  /\b(invalid|bad|validate|unknown|unrecognized) (config|configuration|option|flag)\b|panicked at \S*\bconfig\b/i;
 
 /** Matches the parts of a message whose words say nothing about a setting: paths, field names and a panic's preamble. */
 const BOILERPLATE = /\S*\/\S*|\w+=|thread '[^']*' panicked/g;

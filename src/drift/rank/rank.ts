@@ -1,8 +1,8 @@
 import type { Comparison, Difference } from '../../domain/drift/comparison.js';
 import { msBetween } from '../../domain/ids.js';
-import { type LineChange, rankLineChanges } from './changed-lines.js';
+import { isIncidental, type LineChange, rankLineChanges } from './changed-lines.js';
 import { type Clue, findStrongest, listClues, POINTS, type Signal, sumPoints } from './clues.js';
-import { containsTerm } from './mentions.js';
+import { containsTerm, DATA_DAMAGE, REJECTED_CONFIGURATION } from './mentions.js';
 import { listNetworkSignals } from './network-signals.js';
 import { isNeededPath, listPathSignals } from './path-signals.js';
 import { listSettingSignals } from './setting-signals.js';
@@ -104,7 +104,8 @@ function listHolderSignals(
   ];
 }
 
-const REJECTED_CONFIGURATION = /\b(invalid|bad|validate|unknown|unrecognized) (config|configuration|option|flag)\b/i;
+/** Matches an error about what is on disk. A service may reject a valid configuration because its data is missing. */
+const STORED_STATE = /\b(data|database|exists?)\b/i;
 
 function listFileSignals(
   file: Difference,
@@ -129,10 +130,14 @@ function listFileSignals(
     // If the file cannot be opened, its content is not the problem.
     const isAboutAccess = classes.some(({ kinds }) => kinds.includes('owner') || kinds.includes('entry'));
     const isNamed = paths.includes(file.name) || containsTerm(text, file.name);
-    if (isAboutAccess) return null;
+    if (isAboutAccess || text.includes('Failed at step')) return null;
     if (isNamed) return { points: POINTS.related, reason: `${label} names the file` };
+    const mayBeData = DATA_DAMAGE.test(text) || (STORED_STATE.test(text) && top.signals.length === 0);
+    if (mayBeData || lines.every((line) => isIncidental(line, file, comparison))) return null;
     const isElsewhere = file.name.includes('/systemd/') || paths.some((path) => isNeededPath(path, dependencies));
-    if (isStartFile && isFatal && !isElsewhere && REJECTED_CONFIGURATION.test(text))
+    // A parser starts its errors with the name of the format, as in `yaml: found a tab`.
+    const isRejected = REJECTED_CONFIGURATION.test(text) || text.startsWith(`${file.name.split('.').at(-1)}: `);
+    if (isStartFile && isFatal && !isElsewhere && isRejected)
       return { points: POINTS.related, reason: `${label} rejects the configuration` };
     return isStartFile && /\b(config|configuration|option|argument|flag|usage|syntax|parse)\b/i.test(text)
       ? { points: POINTS.weak, reason: `${label} is about configuration` }

@@ -20,3 +20,24 @@ export function listSettingNames(line: string): readonly string[] {
   if (key === 'ulimit') return capture(/ -[SH]*([a-z])/g).flatMap((option) => ULIMIT_RESOURCES[option] ?? []);
   return [key, ...(/^(\w*Environment|export)$/.test(key) ? capture(/[ "'=](\w+)(?==)/g) : [])];
 }
+
+/** A setting, variable or command-line flag, and its value. A flag's name includes its dashes. */
+export interface Assignment {
+  readonly name: string;
+  readonly value: string;
+}
+
+const FLAG = /(?<=^|\s)(--?[a-z][\w.-]*)(?:(?:=| +(?![-\\]|\d?[<>]))(\S+))?/gi;
+const SETTING = /^\s*(?:export |Environment="?)?(\w[\w.-]*)(?:\s*[=:]\s*|\s+)("[^"]*"|\S+)\s*(?:#.*)?$/g;
+
+const listAssignments = (line: string): readonly Assignment[] =>
+  [...line.matchAll(FLAG), ...line.matchAll(SETTING)].map(([, name = '', value = '']) => ({
+    name,
+    value: value.replace(/^["']|["';]+$/g, ''),
+  }));
+
+/** Lists the assignments that are in `lines` but not in `others`. */
+export function subtractAssignments(lines: readonly string[], others: readonly string[]): readonly Assignment[] {
+  const known = new Set(others.flatMap(listAssignments).map(({ name, value }) => `${name}=${value}`));
+  return lines.flatMap(listAssignments).filter(({ name, value }) => !known.has(`${name}=${value}`));
+}

@@ -1,12 +1,12 @@
 import type { Comparison, Difference } from '../../domain/drift/comparison.js';
 import { type Clue, findStrongest, POINTS, type Signal } from './clues.js';
-import { RESOURCE_LIMIT } from './error-classes.js';
+import { findCausedClass, RESOURCE_LIMIT } from './error-classes.js';
 import { isRaised, listDistinctiveTerms, listSizeTerms, listWords, measureMention, parseAmount } from './mentions.js';
 
 /** Lists the links between the failure and a changed unit property, limit, kernel parameter or runtime setting. */
 export function listSettingSignals(
   difference: Difference,
-  { process }: Comparison,
+  { process, dependencies }: Comparison,
   clues: readonly Clue[],
 ): readonly Signal[] {
   const { kind, name, healthy, current } = difference;
@@ -31,8 +31,8 @@ export function listSettingSignals(
       const mention = measureMention(text, terms, kind === 'setting' ? listWords(shortName) : []);
       return mention === 0 ? null : { points: mention * POINTS.related, reason: `${label} is about this setting` };
     }),
-    ...findStrongest(clues, ({ classes }) => {
-      const caused = classes.find(({ settings }) => settings?.test(name));
+    ...findStrongest(clues, (clue) => {
+      const caused = findCausedClass(name, dependencies, clue);
       return caused ? { points: POINTS.related, reason: `it can cause ${caused.name}` } : null;
     }),
     ...(process === 'running' && isStarving(difference)

@@ -1,7 +1,7 @@
 import { posix } from 'node:path';
 import { type Comparison, type Difference, EXISTENCE_KINDS, type FactKind } from '../../domain/drift/comparison.js';
 import { isWithin } from '../../policy/classifiers/paths.js';
-import type { LineChange } from '../rank/changed-lines.js';
+import { isIncidental, type LineChange } from '../rank/changed-lines.js';
 import { POINTS, sumPoints } from '../rank/clues.js';
 import { NETWORK_KINDS } from '../rank/error-classes.js';
 import { getRemovedBits, isNeededPath, measureHarm, OWNER_BITS } from '../rank/path-signals.js';
@@ -80,13 +80,19 @@ export function listNetworkSuspects(
  * No evidence links these changes to the failure, but there is no other lead.
  */
 export function listSilentExitSuspects(comparison: Comparison): readonly Suspect[] {
-  const { errors, dependencies, notChecked } = comparison;
+  const { dependencies, notChecked } = comparison;
   // Give up if a file, the host or its systemd journal could not be read, because the unread source may contain the
   // error message or the real cause.
   if (notChecked.some(({ what }) => /\/|^the host |^journal$/.test(what))) return [];
-  const messages = errors.filter(({ isFatal, text }) => isFatal && !text.includes('Main process exited'));
-  if (messages.length === 0 || !messages.every(({ text }) => /^exited with status \d+(,|$)/.test(text))) return [];
+  if (!isSilentExit(comparison)) return [];
+  // A file that appeared in the data or vanished from it is as likely a cause as any edit.
+  const isDataChanged = comparison.differences.some(
+    ({ kind, name, wasHealthyWith }) =>
+      kind === 'entry' && !wasHealthyWith && dependencies.dataDirs.some((directory) => isWithin(name, directory)),
+  );
+  if (isDataChanged) return [];
   const suspects = rankDifferences(comparison)
+    .map((one) => ({ ...one, lines: one.lines.filter((line) => !isIncidental(line, one.difference, comparison)) }))
     .filter(({ difference: { name, isAccessLost } }) => isAccessLost ?? dependencies.startFiles.includes(name))
     .filter(({ difference, score }) => !difference.wasHealthyWith && (score > 0 || !difference.isAccessLost))
     .filter(({ difference, lines }) => lines.length > 0 || difference.hunks === undefined)
@@ -94,8 +100,14 @@ export function listSilentExitSuspects(comparison: Comparison): readonly Suspect
   return suspects.every(([{ difference }]) => difference.passesCheck) ? [] : suspects;
 }
 
+/** Checks whether the process exited with an error status but no message. */
+export function isSilentExit({ errors }: Comparison): boolean {
+  const messages = errors.filter(({ isFatal, text }) => isFatal && !text.includes('Main process exited'));
+  return messages.length > 0 && messages.every(({ text }) => /^exited with status \d+(,|$)/.test(text));
+}
+
 const SILENT_EXIT_REASON =
-  'the process exits without a message, and this is the only change to the files that it reads at startup';
+  'the process exits without a message, and this is the only likely cause in the files that it reads at startup';
 
 const SET_IN_FILES: readonly FactKind[] = ['unit', 'limit', 'setting'];
 

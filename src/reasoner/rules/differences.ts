@@ -6,7 +6,13 @@ import { type Comparison, getDifferenceKey } from '../../domain/drift/comparison
 import { getComparison } from '../../domain/drift/recorded.js';
 import type { Target } from '../../domain/ids.js';
 import { buildDifferenceCandidate, DIFFERENCE_CONFIDENCE } from '../../drift/rules/candidates.js';
-import { listNetworkSuspects, listSilentExitSuspects, listSuspects, type Suspect } from '../../drift/rules/explain.js';
+import {
+  isSilentExit,
+  listNetworkSuspects,
+  listSilentExitSuspects,
+  listSuspects,
+  type Suspect,
+} from '../../drift/rules/explain.js';
 import type { Action } from '../../subject/action.js';
 import type { Playbook } from '../../subject/capabilities/playbooks.js';
 import type { CandidateCause, Facts } from '../../subject/diagnosis-rule.js';
@@ -99,7 +105,7 @@ export function waitForNextExit<P>(
   const { comparison } = getComparison(facts, node) ?? {};
   const isExplained = hypotheses.some(({ candidate }) => candidate.explainsOthers);
   if (step.kind !== 'escalate' || !comparison || isExplained || !mayReadAnotherExit(reasonerInput, node)) return null;
-  if (listSilentExitSuspects(comparison).length === 0) return null;
+  if (!isSilentExit(comparison) || comparison.differences.length === 0) return null;
   return {
     kind: 'wait',
     why: `${node} exited without logging an error; waiting to see whether it logs an error the next time it exits`,

@@ -41,12 +41,56 @@ describe('an edit next to a harmless one', () => {
   });
 });
 
+describe('an error that does not quote the changed line', () => {
+  const others = edited('/etc/systemd/system/app.service', [], ['ProtectHome=yes', 'SystemCallArchitectures=native']);
+
+  it.each([
+    ['invalid label: zone', SCRIPT, 'exec app --labels=zone'],
+    ['unknown flag: --loud', SCRIPT, 'exec app --loud'],
+    ['missing unit in duration "30"', CONFIG, 'grace = "30"'],
+    ['the period must be below 5000ms', CONFIG, 'tick = "5s"'],
+    ['BindFail("10.0.1.4", 70)', SCRIPT, 'exec app --on 10.0.1.4:70'],
+    ['[2026/03/01 12:00:00] the log directory is inside the data', SCRIPT, 'exec app --log-file=/data/app/a.log'],
+    ['mkdir /fast: permission denied', CONFIG, 'spool = "/fast/app"'],
+    ['invalid configuration: Permission denied', CONFIG, 'spool = "/fast/app"'],
+    ['toml: cannot load a string into an integer', CONFIG, 'workers = "x"'],
+    ['killed by signal SIGSYS', DROP_IN, 'SystemCallFilter=~@sync'],
+    ['Failed at step APPARMOR spawning /srv/app/run.sh', DROP_IN, 'AppArmorProfile=app'],
+  ])('is linked to the edit: %s', (error, path, line) => {
+    const differences = [others, edited(path, path === SCRIPT ? ['exec app'] : [], [line])];
+    expect(diagnose({ errors: [fatal(error)], differences })?.changes).toMatchObject([{ path }, RESTART]);
+  });
+
+  it('is linked to a sandbox setting that covers the path', () => {
+    expect(diagnose({ errors: [fatal('/home/app/key: Permission denied')], differences: [others] })).not.toBeNull();
+  });
+});
+
+describe('a silent exit', () => {
+  const errors = [fatal('exited with status 1')];
+
+  it.each([
+    [
+      'a new variable or limit that is not known to cause errors',
+      [edited(DROP_IN, [], ['Environment=A=b', 'LimitCORE=0'])],
+    ],
+    ['an edit if the data changed too', [edited(CONFIG, [], ['a = 1']), added('entry', '/data/app/marker')]],
+  ])('is not blamed on %s', (_, differences) => {
+    expect(listSilentExitSuspects(comparisonWith({ errors, differences }))).toEqual([]);
+  });
+});
+
 describe('a harmless change', () => {
   it.each([
     [
       'panicked: bad state\nnote: run with `RUST_BACKTRACE=1` to display a backtrace',
       edited(SCRIPT, [], ['export RUST_BACKTRACE=1']),
     ],
+    ['invalid configuration: found data that should be absent', edited(CONFIG, [], ['a = 1'])],
+    ['invalid configuration: too few workers', edited(SCRIPT, [], ['export LANG=C'])],
+    ['the log file is corrupt', edited(CONFIG, [], ['audit-log = "/srv/audit"'])],
+    ['bad state\nUsage:\n  --pool-size int', edited(CONFIG, [], ['pool-size = 1'])],
+    ['bad state [stack="main.start worker.Pool"]', edited(CONFIG, [], ['worker-pool = 1'])],
     ['dial tcp: connection timeout', differs('sysctl', 'net.ipv4.tcp_fin_timeout', ['60', '45'])],
     ['Corruption: bad block in the write batch', edited(CONFIG, [], ['write-batch-keys = 9'])],
     ['unknown variant `x`, expected `text` or `json`', edited(CONFIG, [], ['style = json'])],

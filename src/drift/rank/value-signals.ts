@@ -1,0 +1,54 @@
+import { isWithin } from '../../policy/classifiers/paths.js';
+import { type Clue, findStrongest, POINTS, type Signal } from './clues.js';
+import { containsTerm, DATA_DAMAGE, listSizeTerms, parseAmount, REJECTED_CONFIGURATION } from './mentions.js';
+import type { Assignment } from './setting-names.js';
+
+/**
+ * Links the values that an edit sets to a fatal error. An error from a parser or a library often describes a value
+ * without naming the setting that it came from.
+ */
+export function listValueSignals(assignments: readonly Assignment[], clues: readonly Clue[]): readonly Signal[] {
+  return findStrongest(clues, (clue) => {
+    if (!clue.isFatal || DATA_DAMAGE.test(clue.text)) return null;
+    const linked = assignments.find((one) =>
+      one.value.startsWith('/') ? isAboutPath(clue, one) : repeatsValue(clue.text, one.value),
+    );
+    return linked ? { points: POINTS.related, reason: `${clue.label} is about the new value of ${linked.name}` } : null;
+  });
+}
+
+/** Checks whether an error is about a path that it does not spell out. */
+function isAboutPath({ text, paths, classes }: Clue, { name, value }: Assignment): boolean {
+  const isAccessError = classes.some(({ kinds }) => kinds.includes('owner') || kinds.includes('entry'));
+  // A program that creates a directory reports the first parent that it could not create.
+  if (paths.length > 0) return isAccessError && paths.some((path) => path !== value && isWithin(value, path));
+  // For example, "cache directory" describes both `proxy-cache-dir` and `--cache-file`.
+  const purposes = [...text.matchAll(/\b([a-z]+) (?:dir|file|path)/gi)];
+  return (
+    purposes.some(([, purpose = '']) => containsTerm(name, purpose)) ||
+    (isAccessError && REJECTED_CONFIGURATION.test(text))
+  );
+}
+
+/** Checks whether a message has a value in quotes or in another unit, or has the address in that value. */
+function repeatsValue(message: string, value: string): boolean {
+  // JSON quotes every key and value, so its quotes do not single anything out.
+  const quoted = [...message.matchAll(/(?:^|\s)\\*"([^"\\]+)\\*"/g)];
+  const addresses = [...value.matchAll(/([\w.-]+\.\w+):(\d+)/g)];
+  return (
+    quoted.some(([, text]) => text === value) ||
+    addresses.some(([, host = '', port = '']) => containsTerm(message, host) && containsTerm(message, port)) ||
+    (!TIMEOUT.test(message) && listConversions(value).some((term) => containsTerm(message, term)))
+  );
+}
+
+/** Matches a report of an expired timer, whose round duration can equal that of any setting by chance. */
+const TIMEOUT = /timed out|deadline|\bafter \d/i;
+const UNIT_MS: Readonly<Record<string, number>> = { ms: 1, s: 1000, m: 60_000, h: 3_600_000 };
+
+function listConversions(value: string): readonly string[] {
+  if (/^\d+[KMGT]i?B$/.test(value)) return listSizeTerms(String(parseAmount(value)));
+  const [, count, unit = ''] = /^(\d+)(ms|[smh])$/.exec(value) ?? [];
+  const ms = Number(count) * (UNIT_MS[unit] ?? 0);
+  return ms > 0 ? [`${ms}ms`, `${ms} ms`] : [];
+}
