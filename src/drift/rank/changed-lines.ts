@@ -65,6 +65,7 @@ function listLineSignals(part: HunkPart, { file, comparison, clues }: LineContex
   const breaksScript = hasNewLineEndings(part) && (file.name.endsWith('.sh') || before.startsWith('#!'));
   const values = listQuotedValues(after).filter((value) => !containsTerm(before, value));
   const newWords = (after.match(/[\w-]{3,}/g) ?? []).filter((word) => !containsTerm(before, word));
+  const commands = newWords.filter((word) => after.includes(`exec ${word} `));
   const flags = keys.filter((key) => /^--\w/.test(key));
   // Ignore terms that are part of the unit's name, which appears in every systemd message and in many paths.
   const quoted = [...terms, ...values, ...keys.flatMap(listDistinctiveTerms), ...flags].filter(
@@ -78,6 +79,8 @@ function listLineSignals(part: HunkPart, { file, comparison, clues }: LineContex
       );
       if (mention === 2 || (isFatal && listQuotedNames(text).some((name) => newWords.includes(name))))
         return { points: POINTS.quoted, reason: `${label} quotes the changed text` };
+      if (isFatal && commands.some((command) => text.startsWith(`${command}: `)))
+        return { points: POINTS.named, reason: `${label} comes from the added command` };
       if (paths.includes(file.name) && listNamedLines(text).some(isCited))
         return { points: POINTS.named, reason: `${label} cites the changed line` };
       // Give fewer points for a match with a non-fatal error. A running process logs many errors, so one of them may

@@ -46,6 +46,7 @@ describe('an error that does not quote the changed line', () => {
 
   it.each([
     ['invalid label: zone', SCRIPT, 'exec app --labels=zone'],
+    ['taskset: failed to set affinity', SCRIPT, 'exec taskset -c 48 app'],
     ['unknown flag: --loud', SCRIPT, 'exec app --loud'],
     ['missing unit in duration "30"', CONFIG, 'grace = "30"'],
     ['the period must be below 5000ms', CONFIG, 'tick = "5s"'],
