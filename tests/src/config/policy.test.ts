@@ -1,7 +1,9 @@
 import { createHash } from 'node:crypto';
+import { readFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { describe, expect, it } from '@jest/globals';
 import { loadPolicy } from '../../../src/config/policy.js';
+import { loadPlaybooks } from '../../../src/playbooks/load.js';
 import { getLoadError, withFile } from './config-file.js';
 
 const policy = (approvals: string) => `version: 1\nenvironment: lab\nautonomy: playbooks\npreApproved:\n${approvals}`;
@@ -123,4 +125,12 @@ describe('the lab policy', () => {
       ],
     });
   });
+});
+
+it('pre-approves the current version of every bundled playbook in the lab', async () => {
+  const policy = readFileSync('policies/lab.yaml', 'utf8');
+  const entries = (await loadPlaybooks('playbooks')).map(
+    ({ name, sha256 }) => `${name}, sha256: ${sha256.slice(0, 12)}`,
+  );
+  expect(entries.filter((entry) => !policy.includes(entry))).toEqual([]);
 });
