@@ -33,7 +33,7 @@ export function registerBudgetMetrics({ registry, read, withinMs = 2_000 }: Budg
   const registers = [registry];
   new Gauge({
     name: 'medic_budget_usd',
-    help: 'US dollars for the current month (UTC): spent, reserved, ceiling, and month-end forecast.',
+    help: 'Model spending in US dollars for the current month (UTC): spent, reserved, ceiling, and month-end forecast.',
     labelNames: ['state'],
     registers,
     collect() {

@@ -151,7 +151,7 @@ async function evaluateCommand(command: string, target: string, action: string |
     timeoutMs: 30_000,
   };
   const cause = { class: 'process-dead', target };
-  // As a ticket does, repeat the policy decision if a late response left a fact unknown.
+  // Evaluate the policy again if a node responded too slowly for its state to be known.
   return until(
     `a policy decision on ${command}`,
     async () => {

@@ -93,7 +93,7 @@ describe('starting with a broken cluster', () => {
     await first.stop();
 
     expect((await medic.start('up', '--profile', 'fast')).result).toBe('up');
-    // Medic asks for approval again if a fact has changed since the decision card was built. That can happen just after
+    // Medic asks for approval again if a node's state has changed since the request. That can happen just after
     // a restart.
     const approve = () => medic.run('approve', ticket, '--reason', 'the store is dead');
     expect(await medic.waitForTicket('resolved', approve)).toBe(ticket);

@@ -130,7 +130,7 @@ async function handleTicket({ run, read, start, waitForPhase, write }: Session):
   await run(`reset ${ticket} --turn 1 --hint again`);
   await waitForPhase('awaiting-approval');
   await run(`amend ${ticket} --file plan.yaml --reason test`);
-  // Medic asks for approval again if a fact has changed since the decision card was built, which can happen on a busy
+  // Medic asks for approval again if a node's state has changed since the request, which can happen on a busy
   // machine.
   await waitForPhase('resolved', () => run(`approve ${ticket} --reason test`, [EXIT.ok, EXIT.failure]));
   await run(`watch ${ticket}`);

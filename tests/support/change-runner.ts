@@ -54,7 +54,7 @@ interface RunnerOptions {
 }
 
 /**
- * Runs typed changes as a ticket does, using the real activities for the policy decision, `act` and `settle`. A single
+ * Runs typed changes without Temporal, using the real activities for the policy decision, `act` and `settle`. A single
  * person approves each plan.
  */
 export function createChangeRunner(context, { home, target = 'db-1', self }: RunnerOptions) {

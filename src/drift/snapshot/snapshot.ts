@@ -3,7 +3,10 @@ import { type Dependencies, type FactKind, getDifferenceKey } from '../../domain
 import type { Instant } from '../../domain/ids.js';
 import { isWithin } from '../../policy/classifiers/paths.js';
 
-/** The redacted facts on which one node's health depends, at one time. */
+/**
+ * The files, settings and host state that a node depends on, at a point in time and with secrets masked. Each item, such
+ * as a file's owner or a route, is called a fact.
+ */
 export interface Snapshot {
   readonly at: Instant;
   readonly role: string | null;

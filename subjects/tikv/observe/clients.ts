@@ -37,7 +37,7 @@ export interface ClientsWatch {
   close(): void;
 }
 
-/** Polls the client metrics in the background, independently of samples. */
+/** Polls the client metrics in the background, on a timer separate from the health checks. */
 export function watchClients({ url, everyMs, requestMs, clock }: ClientsWatchOptions): ClientsWatch {
   const source = `clients at ${url}`;
   let last: Reading<Report> = gap('client metrics have not been fetched yet', { at: instant(clock()), source });

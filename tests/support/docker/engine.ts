@@ -16,7 +16,7 @@ export interface DockerEngine {
   docker(...args: string[]): Promise<string>;
   /** Runs `docker compose` on the host, and returns its standard output. */
   compose(...args: string[]): Promise<string>;
-  /** Loads an image, given as a description or as a tar file. */
+  /** Loads an image, given as an `ImageSpec` or as the path of a tar file. */
   loadImage(image: ImageSpec | string): Promise<void>;
   stop(): Promise<void>;
 }

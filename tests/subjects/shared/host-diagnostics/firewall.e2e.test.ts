@@ -57,7 +57,7 @@ describeNamespaces('real firewalls and shapers', () => {
   const rules = { commandClassifiers, httpClassifiers, self: EMPTY_SELF_SCOPE, endpoints: {} };
 
   /**
-   * Runs a plan as a ticket does, checks that policy recognizes each command, and returns a function that rolls it
+   * Runs a plan's steps in order, checks that policy recognizes each command, and returns a function that rolls it
    * back.
    */
   function repair({ clusterState }, { cure }) {
