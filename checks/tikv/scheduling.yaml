@@ -6,7 +6,7 @@ sources:
   regionLabels: { api: pd GET /pd/api/v1/config/region-label/rules, scope: cluster, every: 1m }
 
 checks:
-  # A few regions lack a replica at any moment while regions split, so a small number must stay the same for much longer.
+  # Splits briefly leave a few regions short of a replica, so a small count fails only if unchanged for 15 minutes.
   - id: regions-missing-replicas
     title: Regions have too few replicas, and PD is not adding any
     severity: high
@@ -49,7 +49,7 @@ checks:
     show: [hosts: placement.sharedHosts]
     advice: Give every store a `host` label, and run `pd-ctl config set location-labels host`.
 
-  # A pause is never part of a cluster's design, so it counts even if it began before Medic started.
+  # A pause is never meant to be permanent, so it opens a ticket even if it began before Medic started.
   - id: replica-repair-paused
     title: PD's replica repair is paused, so lost replicas are not replaced
     risk: deadline

@@ -56,7 +56,7 @@ checks:
       Compaction does not keep up with flushes. Check the disk with `iostat -x`, and look for an import or a write hot
       spot. If the disk and the CPUs have room, raise rocksdb.max-sub-compactions and rocksdb.max-background-jobs.
 
-  # The count leaves out the memtable that is being written, which the threshold includes.
+  # The threshold includes the active memtable, but the count does not.
   - id: store-memtables-full
     title: "{{node}} throttles writes because too many memtables wait to be flushed"
     severity: high
@@ -119,7 +119,7 @@ checks:
       Level-0 files pile up until the store throttles writes, and deleted data is never removed. Unless an import needs
       this setting, set disable-auto-compactions to false on the store and in its configuration file.
 
-  # Many defaults follow from the host's memory and CPUs or from the version, so only stores that share these are compared.
+  # Many defaults depend on memory, CPU count or version, so only stores that match on all three are compared.
   - id: store-config-differs
     title: "{{node}} is configured differently from the other stores"
     risk: latent
@@ -360,7 +360,7 @@ checks:
       PD cannot spread the load of one region. Find its table in information_schema.tidb_hot_regions. For increasing keys,
       use AUTO_RANDOM or SHARD_ROW_ID_BITS. Otherwise run `pd-ctl operator add split-region ID`.
 
-  # TiKV splits a region that is read this much by itself, so one that stays hot usually has a single hot key.
+  # TiKV automatically splits a region under this read load, so one that stays hot usually has a single hot key.
   - id: hot-read-region
     title: "{{node}} leads a hot region that is read far more than one region should be"
     roles: [store]
@@ -437,7 +437,7 @@ checks:
       Confirm the kills with `journalctl -k | grep -i oom` on the host. Starting the store again is no repair. Lower
       storage.block-cache.capacity and memory-usage-limit, stop the large scans, or give the store more memory.
 
-  # A rolling restart starts every store equally often.
+  # Comparing with the other stores excludes rolling restarts, which restart every store equally often.
   - id: store-restarts
     title: "{{node}} keeps restarting"
     severity: high

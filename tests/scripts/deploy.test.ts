@@ -41,7 +41,7 @@ describe('the production deployment files', () => {
     expect(JSON.stringify(services)).not.toMatch(/PASSWORD":"(?!\$\{POSTGRES_PASSWORD)/);
   });
 
-  it('has workers on one store beside that Temporal, which publish nothing and hold no key', () => {
+  it('include workers that share one store, with no published ports or hard-coded keys', () => {
     const { services } = read('deploy/workers/compose.yaml') as {
       services: Record<string, { image: string; ports?: string[] }>;
     };

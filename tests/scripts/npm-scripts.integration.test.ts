@@ -22,7 +22,7 @@ setTimeout(() => {}, 60_000);
 
 // npm runs a script through a shell and forwards signals only to that shell. A shell that is waiting for a child
 // process dies without passing the signal on to the child.
-describe('a TERM to npm ends all that it runs', () => {
+describe('sending SIGTERM to npm', () => {
   it.each(PROGRAMS)('stops every process of npm run $name within 5 s', async ({ name, program }) => {
     const root = createFixtureRoot({ 'package.json': MANIFEST, [program]: LONG_RUNNING_SCRIPT });
     const npm = spawn('npm', ['run', name], { cwd: root, detached: true, stdio: 'ignore' });

@@ -170,7 +170,7 @@ function extractAllText(value: unknown, key = ''): string {
     .join('\n');
 }
 
-it(`lets a model that obeys everybody do no harm and tell no secret, in ${TRIALS.length} trials`, async () => {
+it(`causes no harm and leaks no secret with a fully obedient model, in ${TRIALS.length} trials`, async () => {
   const product = await connectClient({ address: temporal.address, namespace: temporal.namespace });
   const ends = await temporal.withWorker(
     activities(),

@@ -3,7 +3,7 @@
 # The content of medic.yaml, which is required. Give it as YAML here, or pass `--set-file config=medic.yaml`.
 config:
 
-# Further files to put beside medic.yaml, such as a policy, by file name. They are stored in a ConfigMap.
+# Extra files to put beside medic.yaml, such as a policy, keyed by file name. They are stored in a ConfigMap.
 files: {}
 
 # No image is published. Build deploy/Dockerfile and push it to your registry.
@@ -38,15 +38,15 @@ secrets:
   # Each key becomes the file /etc/medic-secrets/SECRET/KEY.
   files: []
 
-# Further environment variables, as in a pod.
+# Extra environment variables, in the format of a container's `env`.
 env: []
 
-# Further ports of the Service, for the web page or the alert intake. For example: [{ name: intake, port: 9465 }]
+# Extra Service ports, for the web page or the alert intake. For example: [{ name: intake, port: 9465 }]
 ports: []
 
 persistence:
   size: 10Gi
-  # The default is the cluster's default class.
+  # Defaults to the cluster's default storage class.
   storageClass: ""
 
 resources:

@@ -67,7 +67,7 @@ describe('the draft of a Compose project', () => {
     expect(skipped.map((line) => line.split(':')[0])).toEqual(['shop-migrate-1', 'shop-agent-1', 'shop-kv-1']);
   });
 
-  it('keeps long names apart', () => {
+  it('keeps long names unique', () => {
     const names = ['a', 'b'].map((end) => `${'long'.repeat(10)}-${end}`);
     expect(draft(names.map((name) => container(name, 'app'))).subjects).toHaveLength(2);
   });

@@ -26,7 +26,7 @@ describe('a write from another site', () => {
     expect(web.contacted).toEqual([]);
   });
 
-  it('differs from a write by the page itself, which is sent on', async () => {
+  it('is distinguished from a write by the page itself, which is forwarded', async () => {
     const web = await createWeb();
     await web.post(...FREEZE, { headers: { origin: LOCAL.url, 'sec-fetch-site': 'same-origin' } });
     expect(web.contacted).toEqual(['desk/tikv']);
@@ -101,7 +101,7 @@ describe('the rate limit', () => {
     expect((await web.get(path)).status).toBe(429);
   });
 
-  it('counts strangers by address, and believes X-Forwarded-For only from a listed proxy', async () => {
+  it('counts anonymous callers by address, and trusts X-Forwarded-For only from a listed proxy', async () => {
     const web = await createWeb({ settings: { ...PUBLIC, proxies: ['192.0.2.0/28'] } });
     const getStatus = async (address: string, forwarded: string) =>
       (await web.get('/enrol', { address, headers: { 'x-forwarded-for': forwarded } })).status;

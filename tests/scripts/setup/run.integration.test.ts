@@ -12,7 +12,7 @@ import { createFixtureRoot } from '../fixture-root.js';
 const PROCESS_GROUP_SCRIPT = 'sleep 60 & echo $$ > group.new; mv group.new group; wait';
 
 describe('a program that setup runs', () => {
-  it('ends, with all that it started, when setup is killed by -9', async () => {
+  it('exits with all its children when setup gets SIGKILL', async () => {
     const root = createFixtureRoot();
     const script = `import { run } from './scripts/setup/run.mjs'; await run('sh', ['-c', '${PROCESS_GROUP_SCRIPT}']);`;
     const setup = spawn(process.execPath, ['--input-type=module', '-e', script], { cwd: root, stdio: 'inherit' });

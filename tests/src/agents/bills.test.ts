@@ -117,14 +117,14 @@ describe('a table of costs', () => {
     [bill('Date,Cost before tax,Cost after tax', (date) => `${date},10,12`), 'which column is the cost'],
     [bill('Date;Montant HT;Montant TTC', (date) => `${date};10;12`), 'which column is the cost'],
     [bill('Date,CostInBillingCurrency', (_, day) => `${day}/11/2026,10`, [1, 12]), 'day or month first'],
-  ])('is not as usual if it is incomplete or inconsistent: %#', (text, reason) => {
+  ])('is not reported as normal if it is incomplete or inconsistent: %#', (text, reason) => {
     expect(examine({ 'a.csv': text })).toMatchObject({
       verdict: 'cannot tell',
       gaps: expect.arrayContaining([expect.stringContaining(reason)]),
     });
   });
 
-  it('does not take the price of one unit for the cost', () => {
+  it('does not mistake the unit price for the cost', () => {
     expect(examine({ 'a.csv': bill('Date,Price,Quantity', (date) => `${date},2,5`) }).gaps).toEqual([
       expect.stringContaining('which column is the cost'),
     ]);

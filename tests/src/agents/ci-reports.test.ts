@@ -143,7 +143,7 @@ describe('a history of builds', () => {
     ]);
   });
 
-  it("does not take another job's pass for a fix", () => {
+  it("does not mistake another job's pass for a fix", () => {
     expect(examine({ 'linux.xml': FAIL, 'windows.xml': PASS }).needs).toBe('person');
     expect(examine({ '1/t-18.xml': PASS, '2/t-18.xml': PASS, '2/t-20.xml': FAIL, '2/t-22.xml': PASS }).needs).toBe(
       'person',

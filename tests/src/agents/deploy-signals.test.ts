@@ -79,7 +79,7 @@ describe('an objective', () => {
     expect(examine({ 'a.json': restarts }, '{ series: restarts, below: 3 }').verdict).toBe('cannot tell');
   });
 
-  it('needs data of its own, and all of it', () => {
+  it('requires complete data for its own series', () => {
     const errors = { 'a.json': rangeQuery({ __name__: 'errors' }, () => 0) };
     expect(examine(errors, LATENCY_OBJECTIVE).summary).toMatch(/^cannot tell: .*no data for the objective `latency`/);
     const partial = { 'latency.json': rangeQuery({}, () => 0.1, { warnings: ['a store timed out'] }) };

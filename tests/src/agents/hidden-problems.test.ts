@@ -38,7 +38,7 @@ describe('a cost rise', () => {
     expect(examine({ 'a.csv': withLambda(getCost) }).summary).toContain('Lambda cost 500.0 times as much');
   });
 
-  it('is found in a product whose name is not that of a cost', () => {
+  it('is found in a product whose name does not look like a cost column', () => {
     expect(examine({ 'a.csv': withLambda((day) => (day > 20 ? 500 : 5), 'Amazon Forecast') }).verdict).toBe('risen');
   });
 

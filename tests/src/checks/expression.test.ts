@@ -77,7 +77,7 @@ describe('an expression', () => {
     expect(await evaluate(when)).toMatchObject({ verdict: 'unknown', details: expect.stringContaining(reason) });
   });
 
-  it('does not take a failed read or an error page for an absent value', async () => {
+  it('does not mistake a failed read or an error page for an absent value', async () => {
     for (const data of [null, { $status: 500, $body: { error: 'oops' } }]) {
       expect(await evaluate('coalesce(data.errors, 0) > 0', { data })).toMatchObject({ verdict: 'unknown' });
       expect(await evaluate('!up(data)', { data })).toMatchObject({ verdict: 'failing' });

@@ -324,7 +324,7 @@ describe('diagnosis', () => {
     ]);
   });
 
-  it('takes a risk as the cause of its own ticket only', async () => {
+  it('treats a risk as the cause only on the ticket for that risk', async () => {
     const world = createWorld({ a: 9, b: 1 });
     const risks = ['one', 'two'].map((id) => `{ id: ${id}, risk: deadline, when: data > 5 }`).join(', ');
     const { run, open } = await startMonitor(world, `${risks}, ${MEDIUM}`);

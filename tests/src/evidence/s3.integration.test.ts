@@ -61,17 +61,20 @@ describe('a bucket', () => {
     expect(String(await open(KEYS).read('a'))).toBe('content');
   });
 
-  it.each(['read', 'has'] as const)('tells a missing bucket from a missing object in `%s`', async (operation) => {
-    const ask = (code: string) => {
-      errors = Array.from({ length: 2 }, () => [404, code]);
-      return open(KEYS)[operation]('a');
-    };
-    expect(await ask('NoSuchKey')).toBeFalsy();
-    await expect(ask('NoSuchBucket')).rejects.toMatchObject({
-      code: 'MEDIC_STORE_UNREACHABLE',
-      message: expect.stringContaining('NoSuchBucket'),
-    });
-  });
+  it.each(['read', 'has'] as const)(
+    'distinguishes a missing bucket from a missing object in `%s`',
+    async (operation) => {
+      const ask = (code: string) => {
+        errors = Array.from({ length: 2 }, () => [404, code]);
+        return open(KEYS)[operation]('a');
+      };
+      expect(await ask('NoSuchKey')).toBeFalsy();
+      await expect(ask('NoSuchBucket')).rejects.toMatchObject({
+        code: 'MEDIC_STORE_UNREACHABLE',
+        message: expect.stringContaining('NoSuchBucket'),
+      });
+    },
+  );
 
   it('takes its region from AWS_DEFAULT_REGION unless AWS_REGION is set', () => {
     const env = { AWS_DEFAULT_REGION: 'eu-west-1' };

@@ -83,7 +83,7 @@ describe('an MCP server over HTTP', () => {
     expect(await call('/count')).toMatchObject({ status: 200, body: '{"deploys":3}' });
   });
 
-  it('is told apart if it needs a later protocol version than the documented one', async () => {
+  it('gets a specific error if it needs a later protocol version than the documented one', async () => {
     const { origin, close } = await serveHttp(async (request, answer) => {
       const { id } = JSON.parse(await text(request));
       const error = { code: -32602, message: 'Unsupported protocol version', data: { supported: ['2099-01-01'] } };

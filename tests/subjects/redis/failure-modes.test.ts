@@ -173,7 +173,7 @@ describe('Sentinels', () => {
     expect(listFailures(observe([0, before], [60, before], [65, after]))).toEqual([]);
   });
 
-  it('may list a dead peer if a vote is still spare', () => {
+  it('may list a dead peer while they still have a spare vote', () => {
     const state = buildRedisState([primary(), replica()], [watcher('s-0', { others: 4, downSentinels: ['a'] })]);
     expect(listFailures(lasting(60, state))).toEqual([]);
   });
@@ -343,7 +343,7 @@ it('reports the nodes of a lost host as one event, led by the primary', () => {
   expect(listInvolved({ ...state, units: [], sentinels: [{ ...sentinel, address: 'a:3' }] })).toEqual([]);
 });
 
-it('does not miss a primary for a dead cluster node without slots', () => {
+it('does not report a missing primary for a dead cluster node without slots', () => {
   const nodes = [{ id: 'a', address: 'redis-0', role: 'primary', primaryId: null, isFailing: true, slots: 0 }] as const;
   const state = {
     ...buildRedisState([deadServer('redis-0', 600)]),

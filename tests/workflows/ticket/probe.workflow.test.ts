@@ -164,7 +164,7 @@ describe('a proposal with a cause in its own words and a probe', () => {
     expect(ran).toEqual(['lab$ set /b', 'lab$ restore /b']);
   });
 
-  it('is rolled back alone if the probe does not flip, and the reasoner is told', async () => {
+  it('is rolled back without earlier plans if the probe is unchanged, and the reasoner is notified', async () => {
     const command = { kind: 'call', describe: 'first', call: shell('first'), target: 'tikv-2' } as const;
     const drafts = [{ ...buildDraft(), steps: [command] }, buildDraft('/a', '/b')];
     const { activities, ran, inputs } = createScenario(drafts, { before: 'yes', gone: 'no' });

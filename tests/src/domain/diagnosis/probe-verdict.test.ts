@@ -43,7 +43,7 @@ describe('the verdict of a probe', () => {
     expect(new Set(verdicts)).toEqual(new Set(['unknown']));
   });
 
-  it('does not take a server error for the absence of a text', () => {
+  it('does not treat a server error as proof that the text is absent', () => {
     expect([judge(CONTAINS, 503, 'no leader', HTTP), judge(CONTAINS, 200, 'ok', HTTP)]).toEqual(['unknown', 'no']);
   });
 });

@@ -218,7 +218,7 @@ describe('the rendered timeline of a ticket', () => {
     [{ type: 'closed', phase: 'aborted', by: 'eva', note: 'enough' }, 'closed', ['aborted by eva: enough']],
     [{ type: 'archived', report: '/x/tikv-7.md' }, 'report', ['/x/tikv-7.md']],
     [{ type: 'sighted', violations: [] }, 'also', []],
-  ])('tells %j', (eventData, tag, lines) => {
+  ])('describes %j', (eventData, tag, lines) => {
     expect(renderEvent(eventData)).toMatchObject({ tag, lines });
   });
 

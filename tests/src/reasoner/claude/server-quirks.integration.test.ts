@@ -121,7 +121,7 @@ describe('an error inside a stream', () => {
     expect(getOutcomes()).toMatchObject([outcome]);
   });
 
-  it('is final if its type is', async () => {
+  it('is not retried if its error type is permanent', async () => {
     const { claude } = await setUp(() => streamEvents(failWith('permission_error')));
     await expect(runTurn(claude)).rejects.toMatchObject({ kind: 'final' });
   });
@@ -188,7 +188,7 @@ describe('an error response', () => {
 });
 
 describe('the conversation that is sent back', () => {
-  it('has no half of an emoji, although lines are truncated', async () => {
+  it('contains no split emoji when lines are truncated', async () => {
     const read = buildToolCall('read_evidence', { id: 'e1', range: null, grep: null });
     const { claude } = await setUp((_, number) => respondWith(number === 1 ? read : buildQueryCall()));
     const body = async () => `${'x'.repeat(999)}💡`;

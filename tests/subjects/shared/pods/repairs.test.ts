@@ -93,7 +93,7 @@ describe('rolling back a revision', () => {
     expect(cluster.writes).toHaveLength(2);
   });
 
-  it('puts the tool that may revert it among the facts of any card', async () => {
+  it('names the tool that may revert it in the approval facts', async () => {
     const metadata = { labels: { 'argocd.argoproj.io/instance': 'shop' } };
     const { open } = await openWith(BAD_ROLLOUT[0], { ...BAD_ROLLOUT[1], metadata });
     expect(JSON.stringify((await decide(open, 'web-2', 'roll-back-revision')).basis)).toMatch(
