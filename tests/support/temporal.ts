@@ -21,6 +21,8 @@ import { until } from './until.js';
 interface WorkerOptions {
   /** Task queue. Defaults to a new one. */
   readonly queue?: string;
+  /** Defaults to one identity for the whole process. */
+  readonly identity?: string;
   /** Defaults to the workflow bundle built during setup. */
   readonly bundlePath?: string;
   /** Defaults to the test file's connection. A second worker on the same queue needs its own. */
@@ -87,7 +89,7 @@ export function withTemporal({ config }: { config?: Readonly<Record<string, stri
     async withWorker(
       activities,
       work,
-      { queue: given, bundlePath = workflowBundlePath(), known = [], connection } = {},
+      { queue: given, bundlePath = workflowBundlePath(), known = [], connection, identity } = {},
     ) {
       queues += 1;
       const queue = given ?? `test-${queues}`;
@@ -95,6 +97,7 @@ export function withTemporal({ config }: { config?: Readonly<Record<string, stri
         connection: connection ?? need().nativeConnection,
         namespace: need().client.options.namespace,
         taskQueue: queue,
+        ...(identity && { identity }),
         workflowBundle: { codePath: bundlePath },
         activities,
         // Run workflows in this thread, because starting a separate one takes half a second. The workers in tests/e2e

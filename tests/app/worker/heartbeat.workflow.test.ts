@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto';
 import { describe, expect, it } from '@jest/globals';
 import { Context } from '@temporalio/activity';
 import { findWatchers } from '../../../app/client/watchers.js';
@@ -31,7 +32,7 @@ async function withMonitors(
       return Context.current().cancelled;
     },
   };
-  await temporal.withWorker(activities, async (queue) => {
+  const work = async (queue: string) => {
     for (const subject of subjects)
       await client.workflow.start('patrol', {
         workflowId: getMonitorId(subject),
@@ -78,7 +79,9 @@ async function withMonitors(
       peerStopped.abort();
       await Promise.all([running, peerRunning]);
     }
-  });
+  };
+  // A worker that reuses an earlier test's identity would release the monitors as soon as it registers.
+  await temporal.withWorker(activities, work, { identity: randomUUID() });
 }
 
 const waitForRetries = (attempts: Map<string, number>) =>

@@ -89,13 +89,11 @@ describe('a supervisor', () => {
   });
 
   it('resets the restart count after a child has run long enough', async () => {
-    const { supervisor, events } = createTestSupervisor({ ...FAST, steadyMs: 0 });
+    const { supervisor, events } = createTestSupervisor({ ...FAST, firstMs: 10, maxMs: 3_600_000, steadyMs: 0 });
     await supervisor.start(sh('exit 3'));
     const restarts = () => events.filter(({ what }) => what === 'restarted').map(({ afterMs }) => afterMs);
-    const waits = await until('five restarts', () => (restarts().length > 4 ? restarts() : undefined), {
-      seen: restarts,
-    });
-    expect(Math.max(...waits)).toBeLessThan(400);
+    // If the delay kept doubling, these restarts would take more than ten minutes.
+    await until('16 restarts', () => restarts().length >= 16 || undefined, { seen: restarts });
     expect(events.some(({ what }) => what === 'gave-up')).toBe(false);
   });
 
