@@ -21,7 +21,7 @@ const EVERY_MS = 1_000;
 /** Weight of the newest sample in the moving average of other processes' load. The average covers about ten seconds. */
 const SMOOTHING_FACTOR = 0.1;
 
-/** Returns the number of runnable tasks from the fourth field of `/proc/loadavg`, such as `3/412`. */
+/** Returns the number of runnable tasks from `/proc/loadavg`. For example, the field `3/412` gives 3. */
 const countRunnableTasks = (): number =>
   Number.parseInt(readFileSync('/proc/loadavg', 'utf8').split(' ')[3] ?? '0', 10);
 
