@@ -51,8 +51,8 @@ export async function withConfirmation(
 }
 
 /**
- * Checks whether a typed change, or its rollback, took effect. Returns `null` if the effect cannot be queried. In that
- * case, the only evidence is the response that the step received when it ran.
+ * Checks whether a typed change (a structured change, such as a file edit) or its rollback took effect. Returns `null`
+ * if the effect cannot be queried. In that case, the only evidence is the response that the step received when it ran.
  */
 export async function checkChangeEffect(
   context: SubjectContext,

@@ -40,8 +40,8 @@ export interface PolicyActivityDeps extends PolicyDecisionDeps {
   /** The default journal directory, used for hosts that do not configure one. */
   readonly journalDir: string;
   /**
-   * Builds the steps of typed changes. A what-if replay has no access to hosts, so it overrides this function to return
-   * the recorded steps.
+   * Builds the runnable steps for typed changes (structured changes, such as file edits). A what-if replay has no
+   * access to hosts, so it overrides this function to return the recorded steps.
    */
   readonly prepareChanges?: typeof prepareChanges;
   /**

@@ -143,8 +143,9 @@ export async function buildPolicyInput(
 }
 
 /**
- * Returns the precondition of a patch step. A patch can always be proposed, and it counts as done once the team has
- * deployed it.
+ * Evaluates the precondition of a step that proposes a source code patch. The precondition always passes when the step
+ * is proposed. When the step is due to run, it passes only if no node still runs the revision that the patch was
+ * written for. Medic then assumes that the team has deployed the patch, and the step counts as done.
  */
 function checkPatchPrecondition(
   { patches }: SubjectContext,

@@ -91,7 +91,10 @@ function swapNode({ call, faultWhen }: Probe, own: SubjectNode, peer: SubjectNod
 const PATH_ARGUMENT = /(?<=\s['"]?)\/[\w.@+/-]+(?=['"]?(?:[\s;|]|$))/g;
 const MAX_PATHS = 8;
 
-/** Checks whether a path that the command names is missing on its host, as happens if peers are laid out differently. */
+/**
+ * Checks whether a probe's command refers to a path that does not exist on the host where it runs. This can happen when
+ * the probe is repeated on a peer that has a different directory layout.
+ */
 async function lacksPath(call: Call, run: (probe: Probe) => Promise<ProbeRun>): Promise<boolean> {
   const paths = call.kind === 'shell' ? (call.command.match(PATH_ARGUMENT) ?? []) : [];
   if (call.kind !== 'shell' || paths.length === 0) return false;

@@ -2,7 +2,10 @@ import { realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import type { HostControl } from '../src/host/host.js';
 
-/** Describes a local lab's host. Typed changes there are confined to the nodes' configuration, logs and data. */
+/**
+ * Describes a local lab's host. On that host, typed changes (structured plan steps, such as a file edit) may touch only
+ * the nodes' configuration, log and data folders.
+ */
 export function getLabControl(dir: string): HostControl {
   const roots = [...new Set([dir, realpathSync(dir)])];
   const listFolders = (...names: readonly string[]) => roots.flatMap((root) => names.map((name) => join(root, name)));

@@ -44,7 +44,10 @@ export interface HealResult {
   readonly seen: string;
 }
 
-/** The value of `afterApprovalOf` for a plan that consists of typed changes. */
+/**
+ * The value of `afterApprovalOf` for a plan that consists of typed changes (structured steps, such as a file edit, that
+ * Medic knows how to apply and roll back).
+ */
 export const TYPED_CHANGES = 'typed-changes';
 
 /**

@@ -186,7 +186,8 @@ function createOutbox(socket: Socket, maxQueuedBytes: number): Outbox {
   let scheduled: NodeJS.Immediate | undefined;
   const flush = () => {
     scheduled = undefined;
-    // Keep messages queued while there is no connection, so that losses can be counted.
+    // While there is no connection, keep messages in the queue instead of writing them to the socket. If they are never
+    // sent, the queue then shows how many were lost.
     if (socket.connecting || socket.destroyed) return;
     if (queue.length > 0) socket.write(Buffer.concat(queue));
     queue = [];

@@ -56,8 +56,9 @@ function rejectPaidCall(): Promise<never> {
 }
 
 /**
- * A session for a user's questions about an installation's subjects. It works with or without a running Medic. As in a
- * ticket, queries must be read-only, and each result is redacted and becomes evidence. Nothing is persisted.
+ * A session that answers a user's questions about the monitored services. It works with or without a running Medic. Its
+ * queries follow the same rules as those of a ticket investigation: they must be read-only, and each result is redacted
+ * and used as evidence. Nothing is persisted.
  */
 export interface Inquiry {
   readonly subjectContexts: SubjectContexts;

@@ -24,8 +24,8 @@ export const readDispatchersWithHolds = (client: Client): Promise<readonly Named
   readMatchingDispatchers(client, (memo) => (memo?.[MEMO_KEYS.desk] as DispatcherHolds | undefined)?.back !== false);
 
 /**
- * Returns the subject for a command without `--subject`. That is the only monitored subject or, if there are several,
- * the one named after the first subject type.
+ * Returns the subject to use when a command has no `--subject`. If exactly one subject is monitored, returns its name.
+ * Otherwise, assumes that the subject has the same name as the first entry in `SUBJECT_TYPES`.
  */
 export async function findDefaultSubject(client: Client): Promise<string> {
   const [only, ...others] = await listSubjects(client, () => true);

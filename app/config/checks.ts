@@ -77,8 +77,9 @@ export async function loadSubjectChecks(owner: CheckOwner, configFile: string | 
 }
 
 /**
- * Finds the subject's YAML mapping in medic.yaml, so that errors can be reported with a line and column. If the file
- * has become unusable since Medic started, a restarted worker falls back on the entries that Medic was started with.
+ * Finds the subject's YAML mapping in medic.yaml, so that errors can be reported with a line and column. If a worker
+ * restarts and the file is no longer usable, falls back to the subject's `sources` and `checks` settings that were
+ * loaded when Medic started.
  */
 async function findRoot(
   { subject }: CheckOwner,

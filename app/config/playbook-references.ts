@@ -45,8 +45,8 @@ function listProblems(
       .map((type) => `\`subjects\` lists subject types, such as \`${types[0]}\`, and \`${type}\` is not one.`);
   // A playbook with a probe defines its own cause, so there is no cause name to look up.
   if (probe) return [];
-  // Skip the check if the playbook lists a subject type for which no subject in medic.yaml uses this playbook folder.
-  // The causes of that type are not known here.
+  // `causes` covers only the types of the subjects that use this playbook folder. If the playbook also lists another
+  // subject type, skip validating `cures`, because it may name a cause of that other type.
   if (!subjects.every((type) => types.includes(type))) return [];
   return cures
     .filter((cause) => !causes.includes(cause))

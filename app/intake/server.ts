@@ -105,7 +105,7 @@ async function handleAlerts({ body }: IntakeRequest, options: IntakeOptions): Pr
   if (!read.ok) return errorReply(400, read.why);
   const { alerts, truncated } = read;
   if (truncated > 0) options.log('the sender left alerts out of a webhook because of its `max_alerts`', { truncated });
-  // Only log a failure to record the alerts, so that they still open tickets when the disk is full.
+  // If recording the alerts fails, log the error and continue, so that alerts still open tickets when the disk is full.
   const record = (wanted: Alert['status']) =>
     options
       .recordAlerts?.(alerts.filter(({ status }) => status === wanted))

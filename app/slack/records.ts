@@ -13,7 +13,9 @@ export interface Thread extends MessageRef {
   readonly ticket: TicketId;
   /** The ticket's web page. */
   readonly url?: string;
-  /** What the first message showed after its last known update. */
+  /**
+   * A hash of the thread's first message and the ticket phase that it displayed, as of the message's last known update.
+   */
   readonly shown?: { readonly digest: string; readonly phase: string };
 }
 

@@ -74,7 +74,7 @@ interface NotifiedProblems {
 const CHECK_INTERVAL_MS = 10_000;
 /** A longer gap than this between two checks means that the machine was asleep. */
 const SLEEP_THRESHOLD_MS = 30_000;
-/** Minimum time for which a budget notification stays active. */
+/** Minimum time after a budget notification before Medic may report that the budget problem is resolved. */
 const MIN_BUDGET_NOTICE_MS = 3_600_000;
 
 export function createSelfMonitor(options: SelfMonitorOptions): SelfMonitor {

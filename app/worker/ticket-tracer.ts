@@ -47,7 +47,10 @@ const LOOKUP_TIMEOUT_MS = 1_000;
  */
 export function createTicketTracer({ exporter, findFirstRunId, secrets, warn }: TicketTracerOptions): TicketTracer {
   const random = new RandomIdGenerator();
-  /** The IDs of the ticket span that is being created. The SDK has no other way to give a span its IDs. */
+  /**
+   * The trace ID and span ID for the ticket span that is being created. The `idGenerator` below reads this variable,
+   * because a custom generator is the only way to choose a span's IDs in the OpenTelemetry SDK.
+   */
   let ticketIds: ReturnType<typeof getTicketIds> | undefined;
   const provider = new NodeTracerProvider({
     resource: defaultResource()

@@ -9,7 +9,7 @@ import { type DemoLine, parseDemoLine, sumPhases } from './phases.js';
 
 const STOP_POLLING = { withinMs: 120_000, everyMs: 500 };
 
-/** The phases of start-up, keyed by the tag of the line that ends each one. */
+/** Names of the start-up phases. Each key is the label on the line of demo output that marks the end of that phase. */
 const START_PHASES = {
   medic: 'setupAndCliSeconds',
   up: 'bringUpSeconds',
@@ -17,7 +17,10 @@ const START_PHASES = {
   ticket: 'faultAndDetectionSeconds',
 };
 
-/** The phases of a ticket, keyed in the same way. A ticket with several turns repeats them. */
+/**
+ * Names of a ticket's phases. Each key is the label on the line of demo output that marks the end of that phase. The
+ * phases repeat if the investigation takes several turns.
+ */
 const TICKET_PHASES = {
   state: 'clusterStateSeconds',
   queries: 'queriesSeconds',
@@ -28,7 +31,8 @@ const TICKET_PHASES = {
 /** Measures the time from `npm start` to the first ticket, with everything installed and built. */
 export const measureWarmStart = (checkouts: Checkouts): Promise<Figures> =>
   measureInTurn(checkouts, async (checkout) => {
-    // Without the flag, a busy moment can switch one of the two demos to the much slower `real` timers.
+    // Pass `--profile fast` explicitly. Otherwise, a brief load spike on this machine can make one of the two demos
+    // switch to the much slower `real` timing profile.
     const flags = ['--profile', 'fast'];
     const { startedAtMs, endedAtMs, cpuUntilUpMs, lines } = await runDemoUntil('ticket', checkout, flags);
     return {

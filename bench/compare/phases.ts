@@ -1,4 +1,7 @@
-/** The start of a line of the demo's piped output. A line from a ticket's timeline has the time of its event. */
+/**
+ * The timestamp and tag (a label such as `ticket`) that begin a line of the demo's piped output. For a line from a
+ * ticket's timeline, the timestamp is the time at which the event occurred.
+ */
 export interface DemoLine {
   readonly atMs: number;
   readonly tag: string;

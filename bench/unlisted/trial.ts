@@ -63,9 +63,10 @@ export async function runTrial(fault: UnlistedFault, node: string, running: Runn
 }
 
 /**
- * Approves plans until every ticket has ended or is waiting for an approval that one person cannot give.
+ * Approves plans until every ticket has ended or is waiting for an approval that needs two people.
  *
- * @param checkDecoys - Runs while a repair is being verified, because a rollback would restore a reverted decoy.
+ * @param checkDecoys - Checks whether Medic undid any decoy (a harmless change injected just before the fault). It runs
+ *   while a repair is being verified, because rolling back the repair would put the decoy back and hide the mistake.
  */
 async function operate(
   { client }: RunningDemo,
@@ -123,7 +124,7 @@ async function judge(fault: UnlistedFault, { tickets, repository, home, isFaultP
       ? `${leading.cause.class}: ${leading.claim}. ${leading.because.replace(leading.claim, '')}`
       : null;
   const verified = main?.events.findLast((event) => event.type === 'proof' && event.result === 'healthy');
-  // A diagnosis that only lists the true cause among several changes does not name it.
+  // The diagnosis must single out the true cause. Merely listing the cause as one of several changes does not count.
   const isCauseNamed =
     diagnosis !== null &&
     leading?.cause.class !== 'several-changes' &&

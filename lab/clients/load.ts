@@ -68,8 +68,8 @@ export function startLoad({ client, readRoutes, tally, perSecond }: LoadOptions)
     const end = (store: string, failure: string | null) =>
       tally.add({ store, region: route.id, ms: performance.now() - dueAt, failure });
     const targetStore = route.leader ?? pickRandomPeerAddress(route);
-    // Attribute a failure to the store that last served the region. The other stores only report that they are not its
-    // leader.
+    // Attribute a failure to the store that last served the region. Any other store that the request tries merely
+    // replies that it is not the region's leader, so it is not to blame.
     const getBlamedStore = () => lastServedBy.get(route.id) ?? targetStore;
     if (inFlight >= maxInFlight) return end(getBlamedStore(), 'queue');
     inFlight += 1;

@@ -10,8 +10,8 @@ export interface Tool {
 }
 
 /**
- * Writes a wrapper script for a tool to the lab's `bin` directory. The script contains the paths that are in use for
- * this run. Nothing is written to the project directory.
+ * Writes a wrapper script for a tool to the lab's `bin` directory. The script hard-codes `command`, including paths
+ * such as that of the current Node.js binary. Nothing is written to the project directory.
  */
 export function writeTool({ dir, name, command }: Tool): void {
   const text = `#!/bin/sh\nexec ${command.map(shellQuote).join(' ')} "$@"\n`;

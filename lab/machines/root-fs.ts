@@ -12,8 +12,8 @@ import { runSystemCommand } from './system.js';
 const ROOT_FS_NAME = 'debian-bookworm-4';
 
 /**
- * Packages added to minimal Debian. They cover typical cluster hosts, the tools that Medic and Ansible use, and the
- * libraries that Node.js needs.
+ * Packages added to minimal Debian: the software found on a typical cluster host, the tools that Medic and Ansible use,
+ * and the libraries that Node.js needs.
  */
 const PACKAGES = [
   ...['systemd', 'systemd-sysv', 'dbus', 'openssh-server', 'sudo', 'tcsh', 'zsh'],

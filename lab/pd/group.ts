@@ -67,7 +67,8 @@ export class Group {
       { id: self, voters: [...voters], electionTicks, heartbeatTicks: 1, trailingEntries: RETAINED_ENTRIES, random },
       restored,
     );
-    // A new group has no leader to wait for. Only one member skips the election timeout, so the vote is not split.
+    // A new group has no leader yet, so the first voter starts an election without waiting for the election timeout.
+    // The other members still wait, which avoids a split vote.
     if (this.raft.term === 0 && self === voters[0]) this.raft.campaign();
   }
 

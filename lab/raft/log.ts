@@ -6,7 +6,10 @@ import type { Entry, RaftRestored, Snapshot } from './types.js';
  */
 const { max, min } = Math;
 
-/** A position in the log. A log segment is identified by the entry just before it. */
+/**
+ * A position in the log, given as an entry's index and term. The start of a range of entries is given as the position
+ * of the entry just before that range, as in `RaftLog.base`.
+ */
 export interface LogPoint {
   index: number;
   term: number;

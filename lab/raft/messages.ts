@@ -70,8 +70,8 @@ export interface AppendAccepted extends Envelope {
 }
 
 /**
- * Reports that the follower has no entry at `prevIndex` with the leader's term. The logs may match at (`hintIndex`,
- * `hintTerm`), but not after it.
+ * Rejects an append because the follower's entry at `prevIndex` is missing or has a different term from the leader's
+ * entry at that index. The logs may match at (`hintIndex`, `hintTerm`), but not after it.
  */
 export interface AppendRefused extends Envelope {
   type: 'append-reply';

@@ -38,8 +38,8 @@ export interface Inspector {
 const STORE_ROUND_MS = 10_000;
 const STORE_RECOVERY_MS = 300_000;
 /**
- * Maximum time that one stall of this process adds to the current scoring period. A stall counts as a single late
- * sample, regardless of its length.
+ * Limit on how much of one stall of this process counts as elapsed time in the period over which the store's own slow
+ * score is evaluated (`STORE_ROUND_MS`). However long a stall lasts, it counts as only one late timer in that score.
  */
 const MAX_STALL_MS = 1_000;
 /** Timer delay above which a sample counts as slow in the store's own slow score. */

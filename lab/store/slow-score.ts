@@ -15,7 +15,10 @@ export interface SlowScore {
   endRound(round: { readonly slow: number; readonly total: number; readonly elapsedMs: number }): void;
 }
 
-/** Fraction of slow probes at which a round counts as fully slow (TiKV: SlowScore's `ratio_thresh` of 0.1). */
+/**
+ * If at least this fraction of a round's probes are slow, the slow score doubles. A smaller fraction raises the score
+ * proportionally less (TiKV: SlowScore's `ratio_thresh` of 0.1).
+ */
 const RATIO_THRESHOLD = 0.1;
 const MAX_SCORE = 100;
 

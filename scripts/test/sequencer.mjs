@@ -6,7 +6,8 @@ import Sequencer from '@jest/test-sequencer';
  */
 const FIRST = [
   'install/install.e2e',
-  // These run beside the installation test, which uses both cores at times. Most have no cluster with short timers.
+  // The following files run at the same time as the installation test, which sometimes uses both CPU cores. Most of
+  // them tolerate that load, because they do not start a cluster that has short timeouts.
   'cli/processes.e2e',
   'e2e/workers.e2e',
   'workflows/obedient-model.e2e',

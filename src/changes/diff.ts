@@ -5,8 +5,8 @@ import type { Inspection } from './inspect.js';
 import { padMode } from './scripts/files.js';
 
 /**
- * Builds the lines that show the approver what a change on a host does. The text of a file comes only from the change
- * itself, never from the host.
+ * Builds the diff that the approver sees for a change on a host. Any file content in the diff is taken from the
+ * proposed change, never read from the file on the host.
  */
 export function buildDiff(input: HostChangeInput, inspection: Inspection): readonly string[] {
   const { change, site } = input;

@@ -70,8 +70,8 @@ function describeUnitUndo(change: Extract<HostChange, { kind: 'control-unit' }>,
   if (operation === 'restart')
     return activates.length > 0 ? `roll back the earlier file changes, then restart ${unit?.name} again` : null;
   if (operation !== 'start') return `${OPPOSITES[operation]} ${unit?.name}`;
-  // If this change started a crashed node, the rollback does not stop the node again. That would mark the node as
-  // stopped on purpose, and Medic would no longer report it as down.
+  // If this change started a crashed node, the rollback leaves the node running. Stopping it would mark it as stopped
+  // on purpose, and Medic would no longer report it as down.
   const wasOff = unit?.status === 'stopped' || (unit?.status === 'failing' && unit.member === null);
   return wasOff ? `stop ${unit.name}` : null;
 }

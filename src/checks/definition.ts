@@ -23,8 +23,8 @@ export interface CheckSupport {
    */
   readonly sources?: Readonly<Record<string, readonly SourceVariant[]>>;
   /**
-   * The subject's health checks that are implemented in code, if they depend on its settings. Defaults to the checks
-   * from the subject type's `describe()`.
+   * The subject's health checks that are implemented in code rather than YAML. Set this if the list of checks depends
+   * on the subject's settings. Defaults to the checks from the subject type's `describe()`.
    */
   readonly codedChecks?: readonly Pick<HealthCheck<unknown>, 'name' | 'title' | 'use'>[];
   /**
@@ -91,7 +91,9 @@ export interface StateVariant extends Pick<SourceEntry, 'roles'> {
   read(state: unknown, node: SubjectNode): Reading<unknown>;
 }
 
-/** A data source that is read from the cluster state once, rather than for each node. */
+/**
+ * A data source that is read from the cluster state and has one value for the whole cluster, rather than one per node.
+ */
 export interface ClusterStateVariant {
   readonly kind: 'state';
   readonly scope: 'cluster';

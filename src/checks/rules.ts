@@ -66,7 +66,10 @@ interface Investigation {
   readonly violations?: readonly Violation[];
 }
 
-/** Checks whether another violation of the ticket explains the failure of a check on the target. */
+/**
+ * Checks whether the ticket records the failure of check `id` on the target as being caused by another of the ticket's
+ * violations.
+ */
 const isConsequence = (id: string, { target, violations = [] }: Investigation): boolean =>
   violations.some(
     (one) =>
@@ -74,8 +77,9 @@ const isConsequence = (id: string, { target, violations = [] }: Investigation): 
   );
 
 /**
- * Checks whether a failing check can be the cause of a ticket. A check that detects a risk, or that covers the whole
- * cluster, can be the cause only of a ticket that has a violation of that same check.
+ * Checks whether a failing check may be considered as the cause of a ticket's problem. A check that detects a latent
+ * risk, or that covers the whole cluster, is considered only if its failure is one of the violations listed on the
+ * ticket.
  */
 function canBeCause({ id, severity, risk, scope }: RecordedCheck, investigation: Investigation): boolean {
   const { violations = [] } = investigation;

@@ -27,7 +27,10 @@ export interface WatchTimings {
    * Medic ran no actions for the ticket.
    */
   readonly stabilityMs: number;
-  /** Time for which a trial keeps observing after its ticket ends. */
+  /**
+   * How long a fault-injection trial keeps observing the service after the ticket ends, to check that the service stays
+   * healthy.
+   */
   readonly holdMs: number;
   /** Period after a ticket is resolved during which the dispatcher treats a returning violation as a recurrence. */
   readonly recurrenceMs: number;

@@ -60,8 +60,9 @@ export function parseCheckedPlaybook(file: YamlText): PlaybookDefinition {
 const listPlays = ({ play, undo }: PlaybookStep): string[] => [play, undo?.play].filter((file) => file !== undefined);
 
 /**
- * Maps the file hashes of bundled playbooks to the hashes that they were released with, which users' policies
- * pre-approve. An entry is valid only if the two files differ in nothing but descriptions and comments.
+ * Maps the current file hash of a bundled playbook to the hash that the file had when it was released. Users' policies
+ * pre-approve the released hash, so Medic keeps using it. An entry is valid only if the current and released versions
+ * of the file differ in nothing but descriptions and comments.
  */
 const RELEASED_HASHES: ReadonlyMap<string, string> = new Map([
   // free-disk-space.yaml

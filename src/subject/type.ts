@@ -130,7 +130,10 @@ export interface OpenSubject<P = unknown> {
   readonly source?: SourceSettings;
   /** Support for patching the source code. Omitted if the source is not accessible. */
   readonly patches?: PatchVerifier;
-  /** Finds the node that an external address refers to. Returns `null` if no node or several nodes match. */
+  /**
+   * Finds the node for an address that another system supplied, such as an address in an alert. Returns `null` if no
+   * node or several nodes match.
+   */
   findNodeAt?(address: string): Target | null;
   /** Returns the `host:port` of a node's status port, which is also its `instance` label in Prometheus. */
   getStatusAddress?(node: Target): string | undefined;

@@ -70,8 +70,9 @@ function toQuorumMember(node: LimiterNode): Member {
 }
 
 /**
- * Returns the facts that identify a target for an approval. A node is identified by its process, and the whole service
- * by its changed limits.
+ * Returns the facts about a target that must stay the same for an approval to remain valid. For a node, these are its
+ * name and its process's state and start time. For the whole service, they are the rate limits that were changed since
+ * the deploy.
  */
 function getIdentityFacts(state: LimiterState, target: Target): readonly ApprovalFact[] {
   const node = findNode(state, target);

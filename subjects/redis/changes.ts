@@ -11,7 +11,7 @@ const UNSAFE_SETTING =
 
 const SERVER_ROLES = ['primary', 'replica', 'unknown'];
 
-/** The typed changes that go through Redis commands. */
+/** The Redis commands with which a repair plan can change a runtime setting or make an administrative call. */
 export const REDIS_CHANGES: ChangeSupport<RedisState> = {
   getSettingAccess(_, node, name) {
     if (UNSAFE_SETTING.test(name)) return { refusal: `changing ${name} could overwrite files or lock Medic out` };

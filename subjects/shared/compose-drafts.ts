@@ -106,8 +106,9 @@ function describeNode(
   const role = findRole(container);
   const isScaled = all.some((other) => other !== container && other.service === service);
   const advertised = role === 'other' ? undefined : findAdvertised(command)?.host;
-  // Without an advertised address, use the Compose service name for a TiKV or Redis node that is its service's only
-  // container. Otherwise use the container name, which cannot clash with a name in another Compose project.
+  // Use the node's advertised address if it has one. Failing that, use the Compose service name for a TiKV or Redis
+  // node that is its service's only container. In all other cases, use the container name, which cannot clash with a
+  // name in another Compose project.
   const address = advertised ?? (isScaled || role === 'other' ? name : service);
   const shortName = isScaled && name.startsWith(project) ? name.slice(project.length) : service;
   const host = { name: toShortName(shortName, 'c'), address, transport: 'local', container: name } as const;

@@ -13,7 +13,9 @@ const buildStoreCall = (node: Target, method: HttpCall['method'], path: string):
   path,
 });
 
-/** The typed changes that go through the APIs of TiKV and PD. */
+/**
+ * The TiKV and PD API requests with which a repair plan can change a runtime setting or make an administrative call.
+ */
 export const TIKV_CHANGES: ChangeSupport<TikvState> = {
   getSettingAccess(state, target, name) {
     if (/^(security|cluster-version|pd-server\.key-type)/.test(name))

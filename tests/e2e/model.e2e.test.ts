@@ -78,8 +78,8 @@ describe('a worker killed during a model call', () => {
     const ledger = await readLedger(medic.running.client);
     const run = ledger?.open[0]?.id.split('.')[0];
     expect(ledger?.open.map(({ id }) => id)).toEqual([`${run}.1.1.1`]);
-    // The initial queries ran before the model call that was lost, so the retry already has the evidence and only one
-    // completed call is needed.
+    // The worker was killed during the first model call, after the ticket's initial queries had run. The retry
+    // therefore already has their evidence and needs only one model call.
     expect(ledger?.done).toEqual([`${run}.1.2.1`]);
     const [month] = Object.values(ledger?.books.months ?? {});
     expect(month).toMatchObject({ spent: CALL_MICROS, reserved: ledger?.open[0]?.micros, calls: 2 });

@@ -128,7 +128,10 @@ export function recordIgnoredMessage(
     run.recordEvent({ ...eventData, reason: `${eventData.reason} (${ignored} decisions ignored so far)` });
 }
 
-/** Checks that a response names the pending proposal and its current facts. Returns the refusal if it does not. */
+/**
+ * Checks that a person's decision has the ID of the pending proposal and the current hash of the facts behind that
+ * proposal. Returns the reason for refusing the decision, or `null` if both match.
+ */
 export function checkProposalPending(
   run: TicketRun,
   decision: Pick<Decision, 'proposal' | 'basisHash'>,

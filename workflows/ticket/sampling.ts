@@ -22,7 +22,10 @@ export interface SampledVerification {
   readonly samples: readonly VerificationSample[];
 }
 
-/** Maximum duration of one sample while a worker is running. */
+/**
+ * Maximum time that one sample counts towards the verification deadline. A sample takes longer than this only during an
+ * outage of Medic itself.
+ */
 const MAX_SAMPLE_MS = 20_000;
 
 /**

@@ -68,7 +68,7 @@ function getProbeBeingVerified(run: TicketRun): SampleInput['probe'] {
   return probe && { ...probe, id: run.allocateEvidenceId() };
 }
 
-/** Returns the cause of the last proposal that ran. */
+/** Returns the diagnosed cause that the most recent repair was meant to fix. */
 function getCauseBeingVerified(run: TicketRun): { class: string; target: string } {
   return getLastRepair(run)?.cause ?? { class: 'other', target: run.ticket.subject };
 }

@@ -57,7 +57,8 @@ export async function reevaluateProposal(request: ReevaluateRequest, deps: Reeva
   const { recorded } = request;
   if (recorded?.ruling.code === SELF_POLICY_CODE) return { kind: 'judged', judgement: recorded, caveat: null };
   if (request.input.drafts.some(({ kind }) => kind === 'change') && !recorded?.proposal.steps.length)
-    // If Medic could not build steps for the typed change when the ticket ran, any policy would refuse it, so reuse the
+    // The proposal includes a typed change (a structured change, such as a file edit), but no steps were recorded for
+    // it. If Medic could not build the steps when the ticket ran, any policy would refuse the proposal, so reuse the
     // recorded decision.
     return recorded
       ? { kind: 'judged', judgement: recorded, caveat: null }

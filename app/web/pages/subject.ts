@@ -71,8 +71,8 @@ ${renderResumeForm({ api: `${path}/maintenance/end`, name: `End ${id}`, fields }
 }
 
 /**
- * Renders a form that lets Medic act on a subject again. Submitting it requires a signature if medic.yaml lists any
- * people.
+ * Renders a form that lifts a freeze or ends a maintenance window, so that Medic can resume actions on the subject.
+ * Submitting it requires a signature if medic.yaml lists any people.
  */
 function renderResumeForm({ api, name, fields }: { api: string; name: string; fields: Html }, viewer: Viewer): Html {
   if (!viewer.hasPeople) return html`<form data-api="${api}">${fields}<button>${name}</button></form>`;

@@ -9,6 +9,9 @@ export interface Settings {
   trailingEntries: number;
   /** Number of applied entries between a member's log compactions. */
   compactEvery: number;
-  /** True if the first election is triggered explicitly. */
+  /**
+   * True if the simulation tells the first member to start an election at once, instead of waiting for an election
+   * timeout.
+   */
   called: boolean;
 }

@@ -7,7 +7,10 @@ const { imul } = Math;
 export interface MachineState {
   index: number;
   digest: number;
-  /** The last value written, which is the register that clients see. */
+  /**
+   * The last value written. Clients see the whole state machine as this single value, which they can read and
+   * overwrite.
+   */
   value: string | null;
 }
 

@@ -14,7 +14,10 @@ import type { FaultScene } from './scenes.js';
 
 const REGIONS = 24;
 const OPS_PER_SECOND = 80;
-/** Description of the lab. Its load matches that of the recordings of a real cluster, with which it is compared. */
+/**
+ * Description of the simulated lab. The lab runs the same load as the real cluster did when it was recorded, so that
+ * their recordings can be compared.
+ */
 export const LAB_DESCRIPTION = `simulated, 3 PDs, 4 stores, ${REGIONS} regions, ${OPS_PER_SECOND} ops/s`;
 
 const HEALTHY_TIMEOUT_MS = 60_000;

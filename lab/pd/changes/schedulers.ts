@@ -71,7 +71,10 @@ export function pauseScheduler(view: PdView, name: string, { body }: RouteReques
   };
 }
 
-/** Handles `POST /checker/{name}`, which pauses or resumes a checker in the same way as a scheduler. */
+/**
+ * Handles `POST /checker/{name}`, which pauses one of PD's region checkers for the given number of seconds. As with
+ * scheduler pauses, a delay of 0 ends the pause.
+ */
 export function pauseChecker(name: string, { body }: RouteRequest): RouteOutcome {
   const read = parseDelay(body);
   if (!read.ok) return read.answer;

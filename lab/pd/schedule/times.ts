@@ -21,7 +21,10 @@ export interface ScheduleTimes {
   readonly repeatSlowMs: number;
   /** Retention time for the records of ended operators. */
   readonly recordMs: number;
-  /** Length of one simulated PD minute. Store limits are rates per minute. */
+  /**
+   * Number of real milliseconds that count as one minute in this timing profile. Used for store limits, which are rates
+   * per minute.
+   */
   readonly limitMinuteMs: number;
   /** Time after which a store that was slow can receive leaders again (PD: `recovery-duration`, 1800 s). */
   readonly recoveryMs: number;

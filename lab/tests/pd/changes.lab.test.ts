@@ -12,7 +12,10 @@ import type { PdView } from '../../pd/view.js';
 import { buildClusterState, buildLeaderView, routeRequest } from './leader-view.js';
 import { buildRegionReport } from './samples.js';
 
-/** A PD leader with four stores. It applies each command once `waitFor` has resolved for it. */
+/**
+ * A test PD leader for a cluster of four stores. It awaits `waitFor(command)` before applying each command, so that a
+ * test can delay the command.
+ */
 class Leader {
   readonly pauses = new Pauses();
   readonly view: PdView;

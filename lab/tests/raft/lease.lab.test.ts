@@ -115,8 +115,9 @@ describe('a leadership transfer', () => {
     const late: Message[] = [];
     cluster.shouldDrop = (message) => message.type === 'timeout-now' && late.push(message) > 0;
     leader.transferLeader('c');
-    // The target also misses the no-op that the leader appends when it abandons the transfer. The target will therefore
-    // start an election, and the other members must reject it.
+    // Member `c`, the target of the leadership transfer, also misses the no-op entry that the leader appends when it
+    // abandons the transfer. When the delayed `timeout-now` message arrives, `c` therefore starts an election, and the
+    // other members must refuse to vote for it.
     cluster.tick(ELECTION_TICKS - 1);
     cluster.shouldDrop = ({ to, type }) => to === 'c' && type === 'append';
     cluster.tick(1);

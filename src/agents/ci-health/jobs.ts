@@ -23,10 +23,15 @@ const MIN_BUILD_DISTANCE_MS = 60 * 60_000;
 /** A test report's path, split into the parts that may identify its build and its job. */
 interface ParsedPath {
   readonly run: TestRun;
-  /** The path with `\0` in place of each plain number, and without the parts that always identify a build. */
+  /**
+   * The path with `\0` in place of each entry of `numbers`, and without the parts that always identify a build, such as
+   * a commit hash or a date.
+   */
   readonly template: string;
   readonly buildId: string;
-  /** The plain numbers, each of which may identify either a build or a job. */
+  /**
+   * The numbers in the path that match neither `BUILD_ID` nor `JOB_ID`. Each could identify either a build or a job.
+   */
   readonly numbers: readonly string[];
 }
 

@@ -46,7 +46,7 @@ export function buildTestCase(
 ): TestCase {
   const within = classname || named || suite;
   const test = toOneLine(within === '' || name.startsWith(within) ? name : `${within}.${name}`, MAX_TEXT_CHARS);
-  // pytest reports a file that it cannot import as a test without a class.
+  // If pytest cannot import a file, it reports the failure as a test case that has no class name.
   const scope = classname === '' ? name : SETUP_NAME.test(name) || name === within ? within : undefined;
   const outcomes = [status, result].map(
     (value = '') => OUTCOME_BY_STATUS.find(([pattern]) => pattern.test(normaliseName(value)))?.[1] ?? 'unknown',

@@ -125,8 +125,9 @@ export function chooseBillColumns(table: Table, chosen: CostSettings['columns'] 
 }
 
 /**
- * Returns a header's normalised name, and the word in its trailing parentheses. That word is the English name in
- * Azure's translated headers, and the currency in Google's.
+ * Returns two normalised names for a column header: the text outside the parentheses, and the word inside the trailing
+ * parentheses. In a translated Azure export, that word is the column's English name. In a Google export, it is the
+ * currency.
  */
 const listSpellings = (head: string): readonly string[] =>
   [head.replace(/\(.*\)/, ''), /\((\w+)\)$/.exec(head)?.[1] ?? ''].map((name) =>

@@ -99,8 +99,8 @@ function getDefaultDayOrder({ rows }: Table, { format, date }: BillColumns): Day
 }
 
 /**
- * Reads the cost columns and the total column. If the table has exactly one totals row, that row supplies the last
- * value of each returned column.
+ * Reads the numbers in the cost columns, and in the total column if there is one. If the table also has exactly one row
+ * of totals, each returned column ends with an extra value, taken from that row.
  */
 const readAmounts = (
   { delimiter }: Table,

@@ -38,7 +38,7 @@ function forecastService({ from, days }: DailyCosts, start: number, end: number)
   const perDay = mean(recent.map((at) => (days[at] ?? 0) - getMonthlyCharge(at)));
   const spent = sum(known(days.slice(Math.max(0, start - from))));
   const daysLeft = end - from - 1 - (recent.at(-1) ?? Infinity);
-  // A service whose bill ended before this month is not projected.
+  // Forecast no further costs for a service whose cost data ends before this month.
   if (daysLeft >= end - start || recent.length === 0) return { spent, perDay: 0, expected: 0 };
   const previousLength = start - getMonthStart(start, -1);
   const stillToCome = [...days.keys()].filter((at) => at + previousLength >= days.length && from + at < start);

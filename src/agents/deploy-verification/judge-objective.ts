@@ -82,8 +82,8 @@ function judgeBounds(
   if (trailing >= MIN_OUTAGE_POINTS)
     return {
       says: trailing > 2 * missedBefore.length && !hasRegressedBeforeDeploy(before, badDirection) ? 'worse' : 'unknown',
-      // Require a person's review, because in a rate query even one short burst makes several consecutive values miss
-      // the objective.
+      // Require a person's review, because this may be only a short burst. A query such as `rate()` averages over a
+      // time window, so one burst can make several consecutive values miss the objective.
       needsReview: true,
       because: `${text}, and the last ${trailing} values miss it, ending at ${formatValue(after.at(-1) ?? 0, comparison)}`,
     };

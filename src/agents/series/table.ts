@@ -76,7 +76,10 @@ function splitRows(text: string, delimiter: string, preview = 0) {
   return { rows: data, errors };
 }
 
-/** Chooses the delimiter that separates a date from other cells in the most rows. */
+/**
+ * Tries each delimiter, and chooses the one that produces the most rows that have a date cell and at least one other
+ * cell.
+ */
 function detectDelimiter(start: string): string | null {
   const scores = DELIMITERS.map((delimiter) => {
     const dated = splitRows(start, delimiter, HEAD_ROWS).rows.filter((row) => row.length > 1 && row.some(isDate));

@@ -24,7 +24,10 @@ export interface Expression {
 
 export interface SourceUse {
   readonly source: string;
-  /** The first field that is read, which for a Prometheus source is the name of a metric. */
+  /**
+   * The first field name after the source's name in the expression, such as `errors` in `metrics.errors`. For a
+   * Prometheus source, this is the name of a metric.
+   */
   readonly field?: string;
   /** Set if the response is needed as text. */
   readonly needsText?: true;

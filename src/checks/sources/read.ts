@@ -98,8 +98,9 @@ function toResult(
 const quoteStart = (body: string): string => (body.trim() === '' ? '' : `: ${toOneLine(body, 300)}`);
 
 /**
- * Returns the rules for classifying a source's command or request as read-only. Only a shell command needs the
- * endpoints of every node, because an HTTP request already names the API that it calls.
+ * Returns the rules that decide whether a source's command or request is read-only. For a shell command, the rules
+ * include every node's endpoints, so that an address in the command can be mapped to an API. An HTTP request does not
+ * need them, because it already names the API that it calls.
  */
 const getRules = ({ open, self }: ReadDeps, kind: 'shell' | 'http'): ClassificationRules => ({
   commandClassifiers: open.subject.commandClassifiers,

@@ -21,7 +21,8 @@ export interface Agent {
 }
 
 /**
- * The inventory APIs that an agent may query, and the host programs that it may run in addition to the subject's own.
+ * What an agent may query. `apis` lists service APIs by name, such as `pd` or `redis`. `programs` lists the programs
+ * that the agent may run on hosts, in addition to those that the subject already lists.
  */
 export interface AllowedQueries {
   readonly apis: readonly string[];

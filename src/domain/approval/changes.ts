@@ -7,7 +7,10 @@ import { type ApprovalFacts, basisChanges, type PolicyDecision } from './proposa
 export interface PlanComparison {
   readonly before: { readonly basis: ApprovalFacts; readonly ruling: PolicyDecision };
   readonly now: { readonly basis: ApprovalFacts; readonly ruling: PolicyDecision };
-  /** Observations or messages that were recorded while the plan was blocked from running. */
+  /**
+   * Messages about what has happened to the plan since the earlier version, such as the reason why a step was not
+   * allowed to start, or why an amendment was refused.
+   */
   readonly reportedChanges: readonly string[];
 }
 

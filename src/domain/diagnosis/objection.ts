@@ -22,9 +22,10 @@ export function addObjections(openObjections: readonly Objection[], added: reado
 }
 
 /**
- * Returns the objections that still apply after the reasoner returns new hypotheses and its next step. Both are
- * validated again, so earlier objections to hypotheses, or to a step of that kind, are dropped. If the reasoner was
- * warned about repeating itself, that warning is kept until a turn makes progress.
+ * Returns the objections (messages that tell the reasoner what was rejected) that still apply after the reasoner
+ * returns a new result. The new hypotheses and the new step are validated afresh, so this drops earlier objections to
+ * hypotheses, and to steps of the same kind as the new step. If the reasoner was warned about repeating itself, that
+ * warning is kept until a turn makes progress.
  */
 export const filterActiveObjections = (openObjections: readonly Objection[], answer: NextStep): readonly Objection[] =>
   openObjections.filter(({ about }) => isStillActive(about, answer));

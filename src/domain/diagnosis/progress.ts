@@ -106,8 +106,8 @@ export function trackFailedProposal(
 }
 
 /**
- * Records a rejected conclusion. Repeating the claim is not progress, even if its wording changes with the cluster
- * state.
+ * Records that the reasoner's conclusion was rejected. Submitting the same conclusion again does not count as progress,
+ * even if the accompanying text differs because the cluster state has changed.
  */
 export function trackRejectedConclusion(progress: Progress, step: Extract<NextStep, { kind: 'conclude' }>): Progress {
   const claim = [step.conclusion, step.expectation, step.of].filter((part) => part !== undefined).join(' ');

@@ -141,7 +141,9 @@ export function suppressViolations(
 }
 
 /**
- * Checks whether a window suppresses a violation. A recorded symptom that has become critical is no longer suppressed.
+ * Checks whether a maintenance window suppresses a violation. A window suppresses the violations that it has recorded,
+ * with one exception: a window for a single target stops suppressing a violation without a target once that violation
+ * becomes critical.
  */
 const isSuppressedBy = ({ target, recorded }: MaintenanceWindow, violation: Violation): boolean =>
   (target === null || violation.target !== null || violation.severity !== 'critical') &&

@@ -45,7 +45,8 @@ export function findHealthyValue(fact: FactId, value: string | null, input: Comp
   if (!own || !input.baseline) return shared ?? inferUsualValue(fact, input);
   if (!shared) return own;
   if (appliesAtStart(fact) && isChangedSinceStart(input.baseline.atStart, fact.name)) return shared;
-  // A long-standing difference from the peers is only of interest once the node fails.
+  // The node has had this value since it was healthy. Compare it with the peers' value only if the node is now failing,
+  // because a long-standing difference from the peers does not matter otherwise.
   return input.isHealthy ? own : { ...shared, wasHealthyWith: true };
 }
 

@@ -21,8 +21,10 @@ export function translatePeers(
     const isCommon = (label: string) => peers.every((peer) => peer.latest.identity[label] === latest.identity[label]);
     const replaceAll = createReplacer(latest.identity, identity, labels);
     const replaceCommon = createReplacer(latest.identity, identity, labels.filter(isCommon));
-    // Text that all peers share, such as a member list, must keep the individual peers' names and addresses. If this
-    // node lacks that text, it may just use another port or path than all the peers do, so substitute only those.
+    // Text that is identical on all peers, such as a member list, must keep each peer's name and address, so leave it
+    // unchanged if this node has it too. If this node lacks the text, the reason may be that all the peers use one port
+    // or name and this node uses another. In that case, replace only the values that all peers have in common with this
+    // node's values.
     const translate = (text: string) => {
       if (!texts.every((set) => set.has(text))) return replaceAll(text);
       return ownTexts.has(text) ? text : replaceCommon(text);

@@ -90,7 +90,8 @@ function listLineSignals(part: HunkPart, { file, comparison, clues }: LineContex
     }),
     ...findStrongest(clues, (clue) => {
       const [caused] = keys.flatMap((key) => findCausedClass(key, comparison.dependencies, clue) ?? []);
-      // systemd names most steps of starting a process after the directive that they apply.
+      // In systemd's `Failed at step NAME` message, the step is usually named after the unit directive that could not
+      // be applied, such as `USER` for `User=`.
       const step = /Failed at step (?!EXEC)(\w+)/.exec(clue.text)?.[1]?.replaceAll('_', '');
       if (!caused && step && file.name.includes('/systemd/') && keys.some((key) => key.toUpperCase().startsWith(step)))
         return { points: POINTS.related, reason: 'systemd could not apply the changed setting' };

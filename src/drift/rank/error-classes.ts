@@ -174,8 +174,9 @@ export const classifyError = (message: string): readonly ErrorClass[] =>
 const HOME_DIRECTORY = /^\/(home|root|run\/user)(\/|$)/;
 
 /**
- * Finds the class of an error that a setting can cause on this node. Without an error, it considers every class that
- * could go unreported.
+ * Returns the first of an error's classes that the setting can cause on this node. If `error` is omitted, searches all
+ * classes except those that systemd reports before it runs the program, because only the others could occur without an
+ * error message.
  */
 export function findCausedClass(
   setting: string,

@@ -63,7 +63,7 @@ function isDrasticCut({ kind, name, healthy, current }: Difference): boolean {
   if (healthy === null || current === null) return false;
   if (name.endsWith('port_range')) return countPorts(current) < MIN_LOCAL_PORTS;
   if (name.endsWith('reserved_ports')) return countPorts(current) > DEFAULT_LOCAL_PORTS - MIN_LOCAL_PORTS;
-  // The last of several numbers is the maximum.
+  // If a value consists of several numbers, compare only the last one, which sets the upper limit.
   const [before = '', after = ''] = [healthy, current].map((value) => value.split(' ').at(-1));
   if (!CAPACITY_NAME.test(name) || !SIZE.test(before) || !SIZE.test(after)) return false;
   const [from, to] = [parseAmount(before), parseAmount(after)];

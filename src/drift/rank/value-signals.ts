@@ -17,12 +17,16 @@ export function listValueSignals(assignments: readonly Assignment[], clues: read
   });
 }
 
-/** Checks whether an error is about a path that it does not spell out. */
+/**
+ * Checks whether an error refers indirectly to the path that a setting specifies, for example by naming a parent
+ * directory or describing the path's purpose.
+ */
 function isAboutPath({ text, paths, classes }: Clue, { name, value }: Assignment): boolean {
   const isAccessError = classes.some(({ kinds }) => kinds.includes('owner') || kinds.includes('entry'));
   // A program that creates a directory reports the first parent that it could not create.
   if (paths.length > 0) return isAccessError && paths.some((path) => path !== value && isWithin(value, path));
-  // For example, "cache directory" describes both `proxy-cache-dir` and `--cache-file`.
+  // Look for the path's purpose in the setting's name. For example, an error about a "cache directory" matches both
+  // `proxy-cache-dir` and `--cache-file`.
   const purposes = [...text.matchAll(/\b([a-z]+) (?:dir|file|path)/gi)];
   return (
     purposes.some(([, purpose = '']) => containsTerm(name, purpose)) ||
@@ -30,9 +34,13 @@ function isAboutPath({ text, paths, classes }: Clue, { name, value }: Assignment
   );
 }
 
-/** Checks whether a message has a value in quotes or in another unit, or has the address in that value. */
+/**
+ * Checks whether an error message mentions a setting's value. The message may quote the value, give the same size or
+ * duration in another unit, or contain the host and port of an address in the value.
+ */
 function repeatsValue(message: string, value: string): boolean {
-  // JSON quotes every key and value, so its quotes do not single anything out.
+  // Match only quotes that follow whitespace or start the message. This skips the strings in compact JSON, which are
+  // all quoted whether or not the error is about them.
   const quoted = [...message.matchAll(/(?:^|\s)\\*"([^"\\]+)\\*"/g)];
   const addresses = [...value.matchAll(/([\w.-]+\.\w+):(\d+)/g)];
   return (
@@ -42,7 +50,10 @@ function repeatsValue(message: string, value: string): boolean {
   );
 }
 
-/** Matches a report of an expired timer, whose round duration can equal that of any setting by chance. */
+/**
+ * Matches a timeout message. The duration in such a message is usually a round number, so it could equal the value of
+ * an unrelated setting by chance.
+ */
 const TIMEOUT = /timed out|deadline|\bafter \d/i;
 const UNIT_MS: Readonly<Record<string, number>> = { ms: 1, s: 1000, m: 60_000, h: 3_600_000 };
 

@@ -85,7 +85,8 @@ export function listSilentExitSuspects(comparison: Comparison): readonly Suspect
   // error message or the real cause.
   if (notChecked.some(({ what }) => /\/|^the host |^journal$/.test(what))) return [];
   if (!isSilentExit(comparison)) return [];
-  // A file that appeared in the data or vanished from it is as likely a cause as any edit.
+  // Give up if a file was added to or removed from a data directory, because that is as likely to be the cause as an
+  // edit to a startup file.
   const isDataChanged = comparison.differences.some(
     ({ kind, name, wasHealthyWith }) =>
       kind === 'entry' && !wasHealthyWith && dependencies.dataDirs.some((directory) => isWithin(name, directory)),

@@ -39,7 +39,10 @@ export function resolveContainerNames(hosts: readonly HostSettings[], env: Env):
   }
 }
 
-/** Checks whether a host name or IP address belongs to a host. An IP address may be that of the host's container. */
+/**
+ * Checks whether `other` refers to a configured host. It must be either the host's configured address or, if the host
+ * is a container, an IP address that was last seen on that container.
+ */
 export const isAddressOf = ({ address, container }: HostSettings, other: string): boolean =>
   address.toLowerCase() === other ||
   (container !== undefined && entries.get(address.toLowerCase())?.addressBook.findOwner(other) === container);

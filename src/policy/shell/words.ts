@@ -52,7 +52,7 @@ export const isPidLookup = (text: string): boolean => text.replace(PID_LOOKUP, '
 export function getSampleValue(text: string): string | undefined {
   const sample = text.replace(PID_LOOKUP, '1').replace(DATE_SUBSTITUTION, '1');
   if (sample === text) return undefined;
-  // A quoted word remains one word, whatever it contains.
+  // Allow spaces in the example value only if it is in double quotes, because bash does not split a quoted word.
   const [, quoted] = /^"([\w./][\w ./:-]*)"$/.exec(sample) ?? [];
   return quoted ?? (/^[\w./][\w./-]*$/.test(sample) ? sample : undefined);
 }

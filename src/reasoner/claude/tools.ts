@@ -209,7 +209,10 @@ function defineTool<S extends z.ZodType>(tool: {
 
 const toStepRequest = (step: NextStep): ToolRequest => ({ kind: 'next', step });
 
-/** Builds the request for a step that comes with its own hypothesis. */
+/**
+ * Builds the `ToolRequest` for a tool call in which the model gives both a next step and a diagnosis. The diagnosis
+ * becomes a hypothesis update with the status `supported`.
+ */
 const toDiagnosedRequest = (
   step: NextStep,
   {

@@ -11,7 +11,10 @@ import { getLatestEvidence } from './facts.js';
 import type { Hypotheses } from './hypotheses.js';
 import { hasTurnsToSpare } from './queries.js';
 
-/** The nodes that a ticket may compare with their healthy state. */
+/**
+ * The nodes that Medic may check for changes during an investigation, by comparing each node with how it was when it
+ * was healthy.
+ */
 export interface ComparedNodes {
   /** The target of the matching rule, or else the first node with symptoms. `null` if the symptoms name no node. */
   readonly affected: Target | null;

@@ -134,8 +134,8 @@ function preferAction<P>(
 }
 
 /**
- * Resets a hypothesis that blames a change to `open`, with low confidence, if the latest comparison no longer links
- * that change to the failure.
+ * Withdraws any hypothesis that blames a change on a node, if the latest comparison no longer links that change to the
+ * failure. The hypothesis goes back to the status `open`, with low confidence.
  */
 export function withdrawDifferences<P>(
   hypotheses: Hypotheses<P>,

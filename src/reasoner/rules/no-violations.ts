@@ -39,9 +39,9 @@ export function concludeIfHealthy<P>({ reasonerInput, checks, clusterState }: Re
 }
 
 /**
- * Keeps observing instead of escalating if no action ran and the symptoms have gone or are receding. Observation
- * continues until they clear or return. Returns `null` if a supported cause explains the symptoms or too few turns
- * remain.
+ * Keeps observing instead of escalating if no action ran and some or all symptoms are absent from the latest cluster
+ * state. Observation continues until the recovery is confirmed or the symptoms return. Returns `null` if a supported
+ * cause explains the symptoms or too few turns remain.
  */
 export function waitForClear<P>({
   reasonerInput,

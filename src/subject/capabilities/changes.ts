@@ -1,7 +1,10 @@
 import type { HttpCall } from '../../domain/diagnosis/query.js';
 import type { Target } from '../../domain/ids.js';
 
-/** Optional support for the typed changes that need knowledge of the service. See docs/changes.md. */
+/**
+ * Optional support for two kinds of repair step that need knowledge of the service: changing a runtime setting and
+ * making an administrative call. See docs/changes.md.
+ */
 export interface ChangeSupport<P> {
   /**
    * Returns the calls that read and write one runtime setting of a node, or the reason why Medic may not change the

@@ -55,6 +55,10 @@ export type NodeRunner =
 export interface RuntimeSettings {
   /** A query whose response is a JSON object, or a JSON list of alternating names and values. */
   readonly call: HttpCall;
-  /** Matches the dotted names of settings that change by themselves or that describe another node. */
+  /**
+   * Matches the dotted names of settings to leave out of comparisons. These are settings that change automatically,
+   * such as Redis's `replicaof` after a failover, or whose reported value belongs to another node, as when a PD member
+   * returns its leader's settings.
+   */
   readonly ignored?: RegExp;
 }

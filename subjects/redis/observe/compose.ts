@@ -34,7 +34,7 @@ type DiscoveredNode = Omit<NodeObservation, 'kind'> &
 export interface NamingOptions {
   readonly given: readonly string[];
   readonly getNodeName: (address: string) => Target;
-  /** Every address that a node has reported so far. */
+  /** Every node address that has appeared so far in another node's report, such as a primary's list of replicas. */
   readonly named: ReadonlySet<string>;
 }
 

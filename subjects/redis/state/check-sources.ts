@@ -42,8 +42,8 @@ const listPeers = (state: RedisState, { name, set }: Server): readonly Server[] 
   listServersInSet(state, set).filter((peer) => peer.name !== name);
 
 /**
- * Describes how the server's replica set fails over. Returns no fields if the cluster state could not be read, or if
- * there are Sentinels and none of them could be read.
+ * Describes how the server's replica set fails over. Returns no fields if this is a Redis Cluster whose topology
+ * (`state.cluster`) could not be read, or if there are Sentinels and none of them could be read.
  */
 function describeFailover(state: RedisState, server: Server) {
   const { cluster, sentinels } = state;

@@ -99,8 +99,11 @@ const getUnresponsiveMs = (state: RedisState, { reach }: Server): number =>
   reach.known && reach.value.kind === 'silent' ? getAgeMs(state, reach.value.since) : 0;
 
 /**
- * Returns the usable replica with the highest replication offset, which is the most likely to have all of its primary's
- * data. Empty replicas come last. Where failover is automatic, replicas that may be promoted come first.
+ * Returns the best replica to promote, out of those that are responding and are neither loading nor syncing. The order
+ * of preference is:
+ * - Replicas that are not empty.
+ * - If failover is automatic, replicas whose settings allow promotion.
+ * - The replica with the highest replication offset, which is the most likely to have all of its primary's data.
  */
 export function findBestReplica(state: RedisState, set: Target): Server | null {
   const able = listServersInSet(state, set).filter(

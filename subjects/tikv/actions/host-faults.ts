@@ -37,8 +37,8 @@ function buildRemovalAction(name: string, kind: HostFaultKind, what: string): Ac
     precondition(state, target) {
       if (find(state, target)?.removal === null) return no(`the ${what} cannot be deleted safely`);
       const harmfulness = isHarmful(state, target);
-      // The delete command is built from the measured fault. Without a measurement there is no command to approve, so
-      // refuse.
+      // Refuse if Medic could not measure whether the firewall rule or traffic shaper disrupts traffic. The delete
+      // command comes from the result of that measurement, so there would be no command for a person to approve.
       return harmfulness.verdict === 'unknown'
         ? no(`there is no evidence that the ${what} disrupts traffic: ${harmfulness.reason}`)
         : harmfulness;

@@ -10,8 +10,8 @@ export interface InspectionOptions {
 }
 
 /**
- * Reading the cluster again is worthwhile only if the host inspection finished later than the first read by at least
- * this fraction of `maxAgeMs`.
+ * Minimum time between the end of the first cluster read and the end of the host inspection for the cluster to be read
+ * again, as a fraction of `maxAgeMs`. After a shorter gap, a second read would not be much fresher than the first.
  */
 const MIN_WAITING_SHARE = 0.25;
 

@@ -158,9 +158,9 @@ function buildHostFaultCandidate(
 }
 
 /**
- * Assesses a possible host fault before the host has been queried. The symptoms of packet loss and delay come and go.
- * If the cluster state already shows the fault, it is therefore marked as intermittent, which keeps the ticket open for
- * another round of investigation.
+ * Assesses a possible firewall rule or traffic shaper before the ticket has run its own query on the host. If the
+ * cluster state already shows such a fault, the assessment marks it as intermittent, because the symptoms of packet
+ * loss and delay come and go. That keeps the ticket open for another round of investigation.
  */
 function assessBeforeQuery(kind: HostFaultKind, measured: readonly HostFault[], state: TikvState): Assessment {
   if (measured.length === 0) return open(0.3, "the node's host has not been queried yet");

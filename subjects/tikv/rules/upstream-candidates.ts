@@ -60,8 +60,8 @@ function getStatusesFromState({ state, stateId: id }: TikvFacts): ReportedFact<R
 }
 
 /**
- * Rules out dead or frozen stores without host data if every store has a fresh heartbeat, since only a running process
- * sends one. Returns `null` otherwise.
+ * Uses heartbeats instead of host data to rule out that any store is dead or frozen. This works if every store has a
+ * fresh heartbeat, since only a running process sends one. Returns `null` otherwise.
  */
 function assessByHeartbeats(facts: TikvFacts): Assessment | null {
   const storesEvidenceId = getEvidenceId(facts, buildStoresQuery());

@@ -130,8 +130,8 @@ export function listHostFaultsAffecting(state: TikvState, node: Target, kind: Ho
 }
 
 /**
- * Returns the node whose host to inspect for faults that affect this node. Prefers a host with a confirmed fault, then
- * one with a rule that may apply.
+ * Chooses the host to inspect for faults that affect `node`, and returns a node on that host. Prefers a host with a
+ * confirmed fault, then one with a firewall rule that may apply to the connections of `node`.
  */
 export function locateHostFault(state: TikvState, node: Target): Target {
   const [shown] = HOST_FAULT_KINDS.flatMap((kind) => listHostFaultsAffecting(state, node, kind));

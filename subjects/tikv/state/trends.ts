@@ -14,8 +14,8 @@ export interface NetworkProblems {
   /** The other stores that appear in `about` or `by`. */
   readonly with: ReadonlySet<string>;
   /**
-   * The stores whose slow score for this store fell within the last region heartbeat interval. They still matter,
-   * because scores rise and fall repeatedly under packet loss.
+   * The other stores whose network slow score for this store started to decrease during the last region heartbeat
+   * interval. They still matter, because scores rise and fall repeatedly under packet loss.
    */
   readonly lately: ReadonlySet<string>;
   /** True if at least one store rates this one as clearly slow. A lossy link starts with only small rises. */

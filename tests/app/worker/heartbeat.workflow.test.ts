@@ -80,7 +80,8 @@ async function withMonitors(
       await Promise.all([running, peerRunning]);
     }
   };
-  // A worker that reuses an earlier test's identity would release the monitors as soon as it registers.
+  // Give the worker a unique identity. If it reused an earlier test's identity, it would assume at start-up that its
+  // monitors belonged to an earlier process, and release them for reassignment.
   await temporal.withWorker(activities, work, { identity: randomUUID() });
 }
 

@@ -13,7 +13,7 @@ export const PREBUILT_IMAGE = process.env.MEDIC_TEST_IMAGE;
 
 /** Medic's image, shared by the tests of one file because a build is slow. */
 export interface MedicImage {
-  /** Gives the engine the image, and builds it there unless it is already built. */
+  /** Loads the image into this Docker engine. If the image has not been built yet, builds it on this engine instead. */
   addTo(engine: DockerEngine): Promise<void>;
   /** Returns the image as a tar file. If no test has built the image yet, this starts a Docker engine and builds it. */
   getTar(): Promise<string>;

@@ -25,7 +25,10 @@ interface PlanHarness {
   start(): Promise<TicketHandle>;
 }
 
-/** Sets up a subject whose reasoner proposes a three-step plan for one node, after returning the steps in `first`. */
+/**
+ * Sets up a subject whose reasoner proposes a three-step plan for one node. `first` lists extra responses that the
+ * reasoner gives, one per turn, before it proposes the plan.
+ */
 async function withPlan(work: (harness: PlanHarness) => Promise<void>, first: NextStep[] = []) {
   await withFiles({ 'tidy.yaml': buildPlaybookYaml(STEPS.join('\n')) }, async (folder) => {
     const playbook = await loadPlaybook(join(folder, 'tidy.yaml'));

@@ -6,8 +6,9 @@ const START_FORMAT =
   '{{println "cwd" .Config.WorkingDir}}{{range .Mounts}}{{println .Type .Destination}}{{end}}{{println "word" .Path}}{{range .Args}}{{println "word" .}}{{end}}';
 
 /**
- * Bash functions for a host that is a container. Only mount points are reported, because the mount options that Medic
- * sees are those of its own bind mounts. Owners are numeric IDs, because many images have no account names.
+ * Bash functions for a host that is a container. For mounts, they report the mount points but not the actual options,
+ * because Medic sees only the options of its own bind mounts. File owners are reported as numeric IDs, because many
+ * images have no account names.
  */
 export const CONTAINER_FUNCTIONS = bash`
 is_shown() {

@@ -82,8 +82,9 @@ export const matchDevice =
   };
 
 /**
- * Matches one connection tracking state. A packet that an earlier rule may have translated or untracked is never
- * treated as a certain match.
+ * Builds a test for one connection tracking state, such as `NEW` or `ESTABLISHED`. The test assumes that the packet is
+ * tracked and has not been through NAT. If an earlier rule may have applied NAT or turned tracking off, `tracePacket`
+ * skips the test and treats the result as unknown.
  */
 export function matchState(state: string): Match {
   const name = state.toLowerCase();

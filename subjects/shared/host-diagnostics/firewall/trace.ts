@@ -4,7 +4,10 @@ import type { Chain, Hook, Rule, Ruleset } from './ruleset.js';
 /** A rule that may drop, delay or rewrite a packet. */
 export interface Hit {
   readonly rule: Rule;
-  /** True if the packet matches the rule and is certain to reach it, unless an earlier rule drops the packet. */
+  /**
+   * True if the packet certainly reaches this rule and matches it. Earlier rules that drop the packet are ignored when
+   * deciding this.
+   */
   readonly isCertain: boolean;
 }
 

@@ -118,8 +118,8 @@ export const buildPodActions = (getQuorum: (state: WithPods) => QuorumState): re
       inverse: (state, target) => getInverse(plan(state, target).repair),
       isDone(state, target) {
         const [found, workload] = [findPod(state, target), findWorkload(state, target)];
-        // A rollout gets stuck if a worker dies after changing the workload but before evicting the pod. The rules then
-        // diagnose `stuck-rollout` and propose its repair.
+        // A rollout gets stuck if Medic's worker process dies after changing the workload but before evicting the pod.
+        // Medic's diagnosis rules then report the cause `stuck-rollout` and propose a repair for it.
         if (found && isRolloutStuck(found))
           return no(`${formatWorkload(found.workload)} has changed, but has not replaced pod ${found.pod.name}`);
         return workload ? isDone(workload, state, target) : unknown(`the workload of ${target} is not known`);

@@ -164,8 +164,8 @@ describe('model IDs', () => {
     [() => onMantle(AWS_KEYS), 'anthropic.claude-haiku-4-5'],
     [() => onVertex(), 'claude-haiku-4-5@20251001'],
   ])("keep the model's own request parameters (%#)", async (config, model) => {
-    // Ignore a rejected request. The mock API validates a request for an unknown model ID as if it were for a current
-    // model, so it may reject this request.
+    // Ignore a rejection, because the test checks only what was sent. If the mock API does not recognize a model ID,
+    // such as an ARN, it validates the request against its default model's rules and may reject it.
     await runTurn(await openReasoner(config(), { model: 'claude-haiku-4-5', effort: 'low' })).catch(() => {});
     expect(api.requests[0]).toMatchObject({ model, tool_choice: { type: 'any' } });
     expect(api.requests[0]?.output_config).toBeUndefined();
