@@ -188,14 +188,14 @@ describe('an error response', () => {
 });
 
 describe('the conversation that is sent back', () => {
-  it('contains no split emoji when lines are truncated', async () => {
+  it('contains no split emoji when lines are wrapped or were truncated', async () => {
     const read = buildToolCall('read_evidence', { id: 'e1', range: null, grep: null });
     const { claude } = await setUp((_, number) => respondWith(number === 1 ? read : buildQueryCall()));
-    const body = async () => `${'x'.repeat(999)}💡`;
+    const body = async () => `${'x'.repeat(999)}💡x${'💡'.slice(0, 1)}`;
     expect(await claude.reason(buildReasonerInput(), { body, attempt: firstAttempt() })).toMatchObject({
       nextStep: { kind: 'look' },
     });
-    expect(getLastMessageText(api.requests[1] as ReceivedModelRequest)).toContain('x\uFFFD');
+    expect(getLastMessageText(api.requests[1] as ReceivedModelRequest)).toContain('x💡\n2: x\uFFFD');
   });
 
   it.each(['', ' \n'])('has no blank text block (%j)', async (text) => {
