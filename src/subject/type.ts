@@ -148,7 +148,7 @@ export interface OpenSubject<P = unknown> {
 export interface PatchVerifier {
   /** Applies the patch to a copy of the source and runs the tests there. */
   testPatch(patch: Patch, signal?: AbortSignal): Promise<PatchTrial>;
-  /** Checks whether the running version is newer than the one that the patch was made for. */
+  /** Checks that no node still runs the revision that the patch was made for. Any other revision counts. */
   isDeployed(state: unknown, patch: Patch): CheckVerdict;
 }
 

@@ -9,8 +9,8 @@ export const gapToFinding = (gap: Gap, { late }: TikvState): Finding =>
   gap.reason === late ? LATE : unknownWithout(gap);
 
 /**
- * Wraps a health check that depends on heartbeats, elections or timeouts. A failure counts as unknown while the cluster
- * lags because its machine is overloaded. A pass still counts.
+ * Wraps a health check that depends on heartbeats, elections or timeouts. If the cluster runs on Medic's own machine, as
+ * a lab does, a failure counts as unknown while that machine is overloaded. A pass still counts.
  */
 export const ignoreWhenOverloaded = (healthCheck: HealthCheck<TikvState>): HealthCheck<TikvState> => ({
   ...healthCheck,
