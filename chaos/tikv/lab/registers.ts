@@ -64,9 +64,10 @@ export function startRegisterClients(registers: Registers, demand: LoadPattern):
 
   function follow(request: Promise<boolean>): void {
     const at = performance.now();
+    const sentIn = window;
     const done = request.then((ok) => {
-      if (ok) window.times.push(performance.now() - at);
-      else window.failed += 1;
+      if (ok) sentIn.times.push(performance.now() - at);
+      else sentIn.failed += 1;
     });
     inFlight.add(done);
     void done.finally(() => inFlight.delete(done));
@@ -100,8 +101,11 @@ export function startRegisterClients(registers: Registers, demand: LoadPattern):
   let lost: Promise<readonly string[]> | undefined;
   return {
     async takeStats() {
-      const { asked, failed, times } = window;
+      const ended = window;
       window = { asked: 0, failed: 0, times: [] };
+      // A request counts in the period in which it was sent, even if it fails after that period has ended.
+      await Promise.all(inFlight);
+      const { asked, failed, times } = ended;
       const p99Ms = times.sort((a, b) => a - b)[Math.ceil(0.99 * times.length) - 1];
       return { asked, failed, p99Ms: p99Ms === undefined ? null : Math.round(p99Ms) };
     },
