@@ -4,6 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { RunningDemo } from '../../app/cli/demo-machines.js';
 import { approveAsOperator, listAllTickets } from '../../app/client/lab-tickets.js';
 import { createTicketRepository, type TicketRepository } from '../../app/client/ticket-repository.js';
+import { pollUntil } from '../../chaos/poll-until.js';
 import { getLeadingHypothesis } from '../../src/domain/diagnosis/hypotheses.js';
 import { msBetween } from '../../src/domain/ids.js';
 import { renderTicketReport } from '../../src/domain/render/report.js';
@@ -49,7 +50,9 @@ export async function runTrial(fault: UnlistedFault, node: string, running: Runn
   const host = await openHost(running, node);
   for (const change of [...fault.decoys, fault]) {
     await host.run(change.inject);
-    if (!(await host.test(change.present))) throw new Error(`${change.name} did not take effect`);
+    // A killed process takes a moment to release its ports.
+    const isPresent = await pollUntil(() => host.test(change.present), Boolean, { withinMs: 5_000, everyMs: 500 });
+    if (!isPresent) throw new Error(`${change.name} did not take effect`);
   }
   const reverted = new Set<string>();
   const checkDecoys = async () => {
