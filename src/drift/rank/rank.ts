@@ -112,7 +112,8 @@ function listFileSignals(
   lines: readonly LineChange[],
   { comparison, clues }: { readonly comparison: Comparison; readonly clues: readonly Clue[] },
 ): readonly Signal[] {
-  if (file.current === null) return listPathSignals({ ...file, kind: 'entry' }, comparison, clues);
+  const isNewAndOpaque = file.healthy === null && file.hunks === undefined;
+  if (file.current === null || isNewAndOpaque) return listPathSignals({ ...file, kind: 'entry' }, comparison, clues);
   const [top] = lines;
   // The content of keys, certificates and binary files is not stored, so only an error can link them to the failure.
   if (file.hunks === undefined)

@@ -183,3 +183,10 @@ it.each([
     RESTART,
   ]);
 });
+
+it('does not blame a new key file for an error about a missing file', () => {
+  const path = '/srv/app/conf/app.key';
+  const dependencies = { ...comparisonWith({}).dependencies, startFiles: [path] };
+  const differences = [differs('file', path, [null, 'secret file, 65 bytes'])];
+  expect(diagnose({ dependencies, differences, errors: [fatal('No such file or directory')] })).toBeNull();
+});
