@@ -57,7 +57,7 @@ export interface RuntimeSettings {
   readonly call: HttpCall;
   /**
    * Matches the dotted names of settings to leave out of comparisons. These are settings that change automatically,
-   * such as Redis's `replicaof` after a failover, or whose reported value belongs to another node, as when a PD member
+   * such as the primary's address after a failover, or whose reported value belongs to another node, as when a member
    * returns its leader's settings.
    */
   readonly ignored?: RegExp;
