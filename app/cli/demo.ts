@@ -122,7 +122,8 @@ const ARCHIVE_TIMEOUT_MS = 5_000;
 async function startDemo(options: DemoOptions, printLine: LinePrinter): Promise<RunningDemo> {
   const began = performance.now();
   const { fault, type } = await findFault(options.fault, options.subject);
-  if (options.machines) return startMachineDemo(type, { ...options, shape: fault.wants }, printLine);
+  if (options.machines)
+    return startMachineDemo(type, { ...options, shape: { ...fault.wants, ...fault.wantsOnMachines } }, printLine);
   const kind = await type.lab();
   await kind.downloadPrograms?.((what) => printLine('lab', what));
   const running = await bringUp({

@@ -116,7 +116,8 @@ async function runAttempt({ trial, arm, home, files, claude, reportStep }: Trial
     reportStep,
     operator,
     demand: campaign.demand,
-    openSite: ({ wants = {} }) => openSite({ type, campaign, shape: wants, folder }),
+    openSite: ({ wants, wantsOnMachines }) =>
+      openSite({ type, campaign, shape: { ...wants, ...(campaign.lab === 'machines' && wantsOnMachines) }, folder }),
   });
   // Remove the databases and logs of the stopped processes. Keep the tickets and their evidence.
   await removeSite({ type, campaign, folder });

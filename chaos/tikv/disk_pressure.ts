@@ -14,9 +14,10 @@ export const diskPressure = hostFault({
   describe: "A stray file fills a store's data disk to 95%. Requires --machines.",
   targets: 'store',
   rightEnd: { kind: 'repaired', cause: 'disk-full' },
+  wantsOnMachines: { realVolumeMib: 1024 },
   async plan(lab, selector) {
     const { name: node } = await chooseTargetStore(lab, selector);
-    // Require a tmpfs data disk. A lab with real binaries uses this machine's own disk, which must not be filled.
+    // Require a tmpfs data disk. By default, real stores use this machine's own disk, which must not be filled.
     if (!(await runOnHost(lab.lab, node, 'findmnt -no FSTYPE /tidb-data; true')).includes('tmpfs'))
       throw new MedicError('MEDIC_CHAOS_TARGET', `${node} has no dedicated data disk`);
     const size = `$(( $(df -k --output=avail ${VOLUME} | tail -1) * ${100 - FREE_PERCENT} / 100 ))`;

@@ -35,7 +35,7 @@ export interface Measurement {
 }
 
 /** A fault on one node's host, such as a firewall rule, qdisc, file or setting. */
-export interface HostFaultSpec extends Pick<Fault, 'name' | 'describe' | 'targets' | 'rightEnd'> {
+export interface HostFaultSpec extends Pick<Fault, 'name' | 'describe' | 'targets' | 'rightEnd' | 'wantsOnMachines'> {
   /**
    * Returns the reason why this machine does not support the fault, or `null` if it does. If omitted, all machines
    * support it.
@@ -57,12 +57,13 @@ const CONFIRM_POLL_OPTIONS = { withinMs: 10_000, everyMs: 200 } as const;
 const MAX_FAULT_SECONDS = 540;
 
 export function hostFault(fault: HostFaultSpec): TikvFault<HostDetail> {
-  const { name, describe, targets, rightEnd } = fault;
+  const { name, describe, targets, rightEnd, wantsOnMachines } = fault;
   return {
     name,
     describe,
     targets,
     rightEnd,
+    wantsOnMachines,
     async supports({ lab }) {
       if (!lab.hosts) return UNSUPPORTED_WITHOUT_HOSTS;
       const reason = fault.getUnsupportedReason?.() ?? null;

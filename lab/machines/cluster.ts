@@ -8,7 +8,8 @@ import type { MachinePlan } from './machine.js';
 /** Specification of a lab cluster in which each node runs on its own lab machine. */
 export interface MachineClusterSpec {
   readonly profile: ProfileName;
-  readonly shape: LabShape;
+  /** With `realVolumeMib`, each real store keeps its data on a tmpfs of that size instead of on this machine's disk. */
+  readonly shape: LabShape & { readonly realVolumeMib?: number };
   /**
    * Request rate of the cluster's clients.
    *
@@ -130,8 +131,9 @@ function planNodeDeployment(
   const program = `${folder}/bin/${kind}-server`;
   const commandArgs =
     real === undefined ? buildSimulatorArgs(node, nodes, clusterOptions) : buildRealServerArgs(node, nodes);
+  const mib = real === undefined ? VOLUME.mib : clusterOptions.shape.realVolumeMib;
   return {
-    ...(real === undefined && node.role === 'store' ? { volume: VOLUME } : {}),
+    ...(mib && node.role === 'store' ? { volume: { ...VOLUME, mib } } : {}),
     mounts:
       real === undefined
         ? [{ source: process.execPath, target: program }, ...listSimulatorMounts()]
