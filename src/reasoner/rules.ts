@@ -98,7 +98,7 @@ async function runRules<P>({
   const step = chooseNextStep({ ruleSet, reasonerInput, clusterState, target }, hypotheses);
   return {
     nextStep:
-      (affected === null ? null : planComparison(reasonerInput, affected, step)) ??
+      (affected === null ? null : planComparison(reasonerInput, affected, step, facts)) ??
       planWiderSearch(step, nodes, { reasonerInput, facts, hypotheses }) ??
       waitForNextExit(step, hypotheses, compared) ??
       listUnexplained(step, hypotheses, compared),

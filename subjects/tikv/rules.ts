@@ -168,7 +168,7 @@ export const RULES: readonly Rule[] = [
  * Version of the diagnosis rules. Change it whenever a rule, query or confidence changes. It is part of the hash of
  * every reasoner result.
  */
-export const RULES_VERSION = 'tikv-rules-20';
+export const RULES_VERSION = 'tikv-rules-21';
 
 function findViolationTarget(violations: readonly Violation[], checkName: string): Target | null {
   return violations.find((violation) => violation.invariant === checkName && violation.target !== null)?.target ?? null;

@@ -56,7 +56,7 @@ describeMachines('comparing a node on a real machine', () => {
     const machine = { name: 'm1', address, files: PORTS.flatMap(listFiles) };
     stop = await startMachines({ dir, network, machines: [machine], onProgress: () => {} });
     await run(`for port in ${PORTS.join(' ')}; do
-      mkdir -p /data/app-$port/db /deploy/app-$port/log; touch /data/app-$port/db/0000{1,2}.sst
+      mkdir -p /data/app-$port/db /deploy/app-$port/log; echo rows | tee /data/app-$port/db/0000{1,2}.sst
       chown -R tidb: /data/app-$port /deploy/app-$port; chmod 700 /data/app-$port
       systemctl start app-$port; until ss -ltn | grep -q :$port; do sleep 0.1; done
     done`);
@@ -172,6 +172,39 @@ describeMachines('comparing a node on a real machine', () => {
       });
     }
   }, 60_000);
+
+  it('finds data files that were emptied', async () => {
+    await run('systemctl stop app-7001; truncate -s 0 /data/app-7001/db/*.sst');
+
+    const { differences } = await withSudo.compare('n7001', { isUp: false });
+    await run(`echo rows | tee /data/app-7001/db/*.sst; ${RESTART}`);
+
+    expect(differences).toMatchObject([{ kind: 'data', name: '/data/app-7001/db/*.sst', current: 'empty' }]);
+  }, 60_000);
+
+  it.each([
+    [
+      'a deleted file that a unit holds open',
+      'fallocate -l 4M big; systemd-run -q -u reader -p Type=exec -p StandardInput=file:$PWD/big sleep 60; rm big',
+      { path: '/deploy/app-7001/log/big', isDeleted: true, heldBy: 'unit reader' },
+    ],
+    [
+      'a directory of small files',
+      'mkdir dumps; for n in {1..32}; do fallocate -l 128K dumps/core.$n; done',
+      { path: '/deploy/app-7001/log/dumps', example: expect.stringMatching(/^core/) },
+    ],
+  ])(
+    'finds that a volume is filled by %s',
+    async (_, fill, filledBy) => {
+      await run(`mount -t tmpfs -o size=4m none /deploy/app-7001/log; cd /deploy/app-7001/log; ${fill}`);
+
+      const { differences } = await withSudo.compare('n7001', { isUp: false });
+      await run('systemctl stop reader || :; umount /deploy/app-7001/log');
+
+      expect(differences.find(({ kind }) => kind === 'space')).toMatchObject({ filledBy });
+    },
+    60_000,
+  );
 
   it('names the unit that holds the port and the lock', async () => {
     await run(`systemctl stop app-7001

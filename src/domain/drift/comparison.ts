@@ -7,6 +7,7 @@ import type { Instant, Target } from '../ids.js';
  * - `file`: path; redacted text of a configuration file, unit file, drop-in, script or name resolution file.
  * - `program`: path; size and checksum of an executable or other binary file that the node needs.
  * - `entry`: path; `file`, `directory` or `symlink to TARGET`.
+ * - `data`: a path in a data directory, with `*` for the numbers in its name; `present`, or `empty` if all are empty.
  * - `owner`: path; `user:group`. `mode`: path; octal mode. `attribute`: path; `i`, `a`, `ia` or `none`.
  * - `mount`: mount point; `SOURCE TYPE OPTIONS`. `space`: mount point; `ok`, `full` or `no free inodes`.
  * - `unit`: systemd or container property, such as `MemoryMax`; its value.
@@ -24,6 +25,7 @@ export type FactKind =
   | 'file'
   | 'program'
   | 'entry'
+  | 'data'
   | 'owner'
   | 'mode'
   | 'attribute'
@@ -102,6 +104,12 @@ export interface SpaceUser {
    * after Medic's first snapshot of the node.
    */
   readonly isNewAndClosed: boolean;
+  /** What keeps the file open, as `unit NAME`, `program NAME` or `unknown`. */
+  readonly heldBy?: string;
+  /** True if the file has been deleted. Its space is freed when the last process closes it. */
+  readonly isDeleted?: true;
+  /** For a directory, its largest file. */
+  readonly example?: string;
 }
 
 /** Information found on a host that a person should see before making changes to that host. */
@@ -177,6 +185,13 @@ export interface Comparison {
   readonly process: 'running' | 'failing' | 'unknown';
   /** True if the service manager has restarted the process repeatedly since the node was last healthy. */
   readonly isCrashLooping?: true;
+  /**
+   * How far a restart has got:
+   * - `pending`: the healthy process has exited, and systemd has not yet started it again.
+   * - `starting`: the process started seconds ago, and does not listen on its ports yet.
+   * - `stuck`: a start script or an `ExecStartPre` command is still running instead of the service's program.
+   */
+  readonly startup?: 'pending' | 'starting' | 'stuck';
   /** Start time of the running process. */
   readonly startedAt: Instant | null;
   readonly dependencies: Dependencies;

@@ -48,11 +48,14 @@ export function citeFatalError(
   return recorded && text ? { text, id: recorded.id } : null;
 }
 
-const MAX_QUOTE_CHARS = 240;
+/** Matches the source position and escaped quote that each layer of a program adds when it passes an error on. */
+const WRAPPER = /\[[\w./-]+\.(rs|go):\d+\]: |\\+(?=")/g;
+
+const MAX_QUOTE_CHARS = 320;
 
 /** Shortens a message to one line, without the time, level and source position with which many log lines begin. */
 export const quoteError = (message: string): string =>
-  shortenLine(message.replace(/^(\[[^\]"]*\] )+(?=\S)/, ''), MAX_QUOTE_CHARS);
+  shortenLine(message.replace(/^(\[[^\]"]*\] )+(?=\S)/, '').replace(WRAPPER, ''), MAX_QUOTE_CHARS);
 
 export function shortenLine(text: string, max: number): string {
   const line = text.replace(/\s+/g, ' ').trim();

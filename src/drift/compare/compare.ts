@@ -20,6 +20,7 @@ import {
 } from '../snapshot/snapshot.js';
 import { checkAccessLoss } from './access.js';
 import { findIncludedFiles, getContentFact, listReplacedLines } from './contents.js';
+import { isLossReported, listLostDataFiles } from './data-files.js';
 import { type CompareInput, findHealthyValue, type HealthyValue, isSameValue } from './healthy-value.js';
 import { buildHunks, isInert } from './hunks.js';
 
@@ -50,7 +51,11 @@ export function listDifferences(context: CompareContext): readonly Difference[] 
   ];
   const keys = new Set(snapshots.flatMap(({ facts }) => Object.keys(facts)));
   const verdicts = [...keys].map((key) => compareFact(parseFactKey(key), context));
-  return foldConsequences([...listReplacedData(context), ...verdicts.filter((verdict) => typeof verdict !== 'string')]);
+  return foldConsequences([
+    ...listReplacedData(context),
+    ...verdicts.filter((verdict) => typeof verdict !== 'string'),
+    ...(context.isFailing ? listLostDataFiles(context) : []),
+  ]);
 }
 
 /**
@@ -223,6 +228,7 @@ function foldConsequences(differences: readonly Difference[]): readonly Differen
   const isConsequence = (difference: Difference): boolean => {
     const { kind, name, current, healthy } = difference;
     const above = entries.filter((entry) => isBelow(name, entry.name));
+    if (kind === 'data') return isLossReported(difference, differences);
     if (kind === 'file') return current === null && above.some(({ movedTo, current: now }) => movedTo || now !== null);
     if (kind === 'entry')
       return (

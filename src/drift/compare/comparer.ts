@@ -3,6 +3,7 @@ import type { Target } from '../../domain/ids.js';
 import type { NodeDescription } from '../../subject/capabilities/node-descriptions.js';
 import { type CollectDeps, type Collection, collect, describeIdentity, takeSnapshot } from '../snapshot/collect.js';
 import { type ErrorOptions, listErrors } from '../snapshot/errors.js';
+import { parseSpaceUsers } from '../snapshot/host-facts.js';
 import type { HealthHistory } from '../snapshot/keeper.js';
 import { listNotices } from '../snapshot/notices.js';
 import { parseStat } from '../snapshot/path-facts.js';
@@ -14,6 +15,7 @@ import { appliesAtStart } from './healthy-value.js';
 import { listKnownDependencies, mergeDependencies } from './known-dependencies.js';
 import { translatePeers } from './peers.js';
 import { limitComparison } from './serialize.js';
+import { getStartupPhase } from './startup.js';
 
 export interface ComparerDeps extends CollectDeps {
   readonly store: BaselineStore;
@@ -74,6 +76,7 @@ export class NodeComparer {
     const { state, startedAtMs } = snapshot.process;
     const others = nodes.filter(({ name }) => name !== node.name).flatMap(({ addresses }) => addresses);
     const notices = listNotices(collection.records, this.#deps.secrets);
+    const startup = baseline && !context.isHealthy && getStartupPhase(collection, baseline.latest);
     const comparison: Comparison = {
       node: node.name,
       host: node.host,
@@ -82,6 +85,7 @@ export class NodeComparer {
       peers: peerNames,
       process: isFailing ? 'failing' : state === 'running' ? 'running' : 'unknown',
       ...(isFailing && isCrashLooping(collection, baseline) && { isCrashLooping: true }),
+      ...(startup && { startup }),
       startedAt: state === 'running' && startedAtMs ? new Date(startedAtMs - clock.offsetMs).toISOString() : null,
       dependencies: {
         ...mergeDependencies(snapshot, (baseline ?? peers[0])?.latest),
@@ -159,12 +163,7 @@ export class NodeComparer {
       isFailing: current.process.state === 'stopped' || (!isHealthy && isCrashLooping(collection, baseline)),
       runtimeDirs: report.runtimeDirs ?? [],
       moves: new Map(moves),
-      spaceUsers: new Map(
-        [...records.all('space-user')].map(([point, path]) => [
-          point,
-          { path, isNewAndClosed: records.all('new-and-closed').has(path) },
-        ]),
-      ),
+      spaceUsers: parseSpaceUsers(records, node.runner),
       clockOffsetMs: clock.offsetMs,
     };
     return { collection, context, peerNames: [...peers.keys()] };

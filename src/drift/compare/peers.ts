@@ -67,6 +67,7 @@ function translateSnapshot(snapshot: Snapshot, translate: (text: string) => stri
     lines,
     inodes: mapKeys(snapshot.inodes),
     listings: mapKeys(snapshot.listings),
+    dataFiles: mapKeys(snapshot.dataFiles ?? {}),
     logFiles: snapshot.logFiles.map(translate),
     outliers: snapshot.outliers.map(translate),
     dependencies: {

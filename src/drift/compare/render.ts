@@ -2,6 +2,7 @@ import type { Comparison, Difference, ReportedError } from '../../domain/drift/c
 import { formatCountWithNoun } from '../../domain/render/format-values.js';
 import { toOneLine } from '../../domain/text/plain-text.js';
 import { rankDifferences } from '../rank/rank.js';
+import { describeSpaceUser } from '../rules/describe.js';
 
 /** How much of a comparison to show. */
 export interface RenderLimits {
@@ -78,7 +79,7 @@ function describeDifference(difference: Difference): string {
   const notes = [
     ...(descendants ? [`also ${descendants} below it`] : []),
     ...(movedTo ? [`now at ${movedTo}`] : []),
-    ...(filledBy ? [`filled by ${filledBy.path}`] : []),
+    ...(filledBy ? [describeSpaceUser(filledBy)] : []),
     ...(wasHealthyWith ? ['was healthy with this'] : []),
   ];
   return `${kind} ${name}: ${describeChange(difference)}${notes.length > 0 ? ` (${notes.join('; ')})` : ''}`;

@@ -99,11 +99,21 @@ function listLineSignals(part: HunkPart, { file, comparison, clues }: LineContex
     }),
     ...listValueSignals(subtractAssignments(listEffective(part.current), listEffective(part.healthy)), clues),
     ...(lost ? [{ points: POINTS.related, reason: `it no longer names ${lost}, which the node needs` }] : []),
+    ...(comparison.startup === 'stuck' && part.current.some((line) => mayBlock(line, file))
+      ? [{ points: POINTS.related, reason: 'startup hangs in a command that runs before the program' }]
+      : []),
     ...(breaksScript
       ? [{ points: POINTS.related, reason: 'the script now has CRLF line endings, which a shell cannot run' }]
       : []),
   ];
 }
+
+/** Checks whether a line of a start script or a unit file runs a command that could wait forever. */
+const mayBlock = (line: string, { name }: Difference): boolean =>
+  name.endsWith('.sh') ? !isInert(line) && !HARMLESS_COMMAND.test(line) : /^\s*ExecStart(Pre)?=[^-]/.test(line);
+
+/** Matches shell commands that only set up the process's environment or print a message. */
+const HARMLESS_COMMAND = /^\s*((export|umask|ulimit) |(echo|logger) [^;&|]*$)/;
 
 /** Lists the settings, variables and long flags that an edit changes, directly or in a file that it includes. */
 function listChangedKeys(part: HunkPart, { includes = {} }: Difference): readonly string[] {
@@ -122,8 +132,7 @@ function listChangedKeys(part: HunkPart, { includes = {} }: Difference): readonl
  */
 export function isIncidental(change: LineChange, file: Difference, { dependencies }: Comparison): boolean {
   const isEnvironment =
-    file.name.includes('/systemd/') ||
-    listEffective(change.current).every((line) => /^\s*(export|umask|ulimit) /.test(line));
+    file.name.includes('/systemd/') || listEffective(change.current).every((line) => HARMLESS_COMMAND.test(line));
   return (
     isEnvironment &&
     listEffective(change.healthy).length === 0 &&

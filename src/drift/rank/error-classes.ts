@@ -82,13 +82,13 @@ const ERROR_CLASSES: readonly ErrorClass[] = [
     pattern:
       /\boom|out of memory|cannot allocate|allocation.{0,30}fail|fail.{0,8}(allocate|reserve|map)|bad_alloc|\bENOMEM|SIGKILL.*repeatedly/i,
     kinds: [],
-    settings: /memory|^(limit)?(as|data)$|overcommit|max_map_count/i,
+    settings: /memory|^(limit)?(as|data)$|overcommit|max_map_count|^Slice$/i,
   },
   {
     name: 'a lack of threads',
     pattern: /temporarily unavailable|\bEAGAIN|(spawn|create|start).{0,16}thread|thread.?(create|spawn)|\bfork\b/i,
     kinds: [],
-    settings: /TasksMax|nproc|stack|threads-max|pid_max|pids/i,
+    settings: /TasksMax|nproc|stack|threads-max|pid_max|pids|^Slice$/i,
   },
   {
     name: 'a failure to switch user',

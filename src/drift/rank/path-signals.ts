@@ -21,10 +21,13 @@ export function listPathSignals(
   const harm = measureHarm(difference, comparison.dependencies);
   // A new file is harmless unless the process complains about exactly that file.
   const isNew = kind === 'entry' && healthy === null;
-  const fromError = findStrongest(clues, ({ label, paths, classes }) => {
+  const fromError = findStrongest(clues, ({ label, paths, classes, isFatal }) => {
     const caused = classes.find(({ kinds }) => kinds.includes(kind));
     const isNamed = paths.includes(name);
     if (isNew) return isNamed ? { points: POINTS.named + POINTS.weak, reason: `${label} names it` } : null;
+    // Some programs name the path that they could not use, but leave out the system's error message.
+    if (isFatal && classes.length === 0 && difference.isAccessLost && paths.some((path) => isWithin(path, name)))
+      return { points: POINTS.named, reason: `${label} names a path to which the node has lost access` };
     if (!caused)
       return isNamed && (kind === 'entry' || kind === 'program')
         ? { points: POINTS.related, reason: `${label} names it` }

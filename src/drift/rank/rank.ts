@@ -58,6 +58,8 @@ function listSignals(difference: Difference, comparison: Comparison, clues: read
     case 'space':
     case 'certificate':
       return listPathSignals(difference, comparison, clues);
+    case 'data':
+      return listDataSignals(clues);
     case 'listener':
     case 'lock':
       return listHolderSignals(difference, comparison, clues);
@@ -76,6 +78,19 @@ function listSignals(difference: Difference, comparison: Comparison, clues: read
     default:
       return [...listClassSignals(difference, clues), ...listNetworkSignals(difference, comparison)];
   }
+}
+
+/** Scores lost data files. They can explain a process that gives up by itself, but not one that was killed. */
+function listDataSignals(clues: readonly Clue[]): readonly Signal[] {
+  const hasGivenUp = clues.some(
+    ({ text, isFatal }) => isFatal && /^exited with status (?!137|143)[1-9]|SIGABRT/.test(text),
+  );
+  return [
+    {
+      points: hasGivenUp ? POINTS.named + POINTS.weak : POINTS.weak,
+      reason: 'the node had this data while it was healthy',
+    },
+  ];
 }
 
 const listClassSignals = ({ kind }: Difference, clues: readonly Clue[]): readonly Signal[] =>

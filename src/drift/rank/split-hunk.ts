@@ -19,9 +19,24 @@ const isSectionHeader = (line: string): boolean => /^\s*\[.*\]\s*$/.test(line);
 export const hasNewLineEndings = ({ healthy, current }: Pick<Hunk, 'healthy' | 'current'>): boolean =>
   healthy.some((line) => current.includes(`${line}\r`)) && current.every((line) => line.endsWith('\r'));
 
+/** Match the start and the end of a block: brackets, a shell or template statement, or a merge conflict. */
+const BLOCK_START = /[{[]|(?<=^|[;%])[ \t]*(if|for|while|until|case) (?!.*[{:]$|\s*=)|^<{7}/gm;
+const BLOCK_END = /[}\]]|(?<=^|[;%])[ \t]*(fi|done|esac|endif|endfor)(?=$|[\s;])|^>{7}/gm;
+
 function countOpenBlocks(lines: readonly string[]): number {
-  const text = lines.filter((line) => !isInert(line)).join('');
-  return (text.match(/[{[]/g) ?? []).length - (text.match(/[}\]]/g) ?? []).length;
+  const text = lines.filter((line) => !isInert(line)).join('\n');
+  return (text.match(BLOCK_START) ?? []).length - (text.match(BLOCK_END) ?? []).length;
+}
+
+/**
+ * Adds to some edits of a file the other edits that open or close the same block around unchanged lines. Reverting only
+ * one end of a block would leave the file invalid.
+ */
+export function completeBlocks<T extends HunkPart>(chosen: readonly T[], all: readonly T[]): readonly T[] {
+  const getBalance = ({ healthy, current }: T) => countOpenBlocks(current) - countOpenBlocks(healthy);
+  const missing = -chosen.reduce((sum, part) => sum + getBalance(part), 0);
+  const other = all.find((part) => missing !== 0 && !chosen.includes(part) && getBalance(part) === missing);
+  return other ? [...chosen, other] : chosen;
 }
 
 const isContinued = (line: string): boolean => /\\\s*$/.test(line);
@@ -62,6 +77,12 @@ function pairLines({ healthy, current }: Hunk) {
   return { pairs, removed };
 }
 
+/** Joins the added lines up to the end of a block that began before the hunk. Later edits stay separate. */
+function joinBlockEnd(hunk: Hunk, parts: readonly HunkPart[]): readonly HunkPart[] {
+  const rest = parts.slice(parts.findLastIndex(({ current }) => countOpenBlocks(current) !== 0) + 1);
+  return [{ hunk, offset: 0, healthy: [], current: hunk.current.slice(0, rest[0]?.offset) }, ...rest];
+}
+
 /**
  * Splits a hunk, so that a harmless edit next to a harmful one is left alone. The added lines of a new section stay
  * together, because they would change meaning without their header.
@@ -72,11 +93,15 @@ export function splitHunk(hunk: Hunk): readonly HunkPart[] {
     return [{ hunk, offset: 0, healthy: current.map((line) => line.replace(/\r$/, '')), current }];
   const { pairs, removed } = pairLines(hunk);
   const parts: HunkPart[] = [];
+  const hasUnclosedBlock = countOpenBlocks(current) > 0;
   let isInNewSection = false;
   for (const [offset, line] of current.entries()) {
     const [old, last] = [pairs.get(offset), parts.at(-1)];
     const continues =
-      last && (isInNewSection ? !isSectionHeader(line) && old === undefined : countOpenBlocks(last.current) > 0);
+      last &&
+      (isInNewSection && isSectionHeader(last.current[0] ?? '')
+        ? !isSectionHeader(line) && old === undefined
+        : countOpenBlocks(last.current) > 0 && !(hasUnclosedBlock && isSectionHeader(line)));
     const replaced = old === undefined ? [] : [old];
     if (continues)
       parts[parts.length - 1] = { ...last, healthy: [...last.healthy, ...replaced], current: [...last.current, line] };
@@ -85,6 +110,8 @@ export function splitHunk(hunk: Hunk): readonly HunkPart[] {
   }
   const isSplittable = !current.some(isContinued) && parts.every((part) => countOpenBlocks(part.current) >= 0);
   if (isSplittable && removed.length === 0) return parts;
+  if (healthy.length === 0 && countOpenBlocks(current) < 0 && !current.some(isContinued))
+    return joinBlockEnd(hunk, parts);
   // Do not treat an added comment or section as the replacement for settings that were removed just above it.
   const isUnrelated = ({ current: [first = ''] }: HunkPart) => isInert(first) || isSectionHeader(first);
   if (

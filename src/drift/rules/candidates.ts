@@ -5,7 +5,7 @@ import type { RecordedComparison } from '../../domain/drift/recorded.js';
 import type { Target } from '../../domain/ids.js';
 import type { CandidateCause, RepairPlan } from '../../subject/diagnosis-rule.js';
 import { isInert } from '../compare/hunks.js';
-import { describeLink, describeSuspect, getCauseClass } from './describe.js';
+import { describeLink, describeRelated, describeSuspect, getCauseClass } from './describe.js';
 import type { Suspect } from './explain.js';
 import { findObjection } from './objections.js';
 import { planRevert } from './revert.js';
@@ -44,7 +44,9 @@ export function buildDifferenceCandidate<P>(
   const candidate = build(
     getCauseClass(suspect[0].difference),
     claim,
-    [claim, describeLink(suspect, comparison), findObjection(suspect, comparison) ?? []].flat().join('; '),
+    [claim, describeLink(suspect, comparison), describeRelated(suspect), findObjection(suspect, comparison) ?? []]
+      .flat()
+      .join('; '),
   );
   const revert = planRevert(suspect, comparison);
   return 'whyNot' in revert
@@ -78,6 +80,8 @@ function buildRepair(suspect: Suspect, node: Target, changes: readonly Change[])
 function describeRisk(changes: readonly Change[]): string {
   if (changes.some((change) => change.kind === 'control-unit' && change.operation === 'stop'))
     return 'this plan stops another systemd unit, so check with the owner of that unit first';
+  if (changes.some((change) => change.kind === 'control-unit' && change.unit !== undefined))
+    return 'this plan restarts another systemd unit, and the content of the deleted file cannot be recovered afterwards';
   const opensFirewall = changes.some((change) => change.kind === 'network' && change.table.endsWith('tables'));
   const exposure = opensFirewall ? ', and reverting it also lets other blocked traffic through' : '';
   return `the change may have been deliberate${exposure}; every step records the prior state and can be rolled back`;

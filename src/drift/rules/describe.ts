@@ -1,16 +1,18 @@
-import { type Comparison, type Difference, REPLACED_DATA } from '../../domain/drift/comparison.js';
+import { type Comparison, type Difference, REPLACED_DATA, type SpaceUser } from '../../domain/drift/comparison.js';
 import { describeFatalError, quoteError, shortenLine } from '../../domain/drift/recorded.js';
+import { isInert } from '../compare/hunks.js';
 import type { RankedDifference } from '../rank/rank.js';
 import { hasNewLineEndings } from '../rank/split-hunk.js';
 import type { Suspect } from './explain.js';
 
 const MAX_VALUE_CHARS = 120;
 const MAX_REASONS = 2;
+const MAX_RELATED = 3;
 
 /** Returns the cause class for a difference, such as `owner-changed` or `route-added`. */
 export function getCauseClass({ kind, healthy, current }: Difference): string {
   if (kind === 'listener' || kind === 'lock') return `${kind === 'lock' ? 'lock' : 'port'}-taken`;
-  if (current === REPLACED_DATA) return 'data-missing';
+  if (current === REPLACED_DATA || kind === 'data') return 'data-missing';
   const noun = kind === 'entry' ? 'file' : kind;
   return `${noun}-${healthy === null ? 'added' : current === null ? 'missing' : 'changed'}`;
 }
@@ -20,6 +22,15 @@ export function describeSuspect([first, ...others]: Suspect): string {
   return describeDifference(first) + (others.length > 0 ? ` (and ${others.length} related)` : '');
 }
 
+/** Describes the differences that {@link describeSuspect} only counts. */
+export const describeRelated = ([, ...others]: Suspect): readonly string[] =>
+  others.slice(0, MAX_RELATED).map((one) => `related: ${describeDifference(one)}`);
+
+export function describeSpaceUser({ path, example, isDeleted, heldBy }: SpaceUser): string {
+  const what = `${isDeleted ? 'the deleted file ' : ''}${path}${example ? ` (files such as ${example})` : ''}`;
+  return `filled by ${what}${heldBy ? `, which is held open by ${heldBy}` : ''}`;
+}
+
 function describeDifference({ difference, lines }: RankedDifference): string {
   const { kind, name, healthy, current, movedTo, basis, filledBy } = difference;
   if (kind === 'listener' || kind === 'lock') return `${name} is held by ${current}`;
@@ -27,8 +38,9 @@ function describeDifference({ difference, lines }: RankedDifference): string {
     return `${name}, which can kill the process, was ${healthy === null ? 'added' : 'changed'}`;
   if (current === REPLACED_DATA)
     return `the data that the node had when it was last healthy is missing: ${name} was emptied or replaced`;
+  if (kind === 'data') return `data has been lost: ${name} is ${current ?? 'missing'}`;
   if (kind === 'space')
-    return `the file system at ${name} ${current === 'full' ? 'is full' : `has ${current}`}${filledBy ? `, filled by ${filledBy.path}` : ''}`;
+    return `the file system at ${name} ${current === 'full' ? 'is full' : `has ${current}`}${filledBy ? `, ${describeSpaceUser(filledBy)}` : ''}`;
   if (kind === 'mount' && healthy === null)
     return `\`${shortenLine(current ?? '', MAX_VALUE_CHARS)}\` was mounted at ${name}`;
   if (kind === 'account' && healthy !== null && current !== null)
@@ -41,7 +53,9 @@ function describeDifference({ difference, lines }: RankedDifference): string {
         : `${kind} \`${name}\``;
   if (current === null) return movedTo ? `${subject} was moved to ${movedTo}` : `${subject} is missing`;
   const getText = (side: 'healthy' | 'current') =>
-    kind === 'file' && difference.hunks ? lines.flatMap((line) => line[side]).join(' ') : (difference[side] ?? '');
+    kind === 'file' && difference.hunks
+      ? lines.flatMap((line) => dropComments(line[side])).join(' ')
+      : (difference[side] ?? '');
   const quote = (side: 'healthy' | 'current') =>
     `\`${shortenLine(dropSharedWords(getText(side), getText(side === 'healthy' ? 'current' : 'healthy')), MAX_VALUE_CHARS)}\``;
   if (healthy === null)
@@ -57,6 +71,10 @@ function describeDifference({ difference, lines }: RankedDifference): string {
     ? `${subject} has ${after}, but ${before} on healthy peers`
     : `${subject} changed from ${before} to ${after}`;
 }
+
+/** Leaves out comments, which would crowd the settings out of a short description, unless there is nothing else. */
+const dropComments = (lines: readonly string[]): readonly string[] =>
+  lines.every(isInert) ? lines : lines.filter((line) => !isInert(line));
 
 /**
  * Removes the words that a long text shares with `other`, so that the changed words stay visible when the text is

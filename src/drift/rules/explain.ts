@@ -7,6 +7,7 @@ import { NETWORK_KINDS } from '../rank/error-classes.js';
 import { getRemovedBits, isNeededPath, measureHarm, OWNER_BITS } from '../rank/path-signals.js';
 import { EXPLAINS_FAILURE, type RankedDifference, rankDifferences } from '../rank/rank.js';
 import { listSettingNames } from '../rank/setting-names.js';
+import { completeBlocks } from '../rank/split-hunk.js';
 
 /**
  * A change suspected of causing the failure: the differences made by one command or edit, most suspicious first. For a
@@ -76,7 +77,7 @@ export function listNetworkSuspects(
 }
 
 /**
- * Lists the changes to the files that the process reads at startup, if it exited with an error status but no message.
+ * Lists the changes to the files that the process reads at startup, if it exited by itself without a message.
  * No evidence links these changes to the failure, but there is no other lead.
  */
 export function listSilentExitSuspects(comparison: Comparison): readonly Suspect[] {
@@ -89,7 +90,9 @@ export function listSilentExitSuspects(comparison: Comparison): readonly Suspect
   // edit to a startup file.
   const isDataChanged = comparison.differences.some(
     ({ kind, name, wasHealthyWith }) =>
-      kind === 'entry' && !wasHealthyWith && dependencies.dataDirs.some((directory) => isWithin(name, directory)),
+      (kind === 'entry' || kind === 'data') &&
+      !wasHealthyWith &&
+      dependencies.dataDirs.some((directory) => isWithin(name, directory)),
   );
   if (isDataChanged) return [];
   const suspects = rankDifferences(comparison)
@@ -98,10 +101,13 @@ export function listSilentExitSuspects(comparison: Comparison): readonly Suspect
     .filter(({ difference, score }) => !difference.wasHealthyWith && (score > 0 || !difference.isAccessLost))
     .filter(({ difference, lines }) => lines.length > 0 || difference.hunks === undefined)
     .flatMap((one) => splitByLine([{ ...one, reasons: [SILENT_EXIT_REASON] }]));
-  return suspects.every(([{ difference }]) => difference.passesCheck) ? [] : suspects;
+  const unchecked = suspects.filter(([{ difference }]) => !difference.passesCheck);
+  // A configuration that passes the service's check can still stop it later, but not with the status for success.
+  const isCleanExit = comparison.errors.some(({ text }) => text === 'exited with status 0');
+  return isCleanExit || unchecked.length === 0 ? unchecked : suspects;
 }
 
-/** Checks whether the process exited with an error status but no message. */
+/** Checks whether the process exited by itself without a message. */
 export function isSilentExit({ errors }: Comparison): boolean {
   const messages = errors.filter(({ isFatal, text }) => isFatal && !text.includes('Main process exited'));
   return messages.length > 0 && messages.every(({ text }) => /^exited with status \d+(,|$)/.test(text));
@@ -147,7 +153,7 @@ function isSetBy({ healthy, current }: LineChange, property: string): boolean {
 
 /** Checks whether one command or edit probably made both differences. */
 function isSameEvent(a: Difference, b: Difference): boolean {
-  if (a.name === b.name) return true;
+  if (a.name === b.name || (a.kind === 'data' && b.kind === 'data')) return true;
   const isNested = a.name.startsWith('/') && (isWithin(a.name, b.name) || isWithin(b.name, a.name));
   if (EXISTENCE_KINDS.includes(a.kind) && EXISTENCE_KINDS.includes(b.kind))
     return (a.current === null && b.current === null) || (isNested && (a.current === null || b.current === null));
@@ -175,5 +181,6 @@ function splitByLine(suspect: Suspect): readonly Suspect[] {
   const top = lines.filter(({ signals }) => sumPoints(signals) === best);
   const names = new Set(top.map(({ healthy, current }) => listSettingNames(current[0] ?? healthy[0] ?? '').join()));
   const isOneChange = best >= POINTS.named || (best > 0 && names.size === 1);
-  return isOneChange ? [[{ ...first, lines: top }, ...others]] : top.map((line) => [{ ...first, lines: [line] }]);
+  const narrow = (chosen: readonly LineChange[]) => ({ ...first, lines: completeBlocks(chosen, lines) });
+  return isOneChange ? [[narrow(top), ...others]] : top.map((line) => [narrow([line])]);
 }

@@ -1,3 +1,4 @@
+import { posix } from 'node:path';
 import type { Change } from '../../domain/changes/change.js';
 import { type Comparison, type Dependencies, type Difference, REPLACED_DATA } from '../../domain/drift/comparison.js';
 import { isWithin } from '../../policy/classifiers/paths.js';
@@ -34,7 +35,10 @@ export function planRevert(suspect: Suspect, comparison: Comparison): Revert {
     changes.push(...revert.changes);
   }
   changes.push(...trees.map(({ change }) => change));
-  const appliesAtStart = suspect.some(({ difference }) => comparison.dependencies.startFiles.includes(difference.name));
+  // A process that failed to open a port at startup does not try again when the port becomes free.
+  const appliesAtStart = suspect.some(
+    ({ difference: { kind, name } }) => kind === 'listener' || comparison.dependencies.startFiles.includes(name),
+  );
   if (comparison.process === 'failing' || appliesAtStart) changes.push({ kind: 'control-unit', operation: 'restart' });
   return changes.length <= MAX_CHANGES ? { changes } : { whyNot: `reverting it takes more than ${MAX_CHANGES} steps` };
 }
@@ -78,6 +82,7 @@ function revertDifference(ranked: RankedDifference, { dependencies }: Comparison
     case 'file':
     case 'program':
     case 'entry':
+    case 'data':
       return revertPath(ranked, dependencies.dataDirs);
     case 'route':
     case 'routing-rule':
@@ -163,16 +168,23 @@ function revertMount({ name: path, healthy, current }: Difference, dataDirs: rea
 
 /** Matches the paths of files that a database or a backup is likely to need, wherever they are. */
 const POSSIBLE_DATA =
-  /\.(sst|raftlog|blob|rewrite|wal|snap|db|rdb|aof|ibd|img)$|\d\.log$|backup|swap|\/(db|wal)(\/|$)/i;
+  /\.(sst|raftlog|blob|rewrite|wal|snap|db|rdb|aof|ibd|img)$|\/\d+\.log$|backup|swap|\/(db|wal)(\/|$)/i;
 
 /**
  * Plans a step that frees space by moving away the data that filled a file system. The data stays on the host, on the
- * file system that contains Medic's own folder.
+ * file system that contains Medic's own folder. If the data is a deleted file, restarts the unit that keeps it open.
  */
 function freeSpace({ name, filledBy }: Difference, dependencies: Dependencies): Revert {
-  if (!filledBy || name === '/') return NO_TYPED_CHANGE;
-  const { path, isNewAndClosed } = filledBy;
-  return isNewAndClosed && !isNeededPath(path, dependencies) && !POSSIBLE_DATA.test(path)
+  if (!filledBy) return NO_TYPED_CHANGE;
+  const { path, isNewAndClosed, heldBy = '', isDeleted, example = '' } = filledBy;
+  const isSpare = !isNeededPath(path, dependencies) && !POSSIBLE_DATA.test(posix.join(path, example));
+  const [, unit] = /^unit (\S+)$/.exec(heldBy) ?? [];
+  if (isDeleted)
+    return isSpare && unit
+      ? { changes: [{ kind: 'control-unit', unit, operation: 'restart' }] }
+      : { whyNot: `only closing ${path} frees its space, and Medic cannot safely make its holder do that` };
+  if (name === '/') return NO_TYPED_CHANGE;
+  return isNewAndClosed && isSpare
     ? { changes: [{ kind: 'move', path }] }
     : { whyNot: `${path} may still be needed and cannot safely be moved` };
 }

@@ -17,7 +17,7 @@ import {
   parseSysctls,
 } from './host-facts.js';
 import { parseInterfaces, parseNetworkTables } from './network-facts.js';
-import { parseContents, parseMetadata } from './path-facts.js';
+import { parseContents, parseDataFiles, parseMetadata } from './path-facts.js';
 import {
   type ManagerReport,
   parseAccounts,
@@ -201,5 +201,6 @@ function buildSnapshot(node: NodeDescription, readings: Readings, { secrets, now
     ],
     listings: Object.fromEntries(listings.map(([path, how]) => [path, how === 'all' ? how : 'stable'])),
     outliers: records.names('outlier'),
+    dataFiles: parseDataFiles(records),
   };
 }

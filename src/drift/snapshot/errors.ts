@@ -46,7 +46,10 @@ export function listErrors(collection: Collection, options: ErrorOptions): reado
     })),
     ...(report.failure === null ? [] : [{ source: 'exit status', text: report.failure, isFatal: true }]),
   ];
-  return errors.map((error) => ({ ...error, text: shorten(redactMessage(error.text, options.secrets)) }));
+  return errors.map((error) => ({
+    ...error,
+    text: shorten(redactMessage(error.text, options.secrets).replace(TRACE_FIELD, '')),
+  }));
 }
 
 /**
@@ -55,6 +58,9 @@ export function listErrors(collection: Collection, options: ErrorOptions): reado
  */
 const MANAGER_FATAL =
   /Failed (at step|to (?!start))|process exited|OOM killer|timed out|bad unit file|unmet condition|(dependency|assertion) failed|refusing/i;
+
+/** Matches a stack trace in a structured log line. It is long enough to push the error itself out of a quote. */
+const TRACE_FIELD = / \[(stack|backtrace|errorVerbose)=".*?("\]|$)/gm;
 
 const shorten = (text: string): string =>
   text.length <= MAX_MESSAGE_LENGTH

@@ -1,5 +1,5 @@
 import { posix } from 'node:path';
-import type { FactKind } from '../../domain/drift/comparison.js';
+import type { FactKind, SpaceUser } from '../../domain/drift/comparison.js';
 import type { NodeRunner } from '../../subject/capabilities/node-descriptions.js';
 import type { Records } from './records.js';
 import { CHURNING_NAME, isBelow } from './snapshot.js';
@@ -74,6 +74,21 @@ function describeHolder(records: Records, runner: NodeRunner, pid: string | unde
   const [, socketUnit] = / cgroup:\S*\/([^/\s]+)\.socket\b/.exec(socket) ?? [];
   if (socketUnit && own && own !== `unit ${socketUnit}`) return `unit ${socketUnit}.socket`;
   return program ? `program ${program}` : 'unknown';
+}
+
+/** Returns what has filled each full file system, by mount point. */
+export function parseSpaceUsers(records: Records, runner: NodeRunner): ReadonlyMap<string, SpaceUser> {
+  const describe = (path: string): SpaceUser => {
+    const [pid, example] = [records.all('opened-by').get(path), records.all('largest').get(path)];
+    return {
+      path,
+      isNewAndClosed: records.all('new-and-closed').has(path),
+      ...(pid && { heldBy: describeHolder(records, runner, pid) }),
+      ...(records.all('deleted').has(path) && { isDeleted: true }),
+      ...(example && { example }),
+    };
+  };
+  return new Map([...records.all('space-user')].map(([point, path]) => [point, describe(path)]));
 }
 
 export const parseLocks = (records: Records, runner: NodeRunner): readonly Fact[] =>

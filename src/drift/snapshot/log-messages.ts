@@ -78,7 +78,8 @@ export function selectErrors(
   const distinct = new Map<string, Omit<ReportedError, 'source'>>();
   for (const [at, { lines: parts, severity }] of messages.entries()) {
     const fromEnd = messages.length - at;
-    const isLastOutput = hasExited && (severity === 'error' ? fromEnd <= LAST_MESSAGES : fromEnd === 1);
+    const isWarning = WARNING_LEVEL.test((parts[0] ?? '').slice(0, LEVEL_LENGTH));
+    const isLastOutput = hasExited && !isWarning && (severity === 'error' ? fromEnd <= LAST_MESSAGES : fromEnd === 1);
     if (severity === 'routine' || (severity === 'unknown' && !isLastOutput)) continue;
     const signature = (parts[0] ?? '').replace(/\d+/g, '0');
     distinct.delete(signature);

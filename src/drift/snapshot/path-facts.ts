@@ -5,7 +5,7 @@ import { literal } from '../../policy/shell/words.js';
 import type { Fact } from './host-facts.js';
 import type { Records } from './records.js';
 import { redactLines } from './secrets.js';
-import type { Inode } from './snapshot.js';
+import type { Inode, Snapshot } from './snapshot.js';
 
 const TYPES: Readonly<Record<number, string>> = { 1: 'fifo', 4: 'directory', 8: 'file', 10: 'symlink', 12: 'socket' };
 
@@ -48,6 +48,17 @@ export function parseMetadata(records: Records): { readonly facts: Fact[]; reado
       facts.push(['attribute', path, ['i', 'a'].filter((one) => flags.includes(one)).join('') || 'none']);
   }
   return { facts, inodes };
+}
+
+/** Returns the groups of files in each data directory. A group is `empty` only if all of its files are. */
+export function parseDataFiles(records: Records): Snapshot['dataFiles'] {
+  const parse = (text: string) =>
+    (['empty', 'present'] as const).flatMap((state) =>
+      text.split('\n').flatMap((line) => (line.startsWith(`${state} `) ? [[line.slice(state.length + 1), state]] : [])),
+    );
+  return Object.fromEntries(
+    [...records.all('data-files')].map(([directory, text]) => [directory, Object.fromEntries(parse(text))]),
+  );
 }
 
 /** Checks that the policy lets Medic read both a path and the file that the path resolves to. */

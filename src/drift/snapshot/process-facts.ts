@@ -11,6 +11,10 @@ export interface ManagerReport extends Omit<ProcessState, 'runId'> {
   readonly properties: readonly (readonly [name: string, value: string])[];
   /** Describes the latest exit, if it was a failure. */
   readonly failure: string | null;
+  /** True if the manager is waiting to restart the process. */
+  readonly isRestartScheduled?: boolean;
+  /** When the manager began the commands that must finish before the process starts, if they are still running. */
+  readonly preparingSinceMs?: number;
   /** Directories that the manager removes when the process stops. */
   readonly runtimeDirs?: readonly string[];
 }
@@ -35,6 +39,7 @@ export function parseProcessState(records: Records, report: ManagerReport, clock
   return {
     state: state === 'unknown' ? 'running' : state,
     restarts,
+    name: /\((.*)\) /s.exec(records.output('process-stat') ?? '')?.[1],
     runId: `${records.output('pid')}:${ticks}`,
     startedAtMs: report.startedAtMs ?? (Math.round(clock.bootedAtMs + Number(ticks) * MS_PER_TICK) || null),
   };
@@ -69,10 +74,13 @@ function parseUnit(lines: readonly string[]): ManagerReport {
   // If a unit is masked or cannot be loaded, record only its state, because systemd reports default values for all its
   // other properties.
   const names = get('LoadState') === 'loaded' ? STABLE_UNIT_PROPERTIES : ['LoadState', 'UnitFileState'];
+  const getTime = (name: string) => Date.parse(get(name).replace(/^\w+ (\S+) (\S+) UTC$/, '$1T$2Z')) || undefined;
   const isRunning = Number(get('MainPID')) > 0 || get('ActiveState') === 'active';
   return {
     state: isRunning ? 'running' : 'stopped',
-    startedAtMs: Date.parse(get('ExecMainStartTimestamp').replace(/^\w+ (\S+) (\S+) UTC$/, '$1T$2Z')) || null,
+    startedAtMs: getTime('ExecMainStartTimestamp') ?? null,
+    isRestartScheduled: get('SubState') === 'auto-restart',
+    preparingSinceMs: get('SubState') === 'start-pre' ? getTime('StateChangeTimestamp') : undefined,
     restarts: values.has('NRestarts') ? Number(get('NRestarts')) : null,
     properties: names.map((name) => [name, get(name)]),
     failure: isRunning ? null : describeUnitFailure(get),
@@ -89,6 +97,8 @@ const CLD_EXITED = '1';
 function describeUnitFailure(get: (name: string) => string): string | null {
   const [result, status] = [get('Result'), get('ExecMainStatus')];
   if (get('LoadState') !== 'loaded') return `the unit cannot be started: LoadState=${get('LoadState')}`;
+  if (result === 'success' && get('SubState') === 'auto-restart' && get('ExecMainCode') === CLD_EXITED)
+    return `exited with status ${status}`;
   if (result === 'success' || result === '') return null;
   const outcome = `result ${result}${result === 'oom-kill' ? ' (out of memory)' : ''}`;
   if (status === '0') return outcome;

@@ -37,10 +37,17 @@ export interface Snapshot {
   readonly listings: Readonly<Record<string, 'all' | 'stable'>>;
   /** Entries in data directories whose owner, mode or attribute is unusual. */
   readonly outliers: readonly string[];
+  /**
+   * The files in each data directory that could be listed in full. Files are keyed by the rest of their path, with `*`
+   * in place of numbers, such as `/db/*.sst`.
+   */
+  readonly dataFiles?: Readonly<Record<string, Readonly<Record<string, 'present' | 'empty'>>>>;
 }
 
 export interface ProcessState {
   readonly state: 'running' | 'stopped' | 'unknown';
+  /** The kernel's short name for the program that the main process runs. */
+  readonly name?: string;
   /** Identifies one run of the process. */
   readonly runId: string | null;
   /** The time of the latest start by the host's clock, even if the process has exited since. */

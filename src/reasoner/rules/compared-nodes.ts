@@ -43,15 +43,22 @@ export const listComparisons = ({ evidence, reopenedAt = '' }: ReasonerInput, no
 /**
  * Plans a comparison of the node with its healthy state, if there is no recent comparison. Before an escalation, even a
  * recent comparison is repeated if it is from an earlier turn, because the process may have logged its error since
- * then.
+ * then. The same applies before a proposal if the node was restarting when it was compared.
  */
-export function planComparison(reasonerInput: ReasonerInput, node: Target, step: NextStep): NextStep | null {
+export function planComparison(
+  reasonerInput: ReasonerInput,
+  node: Target,
+  step: NextStep,
+  facts: Responses,
+): NextStep | null {
   const call = buildDiffCall(node);
   const latest = getLatestEvidence(reasonerInput, call);
   const previousTurn = reasonerInput.evidence.findLastIndex(
     (one) => one.call === null && one.id !== reasonerInput.picture.evidence,
   );
-  const isStale = !latest || (step.kind === 'escalate' && reasonerInput.evidence.indexOf(latest) < previousTurn);
+  const wasStarting = getComparison(facts, node)?.comparison.startup !== undefined;
+  const needsLatest = step.kind === 'escalate' || (step.kind === 'propose' && wasStarting);
+  const isStale = !latest || (needsLatest && reasonerInput.evidence.indexOf(latest) < previousTurn);
   if (!isStale || step.kind === 'wait' || step.kind === 'conclude' || !hasTurnsToSpare(reasonerInput)) return null;
   if (step.kind !== 'look') return { kind: 'look', why: `comparing ${node} with its healthy state`, calls: [call] };
   const calls = [call, ...step.calls.filter((one) => serializeCall(one) !== serializeCall(call))];

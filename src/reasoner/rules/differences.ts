@@ -82,13 +82,17 @@ const rankBelowDifference = <P>({ candidate, assessment }: ScoredCause<P>): Scor
  * points to. A process can lose its last log line when it exits, so the error may appear only after a later exit.
  */
 const SILENT_EXIT_COMPARISONS = 3;
-/** Time to wait for the process to restart and exit again. It is longer than the restart delay of most units. */
-const NEXT_EXIT_MS = 16_000;
+/** Time to wait for the process to exit again. It covers two exits at a restart delay of 15 s. */
+const NEXT_EXIT_MS = 32_000;
+/** Time to wait for a process that has just been started, or is about to be. */
+const STARTUP_MS = 10_000;
 
 const mayReadAnotherExit = (reasonerInput: ReasonerInput, node: Target): boolean =>
   hasTurnsToSpare(reasonerInput) && listComparisons(reasonerInput, node).length < SILENT_EXIT_COMPARISONS;
 
 function chooseSuspects(comparison: Comparison, reasonerInput: ReasonerInput): readonly Suspect[] {
+  // Only the next start shows whether a change matters. A plan made now would also race with that start.
+  if (comparison.startup === 'pending' && mayReadAnotherExit(reasonerInput, comparison.node)) return [];
   const symptoms = reasonerInput.violations.map(({ message }) => message);
   const linked = listSuspects(comparison, symptoms);
   const reads = listComparisons(reasonerInput, comparison.node).filter(({ exit }) => exit === 200).length;
@@ -105,7 +109,10 @@ export function waitForNextExit<P>(
   const { comparison } = getComparison(facts, node) ?? {};
   const isExplained = hypotheses.some(({ candidate }) => candidate.explainsOthers);
   if (step.kind !== 'escalate' || !comparison || isExplained || !mayReadAnotherExit(reasonerInput, node)) return null;
-  if (!isSilentExit(comparison) || comparison.differences.length === 0) return null;
+  if (comparison.differences.length === 0) return null;
+  if (comparison.startup === 'pending' || comparison.startup === 'starting')
+    return { kind: 'wait', why: `waiting to see whether ${node} starts`, forMs: STARTUP_MS };
+  if (!isSilentExit(comparison)) return null;
   return {
     kind: 'wait',
     why: `${node} exited without logging an error; waiting to see whether it logs an error the next time it exits`,

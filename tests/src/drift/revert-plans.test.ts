@@ -190,3 +190,27 @@ it('does not blame a new key file for an error about a missing file', () => {
   const differences = [differs('file', path, [null, 'secret file, 65 bytes'])];
   expect(diagnose({ dependencies, differences, errors: [fatal('No such file or directory')] })).toBeNull();
 });
+
+describe('a volume that is filled by a deleted file', () => {
+  const diagnoseFile = (path: string, heldBy: string) =>
+    diagnose({
+      errors: [fatal('write /data/app/x: No space left on device')],
+      differences: [
+        differs('space', '/data', ['ok', 'full'], {
+          filledBy: { path, heldBy, isDeleted: true, isNewAndClosed: false },
+        }),
+      ],
+    });
+
+  it('is freed by restarting the unit that has the file open', () => {
+    expect(diagnoseFile('/data/agent.log', 'unit agent')?.changes).toEqual([{ ...RESTART, unit: 'agent' }, RESTART]);
+  });
+
+  it.each([
+    ['/data/other/main.db', 'unit other'],
+    ['/data/app/segment', 'unit app'],
+    ['/data/agent.log', 'program less'],
+  ])('is left to a person if the file is %s, held by %s', (path, heldBy) => {
+    expect(diagnoseFile(path, heldBy)).toMatchObject({ claim: expect.stringContaining(heldBy), changes: undefined });
+  });
+});

@@ -583,8 +583,9 @@ describe('a process that exits without a message', () => {
    * Returns the reasoner's next step after `count` comparisons. Each comparison shows that `lines` were added to the
    * configuration file, and reports `exit` as a fatal error.
    */
-  async function decide(count: number, lines: string[], exit = 'exited with status 1, result exit-code') {
+  async function decide(count: number, lines: string[], exit = 'exited with status 1, result exit-code', rest = {}) {
     const comparison = comparisonWith({
+      ...rest,
       node: 'lamp-1',
       errors: [fatal(exit)],
       differences: [edited(CONFIG, [], lines)],
@@ -609,6 +610,12 @@ describe('a process that exits without a message', () => {
       kind: 'escalate',
       why: expect.stringMatching(/^several-changes.*fast = true.*keep = 14/),
     });
+  });
+
+  it('has nothing reverted until systemd has tried to start it again', async () => {
+    const decideWith = (rest) => decide(1, ['pool-size = 0'], 'bad pool-size', rest);
+    expect(await decideWith({ startup: 'pending' })).toMatchObject({ kind: 'wait' });
+    expect(await decideWith({})).toMatchObject({ kind: 'propose' });
   });
 
   it('has no edit reverted if it was killed', async () => {

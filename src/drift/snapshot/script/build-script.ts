@@ -163,7 +163,7 @@ read_node() {
   for file in "\${known_paths[@]}"; do add_path "$file"; done
   [ -n "$scope" ] || ! is_wanted lock || find_locks
   # The path of a single wanted fact is among the known paths.
-  [ -n "$wanted" ] || { list_directories; find_outliers; }
+  [ -n "$wanted" ] || { list_directories; find_outliers; list_data_files; }
   read_metadata
   [ -n "$wanted" ] || find_moved
   [ -z "$too_many" ] || emit skip 'some paths' 'the node has too many dependencies'

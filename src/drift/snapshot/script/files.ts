@@ -9,6 +9,7 @@ const MAX_TOTAL_TEXT_BYTES = 524_288;
 const MAX_CHECKSUM_BYTES = 8 * 1_048_576;
 export const LOG_TAIL_BYTES = 49_152;
 const MAX_OUTLIERS = 200;
+const MAX_DATA_GROUPS = 200;
 
 /** Bash functions that read files and their metadata. Only regular files are opened. */
 export const FILE_FUNCTIONS = bash`
@@ -79,6 +80,19 @@ find_outliers() {
     while IFS= read -r file; do emit outlier "\${file#* }" ''; outliers+=("\${file#* }")
     done < <(timeout 1 find -H "$directory" -mindepth 1 -maxdepth 4 -xdev \( -type f -o -type d \) ! -path $'*\n*' |
       head -n 2000 | timeout 1 xargs -r -d '\n' lsattr -d | grep -aE '^[^ ]*[ia][^ ]* /' | head -n 20)
+  done
+}
+
+# Groups data files by name, ignoring numbers. The final "/" shows that the search was complete.
+list_data_files() {
+  local directory
+  for directory in "\${data_dirs[@]}"; do
+    [ -d "$directory" ] || continue
+    text=$({ timeout 1 find -H "$directory" -maxdepth 4 -xdev -ignore_readdir_race -name lost+found -prune -o -type f ! -path $'*\n*' \
+      \( -empty -printf 'empty /%P\n' -o -printf 'present /%P\n' \) && echo /; } |
+      sed -E 's/[0-9][0-9a-f]{7,}|[0-9]+/*/g' | sort -ru | head -n ${MAX_DATA_GROUPS + 1})
+    if [[ $text == */ ]]; then emit data-files "$directory" "\${text%/}"
+    elif [ -r "$directory" ]; then emit skip 'lost data files' 'a data directory is too large or not fully readable'; fi
   done
 }
 

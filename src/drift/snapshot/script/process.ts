@@ -9,7 +9,8 @@ export const STABLE_UNIT_PROPERTIES = `LoadState UnitFileState Type User Group S
   ReadOnlyPaths ReadWritePaths InaccessiblePaths PrivateTmp PrivateNetwork PrivateDevices NoNewPrivileges
   IPAddressDeny IPAddressAllow RestrictAddressFamilies AmbientCapabilities Requires FreezerState`.split(/\s+/);
 
-const STATUS_PROPERTIES = `ActiveState SubState Result MainPID NRestarts ExecMainCode ExecMainStatus
+const STATUS_PROPERTIES =
+  `ActiveState SubState StateChangeTimestamp Result MainPID NRestarts ExecMainCode ExecMainStatus
   ExecMainStartTimestamp FragmentPath DropInPaths EnvironmentFiles StateDirectory RuntimeDirectory`.split(/\s+/);
 
 /**

@@ -23,7 +23,23 @@ read_disk_errors() {
   capture 'disk errors' journalctl -q --no-pager -b -o cat -p warning -S -1d -n 200 -t kernel -t smartd -t mdadm
 }
 
-# Finds the largest file, or the directory with the most files, on a full file system but outside the data directories.
+# $2 is a link under /proc/PID/fd to the file $1.
+report_opener() {
+  local holder=\${2#/proc/}
+  emit opened-by "$1" "\${holder%%/*}"; describe_holder "\${holder%%/*}"
+}
+
+# Reports the largest file under the mount point $1 that is deleted but still open, if it has more than $2 KiB.
+find_deleted_file() {
+  local blocks link file
+  read -r _ blocks link < <(set +f; timeout 1 find /proc/[0-9]*/fd -lname '/* (deleted)' -print0 |
+    timeout 1 xargs -r0 stat -Lc '%d %b %n' | grep "^$(stat -c %d -- "$1") " | sort -rnk 2)
+  ((\${blocks:-0} / 2 > $2)) && file=$(readlink "$link") || return
+  file=\${file% (deleted)}
+  emit space-user "$1" "$file"; emit deleted "$file" ''; report_opener "$file" "$link"
+}
+
+# Finds the file or directory that takes up most of a full file system, outside the data directories.
 # The arguments are a directory and the counts that read_space prints for it.
 find_space_user() {
   local point directory amount found least search=()
@@ -36,14 +52,23 @@ find_space_user() {
     IFS=' ' read -r -d '' amount found < <("\${search[@]}" -printf '%h\0' | sort -z | uniq -zc | sort -zrn)
   else
     least=$(($3 * $4 / 1024 / 10))
-    IFS=' ' read -r -d '' amount found < <("\${search[@]}" -size +1024k -printf '%k %p\0' | sort -zrn)
+    IFS=' ' read -r -d '' amount found < <("\${search[@]}" -size +64k -printf '%k %p\0' | sort -zrn)
+    find_deleted_file "$point" $((amount > least ? amount : least)) && return
+    # If the largest file is one of many, report their directory.
+    if [[ -n $found && \${found%/*} == "\${point%/}"/* ]] && ((amount <= least)); then
+      emit largest "\${found%/*}" "\${found##*/}"
+      found=\${found%/*}
+      read -r amount _ < <(timeout 1 du -kxS -d 0 -- "$found")
+    fi
   fi
   [ "\${amount:-0}" -gt $least ] || return
   filled+=("$found" "\${found%/*}/")
   emit space-user "$point" "$found"
-  [ $EUID = 0 ] && [[ -n $healthy_at && $found != *[][*?\\]* ]] || return
-  text=$(timeout 1 find "$found" -xdev \( ! -newermt "@$healthy_at" -o -mmin +60 \) -print -quit) && [ -z "$text" ] || return
+  [ $EUID = 0 ] && [[ $found != *[][*?\\]* ]] || return
   text=$(set +f; timeout 1 find /proc/[0-9]*/fd \( -lname "$found" -o -lname "$found/*" \) -print -quit)
-  [ $? -le 1 ] && [ -z "$text" ] && emit new-and-closed "$found" ''
+  [ $? -le 1 ] || return
+  [ -z "$text" ] || { report_opener "$found" "$text"; return; }
+  [ -n "$healthy_at" ] && text=$(timeout 1 find "$found" -xdev \( ! -newermt "@$healthy_at" -o -mmin +60 \) -print -quit) &&
+    [ -z "$text" ] && emit new-and-closed "$found" ''
 }
 `;
