@@ -1,10 +1,11 @@
-- name: network settings, as they were before
+# Rolls back reassert.yaml.
+- name: Restore the runtime overrides of systemd-networkd
   hosts: all
   gather_facts: false
   become: true
   vars_files: [places.yaml]
   tasks:
-    - name: put back what was set until the next start
+    - name: Restore the overrides from the backup
       copy: { src: "{{ copy }}/", dest: "{{ until_next_start }}/", remote_src: true }
-    - name: let it count
+    - name: Reload the systemd configuration
       systemd: { daemon_reload: true }

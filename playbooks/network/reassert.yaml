@@ -1,16 +1,16 @@
-# The network of a host as it would be after its next start, without the start. For hosts whose interfaces systemd-networkd sets up.
-- name: network settings
+# Reapplies a host's permanent network configuration without a reboot. The host must use systemd-networkd.
+- name: Reapply the permanent network configuration
   hosts: all
   gather_facts: false
   become: true
   vars_files: [places.yaml]
   tasks:
-    - name: keep a copy of what was set until the next start
+    - name: Back up the runtime overrides of systemd-networkd
       copy: { src: "{{ until_next_start }}/", dest: "{{ copy }}/", remote_src: true }
-    - name: end it
+    - name: Remove the runtime overrides
       file: { path: "{{ until_next_start }}", state: absent }
-    # Of the network alone: others cannot be set in a container.
-    - name: load the kernel's settings from their files
+    # Load only the net.* parameters, because others cannot be set in a container.
+    - name: Reload the network sysctl settings
       command: /usr/lib/systemd/systemd-sysctl --prefix=/net
-    - name: set up the interfaces from their files
+    - name: Restart systemd-networkd to reconfigure the interfaces
       systemd: { name: systemd-networkd, state: restarted, daemon_reload: true }

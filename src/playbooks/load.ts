@@ -60,9 +60,9 @@ export function parseCheckedPlaybook(file: YamlText): PlaybookDefinition {
 const listPlays = ({ play, undo }: PlaybookStep): string[] => [play, undo?.play].filter((file) => file !== undefined);
 
 /**
- * Maps the current file hash of a bundled playbook to the hash that the file had when it was released. Users' policies
- * pre-approve the released hash, so Medic keeps using it. An entry is valid only if the current and released versions
- * of the file differ in nothing but descriptions and comments.
+ * Maps the current hash of a bundled playbook file or Ansible folder to the hash that it had when it was released.
+ * Users' policies pre-approve the released hash, so Medic keeps using it. An entry is valid only if the current and
+ * released versions differ in nothing but descriptions, comments, and the names of plays and tasks.
  */
 const RELEASED_HASHES: ReadonlyMap<string, string> = new Map([
   // free-disk-space.yaml
@@ -85,13 +85,25 @@ const RELEASED_HASHES: ReadonlyMap<string, string> = new Map([
     '478f9afc46ccdad59fcd25a14e12fec0d270971269ccf70fe1e0416251cceeb8',
     '0dcc28118b29c71d891f4b102dfdc45eef26908499191e39177b5e0c4e9e34fe',
   ],
+  // disk/
+  [
+    '5894d2d9aa3a4899b243f431418e6fe44bbf73fe0c77fbdb70cad57299b333c7',
+    '743b96e416781bc8142690fc6605171af5f8a7d36d39c0b8d6190b9206938f94',
+  ],
+  // network/
+  [
+    '8e91d83887220e9591e8b1d2ad0af1243ef4f566b450d43443ceb725d895e068',
+    '08b01241e5283e001f7a357d14589e94035cff9a1ba60a02a72d40f1107435a5',
+  ],
 ]);
 
+const toReleasedHash = (hash: string): string => RELEASED_HASHES.get(hash) ?? hash;
+
 function hashPlaybook(fileHash: string, projects: ReadonlyMap<string, Project>): string {
-  const own = RELEASED_HASHES.get(fileHash) ?? fileHash;
+  const own = toReleasedHash(fileHash);
   if (projects.size === 0) return own;
   const hash = createHash('sha256').update(own);
-  for (const [play, { sha256 }] of projects) hash.update(`\n${play} ${sha256}`);
+  for (const [play, { sha256 }] of projects) hash.update(`\n${play} ${toReleasedHash(sha256)}`);
   return hash.digest('hex');
 }
 
