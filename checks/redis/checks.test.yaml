@@ -1,5 +1,5 @@
 tests:
-  - name: a healthy primary passes, and each risk fails once it has lasted
+  - name: a healthy primary passes, and each risk check fails once its condition persists
     roles: { redis-0: primary }
     samples:
       - at: 0s

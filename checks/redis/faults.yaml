@@ -7,7 +7,7 @@ checks:
     when: server.restarts >= params.restarts
     show: [server.restarts, server.usedMemory, server.maxmemory]
     advice: >-
-      The restarts are those of the last 15 minutes. Look for out-of-memory kills in the kernel log, for a crash report in
+      The restart count covers the last 15 minutes. Look for out-of-memory kills in the kernel log, for a crash report in
       the server's log, and for a liveness probe that fails while the server is loading or busy.
 
   - id: writes-to-replica
@@ -21,7 +21,7 @@ checks:
       or through a DNS name or proxy that follows the primary.
 
   - id: sentinel-tilt
-    title: The Sentinel {{node}} stays in TILT mode, in which it starts no failover
+    title: The Sentinel {{node}} is stuck in TILT mode, so it cannot start a failover
     # One clock jump or pause causes 30 s of TILT mode.
     for: 40s
     when: sentinel.tilt

@@ -1,7 +1,7 @@
 # Risks that have not caused a failure yet. docs/redis.md describes the sources `server` and `sentinel`.
 checks:
   - id: memory-nearly-full
-    title: "{{node}} is close to maxmemory and will then reject writes"
+    title: "{{node}} is close to maxmemory, at which point it will reject writes"
     risk: deadline
     roles: [primary]
     for: 5m
@@ -11,7 +11,7 @@ checks:
     advice: Raise maxmemory if the host has room, delete or expire keys, or use an allkeys policy if this is a cache.
 
   - id: clients-nearly-full
-    title: "{{node}} is close to maxclients and will then reject connections"
+    title: "{{node}} is close to maxclients, at which point it will reject connections"
     risk: deadline
     for: 5m
     params: { share: 0.9 }
@@ -61,7 +61,7 @@ checks:
     advice: Add a replica, or change `replica-priority 0` or `cluster-replica-no-failover yes` on an existing one.
 
   - id: settings-differ
-    title: The primary {{node}} is configured unlike its replicas, so a failover would change its behaviour
+    title: The primary {{node}} is configured differently from its replicas, so a failover would change how Redis behaves
     risk: latent
     roles: [primary]
     for: 5m
@@ -76,4 +76,4 @@ checks:
     for: 2m
     when: server.sentinels > 0 && server.sentinels <= server.votesNeeded
     show: [server.sentinels, server.votesNeeded]
-    advice: Run at least three Sentinels on separate hosts, with a quorum that is lower than their number.
+    advice: Run at least three Sentinels on separate hosts, with a quorum that is lower than the number of Sentinels.

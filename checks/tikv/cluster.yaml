@@ -1,7 +1,7 @@
-# Checks of problems that show on many nodes at once, so that each opens one ticket. docs/tikv-checks.md lists them.
+# Cluster-wide checks, so that a problem on many nodes opens only one ticket. docs/tikv-checks.md lists them.
 #
-# A store that is down, slow or restarting causes several of these on the other stores. `storesStable` is unknown while
-# there is such a store, which leaves the problem to that store's own ticket.
+# A store that is down, slow or restarting makes several of these checks fail on other stores. `storesStable` is unknown while
+# any store is in that state, so only the ticket for that store is opened.
 sources:
   tidb: { api: tidb GET /servers, scope: cluster, every: 15s }
 
@@ -16,7 +16,7 @@ checks:
       sum(nodes(rate(sum(coalesce(metrics.tikv_server_report_failure_msg_total.where('type="unreachable"'), 0)), '1m'))) >
       params.perSecond && storesStable
     show:
-      - failures a second: sum(nodes(rate(sum(coalesce(metrics.tikv_server_report_failure_msg_total.where('type="unreachable"'), 0)), '1m')))
+      - failures per second: sum(nodes(rate(sum(coalesce(metrics.tikv_server_report_failure_msg_total.where('type="unreachable"'), 0)), '1m')))
       - reported by: >-
           nodes(rate(sum(coalesce(metrics.tikv_server_report_failure_msg_total.where('type="unreachable"'), 0)), '1m') > 0
           ? node.name : '').filter(name, name != '')
@@ -44,7 +44,7 @@ checks:
       Find the followers with `pd-ctl region check pending-peer`, and check their disks and network. A TiFlash replica that
       lags has the same effect.
 
-  # A store reports the time since 1970 as its gap until a new region has a resolved timestamp.
+  # Until a new region has a resolved timestamp, its store reports the time since 1970 as the lag. Such values are ignored.
   - id: resolved-ts-lag
     title: The resolved timestamp is more than {{minutes}} minutes behind, which blocks stale reads
     roles: [store]
@@ -55,14 +55,14 @@ checks:
       storesStable
     show:
       - minutes behind: int(max(nodes(metrics.tikv_resolved_ts_min_resolved_ts_gap_millis / 60000).filter(gap, gap < 1e7)))
-      - held on: >-
+      - lagging regions: >-
           nodes(metrics.tikv_resolved_ts_min_resolved_ts_gap_millis / 60000 > params.minutes
           ? node.name + ' region ' + string(coalesce(metrics.tikv_resolved_ts_min_resolved_ts_region, '?')) : '').filter(text, text != '')
     advice: >-
       A long transaction usually holds a lock in the region. Find it in TiDB's information_schema.cluster_tidb_trx and end
       it. `tikv-ctl get-region-read-progress -r ID` shows the oldest lock.
 
-  # A safepoint is its time in milliseconds, shifted left by 18 bits. With a long tidb_gc_life_time it is old, but still
+  # A safepoint is a Unix time in milliseconds, shifted left by 18 bits. With a long tidb_gc_life_time it is old, but still
   # moves every 10 minutes.
   - id: gc-not-running
     title: Garbage collection has stopped at a safepoint that is more than {{hours}} hours old
@@ -106,7 +106,7 @@ checks:
       - nodes: >-
           nodes(certificate.daysLeft < params.days ? node.name + ' at ' + certificate.expiresAt : '').filter(text, text != '')
     advice: >-
-      Nodes and clients cannot connect after that. Issue new certificates and replace the files. TiKV and PD load them
+      Nodes and clients cannot connect once the certificates expire. Issue new certificates and replace the files. TiKV and PD load them
       without a restart.
 
   - id: tidb-down

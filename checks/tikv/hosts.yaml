@@ -1,12 +1,12 @@
 # Checks of the hosts, from the node exporters that the team's Prometheus scrapes. docs/tikv-checks.md lists them.
 #
-# A host with several nodes is checked through the first of them, so that one full disk opens one ticket.
+# A host with several nodes is checked only once, via its first node, so that one full disk opens one ticket.
 checks:
   - id: host-disk-full
     title: A file system on the host of {{node}} is more than {{percent}}% full
     for: 5m
     params: { percent: 80 }
-    # store-has-space already covers a store's data disk, with PD's own threshold. It is recognised by its size.
+    # store-has-space already covers a store's data disk, with PD's own threshold. That disk is identified by its size.
     when: >-
       machine.isFirstNode && hostUsage.where('kind="space"').exists(disk, disk.value > params.percent &&
       !hostUsage.where('kind="size"').exists(size, size.labels.mountpoint == disk.labels.mountpoint &&
@@ -26,7 +26,7 @@ checks:
       - percent used: >-
           hostUsage.where('kind="inodes"').filter(disk, disk.value > params.percent).map(disk,
           disk.labels.mountpoint + ' ' + string(int(disk.value)))
-    advice: No file can be created once the inodes run out. Find the many small files with `du --inodes -x`, and remove them.
+    advice: No file can be created once the inodes run out. Use `du --inodes -x` to find the directories with the most files, and remove unneeded files.
 
   - id: host-disk-read-only
     title: A file system on the host of {{node}} is read-only
@@ -50,4 +50,4 @@ checks:
       - percent used: int(hostUsage.where('kind="memory"'))
     advice: >-
       Find the largest processes with `ps aux --sort=-rss`. If nodes share the host, lower storage.block-cache.capacity
-      and memory-usage-limit of each store so that they fit together.
+      and memory-usage-limit of each store so that the total fits in the host's memory.

@@ -15,10 +15,10 @@ checks:
       - elections in 15 min: changes(pdGroup.leaderSince, '15m')
       - leader: pdGroup.leader
     advice: >-
-      Every election stops timestamps, and with them all transactions, for several seconds. Check the disk latency and
+      Every election pauses timestamp allocation, which blocks all transactions for several seconds. Check the disk latency and
       CPU load of the PD hosts and the network between them. Search pd.log for "leader lease" and "slow fdatasync".
 
-  # One check for all members, because they often share the storage that is slow.
+  # One check for all members, because they often share the same slow storage.
   - id: pd-disk-slow
     title: PD's disk is slow, and fsync takes more than {{seconds}} s
     severity: high
@@ -66,7 +66,7 @@ checks:
     show: [members: pdGroup.members]
     advice: Scale PD out to three members on different hosts.
 
-  # A timestamp is its time in milliseconds, shifted left by 18 bits. gc_worker's entry follows tidb_gc_life_time, so a
+  # A timestamp is a Unix time in milliseconds, shifted left by 18 bits. gc_worker's entry follows tidb_gc_life_time, so a
   # service counts as holding GC back only if its safepoint is older than that entry.
   - id: gc-safepoint-held
     title: A service has held back garbage collection for more than {{hours}} hours

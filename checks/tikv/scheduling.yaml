@@ -38,7 +38,7 @@ checks:
     when: placement.fewestVoters < 3
     show: [replicas: placement.fewestVoters]
     advice: >-
-      PD removes the replicas that it no longer needs, so this takes effect within minutes. Run
+      PD removes the replicas that it no longer needs, so redundancy is lost within minutes. Run
       `pd-ctl config set max-replicas 3`, or raise `count` in the placement rule.
 
   - id: replicas-share-host
@@ -72,7 +72,7 @@ checks:
       - enable-replace-offline-replica: schedule.enable_replace_offline_replica
       - max-store-down-time: schedule.max_store_down_time
     advice: >-
-      Restore the setting with `pd-ctl config set`. The three switches are true by default, and max-store-down-time
+      Restore the setting with `pd-ctl config set`. The three enable-* settings are true by default, and max-store-down-time
       is 30m.
 
   # BR and TiDB Lightning deny scheduling while they import, but their labels have a TTL.
@@ -100,7 +100,7 @@ checks:
       - low-space-ratio: schedule.low_space_ratio
     advice: >-
       Another store must be able to take each replica. Check that the placement rules can still be met, that the other
-      stores are below low-space-ratio, and `pd-ctl store limit`.
+      stores are below low-space-ratio, and that the limits in `pd-ctl store limit` are not too low.
 
   # The built-in check store-not-slow needs to see the score rise. This one covers a store that was already slow.
   - id: store-stays-slow

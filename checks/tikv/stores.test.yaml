@@ -38,7 +38,7 @@ tests:
           store-level0-files: *own
           store-memtables-full: *own
 
-  - name: rejections that go on fail, and a single burst does not
+  - name: sustained rejections fail the check, and a single burst does not
     samples:
       - at: 0s
         nodes:
@@ -277,7 +277,7 @@ tests:
           store-config-differs: { a: passing, b: passing, changed: failing, smaller: passing, upgraded: passing }
           compaction-disabled: { a: passing, b: failing }
 
-  - name: memory that passes the limit fails, and a block cache that warms up does not
+  - name: memory use above the limit fails, and a block cache that warms up does not
     samples:
       - at: 0s
         nodes:

@@ -1,7 +1,7 @@
 # Checks of each TiKV store's storage engine, thread pools and memory. docs/tikv-checks.md lists them.
 #
-# TiKV creates many metrics at their first event, so their absence means that nothing happened. One slow event stays in
-# a window for the window's whole length, so `for` is always longer than the window.
+# TiKV exports many metrics only after their first event, so a missing metric counts as 0. One slow event affects
+# the result for a whole time window, so `for` is always longer than the window.
 sources:
   hotWrites: { api: pd GET /pd/api/v1/hotspot/regions/write, scope: cluster, every: 30s }
   hotReads: { api: pd GET /pd/api/v1/hotspot/regions/read, scope: cluster, every: 30s }
@@ -53,12 +53,12 @@ checks:
       - l0-files-threshold: config.storage.flow_control.l0_files_threshold
     explains: &stalled [store-write-stall, store-too-busy, store-writes-slow, store-latch-wait, store-apply-slow]
     advice: >-
-      Compaction does not keep up with flushes. Check the disk with `iostat -x`, and look for an import or a write hot
+      Compaction is not keeping up with flushes. Check the disk with `iostat -x`, and look for an import or a write hot
       spot. If the disk and the CPUs have room, raise rocksdb.max-sub-compactions and rocksdb.max-background-jobs.
 
   # The threshold includes the active memtable, but the count does not.
   - id: store-memtables-full
-    title: "{{node}} throttles writes because too many memtables wait to be flushed"
+    title: "{{node}} throttles writes because too many memtables are waiting to be flushed"
     severity: high
     roles: [store]
     for: 90s
@@ -69,7 +69,7 @@ checks:
       - memtables-threshold: config.storage.flow_control.memtables_threshold
     explains: *stalled
     advice: >-
-      Flushes do not keep up with writes. Check the disk with `iostat -x`. If it has spare bandwidth, raise
+      Flushes are not keeping up with writes. Check the disk with `iostat -x`. If it has spare bandwidth, raise
       rocksdb.max-background-flushes. Otherwise reduce the write load or add stores.
 
   - id: store-write-stall
@@ -98,7 +98,7 @@ checks:
     params: { perSecond: 1 }
     when: rate(sum(coalesce(metrics.tikv_scheduler_too_busy_total, 0)), '1m') > params.perSecond
     show:
-      - writes rejected a second: rate(sum(coalesce(metrics.tikv_scheduler_too_busy_total, 0)), '1m')
+      - writes rejected per second: rate(sum(coalesce(metrics.tikv_scheduler_too_busy_total, 0)), '1m')
       - MiB of queued writes: int(metrics.tikv_scheduler_writing_bytes / bytes('1MiB'))
       - scheduler-pending-write-threshold: config.storage.scheduler_pending_write_threshold
     advice: >-
@@ -229,7 +229,7 @@ checks:
     for: 90s
     when: rate(sum(coalesce(metrics.tikv_channel_full_total, 0)), '1m') > 0
     show:
-      - messages dropped a second: rate(sum(coalesce(metrics.tikv_channel_full_total, 0)), '1m')
+      - messages dropped per second: rate(sum(coalesce(metrics.tikv_channel_full_total, 0)), '1m')
       - raftstore.notify-capacity: config.raftstore.notify_capacity
     advice: >-
       The raftstore is stuck or overloaded. Check the disk with `iostat -x`, and look for a hot region with
@@ -278,7 +278,7 @@ checks:
       - p99 in seconds: quantile(0.99, metrics.tikv_storage_engine_async_request_duration_seconds_bucket.where('type="write"'), '1m')
     explains: [store-latch-wait, store-too-busy]
     advice: >-
-      No store writes its Raft log slowly, so check the network between the stores, the CPU load of this host and the
+      Raft log writes are not slow on any store, so check the network between the stores, the CPU load of this host and the
       size of the transactions.
 
   - id: store-reads-slow
@@ -323,7 +323,7 @@ checks:
       rate(sum(coalesce(metrics.tikv_coprocessor_request_error.where('reason="full"'), 0)), '1m') > 0
     show:
       - p99.99 in seconds: quantile(0.9999, metrics.tikv_coprocessor_request_wait_seconds_bucket.where('type=~"all|"'), '1m')
-      - rejected a second by a full queue: rate(sum(coalesce(metrics.tikv_coprocessor_request_error.where('reason="full"'), 0)), '1m')
+      - queue-full rejections per second: rate(sum(coalesce(metrics.tikv_coprocessor_request_error.where('reason="full"'), 0)), '1m')
       - readpool.unified.max-thread-count: config.readpool.unified.max_thread_count
     advice: >-
       Large scans occupy the read pool. Find them in TiDB's slow query log or Top SQL, then stop them or add the missing
@@ -347,7 +347,7 @@ checks:
       Look for oversized regions with `pd-ctl region topsize`. Too many level-0 files also delay applying snapshots.
 
   - id: hot-write-region
-    title: "{{node}} leads a hot region that receives more than {{mibPerSecond}} MiB of writes a second"
+    title: "{{node}} leads a hot region that receives more than {{mibPerSecond}} MiB of writes per second"
     roles: [store]
     for: 90s
     params: { mibPerSecond: 20 }
@@ -362,7 +362,7 @@ checks:
 
   # TiKV automatically splits a region under this read load, so one that stays hot usually has a single hot key.
   - id: hot-read-region
-    title: "{{node}} leads a hot region that is read far more than one region should be"
+    title: "{{node}} leads a hot region with excessive read traffic"
     roles: [store]
     for: 90s
     params: { mibPerSecond: 100, queriesPerSecond: 20000 }
@@ -379,7 +379,7 @@ checks:
       Find the region's table in information_schema.tidb_hot_regions. Cache a small table with ALTER TABLE ... CACHE,
       turn on follower reads, or run `pd-ctl operator add split-region ID`.
 
-  # memory-usage-limit follows from the block cache, and a store with a small cache exceeds it harmlessly. The memory of
+  # memory-usage-limit is derived from the block cache size, and a store with a small cache exceeds it harmlessly. The memory of
   # the host or container is therefore part of every condition.
   - id: store-memory-high
     title: "{{node}} is close to running out of memory"
@@ -434,7 +434,7 @@ checks:
       - storage.block-cache.capacity: config.storage.block_cache.capacity
     explains: [store-restarts, store-memory-high, store-memory-growing, host-memory-high]
     advice: >-
-      Confirm the kills with `journalctl -k | grep -i oom` on the host. Starting the store again is no repair. Lower
+      Confirm the kills with `journalctl -k | grep -i oom` on the host. Restarting the store will not fix this. Lower
       storage.block-cache.capacity and memory-usage-limit, stop the large scans, or give the store more memory.
 
   # Comparing with the other stores excludes rolling restarts, which restart every store equally often.
@@ -450,5 +450,5 @@ checks:
       - restarts in the last 30 minutes: changes(store.startedAt, '30m')
       - last start: store.startedAt
     advice: >-
-      Find out why the process ends. Search tikv.log and tikv_stderr.log for FATAL, and the kernel log for a kill by the
+      Find out why the process exits. Search tikv.log and tikv_stderr.log for FATAL, and the kernel log for a kill by the
       OOM killer.

@@ -8,7 +8,7 @@ x-postgres: &postgres
   DB_PORT: "5432"
   POSTGRES_SEEDS: postgres
   POSTGRES_USER: temporal
-  POSTGRES_PWD: ${POSTGRES_PASSWORD:?give the database a password}
+  POSTGRES_PWD: ${POSTGRES_PASSWORD:?set this variable to the database password}
 
 services:
   postgres:
@@ -16,7 +16,7 @@ services:
     restart: unless-stopped
     environment:
       POSTGRES_USER: temporal
-      POSTGRES_PASSWORD: ${POSTGRES_PASSWORD:?give the database a password}
+      POSTGRES_PASSWORD: ${POSTGRES_PASSWORD:?set this variable to the database password}
     volumes:
       - postgres:/var/lib/postgresql/data
     healthcheck:
@@ -32,7 +32,7 @@ services:
       postgres:
         condition: service_healthy
     environment:
-      SQL_PASSWORD: ${POSTGRES_PASSWORD:?give the database a password}
+      SQL_PASSWORD: ${POSTGRES_PASSWORD:?set this variable to the database password}
     volumes:
       - ./schema.sh:/schema.sh:ro
     entrypoint: ["/bin/sh", "/schema.sh"]

@@ -9,8 +9,8 @@ tool() { # Arguments: database, subcommand and its options
 }
 
 make() { # Arguments: database, schema folder
-  tool "$1" create || echo "the database $1 is there"
-  tool "$1" setup-schema -v 0.0 || echo "the schema of $1 is there"
+  tool "$1" create || echo "Could not create the database $1; assuming that it already exists"
+  tool "$1" setup-schema -v 0.0 || echo "Could not set up the schema of $1; assuming that it already exists"
   tool "$1" update-schema -d "/etc/temporal/schema/postgresql/v12/$2/versioned"
 }
 

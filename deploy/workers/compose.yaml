@@ -11,7 +11,7 @@ services:
     command: server -dir=/data -ip=store -ip.bind=0.0.0.0 -filer -s3 -master.telemetry=false
     environment:
       AWS_ACCESS_KEY_ID: medic
-      AWS_SECRET_ACCESS_KEY: ${MEDIC_STORE_KEY:?give the store a key}
+      AWS_SECRET_ACCESS_KEY: ${MEDIC_STORE_KEY:?set this variable to the secret key for the object store}
     volumes:
       - store:/data
     healthcheck:
@@ -42,10 +42,10 @@ services:
       TEMPORAL_NAMESPACE: medic
       MEDIC_CONFIG: /etc/medic/medic.yaml
       AWS_ACCESS_KEY_ID: medic
-      AWS_SECRET_ACCESS_KEY: ${MEDIC_STORE_KEY:?give the store a key}
+      AWS_SECRET_ACCESS_KEY: ${MEDIC_STORE_KEY:?set this variable to the secret key for the object store}
       ANTHROPIC_API_KEY:
     volumes:
-      - ${MEDIC_CONFIG:?say where medic.yaml is}:/etc/medic/medic.yaml:ro
+      - ${MEDIC_CONFIG:?set this variable to the path of medic.yaml}:/etc/medic/medic.yaml:ro
       # Runbooks and post-mortems, shared by all workers.
       - knowledge:/etc/medic/knowledge
 

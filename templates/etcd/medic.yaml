@@ -23,7 +23,7 @@ subjects:
       alarms: { command: etcdctl alarm list, readOnly: true }
     checks:
       - id: not-responding
-        title: "{{node}} does not answer requests"
+        title: "{{node}} is not responding to requests"
         severity: critical
         for: 30s
         when: "!up(metrics)"
@@ -50,7 +50,7 @@ subjects:
         when: increase(metrics.etcd_server_leader_changes_seen_total, '15m') > 3
         advice: Check the disk latency of the members, and the network between them.
       - id: slow-disk
-        title: "{{node}} needs more than 500 ms to sync its log"
+        title: "{{node}} takes more than 500 ms to sync its log"
         for: 5m
         when: quantile(0.99, metrics.etcd_disk_wal_fsync_duration_seconds_bucket, '5m') > 0.5
         advice: Look for other processes that write to the same disk.

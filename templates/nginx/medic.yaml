@@ -20,13 +20,13 @@ subjects:
       page: { http: "http://{{address}}/" } # choose a path that reaches your upstream
     checks:
       - id: server-errors
-        title: "{{node}} answers with server errors"
+        title: "{{node}} is returning server errors"
         severity: critical
         for: 10s
         when: status(page) >= 500
         advice: The error log names the upstream or file that fails. If every node fails, check the upstream first.
       - id: slow-responses
-        title: "{{node}} takes more than 2 seconds to answer"
+        title: "{{node}} takes more than 2 seconds to respond"
         severity: medium
         for: 2m
         when: latency(page) > 2

@@ -38,7 +38,7 @@ subjects:
           'oldest_xid_age', (select max(age(datfrozenxid)) from pg_database))"
     checks:
       - id: queries-fail
-        title: "{{node}} does not run queries"
+        title: "Queries are failing on {{node}}"
         severity: critical
         for: 30s
         when: "!up(db)"
@@ -62,7 +62,7 @@ subjects:
         for: 2m
         roles: [replica]
         when: db.in_recovery && !db.streaming
-        advice: The replica's log says why. Check the primary, pg_hba.conf, and whether the needed WAL was removed.
+        advice: Read the replica's log for the reason. Check the primary, pg_hba.conf, and whether the needed WAL was removed.
       - id: replay-lag
         title: "{{node}} is more than 1 GiB behind"
         severity: medium
