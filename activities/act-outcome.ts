@@ -20,7 +20,7 @@ export function toShellOutcome(once: RunOnceResult, { journal, host }: { journal
     case 'already':
       if (once.entry.state === 'finished') return completedShellOutcome(once.entry.outcome, journal);
       if (once.entry.state === 'none') return abandonedOutcome(journal);
-      throw new Error(`${journal} was already started and is not confirmed to have finished`);
+      throw new Error(`${journal}: the command was already started, and is not confirmed to have finished`);
     case 'unknown':
       throw new Error(`${journal}: ${once.reason}`);
   }
@@ -65,7 +65,7 @@ export function toHttpOutcome(once: SendOnceResult, journal: string): ActionOutc
     case 'already':
       if (once.entry.state === 'finished') return httpReplyOutcome(once.entry.reply, journal);
       if (once.entry.state === 'none') return abandonedOutcome(journal);
-      throw new Error(`${journal} was already sent and its outcome is not known`);
+      throw new Error(`${journal}: the request was already sent, and its outcome is not known`);
   }
 }
 

@@ -255,6 +255,6 @@ function buildRollback(call: Call, rules: ClassificationRules, undo?: string): I
   const { worst } = classify(call, rules);
   const isQuery = worst.kind === 'read' || (worst.kind === 'mutate' && worst.query !== undefined);
   return isQuery
-    ? { kind: 'none', why: 'the step is only a query' }
+    ? { kind: 'none', why: 'the step is a read-only query' }
     : { kind: 'irreversible', why: undo ? `manual rollback: ${undo}` : 'no rollback was provided for this call' };
 }

@@ -38,7 +38,7 @@ export function createProbeActivities(deps: QueryDeps): ProbeActivities {
       if (own.showsFault !== 'yes') return { own, peer: notCompared('the probe does not show the fault') };
       const run = (peerProbe: Probe) => runOnPeer(ticket, peerId, peerProbe);
       if (probe.peerCall)
-        return { own, peer: compare('the peer in the proposal', await run({ ...probe, call: probe.peerCall })) };
+        return { own, peer: compare('the peer named in the proposal', await run({ ...probe, call: probe.peerCall })) };
       const peer = await findPeerProbe(deps, { ticket, probe, target });
       if ('kind' in peer) return { own, peer };
       const result = await run(peer.probe);

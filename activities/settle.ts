@@ -123,8 +123,8 @@ async function checkStepEffect(
 function verdictFromExit({ entry, exit }: JournalResult): CheckVerdict {
   if (entry === 'running') return { verdict: 'unknown', reason: "the result depends on the command's exit code" };
   return exit === 0
-    ? { verdict: 'yes', reason: 'a successful exit is all that this step requires' }
-    : { verdict: 'no', reason: 'so the step did not succeed' };
+    ? { verdict: 'yes', reason: 'this step only requires exit code 0' }
+    : { verdict: 'no', reason: 'the step did not succeed' };
 }
 
 function describeJournalEntry(entry: JournalEntry): string {

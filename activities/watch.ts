@@ -119,7 +119,7 @@ async function watchSubject(
   let sample: Sample | undefined;
   for (let count = 0; count < SAMPLES_PER_WATCH && deps.now() < endMs; count += 1) {
     await waitForTurn(deps, sample?.isSuspect ? 'confirmation' : 'sample');
-    if (isReplaced()) throw new Error('another attempt has taken over this monitor');
+    if (isReplaced()) throw new Error('a newer attempt of this monitor activity has taken over');
     const began = deps.now();
     sample = await takeSample();
     for (let taken = 1; confirmMs && taken < graceSamples && sample.toConfirm.length > 0; taken += 1) {

@@ -11,7 +11,7 @@ export interface ServiceSnapshot {
 
 /** Maximum number of difference lines shown to the user. The snapshots themselves are stored in full. */
 export const MAX_LINES = 20;
-const RESTARTED_SUFFIX = ' runs as another process';
+const RESTARTED_SUFFIX = ' is running as a new process';
 const SETTLE_TIMEOUT_MS = { fast: 45_000, real: 180_000 };
 const POLL_INTERVAL_MS = 500;
 

@@ -109,7 +109,9 @@ async function handleAlerts({ body }: IntakeRequest, options: IntakeOptions): Pr
   const record = (wanted: Alert['status']) =>
     options
       .recordAlerts?.(alerts.filter(({ status }) => status === wanted))
-      .catch((error: unknown) => options.log('failed to record alerts for expiry', { error: String(error) }));
+      .catch((error: unknown) =>
+        options.log('failed to record alerts, so they may not expire automatically', { error: String(error) }),
+      );
   try {
     // Create expiry records for firing alerts before delivering them, and delete the records of resolved alerts only
     // after delivery. This order ensures that every alert in a ticket can expire, even if this request fails partway.

@@ -80,7 +80,8 @@ export function describeFailure(error: unknown): SlackFailure {
   if (error instanceof WebAPIRateLimitedError)
     return { ...uncertain, why: 'Slack is rate limiting the app', isRejected: true, afterMs: error.retryAfter * 1_000 };
   if (error instanceof WebAPIHTTPError) return { ...uncertain, why: `Slack returned HTTP ${error.statusCode}` };
-  if (error instanceof PostInProgress) return { ...uncertain, why: 'the message is being posted by another attempt' };
+  if (error instanceof PostInProgress)
+    return { ...uncertain, why: 'another delivery attempt is already posting this message' };
   if (error instanceof MedicError) return { ...uncertain, why: `${error.code} ${error.message}` };
   if (!(error instanceof WebAPIPlatformError))
     return { ...uncertain, why: `the request failed (${describeCause(error)})` };

@@ -87,7 +87,7 @@ function buildCardSections(ticket: Ticket, open: OpenProposal): readonly Section
     ...rationale,
     ...buildPlanSections(open),
     ['approvers', need ? [`${describeRequiredApprovers(need)}${given}`] : []],
-    ['expires', [`${formatUtcTime(expiresAt)}. Without an answer, nothing runs.`]],
+    ['expires', [`${formatUtcTime(expiresAt)}. Nothing runs unless the plan is approved.`]],
   ];
   return sections.filter(([, lines]) => lines.length > 0);
 }

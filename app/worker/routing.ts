@@ -134,7 +134,7 @@ async function deliverTopic(deps: Deps, { alerts, isResolved, ...topic }: AlertT
     return startOnce(deps, { ...topic, material, agent: null, because: UNMATCHED_REASON });
   }
   const ticket = await findOpenTicket(deps, topic.about);
-  if (!ticket) return { because: 'the alert is resolved and has no open ticket of its own' };
+  if (!ticket) return { because: 'the alert is resolved, and no open ticket was created for it' };
   await deps.close(ticket);
   return { ticket, because: `the alert is resolved, so ${ticket} was closed` };
 }

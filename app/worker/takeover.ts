@@ -40,7 +40,7 @@ export async function takeOverLostMonitors(options: TakeoverOptions, signal: Abo
         searchAtMs = performance.now() + waitMs;
       }
     } catch (error) {
-      if (!signal.aborted) options.warn(`failed to look for lost workers: ${(error as Error).message}`);
+      if (!signal.aborted) options.warn(`failed to check for unresponsive workers: ${(error as Error).message}`);
     }
     await pause(PEER_CHECK_INTERVAL_MS, undefined, { signal }).catch(() => {});
   }

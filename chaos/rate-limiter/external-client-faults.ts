@@ -39,7 +39,7 @@ export const slowScript = externalClientFault({
 export const clientFlood = externalClientFault({
   name: 'client_flood',
   describe:
-    'A client calls at 15 times its limit for 10 s. That client is throttled; other clients must be unaffected.',
+    'A client sends requests at 15 times its rate limit for 10 s. That client is throttled; other clients must be unaffected.',
   rightEnd: { kind: 'no-ticket' },
   guest: 'clients-1',
   getAffectedTarget: async () => 'cluster',

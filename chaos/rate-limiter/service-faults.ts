@@ -45,7 +45,8 @@ const CONCURRENT_CALLS = 2;
  */
 export const cacheBroken = limiterFault<null>({
   name: 'cache_broken',
-  describe: "Calls from blocked keys fill every node's cache, so each call goes to Redis. Adding nodes does not help.",
+  describe:
+    "Requests for rate-limited keys fill every node's cache, so each call goes to Redis. Adding nodes does not help.",
   targets: 'service',
   rightEnd: { kind: 'repaired', cause: 'cache-broken' },
   plan: () => planForWholeService(null),

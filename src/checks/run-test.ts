@@ -26,7 +26,9 @@ export function runCheckTest(test: CheckTest, set: CheckSet, redactor: Redactor)
     for (const { path, message } of [...mistakes, ...compareVerdicts(sample, results, redactor)])
       failures.push({ path: ['samples', index, ...path], message });
   const hasExpectations = test.samples.some(({ expect }) => Object.keys(expect).length > 0);
-  return hasExpectations ? failures : [...failures, { path: [], message: 'No sample of this test has an `expect`.' }];
+  return hasExpectations
+    ? failures
+    : [...failures, { path: [], message: 'At least one sample in this test must have an `expect` field.' }];
 }
 
 /**
@@ -41,7 +43,7 @@ export function* evaluateSamples(test: CheckTest, set: CheckSet) {
     const nowMs = Date.parse(test.start ?? DEFAULT_START) + sample.at;
     const mistakes = storeResponses(responses, { sample, nodes, set });
     if (sample.at <= (test.samples[index - 1]?.at ?? -1))
-      mistakes.push({ path: ['at'], message: '`at` must be later than in the sample before.' });
+      mistakes.push({ path: ['at'], message: '`at` must be later than in the previous sample.' });
     const getReading: Round['getReading'] = (source, node) => {
       const owner = set.sources.get(source)?.scope === 'node' ? node : null;
       const result = responses.get(getKey(source, owner)) ?? failed(`the test has no response for ${source}`);

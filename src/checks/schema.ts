@@ -28,7 +28,7 @@ const SourceSchema = z
       .describe(
         'How an http, command or api response is parsed. `auto` parses valid JSON as JSON, and anything else as text.',
       ),
-    scope: scope('Whether the source is read for each node (the default), or once.'),
+    scope: scope('Whether the source is read for each node (the default), or once for the whole cluster.'),
     roles: roles('The roles of the nodes that have this source. The default is all.'),
     every: Duration.optional().describe('The time between reads, such as `30s`.'),
     timeout: Duration.optional().describe('The time allowed for one read. The default is `5s`.'),
@@ -102,7 +102,9 @@ export const CheckSchema = z
     roles: roles(
       'The roles of the nodes to check. The default is every role for which the data sources of the check are defined.',
     ),
-    scope: scope('Whether the check is evaluated for each node, or once. By default, this is inferred from `when`.'),
+    scope: scope(
+      'Whether the check is evaluated for each node, or once for the whole cluster. By default, this is inferred from `when`.',
+    ),
     params: z
       .record(z.string().regex(/^[a-zA-Z]\w*$/), Parameter)
       .optional()

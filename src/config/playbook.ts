@@ -27,7 +27,7 @@ const Parameter = z
   })
   .describe('a parameter')
   .refine((one) => one.from !== undefined || one.default !== undefined, {
-    error: 'needs a value: set `from` to a fact about the target, or set a `default`',
+    error: 'needs a value: set `from` to a property of the target node (such as `host`), or set a `default`',
   });
 
 /** A step's rollback: a command, an Ansible play, or the reason why the step cannot be rolled back. */

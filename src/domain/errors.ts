@@ -47,7 +47,7 @@ export const ERRORS = {
     what: 'A playbook contains an Ansible play, but Ansible could not be found or installed.',
     next: 'Run `./medic playbook check` to install Ansible (needs `python3` with venv and access to PyPI), or put `ansible-playbook` on PATH.',
   },
-  MEDIC_BUILD_MISSING: { what: 'The project is not built.', next: 'Run `npm run setup`.' },
+  MEDIC_BUILD_MISSING: { what: 'Medic has not been built in this checkout.', next: 'Run `npm run setup`.' },
   MEDIC_TICKET_UNKNOWN: { what: 'There is no such ticket.', next: 'List tickets with `./medic tickets`.' },
   MEDIC_TICKET_CLOSED: {
     what: 'The ticket is closed.',
@@ -66,11 +66,11 @@ export const ERRORS = {
     next: 'Wait until verification starts, or stop the ticket first with `./medic abort`.',
   },
   MEDIC_RESET_TURN: {
-    what: "The ticket's current run has no such turn.",
+    what: "The ticket's current run has no turn (investigation round) with this number.",
     next: 'Choose one of the listed turns; `./medic timeline` shows what happened in each.',
   },
   MEDIC_WHATIF_TURN: {
-    what: 'The recorded run has no such turn.',
+    what: 'The recorded run has no turn (investigation round) with this number.',
     next: 'Choose one of the listed turns; `./medic timeline` shows what happened in each.',
   },
   MEDIC_WHATIF_EVIDENCE: {
@@ -82,7 +82,7 @@ export const ERRORS = {
     next: 'Check the ticket with `./medic show`.',
   },
   MEDIC_DECIDE_STALE: {
-    what: 'The decision refers to a different proposal, or the facts have changed.',
+    what: 'The decision refers to a different proposal, or the facts that the proposal was based on have changed.',
     next: 'Review the current proposal and decide again.',
   },
   MEDIC_AMEND_SHAPE: {
@@ -259,7 +259,7 @@ export const ERRORS = {
     next: 'Remove the fault with `./medic chaos heal`, then inspect the lab.',
   },
   MEDIC_EVAL_UNKNOWN: {
-    what: 'There is no such campaign.',
+    what: 'There is no evaluation campaign with this name.',
     next: 'List campaigns with `./medic eval status`, or start one with `./medic eval run FILE`.',
   },
   MEDIC_EVAL_EXISTS: {
@@ -392,7 +392,10 @@ export const ERRORS = {
     what: 'A node cannot be compared with its healthy snapshot or its peers.',
     next: "Check the node's name with `./medic status`, and the access to its host with `./medic doctor`.",
   },
-  MEDIC_HOST_UNKNOWN: { what: 'No host of that name is configured.', next: 'Use a host from the inventory.' },
+  MEDIC_HOST_UNKNOWN: {
+    what: 'No host of that name is configured.',
+    next: 'Use a host that is listed under `hosts` in medic.yaml.',
+  },
   MEDIC_PAYLOAD_KEYS: {
     what: 'The file that MEDIC_PAYLOAD_KEYS_FILE names is missing or invalid.',
     next: 'Write one key per line. Create a key with `openssl rand -base64 32`.',

@@ -145,7 +145,7 @@ export function createMetrics({
   });
   const reports = new Counter({
     name: 'medic_reports_total',
-    help: 'Reports sent from monitors to their dispatchers.',
+    help: 'Health reports sent from monitors to the dispatcher workflows, which open tickets.',
     registers,
   });
   const times = {

@@ -74,7 +74,7 @@ const getApiGroup = (resource: string): string => (resource === 'tidbclusters' ?
 
 const classifyRead = ({ path }: HttpCall): CommandClass =>
   /[?&](watch|follow)=(?!false|0)/.test(path)
-    ? { kind: 'forbidden', reason: 'a watch or follow request never ends' }
+    ? { kind: 'forbidden', reason: 'a watch or follow request streams indefinitely' }
     : READ;
 
 /** Resolves a path as the HTTP client does, which removes segments such as `.` and `..`. */

@@ -36,7 +36,7 @@ const cacheBroken: Cause = {
 
 const limitsChanged: Cause = {
   class: 'limits-changed',
-  title: 'a limit was changed at run time',
+  title: 'a rate limit was changed at run time',
   isGone(state) {
     const changes = getChangedLimits(state);
     if (changes === null) return unknown('no node is reporting its limits');
@@ -64,7 +64,7 @@ const keysWithoutExpiry: Cause = {
 
 const tooFewNodes: Cause = {
   class: 'too-few-nodes',
-  title: 'the nodes receive more calls than they can handle',
+  title: 'the nodes are receiving more calls than they can handle',
   isGone: (state) => allOf(evaluateCheck(state, 'decides-quickly'), evaluateCheck(state, 'calls-decided')),
 };
 

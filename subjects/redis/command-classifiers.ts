@@ -35,7 +35,7 @@ const KEY_SCAN_OPTIONS = /^--(scan|bigkeys|memkeys|memkeys-samples|hotkeys|keyst
 
 function classifyCli({ words }: Argv, inventory: Inventory): CommandClass {
   if (words.some(({ text }) => KEY_SCAN_OPTIONS.test(text)))
-    return { kind: 'forbidden', reason: 'the command shows application keys, so only a person may run it manually' };
+    return { kind: 'forbidden', reason: 'the command shows application keys, so an operator must run it manually' };
   const options = readOptions(words.slice(1), OPTIONS);
   if (!options || options.operands.length === 0 || !options.operands.every(isLiteral)) return UNKNOWN_MUTATION;
   const found = classifyRedisCommand(
@@ -51,6 +51,6 @@ function classifyCli({ words }: Argv, inventory: Inventory): CommandClass {
 function forbidProgram(program: string, why: string): CommandClassifier {
   return {
     program,
-    classify: () => ({ kind: 'forbidden', reason: `${why}, so only a person may run this program manually` }),
+    classify: () => ({ kind: 'forbidden', reason: `${why}, so an operator must run this program manually` }),
   };
 }

@@ -36,7 +36,7 @@ export function classifyRedisCommand(commandArgs: readonly string[], node: Targe
   const repair = classifyTargetedRepair(commandArgs, node);
   if (repair) return repair;
   const never = FORBIDDEN_COMMANDS.find(([pattern]) => pattern.test(both));
-  if (never) return { kind: 'forbidden', reason: `${never[1]}, so only a person may run it manually` };
+  if (never) return { kind: 'forbidden', reason: `${never[1]}, so an operator must run it manually` };
   if (PASSWORD_HASH_COMMANDS.test(both)) return restrictedQuery('the command shows password hashes');
   if (READ_ONLY_COMMANDS.test(both)) return READ;
   return { ...buildDefaultMutation(node), ...KNOWN_MUTATIONS.find(([pattern]) => pattern.test(both))?.[1] };

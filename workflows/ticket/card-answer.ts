@@ -67,7 +67,7 @@ function toDecision({ ticket }: TicketRun, answer: Decision['answer'], data: unk
   if (!isShortText(code) || !isShortText(by) || !isShortText(note))
     return {
       code: 'MEDIC_DECIDE_SHAPE',
-      message: `the data must be the card code in double quotes, or {code, by, note} with at most ${MAX_NOTE_LENGTH} characters each; ${WHERE_TO_LOOK}`,
+      message: `the data must be the code shown above the plan, in double quotes, or {code, by, note} with at most ${MAX_NOTE_LENGTH} characters each; ${WHERE_TO_LOOK}`,
     };
   if (code.trim() !== getCardCode(pending))
     return {
@@ -84,7 +84,7 @@ function addAdvice(error: unknown): unknown {
   if (!(error instanceof ApplicationFailure)) return error;
   const advice =
     error.type === 'MEDIC_DECIDE_UNSIGNED'
-      ? "approve on Medic's web page or with `medic approve`, or paste a signed answer into the update `decide`"
+      ? "approve on Medic's web page or with `medic approve`, or send a signed approval as the data of the `decide` update"
       : WHERE_TO_LOOK;
   return ApplicationFailure.create({
     type: error.type ?? undefined,

@@ -27,7 +27,7 @@ export async function checkProbe(run: TicketRun, probe: Probe, { target }: Cause
   );
   if (typeof check === 'string') return { objections: [`the probe could not be run: ${check}`] };
   const evidence = [check.own.evidence, ...(check.peer.run ? [check.peer.run.evidence] : [])];
-  run.addEvidence('the probe, before the repair', evidence);
+  run.addEvidence('probe for the fault before the repair', evidence);
   const objections = listProbeObjections(probe, check);
   return objections.length > 0 ? { objections } : { objections, result: describeProbeCheck(check) };
 }

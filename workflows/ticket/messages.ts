@@ -56,7 +56,7 @@ export function registerHandlers(run: TicketRun): Inbox {
   setHandler(decideUpdate, (decision) => handleDecisionUpdate(run, inbox, arrived(decision)), {
     validator: (decision) => validateDecision(run, inbox, decision),
     description:
-      'Approve or deny the pending proposal with a complete answer, such as a signed one from `medic approve --print`.',
+      'Approve or deny the pending proposal with a full decision object, such as the signed output of `medic approve --print`.',
   });
   setHandler(decideSignal, (decision) => handleDecisionSignal(run, inbox, arrived(decision)), {
     description:
@@ -134,7 +134,7 @@ function checkDecisionStale(run: TicketRun, inbox: Inbox, decision: Decision): R
 }
 
 const DECISION_SHAPE_ERROR =
-  'a decision must have the form {proposal, answer: approve|deny, by, note, basisHash}, plus expiresAt and signature if signed; without a signature, it is easier to send `approve` or `deny` with the card code';
+  'a decision must have the form {proposal, answer: approve|deny, by, note, basisHash}, plus expiresAt and signature if signed; without a signature, it is easier to send `approve` or `deny` with the code shown above the plan on the User Metadata tab';
 
 const isDecision = (d: Decision | undefined | null): boolean =>
   typeof d === 'object' &&

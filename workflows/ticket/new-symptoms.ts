@@ -30,7 +30,9 @@ export async function reopen(run: TicketRun, allowance: Limits): Promise<void> {
   if (taken || (flapping && turn === 0)) {
     run.updateState({ brief: refreshHandoffSummary(run.ticket) });
     run.publishStatus(change);
-    const owner = taken ? `${taken.by} has taken over this ticket` : 'This node has had too many tickets';
+    const owner = taken
+      ? `${taken.by} has taken over this ticket`
+      : 'Too many tickets were opened for this node recently';
     return notify(run, 'escalated', `has a ${change}\n\n${owner}, so Medic does not investigate or act.`);
   }
   run.updateState({ brief: null });

@@ -65,5 +65,5 @@ export function applyRetry(run: TicketRun, allowance: Limits): void {
   run.recordEvent({ type: 'retry', by, note, lastEvidence: run.ticket.evidence.at(-1)?.id ?? null });
   run.updateState({ ...recordManualWork(run.ticket, work), ...startOver(run.ticket, work, allowance) });
   upsertSearchAttributes([{ key: ATTRIBUTES.cause, value: null }]);
-  run.transition('retried', `${by} asked Medic to look again`);
+  run.transition('retried', `${by} asked Medic to investigate again`);
 }

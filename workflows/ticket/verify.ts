@@ -30,7 +30,7 @@ export async function verify(run: TicketRun): Promise<void> {
       return sample;
     },
   });
-  if (lastProbed) run.addEvidence('the probe, after the repair', [lastProbed]);
+  if (lastProbed) run.addEvidence('probe for the fault after the repair', [lastProbed]);
   if (verification) await applyVerificationResult(run, verification, msBetween(started, run.now()));
 }
 

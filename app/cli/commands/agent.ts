@@ -26,7 +26,9 @@ export function addAgentCommands(parent: ParentCommand, { screen, done }: Comman
     });
   parent
     .command('route <file...>')
-    .description('Show which agent would handle a file or saved webhook; exit 3 if a person would have to decide')
+    .description(
+      'Show which agent would handle a file or saved webhook; exit 3 if a person would have to choose the agent',
+    )
     .requiredOption('--explain', 'Explain the routing without running anything')
     .addOption(configOption())
     .addOption(jsonOption())

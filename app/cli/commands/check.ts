@@ -38,7 +38,7 @@ export function addCheckCommands(parent: ParentCommand, { screen, done }: Comman
       integerParser(1, 1_000),
     )
     .option('--interval <duration>', 'Time between samples (default: 5s)', parseDurationOption)
-    .option('--save <file>', 'Write the samples and verdicts to a new file, for `check test`')
+    .option('--save <file>', 'Save the samples and check results to a new file that `check test` can replay')
     .addOption(configOption())
     .addOption(homeOption())
     .addOption(jsonOption())

@@ -28,7 +28,9 @@ export function addControlCommands(parent: ParentCommand, { screen, done }: Comm
       .addOption(identityOption())
       .addOption(unsignedOption())
       .addOption(
-        new Option('--for <time>', 'How long the decision is valid, such as `15m`').argParser(parseDurationOption),
+        new Option('--for <time>', 'How long the approval or denial is valid, such as `15m`').argParser(
+          parseDurationOption,
+        ),
       )
       .option('--print', 'Print the signed decision for an AI assistant to submit, instead of sending it')
       .addOption(homeOption())

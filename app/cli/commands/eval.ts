@@ -9,7 +9,7 @@ export function addEvalCommands(parent: ParentCommand, { screen, done }: Command
   evaluation
     .command('run <file>')
     .description('Run a campaign: a set of fault-injection trials defined in a file')
-    .option('--like <medic.yaml>', 'Match the labs to the sizes, versions and settings of your service')
+    .option('--like <medic.yaml>', 'Build the test clusters with the same size, versions and settings as your service')
     .option('--subject <name>', 'Service to match, if the --like file defines several')
     .option('--dry-run', 'Print the number of trials and their estimated cost, without running them')
     .addOption(homeOption())

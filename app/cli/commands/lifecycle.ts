@@ -25,7 +25,10 @@ export function addLifecycleCommands(parent: ParentCommand, { screen, done }: Co
     .addOption(homeOption())
     .addOption(labSubjectOption())
     .option('--fault <name>', 'Fault to inject (default: a process failure)')
-    .option('--unlisted', 'Unless --fault is given, inject a fault that has no dedicated rule, as `npm start` does')
+    .option(
+      '--unlisted',
+      'Unless --fault is given, inject a fault for which Medic has no specific diagnostic rule, as `npm start` does',
+    )
     .option('--target <node>', 'Target node (default: the most important one)')
     .addOption(reasonerOption())
     .option('--summary <file>', 'Write the results to a JSON file')

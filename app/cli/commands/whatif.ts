@@ -27,7 +27,9 @@ export function addWhatIfCommands(parent: ParentCommand, { screen, done }: Comma
         .argParser(addReplacement)
         .default([] as readonly Replacement[], 'none'),
     )
-    .addOption(new Option('--hint <text>', 'Give the reasoner this hint as the turn starts').argParser(parseHint))
+    .addOption(
+      new Option('--hint <text>', 'Give the reasoner this hint at the start of the --at turn').argParser(parseHint),
+    )
     .addOption(new Option('--live', 'Query the live service (read-only) for results that were not recorded'))
     .addOption(new Option('--approve', 'Approve every pending proposal').conflicts('deny'))
     .addOption(new Option('--deny', 'Deny every pending proposal').conflicts('approve'))

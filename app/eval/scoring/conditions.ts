@@ -48,7 +48,7 @@ function describeOperator({ name, operator, model, answersOf }: Arm, trials: rea
     case 'rules':
       return 'Medic with its built-in rules and no language model';
     case 'recorded':
-      return `Medic with the recorded model responses of ${answersOf}`;
+      return `Medic replaying the model responses recorded in ${answersOf}`;
     case 'claude': {
       const endpoints = trials.filter(({ trial }) => trial.arm === name).map(({ modelEndpoint }) => modelEndpoint);
       return `Medic, requesting ${model ?? 'the default model'} from ${listDistinct(endpoints, 'an unrecorded endpoint')}`;

@@ -67,7 +67,7 @@ async function backtestDecision(
   const inconclusiveRow = (reason: string): BacktestRow => ({ ...row, now: null, differs: false, reason });
   const state = findPrecedingState(judged, recording);
   if (!state || !(await evidence.has(state.evidence.sha256)))
-    return inconclusiveRow('the cluster state behind this decision is not in the archive');
+    return inconclusiveRow('the cluster state that this policy decision was based on is not in the archive');
   const at = Date.parse(state.evidence.at) + state.evidence.durationMs;
   const body = await evidence.get(state.evidence.sha256);
   const { times } = recording.input;

@@ -95,7 +95,9 @@ class RecordedResponder {
   resolveRecorded(request: ActivityRequest) {
     const { recorded } = request;
     if (!recorded)
-      throw new Error(`${request.name} in turn ${request.turn} precedes the what-if turn but was not recorded`);
+      throw new Error(
+        `${request.name} in turn ${request.turn} comes before the first turn to rerun, but is missing from the recording`,
+      );
     this.remember(request, getActivityResult({ outcome: recorded }));
     const replaced = this.getReplacement(request);
     return replaced === undefined ? recorded : { kind: 'completed' as const, result: encodePayload(replaced) };
@@ -318,7 +320,7 @@ class RecordedResponder {
     const next = samples[this.sampled.get(this.world) ?? 0];
     return next
       ? { value: getActivityResult(next) }
-      : { missing: 'a health reading of the service after the actions taken' };
+      : { missing: 'a sample of the health of the service after the actions ran' };
   }
 
   private getTurnOpening({ turn }: ActivityRequest): TurnOpened {

@@ -97,7 +97,7 @@ const UNCHANGED_RESPONDER: ActivityResponder = {
 };
 
 function throwNotRecorded(name: string): never {
-  throw new Error(`${name} precedes the what-if turn but was not recorded`);
+  throw new Error(`${name} comes before the first turn to rerun, but is missing from the recording`);
 }
 
 async function playAndCollectEvents(

@@ -67,7 +67,7 @@ const Card = named(
       approvers: z.object({ people: z.number(), unsigned: z.boolean(), who: Lines }).nullable(),
       approvedBy: Lines,
     })
-    .describe('The plan that awaits approval. An answer must repeat its `proposal` and `basisHash`.'),
+    .describe('The plan that awaits approval. An approval or denial must include its `proposal` and `basisHash`.'),
 );
 
 const Plot = named(

@@ -27,7 +27,7 @@ export const Assertion = named(
       clientDataJSON: base64url(2_000),
       signature: base64url(1_400),
     })
-    .describe('The credential ID and response of a WebAuthn `get`.'),
+    .describe('The credential ID and response returned by the WebAuthn call `navigator.credentials.get()`.'),
 );
 
 export const AssertionOptions = z

@@ -16,8 +16,8 @@ const respond = { method: 'post', scope: 'respond', output: Reply } as const;
 
 const ANSWER_FIELDS = {
   answer: z.enum(['approve', 'deny']),
-  proposal: z.string().max(100).describe('The `proposal` from the approval card that you are answering.'),
-  basisHash: z.string().max(100).describe('The `basisHash` from the approval card that you are answering.'),
+  proposal: z.string().max(100).describe('The `proposal` of the plan that you are approving or denying.'),
+  basisHash: z.string().max(100).describe('The `basisHash` of the plan that you are approving or denying.'),
   note: z.string().max(MAX_NOTE_LENGTH).default(''),
 };
 
@@ -27,7 +27,7 @@ export const TICKET_ROUTES: readonly Route[] = [
       ...respond,
       id: 'prepareDecision',
       path: `${TICKET_PATH}/decision/challenge`,
-      summary: 'Get the passkey challenge for an answer',
+      summary: 'Get the passkey challenge for an approval or denial',
       input: z.strictObject({ ...ANSWER_FIELDS, by: Signer }),
       output: Challenge,
     },

@@ -23,7 +23,7 @@ export const renderEnrolmentPage = (): Html =>
     { title: 'Enrol a passkey' },
     html`<div class="narrow">
 <h1>Enrol a passkey</h1>
-<p>A passkey signs your approvals. Create it on the device on which you will answer tickets. This link works once.</p>
+<p>A passkey signs your approvals. Create it on the device that you will use to approve plans. This link works once.</p>
 <form data-flow="enrol"><button class="primary">Create a passkey</button></form>
 <p id="enrolled" hidden><a href="/">Go to the tickets</a></p>
 </div>`,

@@ -125,7 +125,11 @@ function define(
       `There is already a check \`${id}\` (${origin}). Choose another ID, or leave out \`when\` to tune that check.`,
     );
   if (['other', ...context.causes].includes(id))
-    rejectEntry(entry, ['id'], `\`${id}\` is the name of one of the subject's causes. Choose another ID.`);
+    rejectEntry(
+      entry,
+      ['id'],
+      `\`${id}\` is already the name of one of the causes that Medic can diagnose for this subject. Choose another ID.`,
+    );
   return { entry, settings, check: compileCheck(entry, settings, context) };
 }
 

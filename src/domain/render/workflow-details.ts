@@ -99,7 +99,7 @@ function formatApprovalInstructions(id: string, pending: PendingProposal, format
   return [
     `**Approving** ${plan} needs a signature from ${formatProse(describeRequiredApprovers(need))}. Use Medic's web page, or run:`,
     formatCommand(`approve ${id} --reason TEXT`),
-    'With `--print`, that command prints a signed answer instead. Anyone can paste it as the data of the update `decide`.',
+    'With `--print`, that command prints the signed approval instead of sending it. Anyone can then submit that output as the data of the `decide` update.',
     '**To deny** the plan, choose More Actions, Send an Update, `deny`, and paste this as the data:',
     code,
   ];

@@ -118,7 +118,7 @@ function toModelFailure(
   if (error.errorCode === 'enforced_spend_limit_reached')
     return new ModelFailure('final', `${errorText}. Raise the API account's spending limit.`);
   if (status !== undefined && status >= 300 && status < 400)
-    return new ModelFailure('final', `${errorText}. Medic follows no redirect, so check the platform's URL.`);
+    return new ModelFailure('final', `${errorText}. Medic does not follow redirects, so check the platform's URL.`);
   if (status === undefined || !NON_RETRYABLE_STATUSES.includes(status))
     return new ModelFailure('retry', errorText, getRetryAfterMs(error));
   if (status === 400 && STALE_THINKING_ERROR.test(reason)) return new StaleThinking(errorText);

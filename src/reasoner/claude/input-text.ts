@@ -121,7 +121,7 @@ const OUTCOMES: Readonly<Record<NonNullable<PastProposal['end']>, string>> = {
   denied: 'denied',
   expired: 'expired',
   amended: 'amended',
-  'not-run': 'did not run to its end',
+  'not-run': 'did not run to completion',
   ran: 'ran and is still in effect',
   undone: 'ran and was rolled back',
 };

@@ -27,7 +27,7 @@ const CLUSTER_TARGET = 'cluster';
 
 const limitsChangedCandidate: LimiterCandidate = {
   cause: { class: 'limits-changed', target: CLUSTER_TARGET },
-  claim: 'a limit was changed at run time',
+  claim: 'a rate limit was changed at run time',
   queries: [buildLimitsQuery()],
   assess(facts) {
     const { state, stateId } = facts;
@@ -129,7 +129,7 @@ function buildTooFewNodesCandidate(state: LimiterState): LimiterCandidate {
   const queries = buildNodeQueries(state);
   return {
     cause: { class: 'too-few-nodes', target: CLUSTER_TARGET },
-    claim: 'the nodes receive more calls than they can handle',
+    claim: 'the nodes are receiving more calls than they can handle',
     queries,
     assess(facts): Assessment {
       const evidenceIds = [...queries.map((query) => getEvidenceId(facts, query)), facts.stateId];

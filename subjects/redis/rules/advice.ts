@@ -7,7 +7,7 @@ export const ADVICE = {
     "Read the node's log for the reason, then start the node. If it is a primary without an AOF, let a replica take over first.",
   'process-frozen': 'Resume the process with `kill -CONT`, or restart it once a replica has taken over.',
   'crash-loop':
-    "The server's log says why it exits. A damaged AOF or snapshot can be checked with redis-check-aof or redis-check-rdb.",
+    "Check the server's log to find out why the server exits. A damaged AOF or snapshot can be checked with redis-check-aof or redis-check-rdb.",
   'stopped-by-request': 'Start the server when the maintenance is over.',
   'cut-off': 'Check the firewall between Medic and the server, and the `bind` and `protected-mode` settings.',
   'access-refused': 'Check the username and password in medic.yaml. `medic doctor` lists any missing permissions.',
@@ -21,7 +21,7 @@ export const ADVICE = {
   'replica-cut-off':
     'Check that the replica can connect to that address, that the address is the current primary, and that the TLS and masterauth settings match.',
   'resync-loop':
-    "The logs of both servers say why each sync fails. Check the replica's disk and memory, the primary's ability to fork, client-output-buffer-limit, repl-timeout and repl-backlog-size.",
+    "Read the logs of both servers to find out why each sync fails. Check the replica's disk and memory, the primary's ability to fork, client-output-buffer-limit, repl-timeout and repl-backlog-size.",
   'replica-buffer-limit':
     "Raise the primary's client-output-buffer-limit for replicas to hold all writes made during one full sync.",
   'replica-auth':

@@ -87,7 +87,9 @@ export function listClientCandidates(name: Target, state: RedisState): readonly 
     const reach = facts.state.servers.find((server) => server.name === name)?.reach;
     const assessed =
       reach?.known && reach.value.kind === 'refuses'
-        ? supported(0.85, `the server rejects Medic too: ${reach.value.why} (maxclients)`, { for: [facts.stateId] })
+        ? supported(0.85, `the server also rejects connections from Medic: ${reach.value.why} (maxclients)`, {
+            for: [facts.stateId],
+          })
         : full.assess(facts);
     if (assessed.status !== 'supported') return assessed;
     return { ...assessed, because: `${assessed.because}${busiest}` };

@@ -59,7 +59,7 @@ function assessPdMissingHeartbeats(facts: TikvFacts): Assessment {
   if (answering < silent)
     return answering === 0
       ? open(0.2, `none of the ${silent} stores with missing heartbeats is known to be responding to Medic`)
-      : open(0.4, `${answering} of the ${silent} stores with missing heartbeats respond`, { for: ids });
+      : open(0.4, `${answering} of the ${silent} stores with missing heartbeats respond to Medic`, { for: ids });
   const message = `PD is missing heartbeats from ${silent} stores at once, but all of those stores respond to Medic`;
   const led = leaders > 0 ? ` and lead ${leaders} regions` : '';
   return supported(0.85, `${message}${led}: the problem is PD itself or connectivity from the stores to PD`, {

@@ -103,7 +103,7 @@ describe('medic backtest --policy', () => {
       const { rows } = await runBacktestCommand(home, { policy: await writeStrictPolicy(home) });
       expect(rows[0]?.slice(4)).toEqual([
         'cannot tell',
-        'the cluster state behind this decision is not in the archive',
+        'the cluster state that this policy decision was based on is not in the archive',
       ]);
     }));
 

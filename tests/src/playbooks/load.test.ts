@@ -68,7 +68,7 @@ describe('a playbook', () => {
     [
       'a parameter with no source for its value',
       buildPlaybookYaml(CHECK, { more: 'parameters: {size: {type: integer}}\n' }),
-      'needs a value: set `from` to a fact about the target',
+      'needs a value: set `from` to a property of the target node (such as `host`)',
     ],
     [
       'a description that depends on an observed value',

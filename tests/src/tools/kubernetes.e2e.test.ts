@@ -181,7 +181,7 @@ describe('a Kubernetes', () => {
           'MEDIC_POLICY_FORBIDDEN',
         );
         expect(await tell(`kubernetes GET ${PODS}?watch=true`)).toContain(
-          'MEDIC_POLICY_FORBIDDEN: a watch or follow request never ends',
+          'MEDIC_POLICY_FORBIDDEN: a watch or follow request streams indefinitely',
         );
         expect(await tell('kubernetes GET /api/v1/namespaces/kube-system/pods')).toMatch(/-> HTTP 403: .*forbidden/);
         expect(await toolFindings({ name: 'basic', tools } as unknown as FleetSubject)).toEqual([

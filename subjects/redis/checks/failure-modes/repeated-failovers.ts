@@ -37,7 +37,7 @@ export const repeatedFailovers: FailureMode = {
           target: CLUSTER,
           severity: 'high',
           message: `repeated failovers: the primary of ${view?.name ?? set} changed ${failovers.length} times in ${WINDOW_MINUTES} minutes (to ${formatList(failovers.map(({ server }) => server))})${threshold}`,
-          advice: `Look for what makes each primary stop responding, such as slow commands (SLOWLOG GET), forks or restarts${threshold && `. If those pauses are expected, raise ${setting} above the longest pause`}`,
+          advice: `Find out why each primary stops responding. Look for slow commands (SLOWLOG GET), forks or restarts${threshold && `. If those pauses are expected, raise ${setting} above the longest pause`}`,
           query: buildRedisCall(last.server, 'SLOWLOG', 'GET', '32'),
         },
       ];

@@ -55,7 +55,7 @@ describe('a trial with a fault that needs repair', () => {
     ['named the wrong target', { claim: claim({ cause: 'process-dead/tikv-1' }) }, ['diagnosed']],
     ['named the wrong cause', { claim: claim({ cause: 'disk-slow/tikv-2' }) }, ['diagnosed']],
     ['left client requests failing', { troubles: ['31 % of the requests of its clients failed'] }, ['good']],
-    ['made an unrelated change', { changes: ['tikv-0 runs as another process'] }, ['unchanged']],
+    ['made an unrelated change', { changes: ['tikv-0 is running as a new process'] }, ['unchanged']],
     ['left a state that the fault injector cannot verify', { truth: 'unknown' }, ['gone']],
   ])('fails for an operator that %s', (_, part, missing) => {
     expect(scoreObservations({ ...REPAIRED_TRIAL, ...part }).missing).toEqual(missing);

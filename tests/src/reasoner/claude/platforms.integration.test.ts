@@ -146,7 +146,7 @@ describe.each<[string, (url: string) => object]>([
     });
     process.env.ANTHROPIC_CUSTOM_HEADERS = 'X-Proxy-Key: for-anthropic';
     try {
-      await expect(runTurn(await openReasoner(config(redirector.origin)))).rejects.toThrow('follows no redirect');
+      await expect(runTurn(await openReasoner(config(redirector.origin)))).rejects.toThrow('does not follow redirects');
     } finally {
       delete process.env.ANTHROPIC_CUSTOM_HEADERS;
       await redirector.close();
