@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { createReadStream, existsSync } from 'node:fs';
+import { createReadStream, existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import type { ClaudeConfig } from '../../src/config/claude.js';
@@ -21,12 +21,25 @@ export function findOwnCommit(): string | undefined {
 export const identifyBinaries = (files: Readonly<Record<string, string>>): Promise<readonly BinaryIdentity[]> =>
   Promise.all(
     Object.entries(files).map(async ([name, file]) => {
-      const hash = createHash('sha256');
-      for await (const chunk of createReadStream(file)) hash.update(chunk);
       const { stdout } = await execa(file, ['--version'], { reject: false, stdin: 'ignore', timeout: 30_000 });
-      return { name, version: /version:\s*(\S+)/i.exec(stdout)?.[1] ?? null, sha256: hash.digest('hex') };
+      return { name, version: /version:\s*(\S+)/i.exec(stdout)?.[1] ?? null, sha256: await hashFile(file) };
     }),
   );
+
+const hashes = new Map<string, string>();
+
+/** Hashes each version of a file only once, because reading a large binary slows down trials that run in parallel. */
+async function hashFile(file: string): Promise<string> {
+  const { ino, ctimeMs } = statSync(file);
+  const key = `${file} ${ino} ${ctimeMs}`;
+  const known = hashes.get(key);
+  if (known) return known;
+  const hash = createHash('sha256');
+  for await (const chunk of createReadStream(file)) hash.update(chunk);
+  const sha256 = hash.digest('hex');
+  hashes.set(key, sha256);
+  return sha256;
+}
 
 const HOSTED_APIS = { anthropic: 'the Anthropic API', bedrock: 'Amazon Bedrock', vertex: 'Vertex AI' };
 
