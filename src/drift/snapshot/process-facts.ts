@@ -82,7 +82,10 @@ function parseUnit(lines: readonly string[]): ManagerReport {
     isRestartScheduled: get('SubState') === 'auto-restart',
     preparingSinceMs: get('SubState') === 'start-pre' ? getTime('StateChangeTimestamp') : undefined,
     restarts: values.has('NRestarts') ? Number(get('NRestarts')) : null,
-    properties: names.map((name) => [name, get(name)]),
+    // systemd reports the watchdog timeout of the latest run, and `infinity` if it has no record of a run.
+    properties: names
+      .filter((name) => name !== 'WatchdogUSec' || get(name) !== 'infinity')
+      .map((name) => [name, get(name)]),
     failure: isRunning ? null : describeUnitFailure(get),
     runtimeDirs: get('RuntimeDirectory')
       .split(' ')
