@@ -14,7 +14,7 @@ export function buildDiff(input: HostChangeInput, inspection: Inspection): reado
   return [
     ...(isRedirected ? [`the path leads to ${site.realPath}`] : []),
     ...listChangedLines(input, inspection),
-    ...(site.addsCode ? ['this change adds text that the host will execute, so it needs two approvers'] : []),
+    ...(site.addsCode ? ['this change adds a command or code that the host will run, so it needs two approvers'] : []),
     ...(site.confirmSeconds
       ? [`the host rolls this back after ${site.confirmSeconds} s unless Medic can log in again`]
       : []),

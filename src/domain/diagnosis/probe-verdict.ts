@@ -11,7 +11,7 @@ export interface ProbeResponse {
 /** Maximum size of a shell query's output. The rest is discarded. */
 export const MAX_QUERY_OUTPUT_BYTES = 256 * 1024;
 
-/** The exit codes with which `timeout` and a shell report that a command did not run to its end. */
+/** The exit codes with which `timeout` and a shell report that a command did not finish. */
 const NOT_RUN_EXIT_CODES: readonly number[] = [124, 126, 127];
 
 /**

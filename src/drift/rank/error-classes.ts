@@ -102,7 +102,7 @@ const ERROR_CLASSES: readonly ErrorClass[] = [
     kinds: [],
     settings: /^(Watchdog|Runtime(Max)?|TimeoutStart|Type$|(Limit)?CPU$)/i,
   },
-  { name: 'a failure to map the program', pattern: /SEGV/, kinds: [], settings: /^(limit)?as$/i },
+  { name: 'a failure to load the program into memory', pattern: /SEGV/, kinds: [], settings: /^(limit)?as$/i },
   { name: 'a stack overflow', pattern: /stack overflow|overflowed its stack|SEGV/, kinds: [], settings: /stack/i },
   {
     name: 'a failure to set up the sandbox',

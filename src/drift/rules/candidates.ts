@@ -62,7 +62,7 @@ function buildRepair(suspect: Suspect, node: Target, changes: readonly Change[])
   const source = difference.basis === 'peers' ? 'its healthy peers' : 'its last healthy state';
   return {
     title: `revert the change on ${node}: ${describeSuspect(suspect)}`,
-    wouldHaveRefuted: `a comparison in which ${difference.name} is as it was when ${node} was healthy`,
+    wouldHaveRefuted: `a comparison showing that ${difference.name} has not changed since ${node} was healthy`,
     effect: `this change is reverted, so that ${node} matches ${source}; other differences are left alone`,
     risk: describeRisk(changes),
     probe: {

@@ -41,7 +41,7 @@ export const buildProbeCommand = (probes: readonly Probe[]): string =>
     'echo probes ended',
   ].join('; ');
 
-/** Parses the output of {@link buildProbeCommand}. Returns `null` if the command did not run to its end. */
+/** Parses the output of {@link buildProbeCommand}. Returns `null` if the command did not finish. */
 export function parseProbeResults(output: string, probes: readonly Probe[]): readonly ProbeResult[] | null {
   const lines = output.split('\n');
   if (!lines.includes('probes ended')) return null;
