@@ -160,7 +160,7 @@ async function applyNextStep(questionState: QuestionState, step: NextStep): Prom
   const before = new Set(queries.flatMap(({ call }) => (call ? [serializeCall(call)] : [])));
   const calls = step.kind === 'look' ? step.calls : [];
   if (step.kind === 'wait') await pause(Math.min(step.forMs, MAX_WAIT_MS));
-  // Repeating the same queries is only useful after some time has passed.
+  // If every query has already been run, wait one sample interval so that the results have time to change.
   else if (calls.every((call) => before.has(serializeCall(call)))) await pause(subjectContext.watch.sampleMs);
   queries.push(...(await runQueries(inquiry, question.subject, calls)));
   questionState.observation = await inquiry.observeState(question.subject);

@@ -66,8 +66,8 @@ export const amend = (text: string, options: AmendOptions, screen: Screen): Prom
   });
 
 /**
- * The proposal ID, approval facts hash and workflow run ID that an amendment must include. They tie the amendment to
- * the ticket's current state.
+ * Identifies the ticket state that an amendment applies to: the proposal ID, a hash of the facts shown to the approver,
+ * and the workflow run ID.
  */
 type AmendmentTarget = NonNullable<TicketStatus['ownPlan']>;
 

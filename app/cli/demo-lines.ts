@@ -48,8 +48,7 @@ export interface DemoResult {
  */
 export function printDemoResult({ summary, brief, running, home }: DemoResult, screen: Screen): void {
   const printLine = createLinePrinter(screen);
-  // On a terminal, the timeline has just shown the handoff summary and the available commands, so they are not
-  // repeated.
+  // Print the handoff summary only in piped output. On a terminal, the timeline has just shown it.
   if (brief && !screen.isTty) for (const line of brief.split('\n')) printLine('', line);
   const { ticket } = summary;
   printLine(ticket ?? 'end', formatVerdict(summary, screen));

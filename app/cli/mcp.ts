@@ -9,7 +9,7 @@ export interface McpOptions {
   readonly config?: string;
 }
 
-/** Implements `medic mcp`. Serves users' AI assistants over stdin and stdout until the client closes the streams. */
+/** Implements `medic mcp`. Runs an MCP server for AI assistants on stdin and stdout until the client disconnects. */
 export async function mcp({ home, config }: McpOptions, screen: Screen): Promise<number> {
   const server = createMcpServer({ home, configFile: resolveConfigFile(config), warn: screen.err });
   const closed = new Promise<void>((resolve) => {

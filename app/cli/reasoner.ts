@@ -33,7 +33,8 @@ export interface ReasonerFlags {
  */
 export async function selectReasoner(flags: ReasonerFlags, env: Env = process.env): Promise<ReasonerChoice> {
   const claude = await findClaudeConfig(flags).catch((error: unknown): ClaudeConfig => {
-    // Reasoners other than Claude make no paid calls, so they may be used even while medic.yaml is invalid.
+    // Ignore an invalid medic.yaml if the user chose a reasoner other than Claude, since only Claude needs these
+    // settings.
     if (error instanceof MedicError && flags.reasoner && flags.reasoner.kind !== 'claude') return {};
     throw error;
   });

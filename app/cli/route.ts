@@ -29,8 +29,8 @@ export async function explainRoute(
 ): Promise<number> {
   const [agents, medic] = await Promise.all([loadAgents(), loadMedicConfig(resolveConfigFile(config))]);
   const deploys = listMeasurableDeploys(medic);
-  // Read the files separately, because each is routed on its own. Files that are read together are named relative to
-  // their common folder, so a file's name would depend on the other arguments.
+  // Read one file at a time, so that its name does not depend on the other arguments. Given several files,
+  // `readInputFiles` names them relative to their common folder.
   const inputFiles = (await Promise.all(files.map((file) => readInputFiles([file])))).flat();
   for (const { name, unread } of inputFiles) if (unread) screen.err(`could not read: ${name}: ${unread}`);
   const material = inputFiles.filter(({ unread }) => !unread);

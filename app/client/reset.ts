@@ -71,9 +71,8 @@ export async function resetTicket({ client, status, turn, hint, archive }: Reset
 }
 
 /**
- * Notifies the dispatcher that a closed ticket has reopened, so that the dispatcher sends violations to that ticket
- * again. It is not an error if no dispatcher is running, because then no other ticket can be opened for those
- * violations.
+ * Notifies the dispatcher that a closed ticket has reopened, so that it sends violations to that ticket instead of
+ * opening a duplicate. If no dispatcher is running, no duplicate can be opened, so that error is ignored.
  */
 async function notifyDispatcher(client: Client, { ticket, openedAt }: TicketStatus): Promise<void> {
   const reopened: TicketReopened = { ticket, openedAt };
@@ -114,9 +113,8 @@ async function findResetPoint(client: Client, workflowId: string, turn: number):
 }
 
 /**
- * Maps each turn to its reset point: the end of the workflow task that scheduled the turn's observation of the cluster
- * state. The preceding task, which started the turn, is not used, because it may have received a person's answer that a
- * reset would lose. This was confirmed on a real Temporal server.
+ * Maps each turn to its reset point: the end of the workflow task that scheduled the turn's read of the cluster state.
+ * The turn starts one task earlier, but resetting there could discard a person's response that arrived in that task.
  */
 function mapTurnsToEventIds({ events }: History): Map<number, Event['eventId']> {
   const turns = new Map<number, Event['eventId']>();

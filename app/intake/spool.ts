@@ -25,7 +25,7 @@ export interface Spool {
 const FOLDER = 'spool';
 const FILE_NAME = /^\d+-[\w-]+\.json$/;
 const MAX_MESSAGES = 1_000;
-/** A message that still fails after this time is dropped, so that it cannot hold back the others for ever. */
+/** A message that is still undeliverable after this time is dropped, so that it cannot block later messages forever. */
 const MAX_AGE_MS = 24 * 3_600_000;
 
 export function openSpool({ home, known, now, log }: SpoolOptions): Spool {

@@ -73,8 +73,8 @@ async function sendClick({ kind, card, member }: Click, context: AnswerContext):
 }
 
 async function sendHint({ text }: Reply, { ticket, by, client, tickets }: AnswerContext): Promise<string> {
-  // Refuse replies while a person has taken over the ticket. A hint from that person would hand the ticket back to
-  // Medic, which a reply such as "still working on it" is not meant to do.
+  // Refuse replies while a person has taken over the ticket. Replies are sent as hints, and a hint from that person
+  // hands the ticket back to Medic. A remark such as "still working on it" must not trigger that handover.
   if (ticket.taken)
     throw new MedicError(
       'MEDIC_DECIDE_NOT_ALLOWED',

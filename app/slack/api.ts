@@ -74,7 +74,7 @@ const ADVICE: Readonly<Record<string, string>> = {
   missing_scope: 'reinstall the app from the manifest',
 };
 
-/** Classifies an error from a Slack call, or from the work around it. */
+/** Classifies an error thrown by the Slack SDK, or by Medic while it prepares or records a Slack call. */
 export function describeFailure(error: unknown): SlackFailure {
   const uncertain = { code: null, isPermanent: false, isRejected: false, afterMs: null };
   if (error instanceof WebAPIRateLimitedError)

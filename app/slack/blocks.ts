@@ -32,7 +32,7 @@ export const LITERAL_TEXT = { parse: 'none', link_names: false } as const;
 
 type Part = RichTextBlock['elements'][number];
 
-/** Slack rejects an empty text element. */
+/** Builds a text element. Empty text is replaced with a space, because Slack rejects empty elements. */
 const toText = (text: string): RichTextElement => ({ type: 'text', text: text || ' ' });
 
 export const toParagraph = (text: string): Part => ({ type: 'rich_text_section', elements: [toText(text)] });

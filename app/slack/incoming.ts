@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import type { MessageRef } from './records.js';
 
-/** Something that a Slack member did in a thread. */
+/** A button click or reply by a Slack user in a thread. */
 interface MemberAction {
   /** The action's ID, which stays the same if Slack delivers the action more than once. */
   readonly id: string;

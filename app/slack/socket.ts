@@ -10,7 +10,7 @@ import { buildClientOptions, describeFailure, REQUEST_TIMEOUT_MS, SILENT_LOGGER 
 export interface SocketOptions {
   readonly getApp: () => Promise<SlackAppConfig>;
   readonly env: Env;
-  /** Receives the payload of each envelope. It must not throw. */
+  /** Receives the payload of each Socket Mode message from Slack. It must not throw. */
   readonly onPayload: (payload: unknown) => void;
   /** Pause before reconnecting. It doubles with each failure in a row. */
   readonly pauseMs: number;

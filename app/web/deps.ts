@@ -33,7 +33,7 @@ export interface WebDeps {
   readonly readAccess: () => Promise<AccessList>;
   /** Values to mask in everything that is shown. */
   readonly secrets: readonly string[];
-  /** The codec to offer to the Temporal UI. Omitted if there are no payload keys. */
+  /** The codec that the Temporal UI can call to decrypt payloads. Omitted if no encryption keys are configured. */
   readonly codec?: PayloadCodec;
   readonly warn: (message: string) => void;
   readonly now: () => number;

@@ -58,7 +58,7 @@ export async function startWeb({ home, configFile, subjectContexts, ...given }: 
   );
   const respond = getRequestListener(
     (request, { incoming }) => app.fetch(request, { address: incoming.socket.remoteAddress ?? '' }),
-    // By default, the adapter replaces the global Request and Response, which the worker's HTTP clients use.
+    // Stop Hono from replacing the global `Request` and `Response` classes, which the worker's HTTP clients use.
     { overrideGlobalObjects: false },
   );
   const listening = await listen(server, { ...settings.listen, words: `port ${settings.listen.port} of the web page` });

@@ -22,8 +22,8 @@ export interface FleetViewOptions {
 export function createFleetView({ client, subjects, isWatchedHere, onUnwatched, now }: FleetViewOptions): FleetView {
   const [first = ''] = subjects;
   /**
-   * Time at which this worker first saw each subject unmonitored. A monitor's own start time cannot be used, because a
-   * monitor that keeps failing also keeps restarting.
+   * Time at which this worker first saw each subject unmonitored. The monitor's start time would understate the outage,
+   * because it is reset every time a failing monitor restarts.
    */
   let unwatchedMs: ReadonlyMap<string, number> = new Map();
   return {

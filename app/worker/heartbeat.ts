@@ -28,7 +28,7 @@ const RETRY_MS = 1_000;
 const POLL_TIMEOUT_MS = 20_000;
 const GOODBYE_TIMEOUT_MS = 1_000;
 
-/** Registers this worker with Temporal. Call this before the worker accepts monitors. */
+/** Registers this worker with Temporal. Call this before the worker starts to accept monitoring tasks. */
 export async function registerWorker(options: WorkerHeartbeatOptions): Promise<WorkerHeartbeat> {
   const { client, timeoutMs, warn } = options;
   let lapses = 0;

@@ -183,8 +183,8 @@ function buildRouting(
 }
 
 /**
- * Some alerts name the component that reported a problem rather than the component that is broken. Changes the target
- * of such an alert to the broken component. The alert's fingerprint is still based on the original name.
+ * Points each alert at the broken component, since some alerts name the component that reported the problem instead.
+ * The alert's fingerprint does not change.
  */
 function retargetAlerts(alerts: AlertReport, subjectContexts: SubjectContexts): AlertReport {
   const resolveTarget = subjectContexts.get(alerts.subject)?.getAlertTarget;

@@ -219,7 +219,7 @@ const common = {
   interceptors: { activity: [...(tracer ? [tracer.interceptor] : []), createFailureRedactor({ known: secrets })] },
 };
 const countEvent = createEventCounter(metrics);
-// Only a worker that serves the web page loads the web framework. It loads while the workflow thread starts.
+// Import the web server only if it is enabled. The import is awaited later, so that it overlaps with worker start-up.
 const webModule = settings.web && import('../web/server.js');
 const mainWorker = await Worker.create({
   ...common,

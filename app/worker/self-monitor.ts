@@ -128,8 +128,9 @@ export function createSelfMonitor(options: SelfMonitorOptions): SelfMonitor {
   }
 
   /**
-   * Notifies operators when the shared store fails or recovers. A failed store cannot record that the notification was
-   * sent, so only the sending worker knows about it, and that worker must also announce the recovery.
+   * Notifies operators when the shared store fails or recovers. The worker that reports the failure must also report
+   * the recovery: the failure notification cannot be recorded while the store is down, so no other worker knows about
+   * it.
    */
   async function checkStore(): Promise<void> {
     const problem = store?.getProblem() ?? null;
@@ -194,7 +195,7 @@ export function createSelfMonitor(options: SelfMonitorOptions): SelfMonitor {
 
 /**
  * Checks whether the monthly total and every agent's budget allow spending without a warning. Per-ticket budgets are
- * ignored, because they never reset or get a higher limit, unlike the monthly and agent budgets.
+ * ignored, because an exhausted one never recovers and would keep the result false.
  */
 const isBudgetOpen = ({ total, agents }: BudgetView): boolean =>
   [total, ...agents].every(({ state }) => state === 'open');

@@ -69,8 +69,8 @@ const buildSettingsSchema = () =>
 export type WorkerSettings = z.infer<ReturnType<typeof buildSettingsSchema>>;
 
 /**
- * Default wait times. Approvers have 30 minutes to answer. While a subject is frozen, a ticket asks for permission to
- * act every 2 seconds.
+ * Default wait times. Approvers have 30 minutes to answer. While a freeze blocks actions on a subject, a ticket checks
+ * every 2 seconds whether it may act.
  */
 export const DEFAULT_WAITS: WorkerSettings['waits'] = {
   remindMs: 10 * 60_000,

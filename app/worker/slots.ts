@@ -17,7 +17,10 @@ export const watchSlots = (subjects: number): Slots => ({
   activityTaskPollerBehavior: { type: 'simple-maximum', maximum: 1 },
 });
 
-/** Maximum number of subjects for which the short heartbeat timeout is used. A worker with more is often busy. */
+/**
+ * Maximum number of subjects for which the short heartbeat timeout is used. A worker with more subjects is often busy,
+ * so its heartbeats may be late.
+ */
 const SMALL_FLEET_SIZE = 10;
 
 /**

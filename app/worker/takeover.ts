@@ -34,8 +34,8 @@ export async function takeOverLostMonitors(options: TakeoverOptions, signal: Abo
       if (await hasLostPeer()) searchAtMs = 0;
       if (performance.now() >= searchAtMs) {
         const { searched, released } = await search();
-        // Search again at once if any monitors were released. A lost worker's last poll can stay open, so Temporal may
-        // assign one of them back to that worker.
+        // Search again at once if any monitors were released. Temporal may assign a released monitor back to the lost
+        // worker, because that worker's last request for tasks can still be open.
         const waitMs = released > 0 ? 0 : Math.max(SEARCH_INTERVAL_MS.least, searched * SEARCH_INTERVAL_MS.perSubject);
         searchAtMs = performance.now() + waitMs;
       }

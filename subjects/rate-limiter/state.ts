@@ -56,7 +56,10 @@ export interface LimitChange {
   readonly now: string;
 }
 
-/** Results reported by the clients, which know the agreed limits. */
+/**
+ * Results reported by the rate limiter's clients. They know what their limits should be, so they can detect wrong
+ * decisions.
+ */
 export interface ClientReport {
   readonly tenants: readonly Tenant[];
   /** The p95 latency of calls from clients that stay within their limits, or `null` if there were none. */

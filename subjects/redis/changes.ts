@@ -15,8 +15,8 @@ const SERVER_ROLES = ['primary', 'replica', 'unknown'];
 export const REDIS_CHANGES: ChangeSupport<RedisState> = {
   getSettingAccess(_, node, name) {
     if (UNSAFE_SETTING.test(name)) return { refusal: `changing ${name} could overwrite files or lock Medic out` };
-    // Replace digits with a letter for this check only. Setting names may contain digits, but the classifier treats
-    // `CONFIG GET` as read-only only if the name consists of letters and hyphens.
+    // Use the command classifier to detect settings that may be passwords. It accepts only letters and hyphens in a
+    // setting name, so replace any digits first, or a harmless name with a digit would be refused.
     if (classifyRedisCommand(['CONFIG', 'GET', name.replaceAll(/\d/g, 'x')], node).kind !== 'read')
       return { refusal: `${name} may be a password` };
     return {

@@ -149,7 +149,8 @@ function classifyConfigSet([name = '', ...rest]: readonly string[], node: Target
   const setting = SETTINGS.find((one) => one === name.toLowerCase());
   if (rest.length !== 1 || !setting || node === null)
     return { ...buildDefaultMutation(node), reversible: setting !== undefined };
-  // Changing a setting restarts no node and moves no data, so no other cause has to be ruled out first.
+  // Leave `capacity` unset, because changing a setting restarts no node and moves no data. The policy therefore does
+  // not require other causes to be ruled out before this change.
   return {
     kind: 'mutate',
     influence: { touches: [buildSettingTarget({ name: node }, setting)], takesAway: [] },

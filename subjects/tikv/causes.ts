@@ -233,9 +233,9 @@ export const CAUSES: readonly CauseClass<ClusterState>[] = [
 ].map((cause) => ({ ...cause, advice: ADVICE[cause.class] }));
 
 /**
- * Root causes that can produce other symptoms, such as slowness, leader imbalance or missing replicas. They make the
- * cluster look as if its healthy stores were too few or too busy. The queries for these causes also detect a store that
- * was stopped on request and a PD without quorum.
+ * Root causes to rule out before concluding that the cluster has too few stores or too much load. They produce the same
+ * symptoms, such as slowness, leader imbalance or missing replicas. The queries for these causes also detect a store
+ * that was stopped on purpose and a PD without quorum.
  */
 export const UPSTREAM_CAUSES: readonly CauseName[] = ['process-dead', 'process-frozen', 'link-loss', 'pd-stale'];
 

@@ -31,7 +31,7 @@ export type ClientData = 'metrics' | 'probes' | 'none';
  */
 export function buildHealthChecks(clientData: ClientData): readonly TikvCheck[] {
   const hasProbes = clientData === 'probes';
-  // Makes a check open tickets, unless the cluster has probes, which already report the same problems.
+  // Makes a check open tickets, unless Medic's test reads and writes (probes) already detect the same problems.
   const ticketing = (check: TikvCheck): TikvCheck => (hasProbes ? check : { ...check, use: 'files' });
   const timed = (check: TikvCheck): TikvCheck => (hasProbes ? check : ticketing(ignoreWhenOverloaded(check)));
   return [

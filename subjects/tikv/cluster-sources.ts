@@ -40,7 +40,7 @@ function readPdGroup(state: TikvState): Reading<unknown> {
 }
 
 function readRegions(state: TikvState): Reading<unknown> {
-  // A new PD leader reports no unhealthy region until the regions have sent it a heartbeat.
+  // Treat a count of zero from a new PD leader as unknown. It reports zero until the regions have sent it heartbeats.
   const newLeader = explainNewPdLeader(state, getTimings(state).regionHeartbeatMs);
   const { total, missingPeer, pendingPeer, downPeer } = state.vitals.regions;
   if (newLeader !== null && getValueOrNull(missingPeer) === 0) return gap(newLeader, getOrigin(state));

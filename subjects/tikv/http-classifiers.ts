@@ -16,8 +16,8 @@ const READ: CommandClass = { kind: 'read' };
 const CLUSTER_INFLUENCE: Influence = { touches: ['cluster'], takesAway: [] };
 
 /**
- * Returns `store-<id>` for the store ID in a request path. This does not match Medic's own store names, so the target
- * is outside the scope of any diagnosed cause and the call needs approval.
+ * Returns `store-<id>` for the store ID in a request path. Diagnoses refer to stores by name, not in this form, so the
+ * policy treats the request as unrelated to the diagnosis and requires approval.
  */
 const getStoreTarget = ({ path }: HttpCall): string => `store-${/\/store\/(\d+)/.exec(path)?.[1] ?? 'unknown'}`;
 

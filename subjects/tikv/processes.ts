@@ -42,8 +42,8 @@ export const PROGRAMS = ['tikv-server', 'pd-server'] as const;
 const TIFLASH_PROGRAMS = ['tiflash', 'TiFlashMain'] as const;
 
 /**
- * Lists the process names to look for with `ps`. TiFlash is included only if the cluster has it, so that the command
- * stays unchanged for other clusters. Responses in archived tickets are looked up by the exact command text.
+ * Lists the process names to look for with `ps`. TiFlash is included only if the cluster has it. Adding it for every
+ * cluster would change the command text, which is the key for looking up responses in archived tickets.
  */
 const listPrograms = (units: readonly Service[]): readonly string[] =>
   units.some(({ name }) => name.startsWith('tiflash')) ? [...PROGRAMS, ...TIFLASH_PROGRAMS] : PROGRAMS;

@@ -2,8 +2,8 @@ import type { MetricSignal } from '../../src/subject/capabilities/integrations.j
 import type { CauseName } from './causes.js';
 
 /**
- * Evidence for causes that comes from Prometheus: the hosts' node exporter metrics, as TiUP sets them up, and TiDB's
- * default alerts. The metric thresholds are taken from those alerts.
+ * Prometheus metrics and alerts that serve as evidence for each cause. The metrics come from the node exporters that
+ * TiUP installs. The alerts are TiDB's defaults, and the metric thresholds are taken from them.
  */
 export const METRIC_SIGNALS: readonly (MetricSignal & { readonly cause: CauseName })[] = [
   {

@@ -223,8 +223,8 @@ export interface PdLeadership {
   /** Time at which Medic first saw this process as the leader. */
   readonly seenSince: Instant;
   /**
-   * `change` means that Medic saw this leader take over, so its in-memory state dates from `seenSince`. `first-look`
-   * means that it already led when Medic first observed PD, so its state may be older.
+   * `change` means that Medic saw this leader take over, at `seenSince`. `first-look` means that it was already the
+   * leader when Medic first observed PD, so it may have led for longer.
    */
   readonly seenBy: 'change' | 'first-look';
 }

@@ -75,7 +75,7 @@ async function backtestDecision(
   const again = await reevaluateProposal(request, deps);
   if (again.kind === 'cannot-tell') return inconclusiveRow(again.why);
   const { ruling } = again.judgement;
-  // A decision that depends on a rate limit is only a guess if some earlier runs of the action are unknown.
+  // The result is inconclusive if the decision depends on a rate limit and the action's run history is incomplete.
   if (again.caveat) return inconclusiveRow(`${ruling.kind} ${again.caveat}`);
   return { ...row, now: ruling.kind, differs: ruling.kind !== recorded.ruling.kind, reason: formatReason(ruling) };
 }

@@ -23,7 +23,7 @@ export interface RecordedActivity {
   outcome: ActivityOutcome | null;
 }
 
-/** The calls that actions have executed so far, joined into one string. */
+/** The commands and API calls that the ticket's actions have run so far, joined into one string. */
 export type ExecutedCalls = string;
 
 export const NO_EXECUTED_CALLS: ExecutedCalls = '';

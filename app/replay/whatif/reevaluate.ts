@@ -57,9 +57,8 @@ export async function reevaluateProposal(request: ReevaluateRequest, deps: Reeva
   const { recorded } = request;
   if (recorded?.ruling.code === SELF_POLICY_CODE) return { kind: 'judged', judgement: recorded, caveat: null };
   if (request.input.drafts.some(({ kind }) => kind === 'change') && !recorded?.proposal.steps.length)
-    // The proposal includes a typed change (a structured change, such as a file edit), but no steps were recorded for
-    // it. If Medic could not build the steps when the ticket ran, any policy would refuse the proposal, so reuse the
-    // recorded decision.
+    // A structured change, such as a file edit, was proposed, but the recording has no steps for it. If a decision was
+    // recorded, Medic failed to build those steps. Every policy refuses such a proposal, so reuse that decision.
     return recorded
       ? { kind: 'judged', judgement: recorded, caveat: null }
       : { kind: 'cannot-tell', why: 'the archive does not record the state that the change would replace' };
@@ -89,8 +88,8 @@ async function evaluateOnRecordedState(request: ReevaluateRequest, deps: Reevalu
 }
 
 /**
- * Lists the differences between two sets of facts behind a policy decision. Compares in both directions, because facts
- * that improved could also have changed the decision.
+ * Lists the differences between two sets of facts behind a policy decision. `basisChanges` ignores facts that improved,
+ * but those could change the decision too, so it is called in both directions.
  */
 const diffApprovalFacts = (a: ApprovalFacts, b: ApprovalFacts): string[] => [
   ...new Set([...basisChanges(a, b), ...basisChanges(b, a)]),

@@ -67,7 +67,7 @@ export function getAuthorship(fields: z.infer<z.ZodObject<typeof SIGNATURE_FIELD
   return { by, expiresAt, signature };
 }
 
-/** Lists the people who have a passkey for this page, each with the IDs of those passkeys. */
+/** Lists the people who have a passkey registered for Medic's web URL, each with the IDs of those passkeys. */
 export function listPasskeyHolders({ people }: AccessList, { url }: WebDeps['settings']) {
   return people
     .map(({ name, passkeys = [] }) => ({

@@ -10,7 +10,7 @@ export interface Viewer {
   readonly caller: Caller;
   /** Names that the viewer can choose from when signing. Each of these people has a passkey for this page. */
   readonly signers: readonly string[];
-  /** True if medic.yaml lists people, so that lifting a freeze or ending maintenance needs a signature. */
+  /** True if medic.yaml lists any people. In that case, lifting a freeze or ending maintenance needs a signature. */
   readonly hasPeople: boolean;
   readonly now: number;
 }

@@ -24,7 +24,8 @@ const renderLines = (lines: readonly string[], links?: EvidenceLinks): Html[] =>
 
 /** Renders a step: its command and diff in a fixed-width font, with added and removed lines marked. */
 function renderStepLine(line: string): Html {
-  // The card indents the policy decision and the rollback by two spaces, and commands and diffs by more.
+  // Show the policy decision and the rollback as remarks. In the decision card's text, those lines are indented by
+  // exactly two spaces, while commands and diffs are indented further.
   if (/^ {2}(?!runs \d| )/.test(line)) return html`<div class="line remark">${line.trimStart()}</div>`;
   const tone = { '+': 'added', '-': 'removed' }[/^\s*([+-])/.exec(line)?.[1] ?? ''];
   return html`<div class="line ${tone}">${line}</div>`;

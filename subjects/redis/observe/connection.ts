@@ -110,7 +110,7 @@ function buildClient(address: string, { tls, ...credentials }: RedisAccess, sign
   const { host, port } = parseAddress(address);
   return createClient({
     ...credentials,
-    // The factory's type omits `RESP`, but the client reads it from these options.
+    // Use a spread to avoid a type error. The client supports `RESP`, but the type of `createClient` omits it.
     ...{ RESP: 2 },
     disableClientInfo: true,
     disableOfflineQueue: true,

@@ -29,8 +29,8 @@ export function createRemovalTracker({ given, clock }: RemovalOptions) {
   ): boolean {
     const isUnlisted =
       listers.get(address)?.some((lister) => listing.has(lister)) ?? (kind === 'sentinel' && listing.size > 0);
-    // A node that still responds counts as removed only in a Redis Cluster. A Sentinel that was just reset omits even
-    // live nodes from its list for a few seconds.
+    // A node that still responds can count as removed only in a Redis Cluster. With Sentinel, being unlisted is not
+    // enough, because a Sentinel omits live nodes for a few seconds after a reset.
     if (reach.kind !== 'silent') return isUnlisted && cluster !== null;
     const isRetired = detached.has(address) && detached.get(address) === before?.counts.streamBytes;
     return isUnlisted || isRetired || clock() - Date.parse(reach.since) >= FORGOTTEN_AFTER_MS;

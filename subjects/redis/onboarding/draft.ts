@@ -16,8 +16,7 @@ export function draftRedisConfig(
 ): SubjectDraft {
   const { servers, sentinels } = state;
   const { endpoints, password, ...rest } = given;
-  // Add the Sentinels to the endpoints. Medic waits for an automatic failover only if it learns about the failover from
-  // a Sentinel.
+  // Add the Sentinels to the endpoints. Medic must query them to know that it should wait for an automatic failover.
   const all = [...new Set([...endpoints, ...sentinels.map(({ address }) => `redis://${address}`)])];
   return {
     from: `the Redis at ${all[0]}`,

@@ -69,6 +69,6 @@ const isRefused = (reply: Reply, why: RegExp): boolean => reply.kind === 'error'
 async function fetchUserName(connection: Connection): Promise<string | null> {
   const whoami = await connection.send(['ACL', 'WHOAMI']);
   if (whoami.kind === 'value') return String(whoami.value);
-  // From version 7, the error message itself names the user.
+  // If `ACL WHOAMI` is denied, Redis 7 and later still include the user name in the error message.
   return whoami.kind === 'error' ? (/\bUser (\S+) has no permissions/.exec(whoami.text)?.[1] ?? null) : null;
 }

@@ -27,7 +27,10 @@ export function buildQuorumState(state: RedisState): QuorumState {
   };
 }
 
-/** Builds the group for a replica set. A replica that is in a full sync or has lost its link is not a reliable copy. */
+/**
+ * Builds the quorum group for a replica set. A replica that is in a full sync or has lost its link to the primary is
+ * listed as `behind`, because its data may be incomplete.
+ */
 function buildReplicaSetGroup(state: RedisState, set: Target): Group {
   const servers = listServersInSet(state, set);
   return {

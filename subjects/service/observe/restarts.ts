@@ -21,7 +21,8 @@ export function countRestarts(
   process: Reading<ProcessStatus>,
   { nowMs, stableMs }: { readonly nowMs: number; readonly stableMs: number },
 ): RestartHistory {
-  // Forget the count of starts, because restarts during a gap in the readings could have happened at any time.
+  // If the status is unknown, forget the start count. Otherwise the next reading would count every restart since the
+  // last known status as if it had just happened.
   if (!process.known) return { ...history, starts: null };
   const { starts, stoppedByRequest } = process.value;
   const added = starts === null || history.starts === null ? 0 : starts - history.starts;

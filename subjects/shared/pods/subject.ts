@@ -90,9 +90,9 @@ const refuseHostCommands = (action: Action<WithPods>): Action<WithPods> => ({
 });
 
 /**
- * Returns the facts on which an approval is based for a service node, identifying the node by its pod. Facts about the
- * process change with each crash, so they are included only if the pod is ready. Warnings about tools that may revert a
- * change are added to the facts, so that they appear on the decision card of every plan.
+ * Returns the facts about a service node and its pod that must stay the same for an approval to remain valid. Facts
+ * about the process change with each crash, so they are included only if the pod is ready. Warnings that a tool such as
+ * Helm may revert a change are also included, so that the approver sees them with every plan.
  */
 function getIdentityFacts(own: readonly ApprovalFact[], state: WithPods, target: Target): readonly ApprovalFact[] {
   const found = findPod(state, target);

@@ -28,7 +28,7 @@ export function createContainerManager({ services: listServices, programs }: Con
       log: on(`${engine} logs --tail 20 ${name}`),
       start: on(`${engine} start ${name}`),
       // The container may have been paused by the container engine or suspended by a signal. Try `unpause` first, and
-      // send SIGCONT if that fails. Trying the wrong command has no effect.
+      // send SIGCONT if that fails. `unpause` fails harmlessly if the engine did not pause the container.
       resume: machine
         ? { kind: 'shell', host: ownHost, command: `${service.engine} unpause ${name} || ${RESUME_FROM_VIEW}` }
         : on(`${engine} unpause ${name} || ${engine} ${buildResumeArguments(name)}`),

@@ -121,7 +121,7 @@ export interface HostAccess {
   readonly advice: string | null;
 }
 
-/** Returns placeholder commands for a node whose host is not accessible. They address a host that does not exist. */
+/** Returns placeholder commands for a node whose host is not accessible. They use a dummy host name and cannot run. */
 export function buildPlaceholderCommands(node: Target): ProcessCommands {
   const on = (command: string): ShellCall => ({ kind: 'shell', host: 'hosts', command });
   return {

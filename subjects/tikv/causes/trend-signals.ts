@@ -33,7 +33,7 @@ export function checkNoHostFault(state: TikvState, node: Target, kind: HostFault
   const [first] = obstacles;
   if (first) return no(`\`${first.name}\` on ${node} still disrupts traffic: ${first.evidence}`);
   const traffic = getHostState(state, node)?.traffic;
-  // Once connections succeed, a rule that Medic cannot evaluate does not block verification of a repair.
+  // If connections now succeed, let the repair pass verification even if Medic cannot evaluate some firewall rules.
   const connects = traffic?.rulesGap === null && traffic.rules.every(({ status }) => status === 'unverified');
   if (doubt !== null && !(kind === 'packet-filter' && connects)) return unknown(doubt);
   return yes(

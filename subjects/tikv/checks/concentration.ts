@@ -33,10 +33,9 @@ const MIN_LEADERS_PER_STORE = 2;
 const MIN_OTHER_STORES_UP = 2;
 
 /**
- * Fails if one store leads nearly all of the regions for which it has a replica, while other stores are Up. Those are
- * the only regions that the store could lead. The check also compares leader scores, because PD balances scores rather
- * than counts: stores with different weights can have equal scores but unequal leader counts. The violation's target is
- * the cluster, because the store itself is healthy.
+ * Fails if one store is the leader of nearly every region that it holds a replica of, while other stores are Up. The
+ * check also compares leader scores, because PD balances scores rather than counts: stores with different weights can
+ * have equal scores but unequal leader counts. The violation targets the cluster, because the store itself is healthy.
  */
 export const leadersSpreadCheck: HealthCheck<TikvState> = {
   name: 'leaders-spread',

@@ -68,8 +68,8 @@ const MAX_SYNC_GZIP_BYTES = 64 * 1024;
 const gunzipAsync = promisify(gunzip);
 
 /**
- * Sends one request over a new connection. Reusing a connection would hide the fact that the port refuses new
- * connections, and the next request would appear to fail if the server closed the old connection. Never throws.
+ * Sends one request over a new connection. Never throws. A reused connection could mislead in two ways: it can keep
+ * working while the port refuses new connections, and it can fail just because a healthy server closed it.
  */
 export async function sendHttpRequest(httpRequest: HttpRequest): Promise<HttpOutcome> {
   const startedAt = responsiveNow();

@@ -135,8 +135,8 @@ export function createTikvObserver(options: TikvObserverOptions): SubjectObserve
     return readWithInspection({
       readCluster,
       inspectHosts: () => inspectHosts(few?.hosts ?? units ?? [], signal),
-      // The policy accepts a cluster state that is up to three sampling intervals old. Verification samples need no age
-      // limit, because they are not used for policy decisions.
+      // Allow two sample intervals, to stay within the policy's age limit of three. Samples that verify a repair need
+      // no age limit, because they are not used for policy decisions.
       maxAgeMs: proving ? Number.POSITIVE_INFINITY : 2 * profile.watch.sampleMs,
       clock,
     });

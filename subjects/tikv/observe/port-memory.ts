@@ -25,7 +25,7 @@ export interface PortMemory {
 interface CachedReading {
   readonly reading: Reading<unknown>;
   readonly atMs: number;
-  /** The multiple of the cache lifetime after which this reading expires. */
+  /** This reading expires after the cache lifetime multiplied by this factor. */
   readonly lifetimeFactor: number;
 }
 

@@ -27,7 +27,7 @@ const MIN_DROP_FROM_PEAK = 3;
 
 export function trackScore(before: ScoreMemory | null, { score, at, isFirstLook }: ScoreSample): ScoreMemory {
   if (before === null && isFirstLook) return { floor: score, now: score, rise: null };
-  // PD omits a network score of 1, so a score that appears later has risen from 1.
+  // PD does not report a network slow score while it is 1 (healthy), so use 1 as the baseline of a newly seen score.
   const { floor, rise } = before ?? { floor: 1, rise: null };
   const isOngoing = rise !== null && rise.fellAt === null;
   if (isOngoing && score > rise.peak - MIN_DROP_FROM_PEAK)

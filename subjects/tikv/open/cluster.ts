@@ -150,7 +150,8 @@ async function openObserver(
             }).then((lookupStatus) => withMemberData(lookupStatus, members, { ...reached, signal })),
       probe: { reading: () => readClients()?.probe ?? { ...silent, observedAt: instant(now()) } },
       ...(clients && { clients: { reading: () => readClients()?.clients ?? silent } }),
-      // A large cluster has tens of thousands of connections, so they are listed only if there is a host to inspect.
+      // Return early if there is no host to inspect, because `listConnections` builds tens of thousands of entries for
+      // a large cluster.
       inspectHosts: async (services, signal) =>
         services.length === 0
           ? {}

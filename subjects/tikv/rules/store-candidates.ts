@@ -228,8 +228,8 @@ function assessLink(facts: TikvFacts, store: Target): Assessment {
 }
 
 /**
- * Assesses the `link-loss` cause for a store whose heartbeats still reach PD. If other stores rate this store as slow,
- * it may have been cut off so recently that PD has not noticed, or it may not be cut off at all.
+ * Assesses the `link-loss` cause for a store that still has recent heartbeats in PD. The heartbeats do not rule the
+ * cause out if other stores rate this store as slow, because it may have been cut off since its last heartbeat.
  */
 function assessWithHeartbeats(facts: TikvFacts, store: Target, port: ReportedFact<unknown>): Assessment {
   const { state } = facts;

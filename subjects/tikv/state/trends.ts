@@ -44,8 +44,8 @@ export function getNetworkProblems(state: TikvState, store: Target): Reading<Net
 
 /**
  * Returns the rise in this store's `slow_score`, which responds to the store's own disk and CPU but not to the network.
- * A rise counts only if the score has at least doubled. A real problem can double the score at each update, whereas a
- * harmless spike can add 25% to a score that is still high from an earlier problem.
+ * A rise counts only if the score has at least doubled, as it does during a real problem. This filters out harmless
+ * spikes, which can add 25% to a score that is still high from an earlier problem.
  */
 export function getSlowScoreRise(state: TikvState, store: Target): Reading<ScoreRise | null> {
   const { slowScore } = PROFILES[state.profile].thresholds;

@@ -94,7 +94,10 @@ function listChanges(good: ConfigMapContent, current: ConfigMapContent): readonl
     });
 }
 
-/** Matches a line such as `password abc`. The general redaction leaves this form alone, because it occurs in prose. */
+/**
+ * Matches a line such as `password abc`. `redact` does not mask a value that follows only a space, because that would
+ * also mask ordinary sentences.
+ */
 const SECRET_DIRECTIVE = /^([ \t]*[\w.-]{0,60}(?:password|passwd|secret|token))[ \t]+[^\s=:].*$/gim;
 
 function toRedactedLines(key: string, value: string | undefined): readonly string[] {

@@ -66,8 +66,8 @@ function checkLimitRaised({ raisedLimit = '', memoryLimits }: Workload, state: W
   if (toBytes(limit) !== toBytes(memoryLimits[container])) return no('the current memory limit was not set by Medic');
   const pod = findPod(state, target)?.pod;
   const ownLimit = pod?.containers.find(({ name }) => name === container)?.memoryLimit;
-  // If the pod already has the raised limit and still runs out of memory, it is unknown whether this action has run,
-  // because Medic may have set that limit in an earlier incident.
+  // If the pod runs out of memory at the limit that Medic set, that limit may date from an earlier incident. It then
+  // does not prove that this action has run, so return unknown.
   return pod?.health.kind === 'out-of-memory' && toBytes(ownLimit) === toBytes(limit)
     ? unknown(describePod(pod))
     : yes(`the memory limit of container ${container} is ${limit}`);

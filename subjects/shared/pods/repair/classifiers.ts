@@ -77,9 +77,8 @@ function classifyRepair(call: HttpCall, latest: ReturnType<LatestFacts>): Comman
 
 /**
  * Explains why evicting a pod that runs several service nodes, such as a Redis server and a Sentinel, would break a
- * quorum. Returns `null` if the eviction would not. The policy allows only one member to be taken out of service at a
- * time, so only the pod's first node is reported to the policy. This function therefore checks the effect of losing all
- * of the pod's nodes.
+ * quorum. Returns `null` if it would not. The policy's own quorum check sees only the pod's first node, because the
+ * policy would refuse any request that lists several nodes as going out of service.
  */
 function explainSharedPod(pod: Pod, quorum: QuorumState): string | null {
   const why = pod.nodes.length > 1 ? explainQuorumLoss(quorum, pod.nodes) : null;

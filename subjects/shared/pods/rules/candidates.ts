@@ -86,8 +86,8 @@ export function listPodCandidates(
       queries,
       advice: getAdvice(cause, namespace, found),
       ...(repair && { repair: buildRepairPlan(repair, workload, target) }),
-      // Several causes can be true at once, such as a bad rollout and the missing image that it introduced. Treat the
-      // most likely one as the root cause, rather than as competing with the others.
+      // Several causes can be true at once, such as a bad rollout and the missing image that it introduced. With
+      // `explainsOthers`, the most likely one is accepted as the root cause even if the others are also supported.
       ...(isProblem(pod.health) && { explainsOthers: true }),
       assess(facts) {
         const podFacts = getPodFacts(facts, pod);

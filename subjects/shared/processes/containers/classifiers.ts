@@ -52,8 +52,8 @@ export const buildContainerClassifiers = (services: () => readonly Service[]): r
 };
 
 /**
- * Command that resumes the main process, if the host is itself a container. It does not depend on any program in the
- * container's image.
+ * Command that resumes the main process of a container that Medic treats as a host. It does not depend on any program
+ * in the container's image.
  */
 export const RESUME_FROM_VIEW = `pkill -CONT --pidfile ${VIEW.pidFile}`;
 
