@@ -128,7 +128,7 @@ export async function buildPolicyInput(
     policy: policyFile,
     rules: getClassifierRules(context, self),
     quorum: context.subject.quorum(clusterState),
-    // The precondition of a rollback is that the step's effect is present.
+    // A rollback may run only if the original step is still in effect, so `isDone` serves as its precondition.
     precondition:
       checkPatchPrecondition(context, request) ??
       action?.[isUndo ? 'isDone' : 'precondition'](clusterState, target) ??

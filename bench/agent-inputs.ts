@@ -80,7 +80,8 @@ const measureSearch = () =>
       const runs = Array.from({ length: SEARCH_RUNS }, () => search(query));
       return { wallMs: median(runs.map(({ wallMs }) => wallMs)), cpuMs: median(runs.map(({ cpuMs }) => cpuMs)) };
     };
-    // Every page has the words `replica`, `lagging` and `node`, so the last search must rank all pages.
+    // The `commonWords` search is the worst case. Every page contains `replica`, `lagging` and `node`, so all pages
+    // must be ranked.
     return {
       pages: PAGES,
       first: search('4321'),

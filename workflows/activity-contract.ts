@@ -141,7 +141,7 @@ export interface QueryActivities {
        * its result.
        */
       readonly probe?: Probe & { readonly id: EvidenceId };
-      /** Fingerprints of the violations that were present just before the repair that `probe` belongs to. */
+      /** Fingerprints of the violations that were present just before the repair ran. Used together with `probe`. */
       readonly failingBeforePlan?: readonly string[];
       /**
        * Set if the sample checks for a recovery that happened without a repair by Medic. In that case, only the
@@ -262,7 +262,10 @@ export interface PolicyEvaluationInput extends ActionScope {
    * Reason why an operator must approve this time, even if policy pre-approves the action. Omitted if there is none.
    */
   readonly askFirst?: string;
-  /** The plan's typed changes that have already run. Set if `drafts` holds only the remaining steps of the plan. */
+  /**
+   * The plan's structured changes, such as file edits, that have already been applied. Set if `drafts` holds only the
+   * remaining steps of the plan.
+   */
   readonly applied?: readonly PreparedChange[];
 }
 

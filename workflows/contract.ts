@@ -350,8 +350,8 @@ export interface TicketRow
 }
 
 /**
- * The dispatcher's `holds` memo. `back` is true if a freeze or maintenance window is active. Ticket lists read this
- * memo, and query the dispatcher only if `back` is true.
+ * The dispatcher's Temporal memo named `holds`. `back` is true while a freeze or maintenance window is holding Medic
+ * back. Ticket lists query the dispatcher for the details only in that case.
  */
 export interface DispatcherHolds {
   readonly back: boolean;

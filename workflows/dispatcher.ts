@@ -177,7 +177,9 @@ export async function desk(input: DispatcherInput): Promise<void> {
   await continueAsNew<typeof desk>({ ...input, carried: { v: 1, state } });
 }
 
-/** Context for handling one report. Lease requests may change the dispatcher's state in the meantime. */
+/**
+ * Context for handling one report. A lease request can change the dispatcher's state while the report is being handled.
+ */
 interface ReportContext {
   readonly input: DispatcherInput;
   readonly context: DispatcherContext;

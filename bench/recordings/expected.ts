@@ -28,8 +28,8 @@ export const EXPECTED_TICKET_TARGETS: Readonly<Record<Scenario, readonly string[
   leader_concentration: ['cluster'],
   leader_concentration_2: ['cluster'],
   leader_concentration_grant: ['cluster'],
-  // No ticket is needed. The store is so small that it drains without loss in 11 s, leaving nothing to fix or roll
-  // back.
+  // No ticket is needed. The store that was set Offline has so little data that PD moves it all to other stores in 11
+  // s. No data is lost, and there is nothing left to fix or roll back.
   store_offline_by_mistake: [],
   store_join: [],
   pd_follower_kill: ['pd1'],

@@ -61,7 +61,7 @@ export function startLoad({ client, readRoutes, tally, perSecond }: LoadOptions)
   }
 
   async function sendRequest(route: Route, number: number, dueAt: number): Promise<void> {
-    // One round writes to all regions, and the next few rounds read the same keys.
+    // A round is one request to each region. Each round of writes is followed by rounds that read the same keys.
     const round = Math.floor(number / routes.length);
     const key = buildKeyInRegion(route, Math.floor(round / ROUNDS_PER_WRITE) % KEYS_PER_REGION);
     if (key === null) return;

@@ -38,8 +38,8 @@ export interface Inspector {
 const STORE_ROUND_MS = 10_000;
 const STORE_RECOVERY_MS = 300_000;
 /**
- * Limit on how much of one stall of this process counts as elapsed time in the period over which the store's own slow
- * score is evaluated (`STORE_ROUND_MS`). However long a stall lasts, it counts as only one late timer in that score.
+ * Maximum time that a single stall of this process adds to the current scoring period (`STORE_ROUND_MS`). Without this
+ * cap, one long stall could fill a whole period, and every sample in that period would be slow.
  */
 const MAX_STALL_MS = 1_000;
 /** Timer delay above which a sample counts as slow in the store's own slow score. */
@@ -118,7 +118,7 @@ export function createInspector(options: InspectorOptions): Inspector {
     return known;
   }
 
-  // Publish healthy scores for any scrape that happens before the first round.
+  // Publish the initial, healthy scores now, in case metrics are scraped before the first round of probes.
   show();
   return {
     slowScore: () => own.value,

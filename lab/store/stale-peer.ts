@@ -13,9 +13,9 @@ export async function isPeerRemoved(region: RegionPeer, link: Pick<PdLink, 'call
   const reply = await link.call('GetRegionByID', { region_id: regionId }).catch(() => null);
   const known = reply?.region ?? null;
   if (known === null) return false;
-  // Compare PD's `conf_ver` with `since`, which is the `conf_ver` of a configuration that included the peer. The peer's
-  // own epoch is unsuitable, because it is unset until the peer receives its data. If it were used, a new peer that PD
-  // does not list yet would wrongly appear to have been removed.
+  // PD's peer list proves a removal only if it is newer than a list that included the peer. `since` is the version
+  // (`conf_ver`) of such a list. Do not use the peer's own `conf_ver`, which is unset until the peer has its data: a
+  // new peer that PD does not list yet would then appear to have been removed.
   const isNewer = Number(known.region_epoch?.conf_ver ?? 0) > since;
   return isNewer && !known.peers.some(({ id }) => Number(id) === peerId);
 }

@@ -8,7 +8,7 @@ import { createWorkDir, runJson, spawnMedic } from '../compatibility/cli.js';
 import { buildTutorial } from '../support/tutorial.js';
 import { until } from '../support/until.js';
 
-// The timeout is long because a subject that is configured in medic.yaml uses the `real` timing profile.
+// The timeout is long because services in medic.yaml are monitored at production intervals, not shortened test ones.
 jest.setTimeout(300_000);
 const WAIT = { deadlineMs: 180_000, everyMs: 3_000 };
 

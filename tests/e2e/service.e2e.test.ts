@@ -17,7 +17,10 @@ import { type ServicesMedic, startServicesMedic } from '../support/services-medi
 const FROZEN = { class: 'process-frozen', target: 'worker-1' };
 const DEAD = { class: 'process-dead', target: 'worker-1' };
 
-/** A scripted model that reads the status from the first queries, and proposes the matching repair. */
+/**
+ * A scripted model that finds the container's status in the ticket's initial query results. It proposes resuming a
+ * paused container or starting one that has exited.
+ */
 function proposeRepair(modelRequest: ReceivedModelRequest): ScriptedResponse {
   const [, evidence, status] =
     /^- (e\d+) .*podman inspect.*<untrusted>worker-1 (paused|exited)/m.exec(getLastMessageText(modelRequest)) ?? [];

@@ -123,7 +123,7 @@ describe('ports', () => {
     const instances = medics.map(({ home }) => readInstance({ home }));
     for (const key of ['address', 'uiUrl', 'webUrl'] as const)
       expect(instances[0]?.[key]).not.toBe(instances[1]?.[key]);
-    // 9465 is the default port of the intake.
+    // The two metrics ports must differ from each other and from 9465, the default port for incoming alerts.
     expect(new Set([9465, ...instances.map(({ ports }) => ports.metrics)]).size).toBe(3);
   });
 

@@ -125,8 +125,7 @@ describeWithBrowser('the web page in Chromium', () => {
       await page.context().clearCookies();
       await visit('/login', 'login');
 
-      // Approving takes three taps. The first opens the link, and the page automatically prompts for the passkey to log
-      // in.
+      // A user approves in three taps. The first tap opens the link, and the page then asks for the passkey to log in.
       await page.goto(link);
       await page.locator('.step .removed').getByText('block-cache-sise').waitFor();
       expect(await page.locator('main').textContent()).toMatch(/Impact.*Cause.*undo: .*Timeline/s);

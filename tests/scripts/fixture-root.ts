@@ -70,8 +70,8 @@ export function runNode(
 }
 
 /**
- * Source of a fixture module that forwards to Medic's real code for finding the Temporal CLI. That code is part of the
- * product rather than of the scripts that the fixture copies.
+ * Source of a fixture module that re-exports `setUpTemporalCli` from this checkout's build. The setup script needs that
+ * function, but a fixture contains only the scripts and none of the application code.
  */
 const PROVIDE_SOURCE = `const built: string = '${process.cwd()}/dist/app/instance/temporal-cli/provide.js';
 export const { setUpTemporalCli } = await import(built);

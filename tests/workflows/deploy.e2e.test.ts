@@ -107,7 +107,7 @@ describe('a successful deploy', () => {
 
       let at = 0;
       const slower = await working(async () => {
-        // Backdate the deploy so that the wait ends in a few seconds.
+        // The ticket waits until five minutes after the deploy. Backdate the deploy so that only 12 s remain.
         at = Date.now() - 5 * MINUTE_MS + 12_000;
         const ticket = await start(buildDeployEvent('acme/shop', at));
         const waits = async () => (await queryTimeline(ticket)).find(({ type }) => type === 'waited');

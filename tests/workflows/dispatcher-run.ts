@@ -22,8 +22,8 @@ export interface DispatcherRun {
 }
 
 /**
- * Runs a dispatcher whose tickets escalate immediately, so that they stay open. The mock activities know tikv-2 and
- * tikv-3.
+ * Runs a dispatcher whose tickets escalate immediately, so that they stay open. The mock activities list tikv-2 and
+ * tikv-3 as the subject's targets.
  */
 export function withDispatcher<T>(
   temporal: TestTemporal,

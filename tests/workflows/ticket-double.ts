@@ -110,7 +110,7 @@ export const PROPOSE_STEP: NextStep = {
   },
 };
 
-/** Builds a hypothesis update for one cause. By default it cites e2, the first query. */
+/** Builds a hypothesis update for one cause. By default it cites evidence e2, the result of the first query. */
 export const buildHypothesisUpdate = (
   name: string,
   status: HypothesisStatus,

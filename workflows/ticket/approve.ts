@@ -64,8 +64,8 @@ export async function awaitApproval(run: TicketRun, inbox: Inbox): Promise<void>
   const isSuperseded = hasNewSymptoms(run.ticket) || run.ticket.retryRequest !== undefined;
   if (run.stopRequest || hasLeft || (isSuperseded && !hasResponse(inbox))) return;
   const isOpen = !hasResponse(inbox) && !inbox.hinted && !needsNoRepair(run) && msBetween(run.now(), expiresAt) > 0;
-  // If the request is still open, the wait ended only because the workflow history is too long. An approval is valid
-  // only in the workflow run that requested it, so the next run must ask again.
+  // The approval request is still unanswered and has not expired, so the wait ended because the history is too long and
+  // a new workflow run must start. An approval is valid only in the run that requested it, so ask again.
   if (isOpen)
     return run.transition(
       'basisChanged',

@@ -12,8 +12,8 @@ import type { TicketRun } from './run.js';
 
 interface UnusedStep {
   /**
-   * Set to the step if the lease was acquired for it but it definitely did not run. The step then does not count
-   * towards action limits.
+   * Identifies a step that acquired the lease but definitely did not run. Such a step does not count towards action
+   * limits.
    */
   readonly unused?: StepRef;
 }
@@ -23,7 +23,7 @@ export type StepResult =
   | { readonly kind: 'applied' }
   | ({ readonly kind: 'not-run'; readonly reason: string } & UnusedStep)
   | ({ readonly kind: 'changed'; readonly reason: string; readonly changes: readonly string[] } & UnusedStep)
-  /** A typed change that may be wholly or partly in effect. */
+  /** The step made a structured change, such as a file edit, that may be wholly or partly in effect. */
   | { readonly kind: 'uncertain'; readonly reason: string }
   | { readonly kind: 'shut'; readonly reason: string };
 
@@ -127,7 +127,7 @@ function handleOutcome(run: TicketRun, at: StepContext, outcome: ActionOutcome):
     case 'ok':
       return { kind: 'applied' };
     case 'failed':
-      // A free-form, read-only check counts as successful whatever its exit status, because its output is the result.
+      // An ad hoc read-only command is run only for its output, so a non-zero exit status does not fail the step.
       if (step.isCheck && step.action === null) return { kind: 'applied' };
       return { kind: 'not-run', reason: `${step.describe} failed: ${outcome.reason} ${outcome.tail}`.trim() };
     case 'refused':

@@ -34,8 +34,8 @@ export async function runStep(run: TicketRun, permit: StepAuthorization, due: Du
   const gate = await acquireLease(run, at);
   if ('kind' in gate) return gate;
   const { firstActAt, lastActAt, spent } = run.ticket;
-  // Typed changes and their rollback together count as one action, so the rollback does not count towards the ticket's
-  // action limit.
+  // Rolling back structured changes, such as file edits, is part of the action that made them. It does not count again
+  // towards the ticket's action limit.
   const isTypedRollback =
     undoes !== undefined &&
     run.ticket.proposals.some(({ number, changes }) => changes && number === permit.proposal.number);

@@ -75,8 +75,8 @@ export class TicketRun {
   }
 
   /**
-   * The subject that an agent acts on. For a ticket that is not an agent run, the object is empty, and activities then
-   * use the ticket's own subject.
+   * For an agent run, returns `{ subject }` with the service that the agent acts on. Otherwise returns `{}`, which
+   * makes activities use the ticket's own subject.
    */
   get place(): Pick<StepRef, 'subject'> {
     const { actsOn } = this.state.errand ?? {};

@@ -19,7 +19,7 @@ export function buildTicketStatus(run: TicketRun): TicketStatus {
       basis: ticket.pending.basis,
       basisHash: ticket.pending.basisHash,
       expiresAt: ticket.pending.expiresAt,
-      // A policy decision made by an older version has no run ID, so it is bound to the current run.
+      // Older versions did not record which workflow run made the policy decision, so assume the current run.
       run: ticket.pending.run ?? workflowInfo().runId,
       need: ticket.pending.need ?? null,
       approvals: ticket.pending.approvals ?? [],

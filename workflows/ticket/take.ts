@@ -58,8 +58,8 @@ export async function monitorWhileTaken(run: TicketRun, inbox: Inbox, { by }: Ta
     return looksFixedByHand(run) ? checkLastingRecovery(run, inbox, () => looksFixedByHand(run)) : undefined;
   inbox.hinted = false;
   const note = run.ticket.hints.at(-1)?.text ?? '';
-  // If the service is still failing, a hint that hands the ticket back does not count as a manual fix. To report a fix,
-  // the owner sends a retry.
+  // The operator has handed the ticket back with `medic hint`. If the service is still failing, do not credit them with
+  // a fix. An operator who has fixed the fault says so with `medic retry`.
   if (!isHealthy()) run.updateState({ manualWork: undefined });
   else if (run.ticket.manualWork) run.updateState(recordManualWork(run.ticket, { by, note, at: run.now() }));
   run.updateState({ taken: undefined, brief: null });

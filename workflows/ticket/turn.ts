@@ -66,9 +66,7 @@ export async function runTurn(run: TicketRun, inbox: Inbox): Promise<void> {
   await runNextStep(run, inbox, { step: reasonerResult.nextStep, seen });
 }
 
-/**
- * Used for turns that an older version started, because those versions did not report the subject's other open tickets.
- */
+/** Default list of the subject's other open tickets. In older versions, `openTurn` did not return this list. */
 const NO_OTHER_TICKETS: readonly OtherTicket[] = [];
 
 /**

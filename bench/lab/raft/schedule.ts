@@ -49,8 +49,8 @@ function pickSettings(random: Random): Settings {
 }
 
 /**
- * Generates client requests. Some runs have no writes. In those runs no member's log falls behind, so only leader
- * leases can prevent a member from being elected.
+ * Generates client requests. Some runs have no writes, which tests leader leases. Without writes, every member's log is
+ * up to date, so the current leader's lease is the only thing that stops another member from being elected.
  */
 function generateRequests(random: Random): ScheduledEvent[] {
   const writeShare = random.pick([0, 0.05, 0.5]);

@@ -25,7 +25,10 @@ export interface InjectFaultOptions {
 
 const noop = async () => {};
 
-/** Ignores the error from trying to restore a Tombstone store. The real PD also responded with 410. */
+/**
+ * Ignores the error from trying to restore a Tombstone (permanently removed) store. The error is expected, because the
+ * same attempt failed on the real cluster, with HTTP 410.
+ */
 function ignoreTombstoneError(error: unknown): void {
   if (!(error instanceof MedicError && error.code === 'MEDIC_CHAOS_TARGET')) throw error;
 }

@@ -9,8 +9,8 @@ export type Demand = (typeof DEMANDS)[number];
 
 const RAMP_UP_S = 60;
 /**
- * Calls per second of the busiest tenant in the `hot-key` pattern. This is two below the tenant's limit, as a safety
- * margin: on a busy machine, a call can be delayed and then sent together with the next one.
+ * Calls per second of the busiest tenant in the `hot-key` pattern. The rate is slightly below the tenant's limit,
+ * because on a busy machine delayed calls can bunch up and would otherwise exceed the limit.
  */
 const HOT_PER_SECOND = 8;
 const COLD_PER_SECOND = 3;

@@ -67,7 +67,7 @@ function startTenant(tenant: Tenant) {
 const TICK_MS = 100;
 const MAX_OVERDUE_MS = 2 * TICK_MS;
 
-/** Time after which a flood stops by itself. */
+/** Time after which a client that was started with `--flood` stops flooding the rate limiter. */
 const FLOOD_DURATION_MS = 10_000;
 
 /**

@@ -19,8 +19,8 @@ interface TsoRequest {
 }
 
 /**
- * Records which store a heartbeat stream belongs to. Once this binding is a minute old, PD refreshes it on the next
- * heartbeat.
+ * Records which store a heartbeat stream belongs to. PD renews the record when a heartbeat arrives and the record is at
+ * least a minute old.
  */
 interface Binding {
   readonly storeId: number;

@@ -130,8 +130,7 @@ describeMachines('a host transport', () => {
     end = await startMachines({ dir, network, machines, onProgress: (what) => process.stderr.write(`${what}\n`) });
     root(CREATE_USERS_SCRIPT);
     const lab = `Include "${getSshConfigPath(dir)}"\n`;
-    // Nothing listens on port 2222 of the test's own machine. The connection succeeds only through the jump host, where
-    // 127.0.0.1 means the jump host itself.
+    // 127.0.0.1:2222 is open only on the jump host, so a successful connection proves that SSH went through it.
     const behind = `Host behind\n  HostName 127.0.0.1\n  Port 2222\n  HostKeyAlias ${address}\n  ProxyJump kv\nHost *\n`;
     writeFileSync(config('jump'), `${behind}${lab}`);
     execFileSync('ssh-keygen', ['-q', '-t', 'ed25519', '-N', '', '-f', config('other')]);

@@ -210,10 +210,9 @@ function buildInitialCluster(scenario: Scenario): RecordedCluster {
 }
 
 /**
- * Checks whether the heartbeats shown in the recording `other` must be fed to the simulator before the recording
- * `requested` is replayed. Both recordings were made at the same point in a scenario. Region heartbeats shown in a
- * `/regions/check/` response are fed in for every request made at that point. Store heartbeats are taken only from
- * `requested` itself.
+ * Checks whether the heartbeat data in recording `other` must be loaded into the simulator before `requested` is
+ * replayed. Both recordings come from the same point in a scenario. A replay needs its own recording's data, plus the
+ * region data in any `/regions/check/` response.
  */
 function isInputFor(requested: Recording, other: Recording): boolean {
   return other === requested || other.request.path.startsWith('/pd/api/v1/regions/check/');

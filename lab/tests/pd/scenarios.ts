@@ -92,7 +92,7 @@ export const EVENTS: Readonly<Record<string, (cluster: RecordedCluster, asked: R
   'operators/POST_pd.api.v1.operators~remove-peer': (cluster) => cluster.moveLeader(19, 2),
   'operators/POST_pd.api.v1.operators~remove-peer-leader': (cluster, exchange) =>
     cluster.recordStoreHeartbeats(exchange),
-  // The new peer has its data and is a voter. The rule checker finds one peer too many.
+  // The added peer catches up and becomes a voter. The region then has one peer too many, so PD removes it again.
   'operators/GET_pd.api.v1.operators.15~add-peer-done': (cluster, exchange) => {
     cluster.recordStoreHeartbeats(exchange);
     cluster.addPeer(15, { peer: { id: 117, storeId: 2, role: 'Voter' }, data: 'whole' });

@@ -295,7 +295,7 @@ describe('a lagging member', () => {
     change(leader);
     cluster.processReady('a');
     leader.propose('x');
-    // `d` receives the entry that makes it the only member, and nothing after that.
+    // Let `d` receive the log entry that makes it the only member, and then drop all further messages to `d`.
     cluster.shouldDrop = ({ to, type }) => to === 'd' && type !== 'append';
     cluster.deliver(cluster.wire.splice(0));
     cluster.shouldDrop = ({ to }) => to === 'd';

@@ -9,8 +9,8 @@ import { type ListedRegion, type ListedStore, REGIONS, scaleDuration, withCluste
  */
 const cluster = withCluster();
 /**
- * Difference in leader count that PD tolerates between two stores. PD applies a margin of 5 leaders to each of the two
- * stores before it compares them.
+ * Difference in leader count that PD tolerates between two stores. Before comparing them, PD subtracts 5 from the
+ * higher count and adds 5 to the lower one.
  */
 const TOLERANCE = 10;
 

@@ -76,7 +76,7 @@ describe('medic route --explain', () => {
     expect(out().map((line) => line.split('\t').slice(0, 3))).toEqual([
       ['github-run-failed.json', 'github workflow_run', 'ci-health'],
       ['github-run-passed.json', '-', 'nobody'],
-      // The fixture has three alerts. Two have the same name, so there are only two cases here.
+      // alertmanager.json has three alerts, but two of them have the same name and therefore share one row.
       ['alertmanager.json', 'alertmanager TiKV_server_is_down', 'on-call-triage'],
       ['alertmanager.json', 'alertmanager CloudCostsRose', 'on-call-triage'],
       ['notes.txt', 'file unknown', 'a person'],

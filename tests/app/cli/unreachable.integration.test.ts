@@ -36,7 +36,10 @@ async function medic(...argv: string[]) {
   return { code, out: out.join('\n'), err };
 }
 
-/** Only one replay can run in a process at a time. */
+/**
+ * The `replay` command and its expected output. A process can run only one replay at a time, so only one of the
+ * concurrent calls to `expectCommandMessages` includes it.
+ */
 const REPLAY: [string[], RegExp] = [['replay', 'tikv/7'], /opened/];
 
 /** Runs all commands concurrently, because each waits for the same timeout. */

@@ -77,7 +77,8 @@ describe('an operator that only appears to succeed', () => {
     TRIAL_TIMEOUT_MS,
   );
 
-  // Clients do not notice this fault. Only the injector can detect it.
+  // These cases pause a PD scheduler. Clients are unaffected, so the trial must rely on the fault injector's own check
+  // to find out whether the fault is gone.
   it.each([
     ['does nothing', ['detected', 'diagnosed', 'ended', 'gone']],
     ['claims success', ['gone']],

@@ -13,8 +13,8 @@ const SUBJECT = 'shop-tikv';
 const TIMEOUT_MS = 600_000;
 
 /**
- * A policy that uses the first release's format and action names. It lists no typed changes, because those always need
- * approval.
+ * A policy that uses the first release's format and action names. It does not list typed changes (structured changes,
+ * such as file edits), because they cannot be pre-approved.
  */
 const POLICY = {
   version: 1,

@@ -83,7 +83,8 @@ export async function startPodLab(node: KubernetesNode): Promise<PodLab> {
   const hasCopyOfRedisConfig = () => existsSync(memory) && readFileSync(memory, 'utf8').includes('redis.conf');
   // The `real` timing profile samples only every 5 s, which leaves more CPU for the pods than the `fast` profile does.
   const started = await startIsolatedMedic(node.host, folder, { profile: 'real' });
-  // The broken pods start last, because the kubelet's back-off grows with each crash.
+  // Start the crashing pods only once Medic is up. The kubelet waits longer to restart a pod after each crash, so
+  // starting them earlier would slow the tests down.
   await kubectl('scale', 'statefulset', '--replicas=1', ...Object.keys(BROKEN), 'hungry', 'basic-tikv');
   const medic = { ...started, ...createTicketHelpers(shareTicketReads(started.tickets), started.cli) };
   return { node, medic, kubectl, getPod, hasCopyOfRedisConfig };

@@ -6,7 +6,10 @@ import { BUSYBOX_IMAGE, type KubernetesNode } from '../../support/kubernetes-nod
 
 export const NAMESPACE = 'faults';
 export const SERVE = 'mkdir -p /tmp/www; touch /tmp/www/ready; exec httpd -f -p 8080 -h /tmp/www';
-/** Holds 40 MiB in the main process, which blocks on a pipe that is never read. */
+/**
+ * A container script whose main process (`dd`) uses 40 MiB of memory. It never frees the memory, because it blocks
+ * while writing to a pipe that nothing reads.
+ */
 export const USE_40_MIB = `mkfifo /tmp/pipe; (${SERVE}) & exec dd if=/dev/zero bs=40M 1<>/tmp/pipe`;
 
 export interface WorkloadOptions {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { readAgentFixture, runAgent } from '../../support/agent-input.js';
 
-/** Input that could not be read, by fixture. All other fixtures were read completely. */
+/** The problems that the agent must report about unreadable input, by fixture name. Other fixtures have none. */
 const GAPS: Readonly<Record<string, readonly string[]>> = {
   'odd-cut-short': ['11.xml is truncated: its last tests are missing'],
   'odd-wrong-files': [

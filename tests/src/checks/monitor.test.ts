@@ -282,7 +282,7 @@ describe('verification', () => {
 });
 
 describe('diagnosis', () => {
-  /** Assesses the candidate causes with a subject that is rebuilt from the stored state. */
+  /** Assesses the candidate causes from a JSON copy of the cluster state, without the monitor's in-memory data. */
   async function diagnose(world: World, open: OpenSubject, active: readonly Violation[]) {
     const state: unknown = JSON.parse(JSON.stringify(await open.observer.observe('placement')));
     const { rules } = withChecks(world.inner.subject, getChecksState(state) ?? { results: [] });

@@ -67,8 +67,8 @@ describe('the archive of closed tickets', () => {
       const before = await readFile(record);
       await archive.save({ ...buildTestArchive('tikv', 1), run: 'second', phase: 'escalated' });
       const after = await readFile(record);
-      // Simulate a save that is half done: the link to the earlier record exists, but the new record is not written
-      // yet.
+      // Simulate a half-finished save. The first run's record has been linked into the `earlier/` folder, but the
+      // second run's record has not replaced it yet.
       await writeFile(record, before);
       expect(await archive.listOpen()).toEqual([]);
       await writeFile(record, after);
@@ -94,7 +94,8 @@ describe('the archive of closed tickets', () => {
         history,
         closedAt: `2026-01-02T03:0${minute}:00.000Z`,
       });
-      // The second run was imported while still open, and continued afterwards.
+      // First save a partial history of the second run, as if it had been imported while still in progress. Its full
+      // history, saved next, must replace the partial one.
       await archive.save(run('second', 'a part', 2));
       for (const earlier of [run('first', 'all', 1), run('second', 'all', 3)]) await archive.saveEarlierRun(earlier);
       await archive.save(run('third', 'all', 4));
@@ -132,7 +133,7 @@ describe('the archive of closed tickets', () => {
       await archive.save({ ...handedOver, phase: 'closed-by-person' });
       expect(await archive.save(handedOver)).toBe(join(home, 'tickets', 'tikv-1.md'));
       expect((await archive.load(ticketId('tikv', 1)))?.phase).toBe('closed-by-person');
-      // A ticket that was reset runs again.
+      // A save from a new workflow run, as after a Temporal reset, does replace the closed state.
       await archive.save({ ...handedOver, run: 'second' });
       expect((await archive.load(ticketId('tikv', 1)))?.phase).toBe('escalated');
     }));

@@ -89,8 +89,8 @@ describe('the host journal', () => {
 
   it('reports state none when the wrapper was killed before claiming the key, and leaves the key usable', async () => {
     const key = newKey();
-    // Kill a wrapper script just before it claims the journal key. It leaves the journal entry's directory and its own
-    // files behind, but they must not stop the command from running later.
+    // Make the wrapper script kill itself just before it claims the journal key (the `ln` command). The files that it
+    // leaves behind must not stop a later attempt from running the command.
     const script = buildWrapperScript({
       entry: entryFolder(key),
       command: 'true',

@@ -16,7 +16,7 @@ const answers: fc.Arbitrary<ProposalResponse & { steps: string[] }> = fc.record(
   note: fc.string({ unit: 'binary' }),
   basisHash: fc.string(),
   expiresAt: fc.date({ noInvalidDate: true }).map((date) => date.toISOString()),
-  // Represents any extra field that a later version may add to an approver's answer.
+  // This field stands for any field that a later version may add to an approver's answer.
   steps: fc.array(fc.string()),
 });
 

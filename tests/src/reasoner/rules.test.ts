@@ -580,8 +580,8 @@ describe('a process that exits without a message', () => {
   });
 
   /**
-   * Returns the reasoner's next step after `count` comparisons. Each comparison shows that `lines` were added to the
-   * configuration file, and reports `exit` as a fatal error.
+   * Returns the reasoner's next step after it has run the `diff` tool on lamp-1 `count` times. Each result shows that
+   * `lines` were added to the configuration file, and reports `exit` as a fatal error.
    */
   async function decide(count: number, lines: string[], exit = 'exited with status 1, result exit-code', rest = {}) {
     const comparison = comparisonWith({
@@ -624,7 +624,7 @@ describe('a process that exits without a message', () => {
 });
 
 describe("a running node that another node's host cuts off", () => {
-  // A high-confidence cause that has no repair. The underlying cause is a change on the other node's host.
+  // `blocked` is diagnosed with high confidence, but has no repair. It is the result of a change on lamp-2's host.
   const blocked = buildCandidate('blocked', { ...supported, confidence: 0.97 });
   const engine = createRulesReasoner<Lamps>({
     rules: [{ name: 'dark', matches: () => 'lamp-1', candidates: () => [{ ...blocked, queries: [] }] }],

@@ -111,7 +111,7 @@ async function withKubelet({ request }: ApiServer, work: () => Promise<void>): P
   }
 }
 
-/** Adds more than a page of old warnings, and a new one whose name sorts last. */
+/** Adds enough old Warning events to fill more than one page of API results, plus a recent one that is listed last. */
 async function addWarnings({ request }: ApiServer): Promise<void> {
   const add = (name: string, reason: string, ageMs: number) =>
     request('POST', `/api/v1/namespaces/${NAMESPACE}/events`, {

@@ -22,7 +22,7 @@ function isGone(name: string, state: TikvState, target: string) {
   return CAUSES.find((cause) => cause.class === name)!.isGone(state, target);
 }
 
-/** Causes that always apply to PD, whichever target is passed. */
+/** Matches the PD and scheduling causes, which the test for an unknown store target skips. */
 const PD_CAUSES = /^(pd-|foreign-scheduler|scheduling-stopped)/;
 
 const restarted = (changes = {}) =>

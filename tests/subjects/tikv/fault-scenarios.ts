@@ -59,7 +59,7 @@ export const MACHINE_ONLY_FAULTS: readonly string[] = [
   'scheduling_halted',
 ];
 
-/** Scenarios by fault name. If a repair has no effect, the cluster state stays the same. */
+/** Scenarios by fault name. */
 export const FAULT_SCENARIOS: Readonly<Record<string, FaultScenario>> = {
   node_kill: { getState: () => justKilled(), cure: ['start-store tikv-2'] },
   process_pause: { getState: frozenStoreState, cure: ['resume-process tikv-2'] },

@@ -137,7 +137,7 @@ describe('the observer of a live lab', () => {
       deadlineMs: 15_000,
       seen: monitor.seen,
     });
-    // The store's port shows the failure before PD does.
+    // Medic finds the store's port unreachable before PD reports the store as Disconnected.
     expect(monitor.names()).toContain('store-reachable tikv-2');
 
     await until(

@@ -146,8 +146,8 @@ const formatSignal = (checkName: string, target: string | null): string =>
   target === null ? checkName : `${checkName} ${target}`;
 
 /**
- * If a ticket opened within this many seconds of the end of a recording, the recording would end before the
- * investigation did.
+ * Number of seconds to skip at the end of a recording. A ticket that opened that late would run out of recorded data
+ * during its investigation.
  */
 const END_MARGIN_SECONDS = 10;
 

@@ -184,7 +184,8 @@ describe('the policy for these repairs', () => {
       return [[evaluateRollback(repairedState), evaluateRollback(state)]];
     });
     expect(decisions.length).toBeGreaterThan(0);
-    // The rollback is pre-approved after the repair, and forbidden if the step's effect is already gone.
+    // Each rollback is evaluated twice. It is pre-approved on the repaired cluster, and forbidden on the unrepaired
+    // one, where there is nothing to roll back.
     for (const kinds of decisions) expect(kinds).toEqual(['pre-approved', 'forbidden']);
   });
 });

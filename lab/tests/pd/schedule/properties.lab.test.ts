@@ -6,8 +6,8 @@ import { createSeededRandom, ModelCluster, type ModelRegion, SEED } from './mode
 
 const SECOND = 200;
 /**
- * Number of steps in the longest operator, which is one that moves the leader's peer. For an empty region, each step
- * times out after at most 600 s.
+ * Maximum number of steps in a PD operator. The longest operator moves the leader's replica to another store. In these
+ * tests, each step times out within 600 s.
  */
 const MAX_STEPS = 5;
 const STORES = [1, 2, 3, 4, 5];

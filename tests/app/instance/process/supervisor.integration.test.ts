@@ -92,7 +92,7 @@ describe('a supervisor', () => {
     const { supervisor, events } = createTestSupervisor({ ...FAST, firstMs: 10, maxMs: 3_600_000, steadyMs: 0 });
     await supervisor.start(sh('exit 3'));
     const restarts = () => events.filter(({ what }) => what === 'restarted').map(({ afterMs }) => afterMs);
-    // If the delay kept doubling, these restarts would take more than ten minutes.
+    // Without the reset, the delay would double after each restart, and 16 restarts would take over ten minutes.
     await until('16 restarts', () => restarts().length >= 16 || undefined, { seen: restarts });
     expect(events.some(({ what }) => what === 'gave-up')).toBe(false);
   });

@@ -53,7 +53,7 @@ const arbitraryOperation = (factor: fc.Arbitrary<number>): fc.Arbitrary<LedgerOp
     },
     {
       weight: 2,
-      // The waits cover a minute, the moment at which a reservation expires, a day and a change of month.
+      // The durations include a minute, a day, a month, and the boundary at which a budget reservation expires.
       arbitrary: fc.record({
         do: fc.constant('wait' as const),
         ms: fc.constantFrom(1, 60_000, EXPIRY_MS - 1, EXPIRY_MS, 86_400_000, 31 * 86_400_000),

@@ -24,8 +24,8 @@ const UNITS = [
 ];
 const STORES = [1, 2, 3, 4].map((id) => ({ ...member(`tikv-${id - 1}`), aka: [`store-${id}`] }));
 /**
- * The step's declared target. No generated script touches it, so it cannot hide an affected member that the policy
- * engine failed to detect.
+ * The target that each step declares. No generated script acts on this member, so the policy engine has to work out the
+ * affected members from the script alone.
  */
 const TARGET = 'pd-0';
 const QUORUM: QuorumState = {

@@ -139,7 +139,7 @@ describeNamespaces('the verdict on random rule sets', () => {
         hosts.reset();
         for (const [at, script] of scripts.entries()) load(hosts.names[at], script);
         const working = await hosts.listWorking();
-        // A disconnected cable causes connection failures that no rule is responsible for.
+        // Optionally disconnect kv-4 from the network, to cause failures that Medic must not blame on a firewall rule.
         if (isCut) hosts.run('bridge', 'ip link set kv-4 nomaster');
         const states = await observe(hosts).finally(() => hosts.run('bridge', 'ip link set kv-4 master br0'));
         hosts.run('kv-4', 'ip neigh flush all');

@@ -95,7 +95,7 @@ describe('a PD read request', () => {
         /^pd-0: connection refused; pd-1: 500 redirect failed; pd-2: connected, but no answer within \d+ ms$/,
       ),
     });
-    // The last member's timeout is only what remains after the other members were tried.
+    // The PD members share one overall timeout, so the last member to be tried gets only the time that is left.
     const [, lastTimeoutMs] = /within (\d+) ms/.exec(JSON.stringify(result)) ?? [];
     expect(Number(lastTimeoutMs)).toBeLessThan(REQUEST_MS);
   });

@@ -23,7 +23,7 @@ const withStoreReport = (changes: Partial<PdStore>) =>
 const withNetworkScore = (score: number) =>
   withStoreReport({ networkSlowScores: score > 1 ? { 'tikv-2': score } : {} });
 
-/** Returns the score increases that have not started to decay. */
+/** Returns the recorded increases in slow scores, leaving out those where the score has since started to fall. */
 const listActiveRises = (trends: Trends) =>
   trends.rises.known ? trends.rises.value.filter(({ fellAt }) => fellAt === null) : null;
 
