@@ -25,8 +25,8 @@ export async function checkHostEffect(
   // therefore checked over the shared connection, without requiring a new login.
   const { effect, problem } = await readEffect(isRollback ? { ...host, unshared: undefined } : host, input, signal);
   if (effect === 'unknown') return { verdict: 'unknown', reason: `the host could not be queried: ${problem}` };
-  // Report `unknown` if the change is neither fully applied nor entirely absent, because `no` would mean that its
-  // command never ran.
+  // Report `unknown` if the change is neither fully applied nor entirely absent. The caller would take the verdict `no`
+  // to mean that the change's command never ran.
   if (!isRollback && effect !== 'applied' && effect !== 'absent')
     return { verdict: 'unknown', reason: describeEffect(effect, input) };
   return {

@@ -23,7 +23,7 @@ export interface TermState extends WindowHistory {
 export interface SampleTime {
   readonly atMs: number;
   readonly intervalMs: number;
-  /** True if the expression's value cannot change until `atMs` does. */
+  /** True if the expression's value can change only when there is a newer reading, that is, when `atMs` changes. */
   readonly isStable: boolean;
 }
 

@@ -15,7 +15,7 @@ import { describeBasis, type RenderLimits, renderComparison, summarizeComparison
 import { parseComparisonBody } from './compare/serialize.js';
 import { parseFactKey } from './snapshot/snapshot.js';
 
-/** Marks a recorded cluster state whose subject had the `diff` API. */
+/** A flag in a recorded cluster state. It is set if the subject supported `diff` queries at the time of recording. */
 export interface WithDiffApi {
   readonly hasDiffApi?: true;
 }

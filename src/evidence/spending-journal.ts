@@ -15,8 +15,8 @@ export type SpendingEntry =
   | { readonly at: Instant; readonly settled: Settlement };
 
 /**
- * Records the cost of paid model calls on disk, outside Temporal. A demo starts with an empty Temporal database, which
- * must not reset the budget.
+ * Records the cost of paid model calls on disk, outside Temporal. Otherwise, the amount spent would be reset whenever
+ * Medic starts with an empty Temporal database, as the demo does.
  */
 export interface SpendingJournal {
   /** Appends an entry, which is on disk when this returns. Throws `MEDIC_DISK_FULL`. */

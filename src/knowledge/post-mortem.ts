@@ -124,8 +124,8 @@ function listCures({ fixedBy, phase, applied }: Ticket): string[] | null {
  * this ticket.
  */
 function listContradictedIncidents({ memory, proposals }: Ticket, cause: Hypothesis | null): string[] {
-  // If the repair had a probe (a query that the plan supplies to test for its cause), treat this ticket's fault as a
-  // different one that merely has the same symptom. The ticket then does not contradict the past incident's diagnosis.
+  // A plan that supplied its own query to test for its cause (a probe) is assumed to have repaired a different fault
+  // with the same symptom. That does not show that the past incident was misdiagnosed.
   if (proposals.findLast(({ end }) => end === 'ran')?.probe) return [];
   if (!memory?.likely || cause?.status !== 'confirmed' || cause.cause.class === memory.likely) return [];
   const misled = memory.hits.find((hit) => hit.cause.startsWith(`${memory.likely}/`) && !hit.contradicted);

@@ -23,7 +23,7 @@ const SEVERITIES: Readonly<Record<Severity, 'critical' | 'error' | 'warning' | '
 export const shouldPageAgain = ({ kind, over }: Notification): boolean =>
   !over && ['needs-you', 'escalated', 'budget', 'trouble'].includes(kind);
 
-/** Checks whether a notification opens an alert if none exists. */
+/** Checks whether a notification should create a PagerDuty alert when there is no open alert for it to join. */
 export const shouldOpenAlert = ({ kind, over }: Notification): boolean =>
   !over && kind !== 'closed' && kind !== 'taken';
 

@@ -33,7 +33,7 @@ export async function fetchRunningRevisions(
   const words = [...new Set(commandOutput.match(WORD) ?? [])].slice(0, MAX_WORDS);
   const commits = await resolveCommits(words, git);
   const named = words.filter((word) => commits.has(word));
-  // Prefer hashes, because another word may match a branch name by coincidence.
+  // If the output contains commit hashes, ignore its other words, which may match a branch name by coincidence.
   const revisionNames = named.some(isHash) ? named.filter(isHash) : named;
   if (revisionNames.length > 0) return [...new Set(revisionNames.map((word) => commits.get(word) as string))];
   const lost = words.find(isHash);

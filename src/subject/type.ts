@@ -148,7 +148,10 @@ export interface OpenSubject<P = unknown> {
 export interface PatchVerifier {
   /** Applies the patch to a copy of the source and runs the tests there. */
   testPatch(patch: Patch, signal?: AbortSignal): Promise<PatchTrial>;
-  /** Checks that no node still runs the revision that the patch was made for. Any other revision counts. */
+  /**
+   * Checks whether the patch is deployed. It is assumed to be once no node runs the revision that it was written
+   * against. The content of the new revision is not checked.
+   */
   isDeployed(state: unknown, patch: Patch): CheckVerdict;
 }
 

@@ -91,7 +91,7 @@ class LogReader {
       .slice(0, MAX_LINE_CHARS)
       .replaceAll('\u00a0', ' ')
       .trimEnd();
-    // Older Go versions print `ok` for a package without tests, after this warning.
+    // For a package without tests, older Go versions print this warning and then `ok`. Do not count that as a pass.
     if (line === 'testing: warning: no tests to run') this.isEmptyPackage = true;
     else if (this.isEmptyPackage && /^ok\s/.test(line)) this.isEmptyPackage = false;
     else if (line !== '') this.readLine(line);

@@ -21,7 +21,7 @@ export function readOwnSpending(json: unknown): { readonly item: CostItem; reado
   if (!read.success) return null;
   const { days, total } = read.data.value;
   const costs = new Map(days.map(({ day, spentMicros }) => [Date.parse(day) / DAY_MS, spentMicros / MICROS_PER_USD]));
-  // The output leaves out the days on which nothing was spent.
+  // `medic budget --json` leaves out the days on which nothing was spent, so fill those days with 0.
   const last = max(costs.keys());
   for (let day = min(costs.keys()); day < last; day += 1) costs.set(day, costs.get(day) ?? 0);
   return {

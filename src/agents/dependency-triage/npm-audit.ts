@@ -184,7 +184,8 @@ function parseV1Report({ actions, advisories }: AuditReportV1, json: unknown): A
       advice: own[0] ? parseV1Fix(own[0].action) : null,
     });
   });
-  // pnpm starts each path with the project itself, and does not use npm's lock file.
+  // Recognise a pnpm report by its dependency paths, which start with `.` (the project itself). It gets the kind
+  // `scan`, because a pnpm project has no `package-lock.json` to match the report against.
   const isPnpm = entries.some(({ findings }) => findings.some(({ paths }) => /^\. ?>/.test(paths[0] ?? '')));
   // The totals in this format count dependency paths, so they cannot be compared with the number of advisories. Only
   // check for a non-zero total in a report from which no advisory was parsed.

@@ -15,7 +15,7 @@ const RESERVED_NAMES = ['node', 'params', 'in', 'true', 'false', 'null'];
 const MAX_TIMEOUT_MS = 60_000;
 const MAX_EVERY_MS = 24 * 3_600_000;
 
-/** For each setting that only some kinds of source support, the kinds that support it. */
+/** Maps a setting to the kinds of data source that support it. Settings that every kind supports are not listed. */
 const KINDS_BY_SETTING: Readonly<Partial<Record<keyof SourceEntry, readonly Kind[]>>> = {
   format: ['http', 'command', 'api'],
   on: ['command'],

@@ -206,7 +206,7 @@ export function closeTicket(
   return { ...dispatcher, tickets: [...tickets, { ...closing, active, quiet: true }] };
 }
 
-/** A closed ticket that is running again. */
+/** Identifies a ticket that was closed and has been reopened. */
 export interface TicketReopening {
   readonly ticket: TicketId;
   readonly openedAt: Instant;

@@ -48,7 +48,10 @@ export function citeFatalError(
   return recorded && text ? { text, id: recorded.id } : null;
 }
 
-/** Matches the source position and escaped quote that each layer of a program adds when it passes an error on. */
+/**
+ * Matches the clutter that builds up when a program wraps one error in another: source positions such as
+ * `[server.rs:41]: `, and backslashes before quotes.
+ */
 const WRAPPER = /\[[\w./-]+\.(rs|go):\d+\]: |\\+(?=")/g;
 
 const MAX_QUOTE_CHARS = 320;

@@ -20,7 +20,8 @@ const isClusterWide = (target: Target | null): boolean => target === null || tar
 function isCauseOf(cause: Failure, effect: Failure, explanations: Explanations): boolean {
   if (cause.fingerprint === effect.fingerprint) return false;
   if (effect.target !== null && cause.involves?.includes(effect.target)) return true;
-  // A minor problem of one node, such as a store that is being removed, does not account for an outage of the cluster.
+  // Never treat a medium-severity problem on one node, such as a store that is being removed, as the cause of a
+  // critical cluster-wide failure.
   if (
     cause.severity === 'medium' &&
     !isClusterWide(cause.target) &&
@@ -86,8 +87,8 @@ export interface SampleContext {
  */
 const MAX_SAMPLES_FOR_CAUSE = 18;
 /**
- * A cause may be detected up to this many samples after its consequence. A passing check rules out the cause only if
- * the check's data was read after that delay.
+ * Number of samples by which a cause may be detected later than the violation that it causes. A passing check rules out
+ * the cause only if the check's data was read at least this long after the violation began.
  */
 const CAUSE_LAG_SAMPLES = 2;
 

@@ -100,7 +100,10 @@ export interface Ticket {
     readonly causeGone: boolean | 'unknown';
     readonly at: Instant;
   } | null;
-  /** The number of the last proposal that was verified a second time, because the service recovered late. */
+  /**
+   * The number of the last proposal whose verification was repeated because the service recovered only after the first
+   * verification had ended.
+   */
   readonly reverifiedProposal?: number;
   readonly retryRequest?: RetryRequest;
   readonly retry?: AppliedRetry;

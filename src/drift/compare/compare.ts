@@ -238,7 +238,7 @@ function foldConsequences(differences: readonly Difference[]): readonly Differen
           (current === null || healthy === null) &&
           files.some((file) => file.name === name))
       );
-    // An unknown owner is a consequence of an account that was removed or given another ID.
+    // A file's owner shows as `UNKNOWN` if the account was removed or given another ID. Report only the account change.
     if (kind === 'owner' && current?.startsWith('UNKNOWN:') && ofKind('account').length > 0) return true;
     if (kind !== 'owner' && kind !== 'mode') return false;
     const isReplaced = entries.some((entry) => entry.name === name && !entry.wasHealthyWith);

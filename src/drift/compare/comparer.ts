@@ -125,7 +125,8 @@ export class NodeComparer {
       return { answer: isReference && (isUnapplied || verdict.wasHealthyWith) ? 'same' : 'differs' };
     }
     const isUnused = entry !== undefined && !(baseline && getFact(baseline.latest, fact));
-    // A running service replaces its data files, and a file that is gone no longer has the wrong owner or mode.
+    // Treat a data file that no longer exists as healthy. A running service routinely deletes data files, and a deleted
+    // file cannot have the wrong owner or mode.
     if (isUnused && entry === null && verdict === 'unread' && isInDataDir(current, fact.name))
       return { answer: 'same' };
     if (isReference && (verdict === 'no-reference' || isUnused)) return { answer: 'same' };

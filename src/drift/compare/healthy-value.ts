@@ -45,8 +45,8 @@ export function findHealthyValue(fact: FactId, value: string | null, input: Comp
   if (!own || !input.baseline) return shared ?? inferUsualValue(fact, input);
   if (!shared) return own;
   if (appliesAtStart(fact) && isChangedSinceStart(input.baseline.atStart, fact.name)) return shared;
-  // The node has had this value since it was healthy. Compare it with the peers' value only if the node is now failing,
-  // because a long-standing difference from the peers does not matter otherwise.
+  // The node already had its current value when it was healthy. Use the peers' value as the reference only if the node
+  // is now failing, because a long-standing difference from the peers does not matter otherwise.
   return input.isHealthy ? own : { ...shared, wasHealthyWith: true };
 }
 
@@ -63,8 +63,8 @@ function findOwnValue(
   if (!atStart || !latest) return atStart ?? latest ?? null;
   const isLatest = isSameValue(fact, latest.value, value);
   if (!appliesAtStart(fact)) return isLatest ? { ...atStart, wasHealthyWith: true } : latest;
-  // A running service adds entries to its data directory. Without peers to compare with, a new entry is attributed to
-  // the service only if the service's user owns it.
+  // A new file in a data directory may be normal, because a running service creates files there. If there are no peers
+  // to compare with, assume that the service created the file only if the service's user owns it.
   if (atStart.value !== null || latest.value === null || !isInDataDir(baseline.latest, fact.name)) return atStart;
   const isOwn = getFact(baseline.latest, { kind: 'owner', name: fact.name }) === baseline.latest.dependencies.user;
   if (!isLatest || (isOwn && input.isHealthy)) return latest;

@@ -21,10 +21,9 @@ export function translatePeers(
     const isCommon = (label: string) => peers.every((peer) => peer.latest.identity[label] === latest.identity[label]);
     const replaceAll = createReplacer(latest.identity, identity, labels);
     const replaceCommon = createReplacer(latest.identity, identity, labels.filter(isCommon));
-    // Text that is identical on all peers, such as a member list, must keep each peer's name and address, so leave it
-    // unchanged if this node has it too. If this node lacks the text, the reason may be that all the peers use one port
-    // or name and this node uses another. In that case, replace only the values that all peers have in common with this
-    // node's values.
+    // Text that is identical on all peers, such as a member list, is left unchanged if this node has it too. If this
+    // node lacks the text, the peers may all share a value that differs on this node, such as a port. In that case,
+    // substitute this node's values for those shared values only, and keep each peer's own name and address.
     const translate = (text: string) => {
       if (!texts.every((set) => set.has(text))) return replaceAll(text);
       return ownTexts.has(text) ? text : replaceCommon(text);

@@ -127,8 +127,8 @@ function listChangedKeys(part: HunkPart, { includes = {} }: Difference): readonl
 }
 
 /**
- * Checks whether an edit only adjusts the process's environment, in a way that no error points to and that is not known
- * to cause errors.
+ * Checks whether an edit is probably unrelated to the failure. Such an edit only adds to the process's environment, is
+ * not linked to any error message, and sets nothing that is known to cause errors.
  */
 export function isIncidental(change: LineChange, file: Difference, { dependencies }: Comparison): boolean {
   const isEnvironment =

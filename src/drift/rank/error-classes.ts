@@ -174,9 +174,8 @@ export const classifyError = (message: string): readonly ErrorClass[] =>
 const HOME_DIRECTORY = /^\/(home|root|run\/user)(\/|$)/;
 
 /**
- * Returns the first of an error's classes that the setting can cause on this node. If `error` is omitted, searches all
- * classes except those that systemd reports before it runs the program, because only the others could occur without an
- * error message.
+ * Returns the first class in `error.classes` that the setting can cause on this node. Omit `error` if the failure left
+ * no error message. All classes are then searched except systemd's setup errors, which always leave a message.
  */
 export function findCausedClass(
   setting: string,

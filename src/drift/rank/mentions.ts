@@ -67,17 +67,26 @@ export const listQuotedNames = (message: string): readonly string[] =>
       .matchAll(/[`'](?:[\w-]+\.)*([\w-]+)[`']/g),
   ].map(([, name = '']) => name);
 
-/** Matches a report of damaged data. Such a report shares words with the storage engine's settings only by chance. */
+/**
+ * Matches an error message about corrupt data. Any words that such a message shares with the name of a setting are a
+ * coincidence, and do not implicate that setting.
+ */
 export const DATA_DAMAGE = /corrupt|(checksum|crc|size) mismatch/i;
 
 /** Matches an error that rejects the configuration, or a crash in the code that reads it. */
 export const REJECTED_CONFIGURATION =
   /\b(invalid|bad|validate|unknown|unrecognized) (config|configuration|option|flag)\b|panicked at \S*\bconfig\b/i;
 
-/** Matches the parts of a message whose words say nothing about a setting: paths, field names and a panic's preamble. */
+/**
+ * Matches text to ignore when searching a message for a setting's name: paths, log field names, and Rust's `thread
+ * '...' panicked` prefix.
+ */
 const BOILERPLATE = /\S*\/\S*|\w+=|thread '[^']*' panicked/g;
 
-/** How specifically a message refers to a setting or a line: 2 if it quotes a term, 1 if it shares words, else 0. */
+/**
+ * Rates how specifically a message refers to a setting or a line. Returns 2 if the message contains one of `terms`, 1
+ * if it only shares enough of `words`, and 0 otherwise.
+ */
 export function measureMention(message: string, terms: readonly string[], words: readonly string[]): 0 | 1 | 2 {
   if (terms.some((term) => containsTerm(message, term))) return 2;
   if (DATA_DAMAGE.test(message)) return 0;

@@ -22,7 +22,7 @@ function measureReach(difference: Difference, comparison: Comparison): number {
   if (kind === 'interface') return current === 'down' || Number(current) < MIN_USUAL_MTU ? POINTS.related : 0;
   if (kind === 'qdisc') return current !== null && /\b(netem|tbf|rate|limit [01]p)\b/.test(name) ? POINTS.related : 0;
   const { ports, addresses, peerAddresses } = comparison.dependencies;
-  // A host that takes another member's address sends that member's traffic to itself.
+  // If another member's IP address is added to this host, traffic for that member never leaves the host.
   const isTaken = (address: string) => name.startsWith(`${parseAddress(address).host}/`);
   if (kind === 'address' && current !== null) return peerAddresses.some(isTaken) ? POINTS.named : 0;
   if (!canBlock(difference)) return 0;

@@ -19,7 +19,7 @@ export function listPathSignals(
 ): readonly Signal[] {
   const { kind, name, healthy } = difference;
   const harm = measureHarm(difference, comparison.dependencies);
-  // A new file is harmless unless the process complains about exactly that file.
+  // Blame a newly created file only if an error message names that exact file.
   const isNew = kind === 'entry' && healthy === null;
   const fromError = findStrongest(clues, ({ label, paths, classes, isFatal }) => {
     const caused = classes.find(({ kinds }) => kinds.includes(kind));
@@ -78,7 +78,9 @@ export function measureHarm(
   return current === 'none' || current === 'ok' || current === 'valid' ? 0 : POINTS.related;
 }
 
-/** Reduces a mount to what can make it unusable: its source, its type and the options that forbid something. */
+/**
+ * Returns the properties of a mount that can make it unusable: its source, its type, and the options `ro` and `noexec`.
+ */
 function listRestrictions(mount: string): string {
   const [source, type, options = ''] = mount.split(' ');
   return [source, type, ...options.split(',').filter((option) => option === 'ro' || option === 'noexec')].join();

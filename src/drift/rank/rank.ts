@@ -80,7 +80,10 @@ function listSignals(difference: Difference, comparison: Comparison, clues: read
   }
 }
 
-/** Scores lost data files. They can explain a process that gives up by itself, but not one that was killed. */
+/**
+ * Scores missing data files as the cause of a failure. The score is high if the process aborted or exited with an
+ * error, and low otherwise, for example if it was killed.
+ */
 function listDataSignals(clues: readonly Clue[]): readonly Signal[] {
   const hasGivenUp = clues.some(
     ({ text, isFatal }) => isFatal && /^exited with status (?!137|143)[1-9]|SIGABRT/.test(text),
@@ -119,7 +122,10 @@ function listHolderSignals(
   ];
 }
 
-/** Matches an error about what is on disk. A service may reject a valid configuration because its data is missing. */
+/**
+ * Matches an error that may be about stored data. Such an error may not be the configuration's fault, because a service
+ * can reject a valid configuration when its data is missing.
+ */
 const STORED_STATE = /\b(data|database|exists?)\b/i;
 
 function listFileSignals(
@@ -151,7 +157,7 @@ function listFileSignals(
     const mayBeData = DATA_DAMAGE.test(text) || (STORED_STATE.test(text) && top.signals.length === 0);
     if (mayBeData || lines.every((line) => isIncidental(line, file, comparison))) return null;
     const isElsewhere = file.name.includes('/systemd/') || paths.some((path) => isNeededPath(path, dependencies));
-    // A parser starts its errors with the name of the format, as in `yaml: found a tab`.
+    // Also match an error that starts with the file's extension, as parser errors do: `yaml: found a tab`.
     const isRejected = REJECTED_CONFIGURATION.test(text) || text.startsWith(`${file.name.split('.').at(-1)}: `);
     if (isStartFile && isFatal && !isElsewhere && isRejected)
       return { points: POINTS.related, reason: `${label} rejects the configuration` };

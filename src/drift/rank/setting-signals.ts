@@ -14,7 +14,8 @@ export function listSettingSignals(
   // A container without a memory limit has a `Memory` of 0.
   const toLimit = (value: string | null) => (name === 'Memory' && value === '0' ? 'infinity' : (value ?? ''));
   if (isResourceLimit && isRaised(toLimit(healthy), toLimit(current))) return [];
-  // Ignore this load state, which is only a symptom of an invalid or missing unit file.
+  // Ignore a change to systemd's `LoadState` unless the unit was masked. Other changes to it are only symptoms of an
+  // invalid or missing unit file.
   if (name === 'LoadState' && current !== 'masked') return [];
   const shortName = name.split('.').at(-1) ?? name;
   const terms = [
@@ -47,8 +48,8 @@ const MIN_LOCAL_PORTS = 64;
 /** The number of local ports that Linux uses for outgoing connections by default. */
 const DEFAULT_LOCAL_PORTS = 28_232;
 /**
- * The factor by which a capacity must shrink for the cut to count as drastic. Deliberate tuning rarely cuts this much,
- * but a wrong unit or missing digits do.
+ * A capacity setting counts as drastically reduced if it shrinks by this factor. Deliberate tuning rarely goes that
+ * far, but a wrong unit or missing digits can.
  */
 const DRASTIC_FACTOR = 64;
 const CAPACITY_NAME = /max|mem|size|len\b|capacity|limit|quota|rate|bandwidth|ttl/;
@@ -58,7 +59,10 @@ const MAX_TINY_BYTES = 1024 ** 2;
 const countPorts = (ranges: string): number =>
   [...ranges.matchAll(/(\d+)[-\s]+(\d+)/g)].reduce((sum, [, first, last]) => sum + Number(last) - Number(first) + 1, 0);
 
-/** Checks whether a kernel parameter or runtime setting now leaves only a tiny part of some capacity. */
+/**
+ * Checks whether a kernel parameter or runtime setting that sets a capacity was cut to a small fraction of its healthy
+ * value.
+ */
 function isDrasticCut({ kind, name, healthy, current }: Difference): boolean {
   if (healthy === null || current === null) return false;
   if (name.endsWith('port_range')) return countPorts(current) < MIN_LOCAL_PORTS;
@@ -75,7 +79,7 @@ function isDrasticCut({ kind, name, healthy, current }: Difference): boolean {
 const MAX_STARVED_CPU_MS = 100;
 const MAX_STARVED_MEMORY_BYTES = 128 * 1024 ** 2;
 
-/** Checks whether a change stalls a running process, which then has no error to report. */
+/** Checks whether a change leaves a process with so little of a resource that it stalls without logging an error. */
 function isStarving(difference: Difference): boolean {
   const { kind, name, healthy, current } = difference;
   if (kind === 'setting') {

@@ -29,8 +29,8 @@ function countOpenBlocks(lines: readonly string[]): number {
 }
 
 /**
- * Adds to some edits of a file the other edits that open or close the same block around unchanged lines. Reverting only
- * one end of a block would leave the file invalid.
+ * If the `chosen` edits include only one end of a block, such as an `if` without its `fi`, adds the edit that contains
+ * the other end. Reverting only one end would leave the file invalid.
  */
 export function completeBlocks<T extends HunkPart>(chosen: readonly T[], all: readonly T[]): readonly T[] {
   const getBalance = ({ healthy, current }: T) => countOpenBlocks(current) - countOpenBlocks(healthy);
@@ -77,15 +77,18 @@ function pairLines({ healthy, current }: Hunk) {
   return { pairs, removed };
 }
 
-/** Joins the added lines up to the end of a block that began before the hunk. Later edits stay separate. */
+/**
+ * Handles a hunk whose added lines close a block that was opened earlier in the file. The lines up to the end of that
+ * block are merged into one edit. Later edits stay separate.
+ */
 function joinBlockEnd(hunk: Hunk, parts: readonly HunkPart[]): readonly HunkPart[] {
   const rest = parts.slice(parts.findLastIndex(({ current }) => countOpenBlocks(current) !== 0) + 1);
   return [{ hunk, offset: 0, healthy: [], current: hunk.current.slice(0, rest[0]?.offset) }, ...rest];
 }
 
 /**
- * Splits a hunk, so that a harmless edit next to a harmful one is left alone. The added lines of a new section stay
- * together, because they would change meaning without their header.
+ * Splits a hunk into independent edits, so that a harmful edit can be reverted without a harmless one next to it. The
+ * added lines of a new section stay together, because they would change meaning without their header.
  */
 export function splitHunk(hunk: Hunk): readonly HunkPart[] {
   const { healthy, current } = hunk;

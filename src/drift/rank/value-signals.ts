@@ -23,7 +23,8 @@ export function listValueSignals(assignments: readonly Assignment[], clues: read
  */
 function isAboutPath({ text, paths, classes }: Clue, { name, value }: Assignment): boolean {
   const isAccessError = classes.some(({ kinds }) => kinds.includes('owner') || kinds.includes('entry'));
-  // A program that creates a directory reports the first parent that it could not create.
+  // The error may name a parent of the configured path, because creating nested directories fails at the first one that
+  // cannot be created.
   if (paths.length > 0) return isAccessError && paths.some((path) => path !== value && isWithin(value, path));
   // Look for the path's purpose in the setting's name. For example, an error about a "cache directory" matches both
   // `proxy-cache-dir` and `--cache-file`.

@@ -22,7 +22,7 @@ export function describeSuspect([first, ...others]: Suspect): string {
   return describeDifference(first) + (others.length > 0 ? ` (and ${others.length} related)` : '');
 }
 
-/** Describes the differences that {@link describeSuspect} only counts. */
+/** Describes a suspected change's differences after the first. {@link describeSuspect} gives only their number. */
 export const describeRelated = ([, ...others]: Suspect): readonly string[] =>
   others.slice(0, MAX_RELATED).map((one) => `related: ${describeDifference(one)}`);
 
@@ -72,7 +72,10 @@ function describeDifference({ difference, lines }: RankedDifference): string {
     : `${subject} changed from ${before} to ${after}`;
 }
 
-/** Leaves out comments, which would crowd the settings out of a short description, unless there is nothing else. */
+/**
+ * Removes comments and blank lines, so that a short description has room for the settings. If that would remove every
+ * line, all lines are kept.
+ */
 const dropComments = (lines: readonly string[]): readonly string[] =>
   lines.every(isInert) ? lines : lines.filter((line) => !isInert(line));
 

@@ -31,8 +31,8 @@ export function listSuspects(comparison: Comparison, symptoms: readonly string[]
     else if (!same.some(({ difference }) => difference === one.difference)) same.push(one);
   }
   const best = suspects[0]?.[0].score ?? 0;
-  // Round the scores down, so that a weaker suspect does not come close to the best one merely through the fractional
-  // points for a known change time.
+  // Compare whole points only. Fractional points, such as those for a known change time, are just tie-breakers and must
+  // not decide which suspects are kept.
   const isClose = ({ score }: RankedDifference) => Math.floor(best) - Math.floor(score) < POINTS.related;
   return suspects
     .filter(([first]) => isClose(first))
@@ -41,7 +41,7 @@ export function listSuspects(comparison: Comparison, symptoms: readonly string[]
 }
 
 /**
- * Adds to a suspected change the nearby paths that became unavailable to the node in the same way. An error names only
+ * Extends a suspected change to include nearby paths that the node lost access to in the same way. An error names only
  * the first path that the process fails to open, so restoring that path alone would only lead to the next error.
  */
 function addNearbyLosses(suspect: Suspect, ranked: readonly RankedDifference[], { dependencies }: Comparison): Suspect {
@@ -102,7 +102,8 @@ export function listSilentExitSuspects(comparison: Comparison): readonly Suspect
     .filter(({ difference, lines }) => lines.length > 0 || difference.hunks === undefined)
     .flatMap((one) => splitByLine([{ ...one, reasons: [SILENT_EXIT_REASON] }]));
   const unchecked = suspects.filter(([{ difference }]) => !difference.passesCheck);
-  // A configuration that passes the service's check can still stop it later, but not with the status for success.
+  // A file that passes the service's configuration check can still crash the service. Keep such files as suspects only
+  // if the exit status was not 0 and some other suspect has not passed that check.
   const isCleanExit = comparison.errors.some(({ text }) => text === 'exited with status 0');
   return isCleanExit || unchecked.length === 0 ? unchecked : suspects;
 }
@@ -163,7 +164,10 @@ function isSameEvent(a: Difference, b: Difference): boolean {
   return isNested || a.current === b.current || a.current === 'present' || b.current === 'present';
 }
 
-/** Checks whether a route belongs to an address, or is in the table that a routing rule selects. */
+/**
+ * Checks whether a route depends on another difference: either an IP address that is the route's `src`, or a routing
+ * rule that selects the route's table.
+ */
 export function isRouteOf(route: Difference, { kind, name }: Difference): boolean {
   const link = kind === 'address' ? `src ${name.split('/')[0]}` : `table ${/ lookup (\S+)/.exec(name)?.[1]}`;
   return route.kind === 'route' && `${route.name} `.includes(` ${link} `);

@@ -35,7 +35,8 @@ export function planRevert(suspect: Suspect, comparison: Comparison): Revert {
     changes.push(...revert.changes);
   }
   changes.push(...trees.map(({ change }) => change));
-  // A process that failed to open a port at startup does not try again when the port becomes free.
+  // A restart is needed after restoring a startup file or freeing a port, because the process reads those files and
+  // opens its ports only at startup.
   const appliesAtStart = suspect.some(
     ({ difference: { kind, name } }) => kind === 'listener' || comparison.dependencies.startFiles.includes(name),
   );

@@ -59,7 +59,10 @@ export function listErrors(collection: Collection, options: ErrorOptions): reado
 const MANAGER_FATAL =
   /Failed (at step|to (?!start))|process exited|OOM killer|timed out|bad unit file|unmet condition|(dependency|assertion) failed|refusing/i;
 
-/** Matches a stack trace in a structured log line. It is long enough to push the error itself out of a quote. */
+/**
+ * Matches a stack trace in a structured log line. The trace is removed, so that the error itself is not lost when the
+ * message is truncated.
+ */
 const TRACE_FIELD = / \[(stack|backtrace|errorVerbose)=".*?("\]|$)/gm;
 
 const shorten = (text: string): string =>
@@ -101,7 +104,8 @@ function parseJournal(output: string): readonly (LogLine & { readonly isManager:
   return output.split('\n').map((line) => {
     const [, time, writer = '', text = ''] = /^(\d{4}-\S+) \S+ (\S+?): (.*)$/.exec(line) ?? [];
     if (time === undefined) return { ...previous, text: line.trim(), startsMessage: false };
-    // A name in parentheses is also systemd: its forked child logs under that name until it executes the program.
+    // A process name in parentheses also counts as systemd. The child process that systemd forks logs under such a name
+    // until it executes the service's program.
     const isManager = /^(systemd\[|\()/.test(writer);
     const startsMessage = isManager || writer !== previous.writer || parseLogTime(text, 'Z') !== null;
     previous = { atMs: (parseLogTime(time, 'Z') ?? 0) + 999, writer, isManager };

@@ -12,12 +12,14 @@ const DISK_ERROR =
 const MAX_DISK_ERRORS = 3;
 const MAX_NOTICE_CHARS = 300;
 
-/** Lists the host's recent disk errors, and the recent notes that ask the reader to leave something alone. */
+/**
+ * Lists the host's recent disk errors, and recent notes in which an operator asks for something to be left unchanged.
+ */
 export function listNotices(records: Records, secrets: readonly string[]): readonly Notice[] {
   const notes = [...records.all('note')].flatMap(([path, content]): Notice[] => {
     const lines = mayRead(records, path) ? redactMessage(content, secrets).split('\n') : [];
     const at = lines.findIndex(asksToKeep);
-    // Include the preceding line, which usually explains why the note asks to leave something alone.
+    // Include the preceding line, which usually gives the reason for the operator's request.
     const text = lines.slice(Math.max(0, at - 1), at + 1).join(' ');
     return at < 0 ? [] : [{ kind: 'keep-note', source: posix.normalize(path), text }];
   });

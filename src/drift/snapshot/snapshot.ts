@@ -38,8 +38,8 @@ export interface Snapshot {
   /** Entries in data directories whose owner, mode or attribute is unusual. */
   readonly outliers: readonly string[];
   /**
-   * The files in each data directory that could be listed in full. Files are keyed by the rest of their path, with `*`
-   * in place of numbers, such as `/db/*.sst`.
+   * The files in each data directory that could be listed in full. Files are keyed by their path within the directory,
+   * with `*` in place of numbers, such as `/db/*.sst`.
    */
   readonly dataFiles?: Readonly<Record<string, Readonly<Record<string, 'present' | 'empty'>>>>;
 }

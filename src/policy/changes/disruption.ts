@@ -39,7 +39,7 @@ export function listDisruptedMembers(
   }
   if (!blocksTraffic(change, isRollback === true))
     return !isRollback && !site?.restoresHealthy && mayDisturbTraffic(change, before) ? unimpaired : [];
-  // A rollback disrupts only the target, because it restores the earlier state in which only the target was affected.
+  // Rolling back a repair brings back the original fault, which affected only the target, so list only the target.
   return isRollback ? neighbours.filter((member) => member === target) : neighbours;
 }
 

@@ -265,7 +265,7 @@ function checkPsOperands({ operands }: ParsedArguments): Finding {
     : 'unknown';
 }
 
-/** Requires an option, because `swapon` without one enables swap. */
+/** Treats `swapon` as read-only only if it is given an option. Without one, the command may enable swap. */
 function checkSwaponOptions({ given }: ParsedArguments): Finding {
   return given.length > 0 ? 'reads' : 'unknown';
 }

@@ -82,7 +82,7 @@ const rankBelowDifference = <P>({ candidate, assessment }: ScoredCause<P>): Scor
  * points to. A process can lose its last log line when it exits, so the error may appear only after a later exit.
  */
 const SILENT_EXIT_COMPARISONS = 3;
-/** Time to wait for the process to exit again. It covers two exits at a restart delay of 15 s. */
+/** Time to wait for a crashing process to exit again. With a 15 s restart delay, this is long enough for two exits. */
 const NEXT_EXIT_MS = 32_000;
 /** Time to wait for a process that has just been started, or is about to be. */
 const STARTUP_MS = 10_000;
@@ -91,7 +91,8 @@ const mayReadAnotherExit = (reasonerInput: ReasonerInput, node: Target): boolean
   hasTurnsToSpare(reasonerInput) && listComparisons(reasonerInput, node).length < SILENT_EXIT_COMPARISONS;
 
 function chooseSuspects(comparison: Comparison, reasonerInput: ReasonerInput): readonly Suspect[] {
-  // Only the next start shows whether a change matters. A plan made now would also race with that start.
+  // If systemd is about to restart the process, blame nothing yet. That restart will show whether the process still
+  // fails, and a repair made now would race with it.
   if (comparison.startup === 'pending' && mayReadAnotherExit(reasonerInput, comparison.node)) return [];
   const symptoms = reasonerInput.violations.map(({ message }) => message);
   const linked = listSuspects(comparison, symptoms);

@@ -10,8 +10,8 @@ export interface RuleMatch<P> {
 }
 
 /**
- * Sets a violation's priority to the position of the first rule that covers it. Tickets use this to distinguish a new
- * fault from a side effect.
+ * Sets a violation's priority to the index of the first diagnosis rule that matches it. Violations with different
+ * priorities match different rules, which helps a ticket to distinguish a new fault from a side effect.
  */
 export function withPriority<P>(rules: readonly DiagnosisRule<P>[], violation: Violation): Violation {
   const priority = rules.findIndex((rule) => rule.matches([violation]) !== null);

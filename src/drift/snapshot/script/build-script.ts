@@ -24,7 +24,9 @@ export interface KnownDependencies {
   readonly ports: readonly number[];
   /** When the first snapshot of the node's last healthy run was taken. Omitted if the node has none. */
   readonly healthyAtMs?: number;
-  /** Every path to inspect, with the inode number that it had, or an empty string. */
+  /**
+   * Maps each path to inspect to its inode number in the earlier snapshot, or to an empty string if that is unknown.
+   */
   readonly paths: ReadonlyMap<string, string>;
 }
 
