@@ -155,7 +155,7 @@ async function runShellQuery(
   if (refused) return failedResponse(call.host, refused);
   const { outcome, output } = await runAndCollect(
     host,
-    { command: call.command, timeoutMs: QUERY_TIMEOUT_MS, maxBytes: MAX_QUERY_OUTPUT_BYTES },
+    { command: call.command, timeoutMs: QUERY_TIMEOUT_MS, maxBytes: MAX_QUERY_OUTPUT_BYTES, canShareConnection: true },
     getCancellationSignal(),
   );
   const failure = explainMissingExitCode(outcome);

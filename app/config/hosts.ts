@@ -27,7 +27,14 @@ export function createHostTransport(host: HostSettings, { path, env }: Transport
     case 'local':
       return superviseLocalHost(createLocalHost({ name, path }), shell);
     case 'ssh':
-      return createSshHost({ name, address, ...ssh, shell, from: createLocalHost({ name: 'here', path, env: kept }) });
+      return createSshHost({
+        name,
+        address,
+        ...ssh,
+        shell,
+        from: createLocalHost({ name: 'here', path, env: kept }),
+        sharingEnv: { ...kept, PATH: path },
+      });
   }
 }
 

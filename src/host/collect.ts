@@ -1,4 +1,4 @@
-import type { CommandOutcome, Host } from './host.js';
+import type { CommandOutcome, Host, ShellRequest } from './host.js';
 
 export interface CollectedOutput {
   readonly outcome: CommandOutcome;
@@ -6,15 +6,19 @@ export interface CollectedOutput {
   readonly output: string;
 }
 
+interface CollectRequest extends Pick<ShellRequest, 'command' | 'timeoutMs' | 'canShareConnection'> {
+  readonly maxBytes: number;
+}
+
 /** Runs a command and collects its output up to a limit, for use as evidence or for parsing. */
 export async function runAndCollect(
   host: Host,
-  { command, timeoutMs, maxBytes }: { readonly command: string; readonly timeoutMs: number; readonly maxBytes: number },
+  { command, timeoutMs, maxBytes, canShareConnection }: CollectRequest,
   signal?: AbortSignal,
 ): Promise<CollectedOutput> {
   const chunks: Uint8Array[] = [];
   const outcome = await host.run(
-    { command, timeoutMs, sink: (chunk) => chunks.push(chunk), sinkBytes: maxBytes },
+    { command, timeoutMs, canShareConnection, sink: (chunk) => chunks.push(chunk), sinkBytes: maxBytes },
     signal,
   );
   return { outcome, output: Buffer.concat(chunks).toString('utf8') };

@@ -50,6 +50,8 @@ export interface ShellRequest {
   /** Receives combined stdout and stderr as they arrive, up to `sinkBytes` (default 16 MiB). */
   readonly sink?: (chunk: Uint8Array) => void;
   readonly sinkBytes?: number;
+  /** Lets the command use Medic's shared SSH connection to the host. Set it only for queries. */
+  readonly canShareConnection?: boolean;
 }
 
 /** The result of a command. The flags are independent, so check each one that is relevant. */

@@ -1,6 +1,7 @@
 import type { Host } from './host.js';
 import type { LocalHost } from './local.js';
 import { quote } from './quote.js';
+import { SharedConnection } from './ssh-connection.js';
 import { createSupervisedHost, type HostShell, LOGIN_SHELL } from './supervised.js';
 
 export interface SshHostOptions {
@@ -18,6 +19,8 @@ export interface SshHostOptions {
   readonly from: LocalHost;
   /** @default The login user's bash. */
   readonly shell?: HostShell;
+  /** Environment of the `ssh` process that holds the shared connection. If omitted, Medic opens no such connection. */
+  readonly sharingEnv?: Readonly<Record<string, string>>;
 }
 
 /**
@@ -31,18 +34,41 @@ const OPTIONS =
 export const JOURNAL_DIR = '.local/state/medic/journal';
 
 /** Runs commands on another machine through the local `ssh`, using the user's keys, jump hosts and known hosts. */
-export function createSshHost({ name, address, from, shell = LOGIN_SHELL, ...login }: SshHostOptions): Host {
+export function createSshHost({
+  name,
+  address,
+  from,
+  shell = LOGIN_SHELL,
+  sharingEnv,
+  ...login
+}: SshHostOptions): Host {
+  const buildLogin = (options: string) => `ssh ${OPTIONS} ${options}${formatLoginOptions(login)} -- ${quote(address)}`;
   const create = (options: string) =>
     createSupervisedHost({
       name,
       journalDir: JOURNAL_DIR,
       isRemote: true,
       ...shell,
-      enter: `ssh ${options}${formatLoginOptions(login)} -- ${quote(address)} ${shell.enter}`,
+      enter: `${buildLogin(options)} ${shell.enter}`,
       from,
       explain: (output) => explainSshFailure(name, output),
     });
-  return { ...create(OPTIONS), unshared: create(`${OPTIONS} -o ControlPath=none`) };
+  const plain = create('');
+  const connection = sharingEnv && new SharedConnection({ buildLogin, env: sharingEnv });
+  return {
+    ...plain,
+    unshared: create('-o ControlPath=none'),
+    async run(request, signal) {
+      if (!connection || !request.canShareConnection) return plain.run(request, signal);
+      const socket = connection.findSocket();
+      // If the master is gone or the host refuses another session, ssh falls back to a new login.
+      const route = socket === null ? plain : create(`-o ControlMaster=no -S ${quote(socket)}`);
+      const outcome = await route.run(request, signal);
+      // Connect only after a successful login, because hosts may ban a client for repeated failures.
+      if (outcome.exitCode !== null) connection.open();
+      return outcome;
+    },
+  };
 }
 
 const formatLoginOptions = ({

@@ -45,14 +45,15 @@ describeMachines(
       (await medic.runScript('caches', 'cat /var/lib/starts')).split('\n').filter((line) => line === `${port}`).length;
     const repairBegins = (port: number) =>
       until('the repair to begin', async () => (await countStarts(port)) === 2 || undefined, { deadlineMs: 240_000 });
-    /**
-     * Returns the worker that has an SSH connection open to the Redis machine, which is the worker running the repair.
-     */
+    /** Returns the worker whose SSH session is running the repair. Other workers may be connected for queries. */
     async function repairer(): Promise<Worker> {
-      const peers = await medic.runScript('caches', "ss -Htn state established '( sport = :22 )'");
+      const peers = await medic.runScript(
+        'caches',
+        `for pid in $(pgrep -f 'systemctl star[t]'); do grep -sz ^SSH_CLIENT= /proc/$pid/environ; done; true`,
+      );
       const names = await medic.runScript('caches', 'cat /etc/hosts');
-      const found = WORKERS.find((name) => peers.includes(`${new RegExp(`^(\\S+) ${name}$`, 'm').exec(names)?.[1]}:`));
-      if (!found) throw new Error(`no worker is connected: ${peers}`);
+      const found = WORKERS.find((name) => peers.includes(`=${new RegExp(`^(\\S+) ${name}$`, 'm').exec(names)?.[1]} `));
+      if (!found) throw new Error(`no worker is running the repair: ${peers}`);
       return found;
     }
     /** Asserts that the Redis server was repaired with exactly one restart and that operators were notified. */

@@ -196,6 +196,43 @@ describeMachines('a host transport', () => {
     await waitForFailure(as('medic'), 'pgrep -u lost sleep');
   }, 60_000);
 
+  /** Returns the addresses and ports of the connection that a command uses. */
+  const identifyConnection = async (host: Host, { canShareConnection = true, holdSeconds = 0 } = {}) => {
+    const command = `echo $SSH_CONNECTION; sleep ${holdSeconds}`;
+    const outcome = await host.run({ command, timeoutMs: 30_000, canShareConnection });
+    expect(outcome).toMatchObject({ exitCode: 0, head: expect.stringMatching(/^[\d. ]+\n$/) });
+    return outcome.head;
+  };
+  const waitForSharing = (host: Host) =>
+    until(
+      'two queries to use the same connection',
+      async () => {
+        const first = await identifyConnection(host);
+        return first === (await identifyConnection(host)) ? first : undefined;
+      },
+      { deadlineMs: 30_000 },
+    );
+
+  it.each(['tcsh at login', 'a jump host'])(
+    'shares a connection only between queries: %s',
+    async (name) => {
+      const host = HOST_VARIANTS[name]!();
+      const shared = await waitForSharing(host);
+      expect(await identifyConnection(host, { canShareConnection: false })).not.toBe(shared);
+      expect(await identifyConnection(host.unshared!)).not.toBe(shared);
+    },
+    60_000,
+  );
+
+  it('logs in again when the shared connection has no free session or is lost', async () => {
+    const host = as('lost');
+    const shared = await waitForSharing(host);
+    const used = await Promise.all(Array.from({ length: 12 }, () => identifyConnection(host, { holdSeconds: 3 })));
+    expect(used).toContain(shared);
+    root('kill -9 $(pgrep -u lost sshd) || true');
+    expect(await identifyConnection(host)).not.toBe(shared);
+  }, 90_000);
+
   it('also reports a lost connection when the network drops all packets from the host', async () => {
     const silenced = 'iptables -A OUTPUT -p tcp --sport 2222 -j DROP';
     const pendingRun = to(settings({ port: 2222, user: 'lost' })).run({

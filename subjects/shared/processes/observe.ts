@@ -46,7 +46,7 @@ async function queryHost(processQuery: ProcessQuery, question: ShellCall): Promi
   const { host, command } = question;
   const { outcome, output } = await runAndCollect(
     hosts.get(host) as Host,
-    { command, timeoutMs, maxBytes: MAX_BYTES },
+    { command, timeoutMs, maxBytes: MAX_BYTES, canShareConnection: true },
     signal,
   );
   const seen = { at: instant(clock()), source: host };
