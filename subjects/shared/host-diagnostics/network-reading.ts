@@ -7,6 +7,11 @@ import type { NetworkReading } from './traffic.js';
 /** Marker printed as the last line of a command's output, which shows that the output was not truncated. */
 export const END_OF_READING = 'end of network reading';
 
+/** Marker printed before the nftables listing. */
+export const NFT_FOLLOWS = 'start of nftables listing';
+
+export const isComplete = (output: string): boolean => output.trimEnd().endsWith(END_OF_READING);
+
 /**
  * Matches the rules that redirect a container's DNS queries to Docker's DNS server. These rules are ignored because
  * they never affect traffic between members. If they were evaluated, they would appear to match traffic to a stopped
@@ -25,7 +30,7 @@ export const hasNft = (output: string): boolean => output.split('\n').includes(N
 export function parseNetworkReading(output: string, nftOutput: string | null): NetworkReading {
   const iptables = parseIptables(output.replaceAll(DOCKER_DNS_RULE, ''));
   const nftables = nftOutput === null ? null : parseNftables(nftOutput, output);
-  const isWhole = output.trimEnd().endsWith(END_OF_READING);
+  const isWhole = isComplete(output);
   return {
     ruleset: new Map([...(iptables ?? []), ...(nftables ?? [])]),
     rulesetGap: isWhole

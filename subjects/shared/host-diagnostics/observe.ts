@@ -5,7 +5,7 @@ import type { Host } from '../../../src/host/host.js';
 import type { Service } from '../processes/manager.js';
 import { NFT } from './firewall/nftables.js';
 import { measureTraffic } from './measure-traffic.js';
-import { END_OF_READING, hasNft, parseNetworkReading } from './network-reading.js';
+import { END_OF_READING, hasNft, isComplete, NFT_FOLLOWS, parseNetworkReading } from './network-reading.js';
 import { LIST_QUEUES } from './queue.js';
 import { buildRoutesCommand } from './routes.js';
 import {
@@ -41,9 +41,9 @@ export interface HostStateQuery {
 
 /**
  * Maximum size of a command's output. It is large because a node of a large Kubernetes cluster has tens of thousands of
- * firewall rules.
+ * firewall rules, which both `iptables-save` and `nft` list.
  */
-const MAX_BYTES = 8 * 1024 * 1024;
+const MAX_BYTES = 16 * 1024 * 1024;
 const SUDO_REFUSAL = /^(sudo: (a password|a terminal)|Sorry, user |\S+ is not (in the sudoers|allowed to))/m;
 
 interface HostReading {
@@ -105,35 +105,21 @@ async function readCounters(hostQuery: HostStateQuery, service: Service): Promis
 }
 
 /**
- * Runs `command`, which lists the iptables rules, and also reads the `tc` queues and the nftables rules. The nftables
- * rules normally take a second command. If the host is a container, one command reads everything, because a container
- * needs no `sudo` and has few rules.
+ * Runs `command`, which lists the iptables rules, and reads the `tc` queues and the nftables rules in the same round
+ * trip. The nftables rules come last, so that the rest is still usable if their listing times out or is truncated.
  */
 async function readNetwork(hostQuery: HostStateQuery, service: Service, command: string) {
   const end = `echo ${END_OF_READING}`;
-  const alsoNft = service.machine ? `; echo ${NFT_FOLLOWS}; ${buildNftQuery(service).command} && ${end}` : '';
+  const refusalKey = `${service.host} nft`;
+  const ifInstalled = service.machine ? '' : `[ -e ${NFT} ] && `;
+  const alsoNft = hostQuery.refused.has(refusalKey)
+    ? ''
+    : `; echo ${NFT_FOLLOWS}; ${ifInstalled}${buildNftQuery(service).command} && ${end}`;
   const answer = await runOnHost(hostQuery, service.host, `${command}; ${LIST_QUEUES}; ${end}${alsoNft}`);
-  if (!answer.ok) return answer;
   const [output = '', listing = ''] = answer.output.split(`${NFT_FOLLOWS}\n`);
-  const nft = service.machine ? keepIfComplete(listing) : await readNft(hostQuery, service, output);
-  return { ok: true as const, output, network: parseNetworkReading(output, nft) };
-}
-
-const NFT_FOLLOWS = 'start of nftables listing';
-
-const keepIfComplete = (output: string): string | null => (output.trimEnd().endsWith(END_OF_READING) ? output : null);
-
-/** Returns the nftables listing, or `null` if the host has no `nft` or the listing failed or was truncated. */
-async function readNft(hostQuery: HostStateQuery, service: Service, output: string): Promise<string | null> {
-  const key = `${service.host} nft`;
-  if (!hasNft(output) || hostQuery.refused.has(key)) return null;
-  const answer = await runOnHost(
-    hostQuery,
-    service.host,
-    `${buildNftQuery(service).command} && echo ${END_OF_READING}`,
-  );
-  if (answer.ok && SUDO_REFUSAL.test(answer.output)) hostQuery.refused.add(key);
-  return answer.ok ? keepIfComplete(answer.output) : null;
+  if (!answer.ok && !isComplete(output)) return answer;
+  if (SUDO_REFUSAL.test(hasNft(output) ? listing : output)) hostQuery.refused.add(refusalKey);
+  return { ok: true as const, output, network: parseNetworkReading(output, isComplete(listing) ? listing : null) };
 }
 
 const withSudoIfAllowed = ({ refused }: HostStateQuery, { host, sudo }: Service) => ({
@@ -141,7 +127,10 @@ const withSudoIfAllowed = ({ refused }: HostStateQuery, { host, sudo }: Service)
   sudo: sudo && !refused.has(host),
 });
 
-type CommandResult = { readonly ok: true; readonly output: string } | { readonly ok: false; readonly failure: string };
+type CommandResult = { readonly output: string } & (
+  | { readonly ok: true }
+  | { readonly ok: false; readonly failure: string }
+);
 
 async function runOnHost(
   { hosts, timeoutMs, signal }: HostStateQuery,
@@ -149,12 +138,12 @@ async function runOnHost(
   command: string,
 ): Promise<CommandResult> {
   const host = hosts.get(name);
-  if (!host) return { ok: false, failure: 'Medic has no access to this host' };
+  if (!host) return { ok: false, output: '', failure: 'Medic has no access to this host' };
   // Merging stderr into stdout keeps their lines in order.
-  const request = { command: `exec 2>&1; ${command}`, timeoutMs, maxBytes: MAX_BYTES };
+  const request = { command: `exec 2>&1; ${command}`, timeoutMs, maxBytes: MAX_BYTES, canShareConnection: true };
   const { outcome, output } = await runAndCollect(host, request, signal);
   const failure = explainMissingExitCode(outcome);
-  return failure === null ? { ok: true, output } : { ok: false, failure };
+  return failure === null ? { ok: true, output } : { ok: false, output, failure };
 }
 
 /**

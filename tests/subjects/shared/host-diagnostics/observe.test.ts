@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { EMPTY_OUTCOME } from '../../../../src/host/host.js';
 import { LIST_NFT, NFT } from '../../../../subjects/shared/host-diagnostics/firewall/nftables.js';
-import { END_OF_READING } from '../../../../subjects/shared/host-diagnostics/network-reading.js';
+import { END_OF_READING, NFT_FOLLOWS } from '../../../../subjects/shared/host-diagnostics/network-reading.js';
 import { observeHostStates } from '../../../../subjects/shared/host-diagnostics/observe.js';
 import { listConnections } from '../../../../subjects/tikv/open/cluster.js';
 
@@ -9,12 +9,12 @@ const LOCAL = 'local 10.0.1.1 dev lo src 10.0.1.1 uid 0';
 const REFUSAL = 'sudo: a password is required';
 
 /** Queries a mock host, which prints `state` for the main command and `nft` for the nftables listing. */
-function mockHost({ state, nft = '', address = '10.0.1.1:20160', stores = 1 }) {
+function mockHost({ state, nft = '', address = '10.0.1.1:20160', stores = 1, timedOut = false }) {
   const commands: string[] = [];
   const run = async ({ command, sink }) => {
     commands.push(command);
-    sink(Buffer.from(command.includes(LIST_NFT) ? nft : state));
-    return { ...EMPTY_OUTCOME, exitCode: 0 };
+    sink(Buffer.from(command.includes(LIST_NFT) ? `${state}${NFT_FOLLOWS}\n${nft}` : state));
+    return { ...EMPTY_OUTCOME, exitCode: timedOut ? null : 0, timedOut };
   };
   const services = [{ node: 'tikv-0', host: 'kv-1', name: 'tikv-20160', sudo: true }];
   const list = Array.from({ length: stores }, (_, at) => {
@@ -42,7 +42,17 @@ describe('the firewall of a host', () => {
     expect(commands).toHaveLength(1);
   });
 
+  it('is fully read with one login when the host has nft', async () => {
+    const { look, commands } = mockHost({
+      state: buildCompleteOutput('COMMIT', NFT, LOCAL),
+      nft: buildCompleteOutput(),
+    });
+    expect(await look()).toMatchObject({ rules: [], rulesGap: null });
+    expect(commands).toHaveLength(1);
+  });
+
   it.each([
+    ['nft times out', { state: buildCompleteOutput('COMMIT', NFT, LOCAL), timedOut: true }],
     ['sudo refuses', { state: buildCompleteOutput(REFUSAL, LOCAL) }],
     [
       'nft fails',
