@@ -11,7 +11,7 @@ import type { InstanceOptions } from './instance-handle.js';
 import { listOwnPaths } from './own-paths.js';
 import type { ChildSpec } from './process/child.js';
 import type { Supervisor } from './process/supervisor.js';
-import { getWorkerV8Flags } from './v8-flags.js';
+import { getWorkerV8Flags, MAX_TUNED_SUBJECTS } from './v8-flags.js';
 
 export const TASK_QUEUE = 'medic';
 /**
@@ -66,6 +66,12 @@ interface WorkerChildOptions {
   readonly env: NodeJS.ProcessEnv | undefined;
 }
 
+/**
+ * Makes glibc return freed memory to the system. By default it keeps separate heaps for threads, and raises its mmap
+ * threshold whenever a large block is freed. Other C libraries ignore these variables.
+ */
+const MALLOC_SETTINGS = { MALLOC_ARENA_MAX: '2', MALLOC_MMAP_THRESHOLD_: '131072' };
+
 const getSettingsFile = (stage: string): string => join(stage, 'worker.json');
 
 /** Describes the worker as a supervised child. It can be preloaded before its settings are known. */
@@ -73,7 +79,7 @@ export const workerChild = ({ stage, subjectCount, env }: WorkerChildOptions): C
   name: 'worker',
   command: process.execPath,
   args: [...getWorkerV8Flags(subjectCount), compiledFile('app/worker/main.ts'), '--settings', getSettingsFile(stage)],
-  env,
+  env: subjectCount > MAX_TUNED_SUBJECTS ? env : { ...MALLOC_SETTINGS, ...(env ?? process.env) },
   logFile: join(stage, 'logs', 'worker.log'),
 });
 

@@ -1,8 +1,8 @@
 /**
- * Maximum number of subjects for which the worker gets tuned V8 flags. With more subjects, the worker is busy enough to
- * benefit from V8's default settings.
+ * Maximum number of subjects for which the worker gets tuned V8 and malloc settings. With more subjects, the worker is
+ * busy enough to benefit from the defaults.
  */
-const MAX_TUNED_SUBJECTS = 10;
+export const MAX_TUNED_SUBJECTS = 10;
 
 /**
  * A worker with few subjects runs a lot of different code in one short burst per sample. V8's optimising compiler and
