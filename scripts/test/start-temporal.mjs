@@ -10,16 +10,22 @@ const importBuilt = (path) => import(new URL(`../../dist/app/instance/${path}`, 
  * every service of the server has cached it.
  */
 export const NAMESPACE_REFRESH_MS = 250;
-const DYNAMIC_CONFIG = [
-  `system.namespaceCacheRefreshInterval="${NAMESPACE_REFRESH_MS}ms"`,
+/** Dynamic configuration that turns off work that a test server does not need. */
+export const LOW_CPU_CONFIG = {
   // Turn off the server's per-namespace workers. They run schedules and batch operations, which no test uses.
-  'worker.perNamespaceWorkerCount=0',
+  'worker.perNamespaceWorkerCount': 0,
   // Use one partition per task queue. The default is four, which forward tasks and polls to each other.
-  'matching.numTaskqueueReadPartitions=1',
-  'matching.numTaskqueueWritePartitions=1',
-].flatMap((setting) => ['--dynamic-config-value', setting]);
-/** Lets the server's heap grow further between garbage collections, which trades memory for CPU time. Go's default is 100. */
-const GO_GC_PERCENT = '300';
+  'matching.numTaskqueueReadPartitions': 1,
+  'matching.numTaskqueueWritePartitions': 1,
+  // Each test has its own task queue, and the server would keep reporting separate metrics for all of them.
+  'metrics.breakdownByTaskQueue': false,
+};
+const DYNAMIC_CONFIG = Object.entries({
+  ...LOW_CPU_CONFIG,
+  'system.namespaceCacheRefreshInterval': `"${NAMESPACE_REFRESH_MS}ms"`,
+}).flatMap(([key, value]) => ['--dynamic-config-value', `${key}=${value}`]);
+/** Trades memory for CPU time: the server collects garbage less often, and does not shrink stacks that would grow again. */
+const GO_ENV = { GOGC: '300', GODEBUG: 'gcshrinkstackoff=1' };
 
 export default async function startTemporal() {
   const { devServerAddress, devServerChild, devServerReadiness } = await importBuilt('process/dev-server.js');
@@ -33,7 +39,7 @@ export default async function startTemporal() {
   const server = devServerChild({ cli: (await temporalCli()).path, port, logFile: join(folder, 'temporal.log') });
   const supervisor = createSupervisor({ report: () => undefined });
   await supervisor.start(
-    { ...server, args: [...server.args, ...DYNAMIC_CONFIG], env: { ...server.env, GOGC: GO_GC_PERCENT } },
+    { ...server, args: [...server.args, ...DYNAMIC_CONFIG], env: { ...server.env, ...GO_ENV } },
     devServerReadiness({ address, namespace: 'default', withinMs: 120_000 }),
   );
 

@@ -5,7 +5,7 @@ import { afterAll, beforeAll } from '@jest/globals';
 import type { Client } from '@temporalio/client';
 import { defineSearchAttributeKey, msToTs, SearchAttributeType } from '@temporalio/common';
 import { TestWorkflowEnvironment } from '@temporalio/testing';
-import { DefaultLogger, type NativeConnection, Runtime, Worker } from '@temporalio/worker';
+import { DefaultLogger, type NativeConnection, type NativeConnectionPlugin, Runtime, Worker } from '@temporalio/worker';
 import { HEARTBEAT_THROTTLE_MS } from '../../activities/heartbeats.js';
 import { createPayloadCodec } from '../../app/client/payload-codec.js';
 import { openKeyring } from '../../app/client/payload-keys.js';
@@ -14,7 +14,8 @@ import { temporalCli } from '../../app/instance/temporal-cli/provide.js';
 import { workflowBundlePath } from '../../app/replay/replay.js';
 import { createNarrativeSink } from '../../app/worker/narrative-sink.js';
 import { createFailureRedactor } from '../../app/worker/redact-failures.js';
-import { NAMESPACE_REFRESH_MS } from '../../scripts/test/start-temporal.mjs';
+import { SharedContextWorker } from '../../scripts/test/shared-context-worker.mjs';
+import { LOW_CPU_CONFIG, NAMESPACE_REFRESH_MS } from '../../scripts/test/start-temporal.mjs';
 import { SEARCH_ATTRIBUTES } from '../../workflows/contract.js';
 import { until } from './until.js';
 
@@ -47,6 +48,12 @@ const FAST_SERVER_CONFIG = {
   'history.timerProcessorMaxPollRPS': '2000',
   'history.visibilityProcessorMaxPollRPS': '2000',
   'history.timerProcessorMaxTimeShift': '"10ms"',
+};
+
+/** Workers use gzip by default, which only costs CPU time on loopback. */
+const NO_COMPRESSION: NativeConnectionPlugin = {
+  name: 'no-compression',
+  configureNativeConnection: (options) => ({ ...options, grpcCompression: { codec: 'none' } }),
 };
 
 /**
@@ -86,23 +93,22 @@ export function withTemporal({ config }: { config?: Readonly<Record<string, stri
     get namespace() {
       return need().client.options.namespace;
     },
-    async withWorker(
-      activities,
-      work,
-      { queue: given, bundlePath = workflowBundlePath(), known = [], connection, identity } = {},
-    ) {
+    async withWorker(activities, work, { queue: given, bundlePath, known = [], connection, identity } = {}) {
       queues += 1;
       const queue = given ?? `test-${queues}`;
-      const worker = await Worker.create({
+      const worker = await (bundlePath ? Worker : SharedContextWorker).create({
         connection: connection ?? need().nativeConnection,
         namespace: need().client.options.namespace,
         taskQueue: queue,
         ...(identity && { identity }),
-        workflowBundle: { codePath: bundlePath },
+        workflowBundle: { codePath: bundlePath ?? workflowBundlePath() },
         activities,
         // Run workflows in this thread, because starting a separate one takes half a second. The workers in tests/e2e
         // do use a separate thread.
         debugMode: true,
+        // The default is ten polls of each kind, which the server has to open and cancel for every test.
+        maxConcurrentWorkflowTaskPolls: 4,
+        maxConcurrentActivityTaskPolls: 2,
         maxHeartbeatThrottleInterval: HEARTBEAT_THROTTLE_MS,
         sinks: createNarrativeSink(() => {}, 'live'),
         dataConverter: { payloadCodecs: [createPayloadCodec({ known }, openKeyring({}))] },
@@ -115,7 +121,7 @@ export function withTemporal({ config }: { config?: Readonly<Record<string, stri
 
 async function connectToNewNamespace(address: string): Promise<TestWorkflowEnvironment> {
   const namespace = `test-${randomUUID()}`;
-  const env = await TestWorkflowEnvironment.createFromExistingServer({ address, namespace });
+  const env = await TestWorkflowEnvironment.createFromExistingServer({ address, namespace, plugins: [NO_COMPRESSION] });
   const { connection } = env;
   await connection.workflowService.registerNamespace({ namespace, workflowExecutionRetentionPeriod: msToTs('1 day') });
   // A visibility query succeeds only once the server's namespace cache has picked up the new namespace or search
@@ -135,10 +141,11 @@ async function connectToNewNamespace(address: string): Promise<TestWorkflowEnvir
 
 async function startOwnServer(config: Readonly<Record<string, string>> = {}): Promise<TestWorkflowEnvironment> {
   return TestWorkflowEnvironment.createLocal({
+    plugins: [NO_COMPRESSION],
     server: {
       executable: { type: 'existing-path', path: (await temporalCli()).path },
       searchAttributes: SEARCH_ATTRIBUTES.map((name) => defineSearchAttributeKey(name, SearchAttributeType.KEYWORD)),
-      extraArgs: Object.entries({ ...FAST_SERVER_CONFIG, ...config }).flatMap(([key, value]) => [
+      extraArgs: Object.entries({ ...FAST_SERVER_CONFIG, ...LOW_CPU_CONFIG, ...config }).flatMap(([key, value]) => [
         '--dynamic-config-value',
         `${key}=${value}`,
       ]),
