@@ -4,8 +4,11 @@ import { AjvJsonSchemaValidator } from '@modelcontextprotocol/sdk/validation/ajv
 import { parse } from 'yaml';
 import { loadJsonSchema, type SchemaName } from '../../../app/config/json-schema.js';
 
+const validators: Partial<Record<SchemaName, (value: unknown) => { valid: boolean }>> = {};
+
 async function isValid(name: SchemaName, yaml: string): Promise<boolean> {
-  return new AjvJsonSchemaValidator().getValidator(await loadJsonSchema(name, null))(parse(yaml)).valid;
+  validators[name] ??= new AjvJsonSchemaValidator().getValidator(await loadJsonSchema(name, null));
+  return validators[name](parse(yaml)).valid;
 }
 
 const listYamlFiles = (folder: string) =>
