@@ -179,7 +179,7 @@ describe('a worker outage that outlasts the wait for a closed gate', () => {
     return { counts, notifications: notifications() };
   }
 
-  it('leads to one more gate check, and one action if the gate has opened', async () => {
+  it.concurrent('leads to one more gate check, and one action if the gate has opened', async () => {
     const { counts, notifications } = await atTheGate(
       async (ticket) => expect(await ticket.result()).toMatchObject({ phase: 'resolved' }),
       { opens: 'meanwhile' },
@@ -188,7 +188,7 @@ describe('a worker outage that outlasts the wait for a closed gate', () => {
     expect(notifications).toEqual(['filed', 'closed']);
   });
 
-  it('escalates the ticket without running anything if the gate is still closed', async () => {
+  it.concurrent('escalates the ticket without running anything if the gate is still closed', async () => {
     const { counts, notifications } = await atTheGate(
       async (ticket) => {
         expect((await waitForPhase(ticket, 'escalated')).brief).toContain('tikv is frozen');
@@ -205,7 +205,7 @@ describe('a worker outage that outlasts the wait for a closed gate', () => {
 describe('a worker outage that outlasts the verification deadline', () => {
   const verificationRule = { samples: 3, windowMs: 4_000, sampleMs: 2_000, deadlineMs: 12_000 };
 
-  it('is followed by more samples that verify the repair, which ran once', async () => {
+  it.concurrent('is followed by more samples that verify the repair, which ran once', async () => {
     const counts = createActivityCalls();
     const { activities, notifications } = createRecordingActivities(counts, 'pre-approved');
     await runAcrossOutage(
@@ -235,7 +235,7 @@ describe('a worker outage that outlasts the verification deadline', () => {
     expect(notifications()).toEqual(['filed', 'closed']);
   });
 
-  it('still leaves a deadline for a repair that cannot be verified after the worker returns', async () => {
+  it.concurrent('still leaves a deadline for a repair that cannot be verified after the worker returns', async () => {
     const counts = createActivityCalls();
     const { activities } = createRecordingActivities(counts, 'pre-approved');
     activities.sample = async () => ({ ...goodSample(), causeGone: 'unknown', reason: 'no witness' });
