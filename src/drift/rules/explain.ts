@@ -6,7 +6,7 @@ import { POINTS, sumPoints } from '../rank/clues.js';
 import { NETWORK_KINDS } from '../rank/error-classes.js';
 import { getRemovedBits, isNeededPath, measureHarm, OWNER_BITS } from '../rank/path-signals.js';
 import { EXPLAINS_FAILURE, type RankedDifference, rankDifferences } from '../rank/rank.js';
-import { listSettingNames } from '../rank/setting-names.js';
+import { getKey, listSettingNames } from '../rank/setting-names.js';
 import { completeBlocks } from '../rank/split-hunk.js';
 
 /**
@@ -136,7 +136,19 @@ function traceToFile(
     const isEcho = kind === 'setting' && startedAt !== null && (difference.changedAt ?? '') > startedAt;
     if (setting.length > 0 && !isEcho) return { ...effect, difference, lines: setting };
   }
-  return effect;
+  return (kind === 'unit' && traceToShorthand(effect, ranked)) || effect;
+}
+
+/** Traces a unit property to a directive that sets several properties, as `TimeoutSec` sets `TimeoutStartUSec`. */
+function traceToShorthand(effect: RankedDifference, ranked: readonly RankedDifference[]): RankedDifference | null {
+  const splitWords = (name: string): readonly string[] => name.match(/[A-Z][a-z]+|[A-Z]+(?![a-z])/g) ?? [name];
+  const words = splitWords(effect.difference.name);
+  const isShorthand = (line: string) => splitWords(getKey(line)).every((word) => words.includes(word));
+  for (const { difference, lines } of ranked.filter((one) => one.difference.name.includes('/systemd/'))) {
+    const setting = lines.filter(({ healthy, current }) => [...healthy, ...current].some(isShorthand));
+    if (setting.length > 0) return { ...effect, difference, lines: setting };
+  }
+  return null;
 }
 
 /**

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { getStartupPhase } from '../../../src/drift/compare/startup.js';
 import { listSilentExitSuspects } from '../../../src/drift/rules/explain.js';
-import { CONFIG, comparisonWith, differs, edited, fatal, minutesAgo } from './comparisons.js';
+import { CONFIG, comparisonWith, DROP_IN, differs, edited, fatal, minutesAgo } from './comparisons.js';
 import { diagnose, RESTART, RUNNING } from './diagnose.js';
 import { buildSnapshot } from './snapshots.js';
 
@@ -59,6 +59,17 @@ describe('a node that does not start', () => {
     const differences = [edited(SCRIPT, ['exec app'], ['app &']), edited(CONFIG, [], ['a = 1'], { passesCheck: true })];
     const comparison = comparisonWith({ errors: [fatal('exited with status 0')], differences });
     expect(listSilentExitSuspects(comparison)).toMatchObject([[{ difference: { name: SCRIPT } }]]);
+  });
+
+  it('has a directive blamed instead of the differently named property that it sets', () => {
+    const differences = [
+      edited(DROP_IN, [], ['TimeoutSec=2', 'RestartSec=5']),
+      differs('unit', 'TimeoutStartUSec', ['90s', '2s']),
+    ];
+    expect(diagnose({ errors: [fatal('result timeout')], differences })?.changes).toMatchObject([
+      { edits: [{ new: 'anchor\nRestartSec=5' }] },
+      RESTART,
+    ]);
   });
 
   it('has its access restored if the error names a path but no reason', () => {
