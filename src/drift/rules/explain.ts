@@ -130,25 +130,22 @@ function traceToFile(
 ): RankedDifference {
   const { kind, name } = effect.difference;
   if (!SET_IN_FILES.includes(kind)) return effect;
-  for (const { difference, lines } of ranked) {
-    const setting = lines.filter((line) => isSetBy(line, name));
-    // Do not blame a file that changed after startup, because some services save runtime changes to their config file.
-    const isEcho = kind === 'setting' && startedAt !== null && (difference.changedAt ?? '') > startedAt;
-    if (setting.length > 0 && !isEcho) return { ...effect, difference, lines: setting };
-  }
-  return (kind === 'unit' && traceToShorthand(effect, ranked)) || effect;
+  const findEdit = (files: readonly RankedDifference[], sets: typeof isSetBy) =>
+    files
+      .map(({ difference, lines }) => ({ ...effect, difference, lines: lines.filter((line) => sets(line, name)) }))
+      .find(({ lines }) => lines.length > 0);
+  // Do not blame a file that changed after startup, because some services save runtime changes to their config file.
+  const isEcho = ({ changedAt = '' }: Difference) => kind === 'setting' && startedAt !== null && changedAt > startedAt;
+  const files = ranked.filter(({ difference }) => !isEcho(difference));
+  const unitFiles = files.filter(({ difference }) => kind === 'unit' && difference.name.includes('/systemd/'));
+  return findEdit(files, isSetBy) ?? findEdit(unitFiles, isSetByShorthand) ?? effect;
 }
 
-/** Traces a unit property to a directive that sets several properties, as `TimeoutSec` sets `TimeoutStartUSec`. */
-function traceToShorthand(effect: RankedDifference, ranked: readonly RankedDifference[]): RankedDifference | null {
+/** Checks whether an edit sets a unit property through a broader directive, as `TimeoutSec` sets `TimeoutStartUSec`. */
+function isSetByShorthand({ healthy, current }: LineChange, property: string): boolean {
   const splitWords = (name: string): readonly string[] => name.match(/[A-Z][a-z]+|[A-Z]+(?![a-z])/g) ?? [name];
-  const words = splitWords(effect.difference.name);
-  const isShorthand = (line: string) => splitWords(getKey(line)).every((word) => words.includes(word));
-  for (const { difference, lines } of ranked.filter((one) => one.difference.name.includes('/systemd/'))) {
-    const setting = lines.filter(({ healthy, current }) => [...healthy, ...current].some(isShorthand));
-    if (setting.length > 0) return { ...effect, difference, lines: setting };
-  }
-  return null;
+  const words = splitWords(property);
+  return [...healthy, ...current].some((line) => splitWords(getKey(line)).every((word) => words.includes(word)));
 }
 
 /**
