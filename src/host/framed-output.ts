@@ -12,8 +12,8 @@ export interface FramedEnd {
 const BANNER_TAIL_BYTES = 4_096;
 
 /**
- * Extracts a command's output from the text that the transport adds around it. A host may print any banner, including
- * empty lines, before the line `mark`. The output is followed by `mark CODE WHY LEFTOVER` on a line of its own.
+ * Extracts a command's output from surrounding text, such as an SSH login banner. The output starts after a line that
+ * contains the marker string `mark`. It ends at a line with the same marker followed by the fields of `FramedEnd`.
  */
 export class FramedOutput {
   readonly #mark: string;

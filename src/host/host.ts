@@ -15,7 +15,7 @@ export interface Host {
    * transport never shares connections.
    */
   readonly unshared?: Host;
-  /** How typed changes are made on the host. If omitted, they use systemd and no `sudo`. */
+  /** How Medic edits files and manages services on the host. If omitted, it uses systemd and no `sudo`. */
   readonly control?: HostControl;
   /**
    * Runs one command line with `bash --noprofile --norc -c`, exactly as the policy parsed it. Never throws because of
@@ -30,8 +30,8 @@ export interface HostControl {
   readonly sudo: boolean;
   readonly manager: ServiceManager;
   /**
-   * For a lab, the only directories in which files may be changed. Give real paths, with symbolic links already
-   * resolved.
+   * For a lab (a test cluster), the only directories in which files may be changed. Symbolic links in these paths must
+   * already be resolved.
    */
   readonly confinedTo?: readonly string[];
   /** For a lab, the directories that hold its nodes' data. */

@@ -44,13 +44,14 @@ export interface SendOnceRequest {
 }
 
 /**
- * The journal of HTTP calls that Medic sends itself. It is stored with the evidence, because no host runs these calls.
+ * A record of the HTTP calls that Medic sends as plan steps, which ensures that none is sent twice. Medic sends them
+ * directly, so the record is stored with the tickets' evidence and not on a monitored host.
  */
 export interface HttpJournal {
   /**
-   * Sends the call unless the key was already used. The key is claimed on disk before the first byte is sent, so the
-   * call is never repeated, even if the sender is killed. In that case, the journal entry has no result, and an
-   * operator must inspect the subject.
+   * Sends the call unless the key was already used. The key is marked as used on disk before the first byte is sent, so
+   * the call is never repeated. If the sender is killed, no result is recorded, and an operator must inspect the
+   * monitored service to see whether the call took effect.
    */
   sendOnce(once: SendOnceRequest, signal: AbortSignal): Promise<SendOnceResult>;
   read(key: JournalKey): Promise<HttpEntry>;

@@ -1,7 +1,7 @@
 import { quote } from './quote.js';
 import { buildSupervisorScript, CLOCK_SCRIPT, type SupervisedCommand } from './supervisor.js';
 
-/** Exit code meaning that the journal key was already claimed and nothing was run. */
+/** Exit code meaning that nothing was run, because another script had already claimed (reserved) the journal entry. */
 export const EXIT_CLAIMED = 91;
 /** Exit code meaning that the journal could not be written and nothing was run. */
 export const EXIT_UNWRITABLE = 73;
@@ -13,7 +13,11 @@ export interface WrapperInput extends SupervisedCommand {
   readonly outBytes: number;
 }
 
-/** Builds the script that claims a journal entry, runs the command once and records the result, all on the host. */
+/**
+ * Builds the wrapper script, which runs on the host. It claims (reserves) the command's journal entry so that no other
+ * worker can run the command, then runs it and records the result. A journal entry is a folder that records one
+ * command's start, output and result.
+ */
 export const buildWrapperScript = (input: WrapperInput): string =>
   [
     `entry=${quote(input.entry)}`,
@@ -45,9 +49,10 @@ export const buildCloserScript = (input: Parameters<typeof buildReaderScript>[0]
 };
 
 /**
- * Builds the script that stops a journal entry's command. It signals the wrapper script, which terminates the process
- * group and records the result. The script returns when that is done, or after `waitMs`. If the entry is still
- * unclaimed, the script records it as canceled so that the command never starts.
+ * Builds the script that cancels a command. `entry` is the folder on the host that records the command's progress. If
+ * the command is running, the script sends SIGTERM to its supervisor (see `buildWrapperScript`), and waits up to
+ * `waitMs` for the supervisor to stop the command and record the result. If the command has not started, the script
+ * records it as canceled, so that it never starts.
  */
 export const buildStopperScript = ({ entry, waitMs }: { readonly entry: string; readonly waitMs: number }): string =>
   [`entry=${quote(entry)}`, `tries=${Math.ceil(waitMs / 100)}`, CLOCK_SCRIPT, SHARED_FUNCTIONS, STOPPER].join('\n');

@@ -56,10 +56,10 @@ export type RunOnceResult =
   | { readonly kind: 'already'; readonly entry: JournalEntry }
   /** The command definitely did not run. */
   | { readonly kind: 'not-run'; readonly reason: string }
-  /** The command may have run. Inspect the subject to find out. */
+  /** The command may have run. Inspect the monitored service to find out. */
   | { readonly kind: 'unknown'; readonly reason: string; readonly entry: JournalEntry | null };
 
-/** The journal of one host. */
+/** One host's record of started and finished commands, which ensures that no plan step runs twice. */
 export interface Journal {
   /**
    * Runs the command unless the key was already used. A wrapper on the host records the start and the result, and

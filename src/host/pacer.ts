@@ -1,6 +1,6 @@
 /**
- * The kinds of routine polling, most important first. `confirmation` is a sample of a subject with a suspected failure,
- * `sample` is any other sample, and `source` is a scheduled read of a data source of the YAML checks.
+ * The kinds of routine polling, most important first. `confirmation` polls a service with a suspected failure, `sample`
+ * polls any other service, and `source` reads a data source for the health checks that are defined in YAML.
  */
 const PRIORITIES = ['confirmation', 'sample', 'source'] as const;
 export type Priority = (typeof PRIORITIES)[number];

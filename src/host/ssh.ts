@@ -61,10 +61,11 @@ export function createSshHost({
     async run(request, signal) {
       if (!connection || !request.canShareConnection) return plain.run(request, signal);
       const socket = connection.findSocket();
-      // If the master is gone or the host refuses another session, ssh falls back to a new login.
+      // If the shared connection has closed or the host refuses another session on it, ssh logs in again.
       const route = socket === null ? plain : create(`-o ControlMaster=no -S ${quote(socket)}`);
       const outcome = await route.run(request, signal);
-      // Connect only after a successful login, because hosts may ban a client for repeated failures.
+      // Open the shared connection only after a login has succeeded, because hosts may ban a client for repeated
+      // failures.
       if (outcome.exitCode !== null) connection.open();
       return outcome;
     },

@@ -22,8 +22,8 @@ export interface PreparedPlaybook {
 }
 
 /**
- * Adds the playbooks for a subject's type to the subject. Each playbook step becomes an action, and must follow the
- * same rules as any other action.
+ * Extends a subject (a monitored service) with the playbooks for its type. Each playbook step becomes an action that
+ * plans can use, under the same rules as a built-in action.
  */
 export function withPlaybooks<P>(subject: Subject<P>, ready: readonly PreparedPlaybook[]): Subject<P> {
   if (ready.length === 0) return subject;
@@ -142,8 +142,8 @@ function resolveStepValues(
 type CommandStep = Pick<PlaybookStep, 'check' | 'run' | 'play' | 'on' | 'variables'>;
 
 /**
- * Builds a step's call. Unknown values remain as placeholders, and the precondition then prevents the call from
- * running.
+ * Builds the command that a step runs. A placeholder with an unknown value is left in place, and the action's
+ * precondition then prevents the command from running.
  */
 function buildCall(
   { check, run, play, on = '{{host}}', variables = {} }: CommandStep,

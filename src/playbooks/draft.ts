@@ -38,8 +38,8 @@ interface Repair {
 
 /**
  * Turns a ticket's verified repair into a playbook for any node of the same role. Returns `null` unless the repair had
- * a probe (a query that shows whether the fault is present), consisted of typed changes and did not come from a
- * playbook.
+ * a probe (a query that shows whether the fault is present), consisted of typed changes (steps that Medic knows how to
+ * roll back, such as file edits) and did not come from a playbook.
  */
 export async function draftPlaybook(ticket: Ticket, deps: DraftDeps): Promise<PlaybookDraft | null> {
   const past = ticket.proposals.findLast(({ end }) => end === 'ran');
@@ -66,7 +66,10 @@ export async function draftPlaybook(ticket: Ticket, deps: DraftDeps): Promise<Pl
 
 const unsuitable = (why: string): PlaybookDraft => ({ kind: 'unsuitable', why });
 
-/** Searches the node's `diff` query results, newest first, for the difference that the probe tests for. */
+/**
+ * Finds the difference from the node's healthy state that `probe` tests for. Searches the results of the ticket's
+ * `diff` queries, which list such differences, newest first.
+ */
 async function findDifference(
   { evidence }: Ticket,
   { probe, node }: { readonly probe: Probe; readonly node: string },
@@ -95,9 +98,7 @@ const PLACEHOLDERS = {
 };
 const DECLARED_FACTS = ['address', 'hostname', 'port'];
 const MAX_LINE_LENGTH = 300;
-/**
- * Maximum length of the cause class in a playbook's name. It leaves room for the hash that is also part of the name.
- */
+/** A draft is named `<kind of cause>-<hash>`. This is the maximum length of the first part. */
 const MAX_CLASS_LENGTH_IN_NAME = 32;
 
 interface Origin {

@@ -13,10 +13,10 @@ const PARAMETER_PATTERNS: Readonly<Record<Exclude<PlaybookParameter['type'], 'te
   integer: /^-?\d{1,15}$/,
 };
 
-/** Checks whether text is a valid name, which is always a single shell word whatever its source. */
+/** Checks whether text is a valid value for a `name` parameter. Such a value needs no shell quoting. */
 export const isName = (text: string): boolean => PARAMETER_PATTERNS.name.test(text);
 
-/** Resolves each parameter from a fact about the target, or otherwise from its default. */
+/** Sets each parameter to the target node's property that its `from` field names, or otherwise to its default. */
 export function resolveParameters(
   parameters: Readonly<Record<string, PlaybookParameter>>,
   facts: Readonly<Record<string, string>>,

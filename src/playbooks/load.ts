@@ -21,7 +21,7 @@ export interface LoadedPlaybook extends PlaybookDefinition {
   readonly projects: ReadonlyMap<string, Project>;
 }
 
-/** Facts about a target that any subject may provide. A playbook can use them without declaring a parameter. */
+/** Placeholders that describe the target node. A playbook can use them without declaring a parameter. */
 const TARGET_FACTS = ['target', 'host', 'unit'];
 
 /** Loads all playbooks in a folder, sorted by name. Throws `MEDIC_CONFIG_*` for the first invalid one. */

@@ -9,7 +9,10 @@ import { type Comparison, DIFF_API, type Difference, getDifferenceKey } from '..
 export const getProbedFact = (call: Call): string | null =>
   call.kind === 'http' && call.api === DIFF_API ? new URLSearchParams(call.path.split('?')[1]).get('fact') : null;
 
-/** Searches the JSON response of a `diff` query for the difference that a probe tests for. */
+/**
+ * Searches the JSON response of a `diff` query, which lists how a node differs from its healthy state. Returns the
+ * difference that `probe` uses to detect its fault.
+ */
 export function findProbedDifference({ call }: Probe, comparisonJson: string): Difference | undefined {
   try {
     const { differences } = JSON.parse(comparisonJson) as Comparison;

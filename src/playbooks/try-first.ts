@@ -33,7 +33,7 @@ const MAX_PROPOSALS = 3;
 
 export interface PlaybookDeps {
   readonly subject: Pick<Subject<unknown>, 'nodes'>;
-  /** Returns the subject's playbooks as they are now. It is called in every turn. */
+  /** Returns the service's current playbooks. It is called in every round of an investigation. */
   readonly load: () => Promise<readonly ProbedPlaybook[]>;
 }
 

@@ -5,7 +5,8 @@ import { bookkeepingActivities } from '../activity-options.js';
 import type { TicketRun } from './run.js';
 
 /**
- * Escalates the ticket to an operator with everything needed to take over. The ticket holds no lease while it waits.
+ * Escalates the ticket to an operator with everything needed to take over. While it waits, the ticket does not hold the
+ * lease (the exclusive permission to change the service).
  */
 export async function escalate(run: TicketRun, reason: string): Promise<void> {
   const brief = renderHandoffSummary(run.ticket, reason);

@@ -155,8 +155,8 @@ function requestPolicyEvaluation(
 }
 
 /**
- * Keeps the earlier approval request and its facts if the steps are unchanged and no fact got worse. An approval from a
- * decision card that is already on screen then stays valid.
+ * Keeps the earlier approval request if the steps are unchanged and none of the facts that policy checked got worse. An
+ * operator who is already reading that request can then still approve it.
  */
 function reuseApprovalRequest(
   { proposal, ruling, steps, basis, basisHash, margin = '', run }: PendingProposal,

@@ -12,7 +12,7 @@ import type { TicketRun } from './run.js';
 
 interface UnusedStep {
   /**
-   * Identifies a step that acquired the lease but definitely did not run. Such a step does not count towards action
+   * Identifies a step that was permitted to start but definitely did not run. Such a step does not count towards action
    * limits.
    */
   readonly unused?: StepRef;
@@ -47,8 +47,8 @@ export async function executeStepOnce(run: TicketRun, at: StepContext, lease: Le
 }
 
 /**
- * Checks whether Medic needs to determine the effect of a failed step. This is needed for a reversible typed change,
- * because even a partly applied change has to be included in a later rollback.
+ * Checks whether Medic needs to determine the effect of a failed step. This is needed for a change that Medic can
+ * reverse, such as a file edit, because even a partly applied change has to be included in a later rollback.
  */
 const mustKnowEffect = ({ step, undoes }: StepContext): boolean =>
   step.change !== undefined && !undoes && step.inverse.kind === 'restore' && patched('uncertain-change-is-escalated');

@@ -59,7 +59,7 @@ export async function tryAutoClose(run: TicketRun, inbox: Inbox): Promise<boolea
   return true;
 }
 
-/** Waits indefinitely on an escalated ticket for a message or a recovery, and sends reminders. Holds no lease. */
+/** Waits indefinitely on an escalated ticket for a message or a recovery, and sends reminders. */
 export async function waitWhileEscalated(run: TicketRun, inbox: Inbox, remind: () => Promise<void>): Promise<void> {
   const started = Date.now();
   const mayVerifyAgain = canVerifyAgain(run);

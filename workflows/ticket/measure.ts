@@ -10,7 +10,7 @@ import type { TicketRun } from './run.js';
 /** Measurements that an agent evaluates in addition to its input files. */
 export interface Measurement {
   readonly measured: readonly MeasuredEvidence[];
-  /** The subject that was measured. Omitted if the service is not one of Medic's subjects. */
+  /** The service that was measured. Omitted if Medic does not monitor that service. */
   readonly subject?: string;
 }
 

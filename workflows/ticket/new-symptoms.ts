@@ -43,7 +43,7 @@ export async function reopen(run: TicketRun, allowance: Limits): Promise<void> {
 
 /**
  * Creates a function that sends a notification if new symptoms have appeared since it was last called. Use it during
- * waits that new symptoms cannot interrupt, such as waiting for the lease before a step. The investigation restarts
+ * waits that new symptoms cannot interrupt, such as waiting for permission to start a step. The investigation restarts
  * after the wait, unless the ticket is resolved.
  */
 export function createSymptomNotifier(run: TicketRun): (kind: NoticeKind) => Promise<void> {

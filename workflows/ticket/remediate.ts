@@ -18,8 +18,9 @@ import { runStep } from './run-step.js';
 const MAX_REEVALUATIONS = 5;
 
 /**
- * Runs the permitted plan one step at a time. Each step acquires the lease and then runs once. A step with an unknown
- * outcome is never repeated. Medic checks the host's journal and the step's effect instead.
+ * Runs the permitted plan one step at a time. Each step acquires the lease (the exclusive permission to change the
+ * service) and then runs once. A step with an unknown outcome is never repeated. Instead, Medic reads the host's record
+ * of the commands it ran, and checks whether the step took effect.
  */
 export async function remediate(run: TicketRun): Promise<void> {
   const { pending } = run.ticket;
@@ -112,7 +113,7 @@ async function stopPlan(
 export const isPartiallyApplied = ({ ticket: { applied } }: TicketRun, done: number): boolean =>
   applied.slice(applied.length - done).some(({ inverse }) => inverse.kind !== 'none');
 
-/** Releases the ticket's lease. A ticket must not keep the lease when none of its steps is running. */
+/** Releases the ticket's exclusive permission to change the service. It must not be kept while no step is running. */
 export const releaseTicketLease = (run: TicketRun, unused?: StepRef): Promise<void> =>
   CancellationScope.nonCancellable(() =>
     bookkeepingActivities.release.executeWithOptions({ summary: 'release the action lease' }, [

@@ -19,7 +19,7 @@ export interface DueStep extends Pick<StepContext, 'step' | 'undoes'> {
   readonly earlier?: readonly Step[];
 }
 
-/** Acquires the lease and runs one step, using the authorization given for its plan. */
+/** Acquires the lease (the exclusive permission to change the service) and runs one step of an authorized plan. */
 export async function runStep(run: TicketRun, permit: StepAuthorization, due: DueStep): Promise<StepResult> {
   const { step, number, undoes, earlier = [] } = due;
   const attempt = undoes ? 'undo' : 1;
@@ -56,8 +56,8 @@ export async function runStep(run: TicketRun, permit: StepAuthorization, due: Du
 }
 
 /**
- * Requests the lease from the dispatcher. If it is refused, for example because the subject is frozen, retries for a
- * while and then gives up so that the ticket is escalated.
+ * Asks the dispatcher workflow for the lease, which is the exclusive permission to change the service. If it is
+ * refused, for example during a change freeze, retries for a while and then gives up so that the ticket is escalated.
  */
 async function acquireLease(run: TicketRun, { permit, ref, step, undoes }: StepContext): Promise<Lease | StepResult> {
   const started = run.now();

@@ -44,7 +44,7 @@ export class TicketRun {
   symptomChanges = 0;
   /** True while a command may be running. */
   isActing = false;
-  /** Events that will occur if there is no response. Empty unless the ticket is waiting for an operator. */
+  /** What will happen if no operator responds. Empty unless the ticket is waiting for an operator. */
   ahead: readonly ScheduledWaitEvent[] = [];
   /** Cancels the handler of the current phase. Set by the main loop. */
   interrupt: () => void = () => {};

@@ -12,9 +12,10 @@ import type { TicketRun } from './run.js';
 import { collectSamples, type SampledVerification } from './sampling.js';
 
 /**
- * Verifies a repair from repeated samples, without the reasoner. The ticket resolves only after the required number of
- * consecutive healthy samples with the cause gone. The repair is rolled back if there are new violations at the end.
- * Typed changes are also rolled back if their probe shows that they did not help. An unknown result is escalated.
+ * Verifies a repair by sampling the service's health repeatedly. The ticket resolves only after the required number of
+ * consecutive healthy samples with the cause gone. The repair is rolled back if new checks are failing at the end.
+ * Structured changes, such as file edits, are also rolled back if the query that tests for the cause shows that they
+ * did not help. If the result is unknown, the ticket is escalated.
  */
 export async function verify(run: TicketRun): Promise<void> {
   const started = run.ticket.lastActAt ?? run.now();

@@ -17,7 +17,7 @@ export const VIEW = {
   shownFile: `${OWN_FOLDER}/shown`,
 } as const;
 
-/** The folder on the Docker or Podman machine that stores each container's journal, under the container's name. */
+/** The folder on the Docker or Podman machine where Medic records the steps that it ran, by container name. */
 export const STATE_FOLDER = '/var/lib/medic-containers';
 
 /**
