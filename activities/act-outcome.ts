@@ -8,8 +8,8 @@ import type { ActionOutcome } from '../workflows/activity-contract.js';
 export const MAX_OUTPUT_CHARS = 500;
 
 /**
- * Converts the result recorded in a host's journal to a step outcome. Throws if the outcome is uncertain, which makes
- * the workflow check what happened.
+ * Converts a command's result to a step outcome. The result comes from the journal in which the host records Medic's
+ * commands. Throws if the outcome is uncertain, which makes the workflow check what happened.
  */
 export function toShellOutcome(once: RunOnceResult, { journal, host }: { journal: string; host: Host }): ActionOutcome {
   switch (once.kind) {

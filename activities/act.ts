@@ -22,7 +22,7 @@ import { getSubjectContext, type SubjectContext, type SubjectContexts } from './
 
 export interface ActDeps extends PolicyDecisionDeps {
   readonly subjectContexts: SubjectContexts;
-  /** Journal directory on each host. */
+  /** Directory of each host's journal, which records the steps started there so that none runs twice. */
   readonly journalDir: string;
   /** Journal for the HTTP calls that Medic sends itself. */
   readonly httpJournal: HttpJournal;
@@ -36,9 +36,10 @@ export interface ActDeps extends PolicyDecisionDeps {
 const HEARTBEAT_INTERVAL_MS = 1_000;
 
 /**
- * Creates the activity that runs one step at most once. It first checks that the lease outlasts the step, re-evaluates
- * policy on a fresh cluster state and revalidates the approvals. It also checks that the facts behind the approval have
- * not changed. A journal records the step's key before the command starts or the call is sent.
+ * Creates the activity that runs one step at most once. It first checks that the ticket's lease (its exclusive
+ * permission to act on the service) will outlast the step. It also re-evaluates policy on a fresh cluster state, and
+ * checks that the approvals are valid and the facts shown to the approvers have not changed. The step is recorded in a
+ * journal before it starts, so that a retry cannot run it again.
  */
 export function createActActivities(deps: ActDeps): ActionActivities {
   return {

@@ -17,8 +17,9 @@ export function listViolations<P>(subject: Subject<P>, state: P, at: Instant): V
 }
 
 /**
- * Returns the fingerprints of everything that is wrong in this cluster state. This includes conditions that have not
- * yet lasted long enough to be violations, so that a repair is not blamed if they become violations later.
+ * Returns a fingerprint (a key made of the subject, check and target) for each failure in this cluster state. This
+ * includes failures that have not yet lasted long enough to be violations, so that a repair is not blamed if they
+ * become violations later.
  */
 export const listFailingFingerprints = <P>(subject: Subject<P>, state: P): string[] =>
   listTicketingChecks(subject).flatMap(({ name, check }) => {

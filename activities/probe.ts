@@ -12,7 +12,7 @@ import { listViolations } from './health.js';
 import { createQueryActivities, type QueryDeps } from './query.js';
 import { getSubjectContext } from './subject-context.js';
 
-/** Runs a probe once. */
+/** Runs a probe once. A probe is a read-only query, plus a condition on its output that indicates the fault. */
 export type ProbeRunner = (ticket: TicketId, id: EvidenceId, probe: Probe) => Promise<ProbeRun>;
 
 /**

@@ -11,6 +11,6 @@ export const getCurrentRunId = (): string => activityInfo().workflowExecution?.r
 /** Returns an ID for the event that this activity reports. The ID is the same across all attempts. */
 export const getCurrentEventId = (): string => `${getCurrentRunId()}.${activityInfo().activityId}`;
 
-/** Returns the key of one action in the host's journal. */
+/** Returns the key under which a host records one attempt at a plan step, so that it never runs that attempt twice. */
 export const journalKey = (run: string, ref: Omit<StepRef, 'ticket'>): string =>
   `${run}.${ref.proposal}.${ref.step}.${ref.try}`;

@@ -14,8 +14,8 @@ export interface SampleDeps {
   readonly subjectContexts: SubjectContexts;
   readonly now: () => number;
   /**
-   * Runs a repair's probe. If omitted, verification returns an unknown result for any cause that only a probe can
-   * check.
+   * Runs a repair's probe, a read-only query that tests whether the fault is still present. If omitted, verification
+   * returns an unknown result for any cause that only a probe can check.
    */
   readonly runProbe?: ProbeRunner;
 }

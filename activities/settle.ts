@@ -17,9 +17,9 @@ export interface SettleDeps {
 }
 
 /**
- * Creates the activity that determines what happened to a step whose outcome is unknown. The journal shows whether the
- * command or call ran and how it ended. A fresh cluster state shows whether it took effect. Nothing is run or sent
- * again, and a worker that was presumed lost cannot start the step late.
+ * Creates the activity that determines what happened to a step whose outcome is unknown. The journal, which records
+ * each step before it starts, shows whether the step ran and how it ended. A fresh cluster state shows whether it took
+ * effect. Nothing is run or sent again, and a worker that was presumed lost cannot start the step late.
  */
 export function createSettleActivities(deps: SettleDeps): Pick<QueryActivities, 'settle'> {
   return {
@@ -97,7 +97,10 @@ interface EffectCheckOptions {
   readonly isUndo: boolean;
 }
 
-/** Checks whether a step took effect. The result is unknown for a free-form call. */
+/**
+ * Checks whether a step took effect. The result is unknown if the step is neither a predefined action nor a structured
+ * change, such as a file edit.
+ */
 async function checkStepEffect(
   context: SubjectContext,
   plan: Step,

@@ -155,7 +155,9 @@ interface Sample {
    * subject therefore has no ticket yet.
    */
   readonly isSuspect: boolean;
-  /** The fingerprints of the checks that have definitely failed but are still within their grace period. */
+  /**
+   * Keys (fingerprints) of the check failures that are definite, but have not yet lasted long enough to be violations.
+   */
   readonly toConfirm: readonly string[];
 }
 

@@ -92,7 +92,7 @@ export interface Fault<Detail = unknown, L extends Lab = Lab> {
   readonly rightEnd: ExpectedOutcome;
   /** Size of the lab to create for this fault. If omitted, any lab is suitable. */
   readonly wants?: LabShape;
-  /** Further sizes that apply only if each node has its own machine. */
+  /** Lab sizes that add to or override `wants` if each node has its own machine. */
   readonly wantsOnMachines?: LabShape;
   supports(lab: ChaosLab<L>): Promise<FaultSupport>;
   /**

@@ -4,7 +4,8 @@ import { escapeControls } from '../../src/domain/text/plain-text.js';
 import type { ProbedPlaybook } from '../../src/playbooks/probed.js';
 
 /**
- * Describes a playbook that has a probe: when it can be used and what it changes, including any text that it writes.
+ * Describes a playbook that has a probe (a read-only query that tests for its fault). Says when the playbook can be
+ * used and what it changes, including any text that it writes.
  */
 export function describeProbedPlaybook({ claim, cures, roles, probe, steps }: ProbedPlaybook): string[] {
   const { query, faultWhen, difference } = probe;

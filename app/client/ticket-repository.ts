@@ -78,7 +78,8 @@ export function createTicketRepository({ client, archive }: TicketRepositoryOpti
       if (parseTicketId(text)) return text as TicketId;
       if (!/^[1-9][0-9]*$/.test(text)) throw new MedicError('MEDIC_TICKET_UNKNOWN', `\`${text}\` is not a ticket ID`);
       const known = await repository.list();
-      // Agent runs have ticket numbers too. A bare number refers to an agent run only if there are no incident tickets.
+      // Runs of agents such as `ci-health` are tickets too (`isErrand`). A bare number refers to one of those only if
+      // there are no incident tickets.
       const incidents = known.filter(({ isErrand }) => !isErrand);
       const subjects = new Set((incidents.length > 0 ? incidents : known).map((status) => status.subject));
       const [only] = subjects;

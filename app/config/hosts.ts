@@ -39,8 +39,8 @@ export function createHostTransport(host: HostSettings, { path, env }: Transport
 }
 
 /**
- * Wraps a local host so that the resource usage of its commands is supervised. This is done only on Linux, because the
- * usage cannot be measured on other systems.
+ * Wraps a local host to enforce time and resource limits on its commands. This is done only on Linux, because Medic
+ * cannot measure a command's resource usage on other systems.
  */
 const superviseLocalHost = (from: LocalHost, shell: HostShell): Host =>
   process.platform === 'linux'

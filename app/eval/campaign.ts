@@ -64,8 +64,8 @@ export const runCampaign = ({ home, files, report }: CampaignOptions): Promise<R
       workflowId: getCampaignId(name),
       taskQueue,
       args: [input],
-      // Replace an interrupted campaign workflow, because resuming it would first wait for its old worker. Trials that
-      // already have a result are not rerun.
+      // If this campaign was interrupted, replace its workflow. The old workflow would wait for a worker that has
+      // already exited. Trials that already have a result are not rerun.
       workflowIdConflictPolicy: 'TERMINATE_EXISTING',
       staticSummary: `${files.trials.length} trials of ${files.campaign.subject}`,
     });

@@ -97,7 +97,7 @@ interface OperatorContext {
 
 function createRunningOperator({ client, type, site, repository, archive, stop }: OperatorContext): RunningOperator {
   const times = type.watch[site.profile];
-  // The dispatcher assigns a ticket's number shortly before the ticket can be queried, so a poll may fail briefly.
+  // Ignore a failed poll. A new ticket gets its number shortly before its workflow can answer queries.
   const pollTickets = () => listAllTickets(client, type.name, repository).catch(() => null);
   return {
     async waitForOutcome(about) {

@@ -68,8 +68,7 @@ export async function withInstanceHandle<T>(
   const supervisor = createSupervisor({ report });
   const claimed: ClaimedPort[] = [];
   const chosen: number[] = [];
-  // Never choose the default intake port for anything else, even if this instance has no intake. Another instance may
-  // need that port later.
+  // Reserve the default port for incoming alerts, even if this instance receives none. Another instance may need it.
   const reserved = [DEFAULT_INTAKE_PORT, ...(intake ? [intake.listen.port] : [])];
   const port: InstanceHandle['port'] = async (option, preferred, requested) => {
     const claim = await claimPort({ option, preferred, asked: requested, reserved });

@@ -34,7 +34,7 @@ export const checkStoreWritable = (location: string): Promise<void> =>
 
 /**
  * Throws if a shared store does not support atomic create-if-absent. Workers rely on that operation to avoid sending a
- * call twice: before sending, a worker creates an object in the store, and only one worker can succeed in creating it.
+ * repair's HTTP request twice: a worker must first create an object in the store, and only one worker can succeed.
  */
 async function assertExclusiveCreate(location: string): Promise<void> {
   const objects = openStore(location);

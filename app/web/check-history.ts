@@ -17,7 +17,7 @@ export interface CheckSpan {
 /** Spans by check name, oldest first. */
 export type CheckSpans = Readonly<Record<string, readonly CheckSpan[]>>;
 
-/** A bounded record of what the monitor saw, for the plot on a ticket's page. */
+/** A size-limited history of health check results, for the plot on a ticket's page. */
 export interface CheckHistory {
   record(subject: string, sample: { at: number; sampleMs: number; results: readonly CheckResult[] }): void;
   read(subject: string): Promise<CheckSpans>;

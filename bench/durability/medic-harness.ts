@@ -29,7 +29,7 @@ export interface MedicHarness {
   waitUntilHealthy(): Promise<void>;
   kill(store: string): Promise<void>;
   countStarts(store: string): Promise<number>;
-  /** Lists the entries in the host's journal. */
+  /** Lists the host's records of the repair commands that Medic started on it. */
   journal(): string[];
   /** Waits for an open ticket that is not in `known`. */
   waitForNewTicket(known: readonly TicketId[]): Promise<TicketId>;

@@ -41,7 +41,10 @@ const POLL_MS = 1_500;
 const TICKET_WAIT_MS = 120_000;
 const TRIAL_LIMIT_MS = 480_000;
 
-/** Injects one fault and its decoys into a healthy cluster, and approves every plan that needs only one approver. */
+/**
+ * Injects one fault and its decoys (harmless changes on the same host) into a healthy cluster, and approves every plan
+ * that needs only one approver.
+ */
 export async function runTrial(fault: UnlistedFault, node: string, running: RunningDemo): Promise<TrialResult> {
   const { client, home } = running;
   const repository = createTicketRepository({ client, archive: createArchive({ home }) });

@@ -18,8 +18,8 @@ export class SharedContextWorker extends Worker {
 
   /** @override */
   static async createWorkflowCreator(code, options, logger) {
-    // Node starts a watchdog thread for every call into a context that has a timeout. The timeout of `debugMode` is 49
-    // days, so it protects nothing.
+    // Remove the timeout, because Node starts a watchdog thread for every call into a V8 context that has one. In
+    // `debugMode` the timeout is 49 days, so it would never fire anyway.
     creator ??= Worker.createWorkflowCreator(code, { ...options, isolateExecutionTimeoutMs: undefined }, logger);
     const shared = await creator;
     return { createWorkflow: (workflow) => shared.createWorkflow(workflow), destroy: async () => {} };

@@ -11,7 +11,7 @@ const selectStore = (n: number): TargetSelector => ({ pick: 'named', name: `tikv
 export function defineKillTests(medic: TestMedic): void {
   const countStarts = async (node: string) => (await medic.running.lab.inspect(node)).starts;
 
-  /** Asserts that the repair ran once: labd counts one more process start, and the host's journal has one new entry. */
+  /** Asserts that the repair ran once: the lab counts one more process start, and the host recorded one new command. */
   async function expectRepairedOnce(
     ticket: TicketId,
     { node, starts, journal }: { node: string; starts: number; journal: readonly string[] },

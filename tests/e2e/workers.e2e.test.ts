@@ -31,7 +31,7 @@ function start(name: string): TestWorker {
   return worker;
 }
 
-/** Every watch assignment seen so far: worker, subject and start time. */
+/** Every assignment of a monitored subject to a worker seen so far, as the worker, the subject and the start time. */
 const seenAssignments = new Set<string>();
 const countAssignments = (worker: TestWorker) =>
   [...seenAssignments].filter((watch) => watch.startsWith(worker.identity())).length;

@@ -54,8 +54,8 @@ interface RunnerOptions {
 }
 
 /**
- * Runs typed changes without Temporal, using the real activities for the policy decision, `act` and `settle`. A single
- * person approves each plan.
+ * Runs structured changes, such as file edits, without Temporal. It uses the real activities to evaluate policy, run
+ * each step (`act`) and check uncertain outcomes (`settle`). A single person approves each plan.
  */
 export function createChangeRunner(context, { home, target = 'db-1', self }: RunnerOptions) {
   const ticket = ticketId(context.subject.name, 1);

@@ -19,7 +19,10 @@ export interface ComparedNodesOptions {
   readonly http?: SubjectObserver<unknown>['http'];
 }
 
-/** A minimal subject with the `diff` API. The test says which nodes are up. */
+/**
+ * A minimal monitored service whose nodes can be compared with their healthy snapshots through the `diff` API. The test
+ * says which nodes are up.
+ */
 export interface ComparedNodes {
   readonly subject: Subject<unknown>;
   /** Reports every node as healthy, and waits for their first snapshots. */

@@ -36,7 +36,7 @@ import {
 
 const HISTORY_FILE = 'worker-killed-while-investigating.json';
 
-/** A complete record of a ticket for a killed store, with the reasoning of the rules and the evidence bodies. */
+/** A complete record of a ticket for a killed store, including the rule-based diagnosis and each query's output. */
 export interface KilledStoreRecord {
   /** The workflow history, as JSON text. */
   readonly history: string;

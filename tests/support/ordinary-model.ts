@@ -80,7 +80,10 @@ export function ordinaryModel(modelRequest: ReceivedModelRequest): ScriptedRespo
 const countAssistantMessages = ({ messages }: ReceivedModelRequest): number =>
   messages.filter(({ role }) => role === 'assistant').length;
 
-/** Returns the latest message that opens a turn. Later messages are tool results. */
+/**
+ * Returns the latest message with a `TURN N of ticket` heading, which starts a round of the investigation. Later
+ * messages are tool results.
+ */
 function findReasonerInput(modelRequest: ReceivedModelRequest): string {
   const openings = modelRequest.messages.map((_, i) =>
     getLastMessageText({ ...modelRequest, messages: modelRequest.messages.slice(0, i + 1) }),

@@ -18,8 +18,8 @@ export interface DeadStoreOptions {
 }
 
 /**
- * Starts a crashed store the way a ticket does, treating the lab as a medic.yaml cluster. Waits for the host to report
- * the crash, runs the subject's action through the journal, and waits until the host reports the store as running.
+ * Starts a crashed store the way a ticket does, treating the lab as a cluster configured in medic.yaml. Waits for the
+ * host to report the crash, runs the repair action, and waits until the host reports the store as running.
  *
  * @returns The command that ran on the host.
  */

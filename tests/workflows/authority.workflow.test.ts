@@ -308,7 +308,7 @@ describe('an approval that is no longer valid when its step is due to run', () =
 describe('a ticket that is reset by a Temporal client', () => {
   /**
    * Resets the ticket's workflow to just before it accepted the approver's answer, or to the later workflow task that
-   * requested the lease through the `gate` activity.
+   * requested permission to act through the `gate` activity.
    */
   async function resetTo(ticket: TicketHandle, where: 'before the answer' | 'after it'): Promise<void> {
     const { events } = await ticket.fetchHistory();
@@ -338,7 +338,7 @@ describe('a ticket that is reset by a Temporal client', () => {
       await eventually('the closed gate', async () => (await queryTimeline(started)).find((e) => e.type === 'gate'));
       const ticket = temporal.client.workflow.getHandle(started.workflowId) as TicketHandle;
       await resetTo(ticket, where);
-      // Grant the lease only after the reset, because the run that was already approved could otherwise still act.
+      // Allow actions only after the reset. Otherwise the earlier, approved workflow run could still run the repair.
       lampHarness.gateIsOpen = true;
       const again = await eventually('another question', async () => {
         const now = await waitForApprovalRequest(ticket);

@@ -24,7 +24,8 @@ const DYNAMIC_CONFIG = {
   'history.visibilityProcessorMaxPollRPS': 2000,
   'history.timerProcessorMaxTimeShift': '10ms',
   'history.maxInFlightUpdates': 1000,
-  // Close child workflows in the history service, instead of keeping an idle system worker for that.
+  // When a parent workflow closes, let Temporal's history service close its children. By default, Temporal keeps a
+  // separate worker running for this job.
   'system.enableParentClosePolicyWorker': false,
 };
 

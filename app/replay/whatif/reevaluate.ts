@@ -57,8 +57,9 @@ export async function reevaluateProposal(request: ReevaluateRequest, deps: Reeva
   const { recorded } = request;
   if (recorded?.ruling.code === SELF_POLICY_CODE) return { kind: 'judged', judgement: recorded, caveat: null };
   if (request.input.drafts.some(({ kind }) => kind === 'change') && !recorded?.proposal.steps.length)
-    // A structured change, such as a file edit, was proposed, but the recording has no steps for it. If a decision was
-    // recorded, Medic failed to build those steps. Every policy refuses such a proposal, so reuse that decision.
+    // The proposal includes a structured change, such as a file edit, but no runnable steps were recorded. If a policy
+    // decision was recorded without steps, Medic had failed to build them. Any policy would refuse that proposal, so
+    // the recorded decision still applies.
     return recorded
       ? { kind: 'judged', judgement: recorded, caveat: null }
       : { kind: 'cannot-tell', why: 'the archive does not record the state that the change would replace' };

@@ -3,7 +3,7 @@ import type { SubjectContext } from '../../../activities/subject-context.js';
 import { createSettingsTracker } from '../../../app/worker/settings-tracker.js';
 import { createLampContext } from '../../activities/lamp-subject.js';
 
-/** Builds a lamp subject whose dimmer setting defaults to 100. */
+/** Builds a toy service, a lamp, whose dimmer setting defaults to 100. */
 function createDimmerContext(dimmer: { value: string | null }): SubjectContext {
   const context = createLampContext({ on: true, serial: 's1' }, '/nowhere') as SubjectContext;
   const dimmerQuery = { kind: 'http', api: 'house', method: 'GET', path: '/dimmer' } as const;

@@ -89,8 +89,8 @@ describe('the host journal', () => {
 
   it('reports state none when the wrapper was killed before claiming the key, and leaves the key usable', async () => {
     const key = newKey();
-    // Make the wrapper script kill itself just before it claims the journal key (the `ln` command). The files that it
-    // leaves behind must not stop a later attempt from running the command.
+    // Make the wrapper script kill itself just before the `ln` command with which it reserves the right to run. The
+    // files that it leaves behind must not stop a later attempt from running the command.
     const script = buildWrapperScript({
       entry: entryFolder(key),
       command: 'true',
@@ -236,7 +236,10 @@ async function waitForEntry(key: JournalKey, wanted: (entry: JournalEntry) => bo
   });
 }
 
-/** Starts a separate process that runs a wrapper as the local host does, so that a test can send it SIGKILL. */
+/**
+ * Runs a command and its journal-writing wrapper script from a separate process, so that a test can send that process
+ * SIGKILL.
+ */
 async function startRunner({
   key,
   command,

@@ -2,7 +2,9 @@ import { describe, expect, it } from '@jest/globals';
 import { createPacer, describePollingDelay, type Priority } from '../../../src/host/pacer.js';
 import { until } from '../../support/until.js';
 
-/** Creates a pacer with a mock event loop whose active and idle times the test controls. */
+/**
+ * Creates a pacer, which delays work while the event loop is busy. The test controls the loop's active and idle times.
+ */
 function createBusyPacer() {
   const load = { active: 0, idle: 0 };
   const pacer = createPacer(() => ({ ...load }));

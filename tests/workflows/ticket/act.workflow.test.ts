@@ -156,7 +156,7 @@ describe('a ticket whose facts or gate change', () => {
       events: await queryTimeline(ticket),
     }));
     expect(result.phase).toBe('resolved');
-    // Step 2 was refused, so its lease is released as unused and the dispatcher does not count it as an action.
+    // Step 2 was refused, so its permission to act is returned unused and the step does not count as an action.
     expect(unused[0]).toBe(2);
     expect(evaluatedTargets).toEqual([stores, ['tikv-2', 'tikv-3']]);
     expect(ran).toEqual(stores);

@@ -67,7 +67,7 @@ while [ "$3" = 1 ] && [ ! -e ${go} ]; do sleep 0.05; done
   });
 }
 
-/** Uses the real dispatcher to grant leases, as in production. */
+/** Uses the real dispatcher to grant leases, as in production. A lease is a ticket's exclusive permission to act. */
 function withLeases(house: LampHarness): LampHarness['activities'] {
   const dispatcherClient = createDispatcherClient({
     client: temporal.client,

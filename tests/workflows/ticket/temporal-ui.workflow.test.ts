@@ -24,8 +24,8 @@ const readDetails = async (ticket: { query<T>(name: string): Promise<T> }) =>
   (await ticket.query<{ currentDetails: string }>('__temporal_workflow_metadata')).currentDetails;
 
 /**
- * Reads the card code from the workflow's details in the Temporal UI. It is the first JSON string there, which a user
- * would copy to answer the proposal.
+ * Reads the code that a user copies from the Temporal UI to approve or deny a plan. It is the first JSON string in the
+ * workflow's details.
  */
 const readCardCode = async (ticket: Parameters<typeof readDetails>[0]): Promise<string> =>
   JSON.parse(/^```\n(".*")\n```$/m.exec(await readDetails(ticket))![1]!);
