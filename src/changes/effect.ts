@@ -21,8 +21,7 @@ export async function checkHostEffect(
   { input, isRollback }: { readonly input: HostChangeInput; readonly isRollback: boolean },
   signal?: AbortSignal,
 ): Promise<CheckVerdict> {
-  // The change may have blocked new logins, and its rollback may be the only way to restore them. A rollback is
-  // therefore checked over the shared connection, without requiring a new login.
+  // The change may have blocked new SSH logins, so check its rollback over the connection that is already open.
   const { effect, problem } = await readEffect(isRollback ? { ...host, unshared: undefined } : host, input, signal);
   if (effect === 'unknown') return { verdict: 'unknown', reason: `the host could not be queried: ${problem}` };
   // Report `unknown` if the change is neither fully applied nor entirely absent. The caller would take the verdict `no`

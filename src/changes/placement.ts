@@ -13,8 +13,8 @@ export interface Placement {
 }
 
 /**
- * Lists the nodes whose hosts Medic can access, with where each one runs. In a lab, all nodes run on one host, each as
- * a process named after the node.
+ * Lists the nodes whose hosts Medic can access, with where each one runs. In a lab (test environment), all nodes run on
+ * one host, each as a process named after the node.
  */
 export function listPlacements(
   { subject, hosts }: Pick<OpenSubject, 'subject' | 'hosts'>,

@@ -36,7 +36,7 @@ export interface HostChangeRequest {
   readonly earlier: readonly HostChangeInput[];
   /** The plan's changes on the same host that have already run, if only the rest of the plan is being prepared. */
   readonly applied?: readonly HostChangeInput[];
-  /** Returns how the target differs from its healthy state. If omitted, no value is known to be healthy. */
+  /** Returns how the target differs from its healthy state. If omitted, the healthy state is unknown. */
   readonly getDifferences?: () => Promise<readonly Difference[]>;
   readonly self: SelfScope;
   /**

@@ -18,8 +18,8 @@ import { prepareServiceChange } from './service-changes.js';
 import { getHostInput } from './step.js';
 
 /**
- * Maximum size of a step's command. Linux limits an argument to 128 KiB, and the command grows when it is quoted again
- * for the journal.
+ * Maximum size of a step's command. Linux limits an argument to 128 KiB, and the command grows when it is quoted inside
+ * the wrapper script that records its execution on the host.
  */
 const MAX_COMMAND_BYTES = 32 * 1024;
 
@@ -39,7 +39,10 @@ export interface PrepareOptions {
 type ChangeDraft = Extract<StepDraft, { kind: 'change' }>;
 type DataDirs = Pick<ChangeSite, 'dataDirs' | 'hasUnknownData'>;
 
-/** Builds the steps for a plan's typed changes, by their index in the plan. Returns the first refusal if there is one. */
+/**
+ * Builds an executable step for each structured change in a plan, such as a file edit. The steps are keyed by their
+ * index in the plan. If any change is refused, returns the first refusal instead.
+ */
 export async function prepareChanges(
   drafts: readonly StepDraft[],
   options: PrepareOptions,

@@ -11,8 +11,9 @@ import { buildHostStep, getHostInput } from './step.js';
 type Open = Pick<OpenSubject, 'subject' | 'observer' | 'hosts'>;
 
 /**
- * Gathers the facts that the policy needs to evaluate a typed change. Rebuilds the step from the change and compares
- * the result with the given step, so that an arbitrary command cannot be passed off as a typed change.
+ * Gathers the facts that the policy needs to evaluate a typed change (a step of a known kind, such as a file edit).
+ * Rebuilds the step from the change and compares the result with the given step, so that an arbitrary command cannot be
+ * passed off as a typed change.
  */
 export function getChangeFacts(open: Open, state: unknown, step: Step, prepared: PreparedChange): ChangeFacts {
   const { change, site } = prepared;
@@ -27,7 +28,7 @@ export function getChangeFacts(open: Open, state: unknown, step: Step, prepared:
 function isDerived(open: Open, state: unknown, step: Step, prepared: PreparedChange): boolean {
   const { change, before, diff, isRollback } = prepared;
   const input = getHostInput(prepared);
-  // The host may be undefined, because a what-if run has no access to hosts.
+  // The host may be undefined, because `medic whatif` reruns a recorded ticket without access to any host.
   const host = input && open.hosts.get(input.site.host);
   if (host && input.site.sudo !== (host.control?.sudo ?? false)) return false;
   const expected = isServiceChange(change)

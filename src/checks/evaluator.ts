@@ -185,9 +185,9 @@ class CheckRound implements TermContext {
     const value = (observed === false ? this.findReasonToDoubt(node) : undefined) ?? observed;
     const isKnown = typeof value === 'boolean';
     const verdict = isKnown ? this.advanceCondition(history, value, node) : 'unknown';
-    // For a built-in check, a failed read restarts the `for` timer, so the condition must be observed for the whole
-    // duration. The condition is often true just before and just after an outage, and counting the time in between
-    // would open a second ticket for that outage.
+    // For a built-in check, a failed read restarts the timer for the check's `for` duration. The check's condition is
+    // often briefly true just before and just after an outage. If the time in between counted, the check would fail and
+    // open a second ticket for the same outage.
     const isInterrupted = value instanceof Unknown && value.kind === 'failed' && isShipped(this.check);
     if (isInterrupted && history.isPending) history.trueSinceMs = null;
     if (isKnown) history.isPending = verdict === 'pending';
@@ -211,8 +211,8 @@ class CheckRound implements TermContext {
     const getState = (term: Term) => this.getState(term, term.isPerNode ? node : null);
     let isPartial = false;
     for (const term of when.terms) {
-      // A call inside `nodes()`, such as `rate()`, keeps its state for each node. It has no state for the cluster as a
-      // whole.
+      // When evaluating the whole cluster, skip per-node calls, such as a `rate()` inside `nodes()`. They have no
+      // cluster-wide state.
       if (term.isPerNode && node === null) continue;
       const state = getState(term);
       if (state.unread) return state.unread;

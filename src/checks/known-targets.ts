@@ -10,8 +10,8 @@ import { type PassedTargets, recordPasses } from './passed-targets.js';
  * coverage gap, where the data was never available. The record survives restarts of Medic, so that an open ticket is
  * not cleared just because a source is down after a restart.
  *
- * A check for a latent risk opens a ticket only for a target on which it used to pass, so the record also lists those
- * targets.
+ * A check for a latent risk (a weakness that does no harm yet, such as too few replicas) opens a ticket only for a
+ * target on which it used to pass, so the record also lists those targets.
  *
  * For a built-in check, only the targets on which it is failing are remembered. These checks run without the team
  * having asked for them, so missing data is reported only if the check was already failing.

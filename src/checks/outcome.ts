@@ -47,8 +47,8 @@ export interface RecordedCheck {
    */
   readonly passedAt?: Instant;
   /**
-   * For a check that detects a latent risk, the failing targets on which Medic has never seen the check pass. These
-   * existing risks open no ticket.
+   * For a check that detects a weakness rather than an outage, the failing targets on which Medic has never seen the
+   * check pass. These weaknesses are treated as pre-existing, and open no ticket.
    */
   readonly preexisting?: readonly RecordedFailure[];
   readonly failing?: readonly RecordedFailure[];
@@ -99,7 +99,7 @@ export interface RecordedUnknown {
   readonly kind: 'waiting' | 'explained' | 'missing';
   /** The name of the source that could not be read, if that is why the verdict is unknown. */
   readonly source?: string;
-  /** Set if the check has never had a result on this target, which is a coverage gap. */
+  /** Set if the check has never had a result on this target. */
   readonly neverKnown?: true;
 }
 

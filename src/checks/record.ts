@@ -152,7 +152,7 @@ function recordUnknown(check: Check, evaluation: Evaluation, context: RecordCont
     target,
     reason: describeEvaluation(evaluation, context.redactor),
     // A built-in check reaches this point only if its last result on the target was a failure. The ticket for that
-    // failure already covers the target, so the missing data counts as explained.
+    // failure already covers the target, so mark the missing data as `explained` to avoid a second ticket.
     kind: kind === 'missing' && isShipped(check) && !context.isVerifying ? 'explained' : kind,
     ...(unknown?.source !== undefined && { source: unknown.source }),
     ...(!context.wasEverKnown(check, evaluation) && { neverKnown: true }),

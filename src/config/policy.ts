@@ -48,7 +48,8 @@ export async function loadPolicy(path: string, { actions, agents }: KnownNames =
   const { text, sha256 } = await readConfigText(path);
   const policy = parseYaml({ path, text }, Policy);
   const names = policy.preApproved.flatMap(({ action, sha256: ofPlaybook, agent }, at) => [
-    // Playbooks belong to a subject and are identified by hash, so their names are not checked here.
+    // Skip the name check for a playbook. Each monitored service has its own playbooks, and the policy identifies them
+    // by hash.
     ...(ofPlaybook
       ? []
       : [{ name: action, path: ['preApproved', at, 'action'], what: 'the name of an action', known: actions }]),

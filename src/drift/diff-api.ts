@@ -15,7 +15,10 @@ import { describeBasis, type RenderLimits, renderComparison, summarizeComparison
 import { parseComparisonBody } from './compare/serialize.js';
 import { parseFactKey } from './snapshot/snapshot.js';
 
-/** A flag in a recorded cluster state. It is set if the subject supported `diff` queries at the time of recording. */
+/**
+ * A flag in a recorded cluster state. It is set if Medic could compare nodes with their healthy state (`medic diff`) at
+ * the time of recording.
+ */
 export interface WithDiffApi {
   readonly hasDiffApi?: true;
 }
@@ -90,7 +93,7 @@ const EXCERPT_LIMITS: readonly RenderLimits[] = [
   { errors: 1, differences: 2, linesPerFile: 2, lineLength: 140 },
 ];
 
-/** Returns the most detailed rendering that fits in an excerpt. */
+/** Formats a node's differences from its healthy state in as much detail as fits in a ticket's evidence excerpt. */
 function condense(comparison: Comparison): string {
   const { user, uid } = comparison.dependencies;
   const account = uid ? `; runs as ${user} (UID ${uid})` : '';

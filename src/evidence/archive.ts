@@ -195,8 +195,8 @@ export function createArchive({ home }: { readonly home: string }): Archive {
       const readOpen = async (id: TicketId): Promise<ArchivedSummary[]> => {
         const record = await readRecord(objects, getRecordName(id));
         if (record && !isClosed(record.phase)) return [toSummary(record)];
-        // A record that is already linked into `earlier/` is about to be replaced by another run, so do not cache its
-        // ticket as closed.
+        // `earlier/` contains the records of a ticket's previous workflow runs. If this record is already linked there,
+        // a new run is about to replace it, so do not cache the ticket as closed.
         if (record && `${EARLIER_RUNS_FOLDER}/${before.get(toFileName(id))}` !== `${getEarlierRunName(record)}.json`)
           ended.push(id);
         return [];

@@ -2,8 +2,9 @@ import type { ObjectStore } from './object-store.js';
 
 /**
  * A cache of the archived tickets that are known to be closed. Each ticket ID maps to the name of the ticket's newest
- * file in `earlier/` at the time of caching. A ticket can be reopened only by a new workflow run, which adds a file to
- * `earlier/`. An entry is therefore valid for as long as that name is still the newest.
+ * file in `earlier/` (the folder for its previous workflow runs) at the time of caching. A ticket can be reopened only
+ * by a new workflow run, which adds a file to `earlier/`. An entry is therefore valid for as long as that name is still
+ * the newest.
  */
 export type ClosedRecords = ReadonlyMap<string, string>;
 

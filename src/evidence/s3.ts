@@ -169,7 +169,7 @@ interface S3Response {
 
 const REQUEST_TIMEOUT_MS = 15_000;
 const RETRY_DELAYS_MS = [100, 400];
-/** HTTP status for two concurrent creates of the same object, when the winner is not yet known. */
+/** The HTTP status that S3 returns while another request is creating the same object. */
 const HTTP_CONFLICT = 409;
 const HTTP_TOO_MANY_REQUESTS = 429;
 const MAX_RETRY_AFTER_MS = 2_000;

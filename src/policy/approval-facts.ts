@@ -48,9 +48,10 @@ export function buildApprovalFacts({
 }
 
 /**
- * Returns the facts on which the policy decision for a typed change is based. Because the command is long, the facts
- * contain only a hash, which covers the command and the state before the change. If the change takes no member out of
- * service, process status is left out, so that an approval stays valid even while the target is in a crash loop.
+ * Returns the facts on which the policy decision for a structured change, such as a file edit, is based. Because the
+ * command is long, the facts contain only a hash, which covers the command and the state before the change. If the
+ * change takes no member out of service, process status is left out, so that an approval stays valid even while the
+ * target is in a crash loop.
  */
 export function buildChangeFacts(input: ApprovalFactsInput): ApprovalFacts {
   const { step, influence } = input;

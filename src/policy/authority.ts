@@ -116,8 +116,8 @@ const getAnonymousGrant = (authority: Authority, { environment }: ApprovalReques
   authority.anonymous ?? (environment === 'lab' ? LAB_GRANT : EMPTY_GRANT);
 
 /**
- * Checks whether the grants cover every step, by action name or by kind. An unproven plan also needs the `unproven`
- * grant, and all its steps must be reversible.
+ * Checks whether the grants cover every step, by action name or by kind. A plan that cannot be shown to be safe also
+ * needs the `unproven` grant, and all its steps must be reversible.
  */
 function isCoveredByGrants(grants: readonly Grant[], { subject, steps, ruling }: ApprovalRequest): boolean {
   const names = grants.filter((grant) => isGrantForSubject(grant, subject)).flatMap(({ approve }) => approve);

@@ -2,8 +2,8 @@ import type { CommandClass, Word } from './classifier.js';
 import type { FlatArgv } from './shell/walk.js';
 
 /**
- * Formats one flattened argv for an approver, showing where it runs, its words, its redirections and any run-time
- * expansions.
+ * Formats one of the individual commands in a command line for an approver, showing where it runs, its words, its
+ * redirections and any run-time expansions.
  */
 export function describeArgv({ where, words, reads, writes, env }: FlatArgv): string {
   const locationPrefix = where.map((name) => `in ${name}: `).join('');

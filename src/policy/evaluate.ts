@@ -46,10 +46,10 @@ export interface StepPolicyInput {
   readonly quorum: QuorumState;
   /**
    * Result of the action's precondition, evaluated on the same cluster state as `quorum`. `null` if the step is not a
-   * catalogue action.
+   * predefined action, such as `start-store`.
    */
   readonly precondition: { readonly verdict: Verdict; readonly reason: string } | null;
-  /** Required if the step is a typed change. */
+  /** Required if the step is a structured change, such as a file edit. */
   readonly changeFacts?: ChangeFacts;
   /** Number of runs of this action on this target within its pre-approval window, across all tickets. */
   readonly recentActs: number;
@@ -114,8 +114,8 @@ function evaluatePatchPolicy(input: StepPolicyInput): StepEvaluation {
 }
 
 /**
- * Makes the policy decision for a typed change. It always needs approval. The cluster state matters only if the change
- * takes a member out of service.
+ * Makes the policy decision for a typed change (a step of a known kind, such as a file edit). Such a step always needs
+ * approval. The cluster state matters only if the change takes a member out of service.
  */
 function evaluateChangePolicy(input: StepPolicyInput, change: PreparedChange): StepEvaluation {
   const { refusal, influence } = classifyChange(input.step, change, { ...input, facts: input.changeFacts });
@@ -136,7 +136,7 @@ function evaluateChangePolicy(input: StepPolicyInput, change: PreparedChange): S
 /** Makes the policy decision for a plan, which is the strictest of the decisions for its steps. */
 export function evaluatePlanPolicy(inputs: readonly StepPolicyInput[]): {
   readonly ruling: PolicyDecision;
-  /** Approval facts of all steps. Those of step N are prefixed with `step N: `. */
+  /** The facts on which the decisions for all steps are based. The facts of step N are prefixed with `step N: `. */
   readonly basis: ApprovalFacts;
   readonly steps: readonly StepEvaluation[];
 } {
@@ -256,7 +256,8 @@ const isRestorative = (verdict: CommandClass): boolean =>
 /**
  * Checks quorum twice. The first check simulates the loss of the members that the step is known to take out of service,
  * and can forbid the step. The second simulates the loss of the members that a command of unknown effect is assumed to
- * take out of service. If only the second check fails, the step is `unproven`.
+ * take out of service. If only the second check fails, the decision is `unproven`: the step cannot be shown to be safe,
+ * and needs two approvers.
  */
 function checkStepQuorum(verdict: CommandClass, assumed: Influence, input: StepPolicyInput): PolicyDecision | null {
   const declared = verdict.kind === 'mutate' ? verdict.influence : assumed;

@@ -24,7 +24,7 @@ export interface PolicyFile {
 
 /** An action that an agent may run without approval, subject to a rate limit. */
 export interface PreApproval {
-  /** Name of a catalogue action or a playbook. */
+  /** Name of a predefined action, such as `start-store`, or of a playbook. */
   readonly action: string;
   /** For a playbook, the hash (or hash prefix) of everything that it runs. Only that exact version is approved. */
   readonly sha256?: string;

@@ -29,8 +29,8 @@ export interface Action<P> {
   /** Checks whether the action has taken effect. Used to determine the outcome of an interrupted action. */
   isDone(state: P, target: Target): CheckVerdict;
   /**
-   * Checks whether this action is equivalent to making exactly these typed changes on a node. If so, returns the target
-   * on which to run the action. Otherwise, returns `null`.
+   * Checks whether this action is equivalent to making exactly these changes on a node. If so, returns the target on
+   * which to run the action. Otherwise, returns `null`.
    */
   findEquivalentTarget?(changes: readonly Change[], node: Target): Target | null;
   readonly timeoutMs: number;

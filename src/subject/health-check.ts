@@ -17,8 +17,9 @@ export interface HealthCheck<P> {
    */
   readonly configOnly?: true;
   /**
-   * Set if Medic can work without this check. If its data source has never worked, that is reported as a coverage gap.
-   * A check without this flag is a core check, which opens a ticket whenever it stays unknown.
+   * Set if Medic can work without this check. If its data source has never worked, Medic lists the source as
+   * unavailable and opens no ticket. A check without this flag is a core check, which opens a ticket whenever it stays
+   * unknown.
    */
   readonly optional?: true;
   /**

@@ -48,7 +48,10 @@ export interface SubjectCore<P> {
    * gives the same result.
    */
   readonly rulesVersion: string;
-  /** Returns the groups and members for the quorum check. Requires a cluster state of tier `placement`. */
+  /**
+   * Returns the replica groups and their members, for the quorum check. The cluster state must have been read at the
+   * `placement` level of detail, which includes where each replica is.
+   */
   quorum(state: P): QuorumState;
   /**
    * Returns the facts that identify a target in an approval: its name, ID, address and process start time. A new

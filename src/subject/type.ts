@@ -25,8 +25,8 @@ export interface KnownType {
   readonly title: string;
   readonly watch: Readonly<Record<ProfileName, WatchTimings>>;
   /**
-   * Returns the type's checks, causes, actions and rules without connecting to a service. The result is the definition
-   * that a lab uses, and has nothing specific to one deployment.
+   * Returns the type's checks, causes, actions and rules without connecting to a service. The result has nothing
+   * specific to one deployment, and is also used for test labs.
    */
   describe(): Promise<Subject<unknown>>;
   /**
@@ -38,8 +38,8 @@ export interface KnownType {
   /** A kind of data source for YAML health checks that is read through this service's own protocol. */
   readonly sourceProtocol?: SourceProtocol;
   /**
-   * Creates a subject from one recorded cluster state, for a what-if run. `state` is the value that the subject's
-   * observer returned.
+   * Creates a subject from one recorded cluster state, so that `medic whatif` can rerun a past ticket. `state` is the
+   * value that the subject's observer returned.
    */
   openRecorded(state: unknown): Promise<OpenSubject>;
 }
@@ -62,7 +62,7 @@ export interface SubjectType<Settings extends SubjectSettings = SubjectSettings>
   rules(settings: Settings, memory: SubjectStateStore): Promise<SubjectRules>;
 }
 
-/** The rules for classifying commands. For `endpoints`, see `OpenSubject`. */
+/** The rules for classifying commands. `endpoints` maps each `host:port` to the name of the API that it serves. */
 export interface SubjectRules extends Pick<Subject<unknown>, 'commandClassifiers' | 'httpClassifiers'> {
   readonly endpoints: Readonly<Record<string, string>>;
 }
@@ -126,7 +126,7 @@ export interface OpenSubject<P = unknown> {
   onSample?(state: P, results: readonly CheckResult[]): void;
   /** Returns where an operator can view the result of a query, or `null` if there is no such place. */
   getViewLink?(call: Call): string | null;
-  /** Location of a lab's source code. For other subjects, the location is in medic.yaml. */
+  /** Location of the source code of a service in a test lab. For other services, the location is in medic.yaml. */
   readonly source?: SourceSettings;
   /** Support for patching the source code. Omitted if the source is not accessible. */
   readonly patches?: PatchVerifier;

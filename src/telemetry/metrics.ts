@@ -34,13 +34,18 @@ export interface MetricsOptions {
    * @default 2000
    */
   readonly ticketCountsWithinMs?: number;
-  /** Checks whether this machine is too busy for the timing profile. Called on each scrape. */
+  /**
+   * Checks whether this machine is too overloaded for Medic to measure response times reliably. Called on each scrape.
+   */
   readonly isTooBusy?: () => boolean;
   /** Returns the time for which the most overdue sample has been waiting. Called on each scrape. */
   readonly getPollingDelayMs?: () => number;
 }
 
-/** Medic's metrics about itself. Only activities and sinks record them, never workflow code, which gets replayed. */
+/**
+ * Medic's metrics about itself. Record them only from Temporal activities and sinks. Workflow code is replayed, so it
+ * would count the same event more than once.
+ */
 export interface Metrics {
   readonly registry: Registry;
   /**
@@ -81,7 +86,7 @@ export interface Metrics {
   setWatched(subject: string, isWatched: boolean): void;
   /** Sets the subjects that no worker is monitoring, as far as this worker knows. */
   setUnwatched(subjects: readonly string[]): void;
-  /** Records a report from a monitor to its dispatcher. */
+  /** Counts one health report that the monitor sent to the dispatcher, the workflow that opens tickets. */
   recordReport(): void;
 }
 

@@ -10,7 +10,7 @@ import { findPartialWarning, parsePromValues } from './prometheus-response.js';
 
 type TargetParameters = Readonly<Record<string, string>>;
 
-/** Names of the tools that can be queried for signals. */
+/** Names of the tools that can be queried for metrics and alerts. */
 export type AvailableTools = ReadonlySet<string>;
 
 /**
@@ -37,7 +37,7 @@ export function withSignals<P>(
   }));
 }
 
-/** One query for one signal, and how to interpret its response. */
+/** A query for a metric or alert that can indicate a cause, and how to interpret its response. */
 interface SignalQuery {
   readonly call: HttpCall;
   /** Interprets the response. Returns `null` if it is inconclusive. */
@@ -97,8 +97,8 @@ const attachSignals = <P>(candidate: CandidateCause<P>, signalQueries: readonly 
 });
 
 /**
- * Confidence in a cause that a signal supports. It is lower than for direct evidence from the service, and higher than
- * for a mere possibility.
+ * Confidence in a cause that an external metric or alert supports. It is lower than for direct evidence from the
+ * service, and higher than for a cause with no evidence.
  */
 const SIGNAL_CONFIDENCE = 0.7;
 const REFUTED_CONFIDENCE = 0.05;

@@ -65,8 +65,8 @@ function extendSubject(subject: Subject<unknown>, { tools, findTool }: ToolLooku
 }
 
 /**
- * Maximum number of initial tool queries. It is half of the limit for one step, and the other half is reserved for the
- * subject's own queries.
+ * Maximum number of queries sent to external tools when a ticket opens. They get half of the first batch of queries,
+ * and the other half is reserved for querying the service itself.
  */
 const MAX_INITIAL_QUERIES = MAX_CALLS_PER_QUERY / 2;
 

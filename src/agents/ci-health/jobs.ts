@@ -39,8 +39,8 @@ interface ParsedPath {
 export function groupRunsByJob(runs: readonly TestRun[]): ReadonlyMap<string, readonly TestRun[]> {
   const paths = runs.filter(({ source }) => source !== 'workflow').map(parsePath);
   const jobs = new Map([...groupBy(paths, ({ template }) => template).values()].flatMap(nameJobs));
-  // The previous step mistakes builds with free-form names, as in `monday/junit.xml` or `monday.xml`, for separate
-  // jobs. Merge them into one job.
+  // `nameJobs` does not recognise free-form build names, so `monday/junit.xml` and `tuesday/junit.xml` look like two
+  // jobs instead of two builds of one job. Merge such reports into one job.
   const byFileName = groupBy(jobs.keys(), (run) => posix.basename(jobs.get(run) ?? ''));
   for (const [job, group] of [...byFileName, ['', [...jobs.keys()]] as const]) {
     const haveOwnNames = new Set(group.map((run) => jobs.get(run))).size === group.length;

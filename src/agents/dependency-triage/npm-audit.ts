@@ -184,8 +184,8 @@ function parseV1Report({ actions, advisories }: AuditReportV1, json: unknown): A
       advice: own[0] ? parseV1Fix(own[0].action) : null,
     });
   });
-  // Recognise a pnpm report by its dependency paths, which start with `.` (the project itself). It gets the kind
-  // `scan`, because a pnpm project has no `package-lock.json` to match the report against.
+  // Recognise a pnpm report by its dependency paths, which start with `.` (the project itself). A pnpm project has no
+  // `package-lock.json`, so the report gets the kind `scan`, which means that it lists the installed versions itself.
   const isPnpm = entries.some(({ findings }) => findings.some(({ paths }) => /^\. ?>/.test(paths[0] ?? '')));
   // The totals in this format count dependency paths, so they cannot be compared with the number of advisories. Only
   // check for a non-zero total in a report from which no advisory was parsed.

@@ -86,7 +86,8 @@ const covers = (report: AuditReport, ecosystem: string): boolean => report.ecosy
 
 /**
  * Prevents a lock file from being used to dismiss findings when several `audit` reports are paired with it, because the
- * reports may come from different projects. Does this by changing the reports' kind to `scan`.
+ * reports may come from different projects. The reports' kind is changed to `scan`, which means that a report lists the
+ * installed versions itself.
  */
 const distrustSharedLock = (reports: readonly NamedReport[]): readonly NamedReport[] =>
   reports.filter(({ kind }) => kind === 'audit').length > 1

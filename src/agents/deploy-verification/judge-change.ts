@@ -65,7 +65,10 @@ function measureFromFullSuccess(comparison: Comparison): Comparison {
   return { ...comparison, before: shift(before), after: shift(after) };
 }
 
-/** Looks for a change in the `scaled` values, and describes it using the original (`written`) values. */
+/**
+ * Looks for a change in a metric. `scaled` contains the values to test, with any success ratio converted to a failure
+ * ratio. `written` contains the original values, which are used to describe the change.
+ */
 type ChangeTest = (scaled: Comparison, written: Comparison) => Change | null;
 
 const findLevelChange: ChangeTest = ({ before, after }, written) => {

@@ -60,8 +60,8 @@ const DeploymentStatus = z
     return {
       fields: { environment: deployment?.environment ?? '', state },
       keys: deployment ? [deployment.environment, deployment.sha] : [],
-      // A successful deployment needs no action by default, because only metrics show how it affected the service, and
-      // the webhook includes none.
+      // A successful deployment needs no action by default. Judging its effect on the service requires metrics, and the
+      // webhook has none.
       ...(state === 'success' && { isWell: 'the deployment completed' }),
     };
   });

@@ -154,7 +154,7 @@ function validateApiRequest(text: string, { entry, context: { rules } }: Validat
 
 /**
  * Requires Prometheus to be configured, unless the source ships with Medic. For those sources, a missing Prometheus is
- * a coverage gap, not a configuration error.
+ * reported as unavailable data, not as a configuration error.
  */
 function validatePromql(_: string, { entry, context }: Validation): void {
   if (!context.hasPrometheus && entry.origin !== 'shipped')

@@ -112,8 +112,7 @@ export function createPoller(options: PollerOptions): Poller {
       slot.isQueued = true;
       pacer.schedule('source', () => {
         slot.isQueued = false;
-        // Check again that the read is due, because a ticket may have caused the source to be read while this read was
-        // queued.
+        // Check again that the read is due. While it was queued, the source may have been read on demand for a ticket.
         if (isDue(slot, now())) start();
       });
     }

@@ -93,7 +93,7 @@ function findShapeError(amendment: unknown): string | null {
 function isStep(step: unknown): boolean {
   if (!isRecord(step) || !isText(step.target)) return false;
   if (step.kind === 'action') return isText(step.action);
-  // The contents of a typed change are validated later, when policy evaluates the plan.
+  // The fields of `step.change` are validated later, when policy evaluates the plan.
   if (step.kind === 'change') return isText(step.describe) && isRecord(step.change);
   return step.kind === 'call' && isText(step.describe) && isOptionalText(step.undo) && isCall(step.call);
 }

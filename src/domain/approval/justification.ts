@@ -10,8 +10,8 @@ export interface ProposalEvidence {
   readonly board: readonly Hypothesis[];
   readonly evidence: readonly Evidence[];
   /**
-   * The cause classes that the subject can verify. If the list is empty, the subject's classes are not known, and every
-   * class is accepted except the catch-all class `other`.
+   * The kinds of cause, such as `process-dead`, for which Medic can verify a repair on this service. An empty list
+   * means that they are not known, and every kind is then accepted except the catch-all `other`.
    */
   readonly causes: readonly string[];
 }

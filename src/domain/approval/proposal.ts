@@ -59,7 +59,7 @@ export type StepDraft =
       /** Instructions for a manual rollback. They are untested, so the step counts as irreversible. */
       readonly undo?: string;
     }
-  /** A typed change. The target is the node whose host or service it applies to. */
+  /** A change of a known kind, such as a file edit. The target is the node whose host or service it applies to. */
   | { readonly kind: 'change'; readonly describe: string; readonly change: Change; readonly target: Target }
   /** A patch must be the only step in its plan. */
   | { readonly kind: 'patch'; readonly describe: string; readonly patch: Patch; readonly target: Target };
@@ -114,7 +114,7 @@ export interface Proposal {
    * also lack this field.
    */
   readonly alternative?: AlternativeCause;
-  /** The probe, which must no longer show the fault after the repair. */
+  /** A read-only query that shows whether the fault is present. After the repair, it must no longer show the fault. */
   readonly probe?: Probe;
   /** What the probe showed on the target and on a healthy peer before the repair. */
   readonly probeResult?: string;
@@ -201,8 +201,8 @@ const parseNameList = (list: string | number): string[] => (list === 'none' ? []
 
 /**
  * Returns the text that is hashed to produce `basisHash`, the hash that an approval refers to. The text contains the
- * facts that must not change (`equal`) and the decision card, which displays all other facts. Approval facts stored by
- * Medic 0.1 do not include the card.
+ * facts that must not change (`equal`) and the decision card, which is the screen that shows all other facts to the
+ * approver. Records from Medic 0.1 do not include the card.
  */
 export const serializeApprovalFacts = (approvalFacts: ApprovalFacts): string =>
   toCanonicalJson(

@@ -31,8 +31,9 @@ import type { Reservation, ReserveResult, Settlement } from './reservation.js';
 export const EXPIRY_MS = 20 * 60_000;
 
 /**
- * Maximum length of each list in the ledger. On overflow, the oldest entry moves from `open` to `unknown`, or from
- * `unknown` to `done`. The oldest entry in `done` or `refused` is dropped.
+ * Maximum length of each list of budget reservations: `open` (cost not yet reported), `unknown` (charged at the
+ * worst-case cost), `done` (cost is final) and `refused`. When a list overflows, its oldest entry moves from `open` to
+ * `unknown`, moves from `unknown` to `done`, or is dropped from `done` or `refused`.
  */
 const MAX_ENTRIES = { open: 64, unknown: 32, done: 240, refused: 32 } as const;
 

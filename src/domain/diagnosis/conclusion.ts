@@ -40,8 +40,8 @@ export type ConclusionVerdict =
  * are returned together.
  */
 export function validateConclusion(step: ConcludeStep, seen: ConclusionContext): ConclusionVerdict {
-  // After an action, only verification can close the ticket, so the conclusion is refused regardless of the current
-  // violations.
+  // Once a repair has started, the ticket can close only by verifying that repair. Refuse the conclusion even if no
+  // health check is failing now.
   if (seen.firstActAt) return refuse([...checkCitedEvidence(step, seen.evidence), ACTION_STARTED_MESSAGE]);
   const kind = validateByKind(step, seen);
   const reasons = [...checkCitedEvidence(step, seen.evidence), ...(kind.accepted ? [] : [kind.reason])];

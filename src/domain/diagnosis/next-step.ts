@@ -47,7 +47,7 @@ export interface ReasonerResult {
   readonly promptSha: string;
   /** Names and versions of the prompt files, such as `system@1 on-call-triage@2`. Omitted if no prompt was used. */
   readonly promptVersion?: string;
-  /** Set if the rules produced this result because no model could. */
+  /** Set if Medic fell back to its built-in diagnosis rules, because no language model could produce a result. */
   readonly isFallback?: true;
   /** Totals over all calls. Input tokens include cache reads and writes. */
   readonly usage: Usage;

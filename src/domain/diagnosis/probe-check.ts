@@ -2,13 +2,13 @@ import type { Verdict } from '../monitor/reading.js';
 import type { Evidence } from './evidence.js';
 import { describeCondition, type Probe } from './probe.js';
 
-/** One run of a probe. */
+/** One run of a probe, which is a read-only query that shows whether a fault is present. */
 export interface ProbeRun {
   readonly evidence: Evidence;
   readonly showsFault: Verdict;
 }
 
-/** The result of running a probe before its plan is evaluated. */
+/** The probe's results on the faulty node and on a healthy peer, collected before policy evaluates the repair plan. */
 export interface ProbeCheck {
   readonly own: ProbeRun;
   readonly peer: PeerCheck;

@@ -102,6 +102,9 @@ export interface PastProposal {
   readonly probe?: Probe;
   /** The name of the playbook that the probe and the steps come from, if any. */
   readonly playbook?: string;
-  /** The steps as the reasoner wrote them. Stored only if the proposal has a probe and every step is a typed change. */
+  /**
+   * The steps as the reasoner wrote them. Stored only if the proposal has a probe and every step is of the kind
+   * `change`.
+   */
   readonly changes?: readonly Extract<StepDraft, { kind: 'change' }>[];
 }

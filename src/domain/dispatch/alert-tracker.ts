@@ -37,7 +37,7 @@ export const MAX_FIRING = 20_000;
  */
 const MAX_REPORTED_PER_GROUP = 10;
 const MAX_REPORTED = 100;
-/** Maximum number of alert names in the summary of the remaining alerts. */
+/** Maximum number of alert names in the summary of the alerts that are not reported individually. */
 const MAX_NAMES = 5;
 
 /** Applies one report to the set of firing alerts. */

@@ -22,9 +22,9 @@ export function listCauseGroups(active: readonly Violation[]): readonly CauseGro
 }
 
 /**
- * Checks whether a violation needs its own ticket. Returns true for a risk, and for the failure of a cluster-wide check
- * defined in YAML. Such a violation may share its ticket only with its cause, its consequences, and violations of the
- * same check on other nodes.
+ * Checks whether a violation needs its own ticket. Returns true for a risk (a weakness that does no harm yet), and for
+ * the failure of a cluster-wide check defined in YAML. Such a violation may share its ticket only with its cause, its
+ * consequences, and violations of the same check on other nodes.
  */
 export const needsOwnTicket = ({ risk, separate }: Pick<Violation, 'risk' | 'separate'>): boolean =>
   risk !== undefined || separate === true;

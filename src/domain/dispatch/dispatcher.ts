@@ -6,7 +6,9 @@ import { isAboutRisk, needsOwnTicket } from './cause-groups.js';
 import type { OpenTicket } from './correlation.js';
 import { type MaintenanceState, NO_MAINTENANCE } from './maintenance.js';
 
-/** One workflow run's right to act on the subject, valid until `until`. */
+/**
+ * A ticket's exclusive permission to run repairs on a service. It belongs to one workflow run, and expires at `until`.
+ */
 export interface Lease {
   readonly run: string;
   readonly ticket: TicketId;
@@ -15,7 +17,8 @@ export interface Lease {
 }
 
 /**
- * One execution of an action, counted across tickets for rate limits. `key` is the journal key, so a retry counts once.
+ * One execution of an action, counted across tickets for rate limits. `key` is an idempotency key, so a retry is not
+ * counted again.
  */
 export interface ActionRecord {
   readonly key: string;
@@ -159,8 +162,8 @@ export const findRecurredTicket = (
 
 /**
  * Returns the key under which new tickets are counted to detect flapping. The key is normally the ticket's target. For
- * a violation that needs its own ticket, such as a risk, the key is the violation's fingerprint. Several such
- * violations on one target are unrelated, so they are counted separately.
+ * a violation that needs its own ticket, such as a failed cluster-wide YAML check, the key is the violation's
+ * fingerprint. Several such violations on one target are unrelated, so they are counted separately.
  */
 export function getFlappingKey(target: Target | null, [first]: readonly Violation[]): Target | null {
   return first && needsOwnTicket(first) ? first.fingerprint : target;
@@ -200,8 +203,8 @@ export function closeTicket(
   if (phase === 'resolved')
     return { ...dispatcher, tickets, resolved: [...dispatcher.resolved, { ticket, target, fingerprints, at }] };
   if (!closing || closing.active.length === 0 || duplicateOf !== undefined) return { ...dispatcher, tickets };
-  // A person who closes a ticket about a risk accepts only the risk itself. Remove the failures that the risk caused
-  // from the closed ticket, so that they open a new ticket.
+  // A person who closes a ticket about a risk, such as too few replicas, accepts only the risk itself. Remove the
+  // failures that the risk caused from the closed ticket, so that they open a new ticket.
   const active = isAboutRisk(closing.active) ? closing.active.filter(({ risk }) => risk) : closing.active;
   return { ...dispatcher, tickets: [...tickets, { ...closing, active, quiet: true }] };
 }

@@ -3,7 +3,7 @@ import { msBetween } from '../ids.js';
 import { type ActionRecord, type DispatcherState, getMaintenanceState, HOUR_MS, type Lease } from './dispatcher.js';
 import { findActiveWindow } from './maintenance.js';
 
-/** The lease request that a ticket sends before an action. */
+/** A ticket's request for a lease, which is the exclusive permission to run a repair action on a service. */
 export interface LeaseRequest {
   readonly run: string;
   readonly ticket: TicketId;
@@ -11,7 +11,7 @@ export interface LeaseRequest {
   readonly subject?: string;
   readonly target: Target;
   readonly action: string;
-  /** Journal key of the action. */
+  /** Idempotency key of the action. */
   readonly key: string;
   readonly forMs: number;
   /** The rate limit for a pre-approved action: at most `times` runs of the action on the target within `withinMs`. */
@@ -70,8 +70,8 @@ export interface ActionRunFilter {
   readonly target: Target;
   readonly withinMs: number;
   /**
-   * Journal key of an action to leave out of the count. The action that asks for the count passes its own key, because
-   * it was already recorded when its lease was granted.
+   * Idempotency key of an action run to leave out of the count. A run is recorded as soon as its lease is granted, so
+   * it would otherwise count against its own rate limit.
    */
   readonly except?: string;
 }
@@ -97,8 +97,8 @@ function recordAction(
 export interface LeaseRelease {
   readonly run: string;
   /**
-   * Journal key of the action that the lease was granted for, if the action certainly did not run. The action then does
-   * not count towards the rate limit.
+   * Idempotency key of the action that the lease was granted for, if the action certainly did not run. The action then
+   * does not count towards the rate limit.
    */
   readonly unused?: string;
 }

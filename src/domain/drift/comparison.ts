@@ -205,8 +205,8 @@ export interface Comparison {
 }
 
 /**
- * The API name used to query a node's comparison. Comparisons are fetched as queries so that they can be recorded and
- * replayed like other evidence.
+ * The name of the API that compares a node with its healthy state. A comparison is fetched like any other query, so
+ * that it can be recorded and replayed as evidence.
  */
 export const DIFF_API = 'diff';
 

@@ -13,7 +13,7 @@ export interface RecordedComparison {
   readonly id: EvidenceId;
 }
 
-/** Returns a ticket's latest comparison of a node, or `null` if there is none. */
+/** Returns a ticket's latest comparison of a node with its healthy state, or `null` if there is none. */
 export function getComparison(responses: Responses, node: Target): RecordedComparison | null {
   const response = responses.getResponse(buildDiffCall(node));
   if (response?.evidence.exit !== 200) return null;

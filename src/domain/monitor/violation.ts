@@ -26,7 +26,7 @@ export const isAlert = ({ invariant }: Violation): boolean => invariant.startsWi
 
 export const findWorst = (violations: readonly Violation[]): Violation | undefined => sortBySeverity(violations)[0];
 
-/** Checks whether the diagnosis rules would investigate `symptom` before all of `others`. */
+/** Checks whether the diagnosis rules would investigate a violation before all of `others`. */
 export const takesPriority = ({ priority }: Violation, others: readonly Violation[]): boolean =>
   priority !== undefined && others.every((other) => other.priority === undefined || priority < other.priority);
 
@@ -59,8 +59,8 @@ export interface CheckResult {
    */
   readonly late?: true;
   /**
-   * Set if the check is unknown only because it needs a source that Medic has no access to. This is a coverage gap, not
-   * a failure.
+   * Set if the check is unknown only because it needs a source that Medic has no access to. This does not count as a
+   * failure.
    */
   readonly unavailable?: true;
   /** Set if the check is unknown only for reasons that another violation explains, or because it needs more samples. */
@@ -92,8 +92,8 @@ export interface CheckFailure {
   /** What a person should do about the failure. */
   readonly advice?: string;
   /**
-   * Set if the failure is a risk. A risk gets its own ticket, so that a person who accepts the risk and closes the
-   * ticket does not also suppress other violations.
+   * Set if the failure is a risk, meaning that it does no harm yet. A risk gets its own ticket, so that a person who
+   * accepts the risk and closes the ticket does not also suppress other violations.
    */
   readonly risk?: Risk;
   /**

@@ -18,10 +18,7 @@ export interface RedactionRule {
  */
 const QUOTED = String.raw`(?<=\\")[^"\\\r\n]+(?=\\")|(?<=")(?:[^"\\\r\n]|\\.)+(?=")|(?<=')[^'\r\n]+(?=')`;
 const UNQUOTED = String.raw`(?:\\(?!["'])|[^\s"'&\]})\\])+`;
-/**
- * Excludes placeholders that help a reader and reveal nothing to an attacker: variable references, empty values and
- * booleans.
- */
+/** Prevents the masking of values that are clearly not secrets: variable references, empty values and booleans. */
 const NOT_PLACEHOLDER = String.raw`(?!\[redacted\]|\$\{?\w+\}?(?:[\s"']|$)|(?:null|nil|none|true|false|undefined)\b|\*+(?:[\s"',]|$)|[{[](?:[\s"'}\]{[]|$))`;
 /** One word of a command line, quotes included. */
 const SHELL_WORD = String.raw`(?:'[^'\n]*'|"(?:[^"\\\n]|\\.)*"|\\.|[^\s'"\\|;&()<>])+`;

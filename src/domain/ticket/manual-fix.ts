@@ -6,7 +6,10 @@ import type { Ticket } from './ticket.js';
 import type { TimelineEvent } from './timeline.js';
 import { formatManualRollback } from './undo.js';
 
-/** Maximum time after a repair or a reported change within which a recovery is attributed to that work. */
+/**
+ * If the service recovers within this time of a repair, or of a change that a person reported, that work is credited
+ * with the recovery.
+ */
 export const MAX_RECOVERY_DELAY_MS = 3_600_000;
 
 /**

@@ -79,8 +79,8 @@ export function getTextAfterTitle({ title, text }: Pick<Notification, 'title' | 
 }
 
 /**
- * Returns the command that the recipient should run next. If a decision is pending, the command opens the decision
- * card.
+ * Returns the command that the recipient should run next. If a decision is pending, the command shows the plan for
+ * approval.
  */
 export function getSuggestedCommand({ kind, ticket }: Pick<Notification, 'kind' | 'ticket'>): string {
   if (kind === 'trouble') return './medic doctor';

@@ -12,7 +12,7 @@ export interface TicketScope {
   readonly targets: readonly Target[];
   /** Names of the health checks whose violations are on this ticket. Omitted by workflows of version 0.1. */
   readonly checks?: readonly string[];
-  /** Set if only the checks in `checks` are in the ticket's scope, as for a ticket about a risk. */
+  /** Set if only the checks in `checks` are in the ticket's scope, as for a ticket about an expiring certificate. */
   readonly onlyChecks?: true;
   /** Fingerprints of the violations that existed before the ticket's first action. */
   readonly before: readonly string[];
@@ -20,8 +20,8 @@ export interface TicketScope {
 
 /**
  * Checks whether a violation is in a ticket's scope. It is in scope if it is on one of the ticket's targets, has no
- * target, or is critical (and so could be the cause of all the others). A risk or a failed cluster-wide YAML check is
- * in scope only for its own ticket.
+ * target, or is critical (and so could be the cause of all the others). A risk (a weakness that does no harm yet) or a
+ * failed cluster-wide YAML check is in scope only for its own ticket.
  */
 export function isInTicketScope(
   { targets, checks = [], onlyChecks }: Omit<TicketScope, 'before'>,

@@ -67,7 +67,7 @@ export interface Ticket {
   readonly hints: readonly { readonly by: string; readonly text: string; readonly at: Instant }[];
   /** Tracks whether the turns are still making progress. */
   readonly progress: Progress;
-  /** The subject's fixed list of cause classes. Empty if it was not recorded. */
+  /** The kinds of cause that Medic knows for this service, such as `process-dead`. Empty if they were not recorded. */
   readonly causes: readonly string[];
   readonly limits: Limits;
   readonly spent: TicketUsage;
@@ -79,7 +79,8 @@ export interface Ticket {
    */
   readonly brokenBefore: readonly string[];
   /**
-   * Fingerprints of the violations that were active just before Medic ran the most recent plan that includes a probe.
+   * Fingerprints of the violations that were active just before Medic ran the most recent plan that includes a probe (a
+   * query that shows whether the fault is present).
    */
   readonly failingBeforePlan?: readonly string[];
   /** Steps that are in effect, in execution order, for rollback. */
@@ -186,7 +187,10 @@ export interface PendingProposal {
   readonly ruling: PolicyDecision | null;
   readonly basis: ApprovalFacts;
   readonly basisHash: string;
-  /** The rate limit of the pre-approval that covers this plan. It is enforced when the lease is requested. */
+  /**
+   * The rate limit of the pre-approval that covers this plan. It is enforced when the ticket asks for permission to run
+   * a step.
+   */
   readonly rate: { readonly times: number; readonly withinMs: number } | null;
   readonly expiresAt: Instant | null;
   readonly approvedBy: string | null;
@@ -243,7 +247,7 @@ export interface TicketSettings {
   readonly environment: string;
   readonly agent: string;
   readonly limits: Limits;
-  /** The subject's fixed list of cause classes. */
+  /** The kinds of cause that Medic knows for this service, such as `process-dead`. */
   readonly causes: readonly string[];
   /** The deployment-specific parts of the model's prompt. Missing in tickets from older versions. */
   readonly promptInputs?: PromptInputs;

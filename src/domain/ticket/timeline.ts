@@ -38,7 +38,7 @@ export type TimelineEventData =
   | { readonly type: 'sighted'; readonly violations: readonly Violation[] }
   | { readonly type: 'cleared'; readonly violations: readonly Violation[] }
   | { readonly type: 'turn'; readonly turn: number; readonly run: string }
-  /** A workflow reset is repeating this turn in a new run. */
+  /** The workflow was reset in Temporal, so this round of the investigation is repeated in a new workflow run. */
   | { readonly type: 'reset'; readonly turn: number; readonly run: string }
   | {
       readonly type: 'picture';
@@ -63,7 +63,7 @@ export type TimelineEventData =
       readonly notes?: readonly string[];
       /** Versions of the prompt's parts, such as `system@1 on-call-triage@2`. */
       readonly prompt?: string;
-      /** Set if the rules took this turn because no model could. */
+      /** Set if Medic fell back to its built-in diagnosis rules, because no language model could produce a result. */
       readonly isFallback?: true;
     }
   | {
@@ -179,7 +179,7 @@ export type TimelineEventData =
       readonly step: number;
       readonly command: string;
       readonly outcome: string;
-      /** The journal key of the rollback. Omitted if no command was run. */
+      /** The idempotency key under which the rollback's execution is recorded. Omitted if no command was run. */
       readonly journal?: string;
     }
   | {

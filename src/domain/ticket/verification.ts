@@ -25,7 +25,7 @@ export interface VerificationSample {
   readonly late?: true;
   /**
    * True if a health check that was failing before the repair now passes. Set only for a repair that is verified with a
-   * probe.
+   * probe (a query that shows whether the fault is present).
    */
   readonly hasImproved?: true;
 }
@@ -92,7 +92,8 @@ export function evaluateVerification(
 
 /**
  * Hard limit on a verification's duration, as a multiple of its deadline. Without this limit, verification could run
- * forever, because samples marked `late` neither break nor complete a healthy streak.
+ * forever, because samples that are slow while Medic's own machine is overloaded (`late`) count as neither healthy nor
+ * unhealthy.
  */
 const MAX_DEADLINE_FACTOR = 2;
 

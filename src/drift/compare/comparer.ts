@@ -58,7 +58,7 @@ const STABLE_RUN_MS = 60_000;
 /** Maximum age of the errors that are listed for a running process. */
 const RUNNING_ERRORS_MS = 15 * 60_000;
 
-/** Compares nodes with their baselines and their healthy peers. */
+/** Compares nodes with their baselines (snapshots taken while they were healthy) and with their healthy peers. */
 export class NodeComparer {
   readonly #deps: ComparerDeps;
   readonly #freshPeers = new Map<Target, { readonly atMs: number; readonly baseline: Baseline }>();
@@ -138,7 +138,8 @@ export class NodeComparer {
     const { node } = target;
     const baseline = await this.#deps.store.read(node);
     const finding = this.#findPeers(target, { role: node.role ?? baseline?.latest.role ?? null, signal });
-    // Without a baseline, take the dependencies from a peer, because they cannot be read from a process that is down.
+    // If this node has no healthy snapshot, use a peer's snapshot to learn which files and ports to inspect. They
+    // cannot be discovered from a process that is down.
     const [model] = baseline ? [baseline] : translatePeers([...(await finding).values()], describeIdentity(node));
     const known = listKnownDependencies(model, { isOwn: baseline !== null, fact });
     const part = fact && (NETWORK_PART.test(fact.kind) ? ('network' as const) : ('node' as const));

@@ -16,7 +16,7 @@ import type { Baseline } from '../snapshot/store.js';
 export interface CompareInput {
   readonly current: Snapshot;
   readonly baseline: Baseline | null;
-  /** The baselines of healthy peers, with each peer's names, addresses and ports replaced by this node's. */
+  /** The stored snapshots of healthy peers, with each peer's names, addresses and ports replaced by this node's. */
   readonly peers: readonly Baseline[];
   /** True if the node passes its checks now. */
   readonly isHealthy: boolean;
@@ -72,8 +72,8 @@ function findOwnValue(
 }
 
 /**
- * Selects the peer snapshot whose value for a fact is known to work. This is `atStart` if the fact takes effect at
- * startup and is outside the data directory, and `latest` otherwise.
+ * Selects the peer snapshot whose value for a fact is known to work. For something that is read only at startup and is
+ * outside the data directory, this is the first snapshot after the peer started. Otherwise, it is the latest snapshot.
  */
 const selectProof = (fact: FactId, peer: Baseline): Snapshot =>
   appliesAtStart(fact) && !isInDataDir(peer.latest, fact.name) ? peer.atStart : peer.latest;

@@ -21,9 +21,9 @@ export function translatePeers(
     const isCommon = (label: string) => peers.every((peer) => peer.latest.identity[label] === latest.identity[label]);
     const replaceAll = createReplacer(latest.identity, identity, labels);
     const replaceCommon = createReplacer(latest.identity, identity, labels.filter(isCommon));
-    // Text that is identical on all peers, such as a member list, is left unchanged if this node has it too. If this
-    // node lacks the text, the peers may all share a value that differs on this node, such as a port. In that case,
-    // substitute this node's values for those shared values only, and keep each peer's own name and address.
+    // Text that is identical on all peers, such as a member list, is left unchanged if this node has it too. Otherwise,
+    // the text may contain a value that the peers share but this node does not, such as a port. Replace only those
+    // shared values with this node's, and leave the peers' names and addresses in the text unchanged.
     const translate = (text: string) => {
       if (!texts.every((set) => set.has(text))) return replaceAll(text);
       return ownTexts.has(text) ? text : replaceCommon(text);

@@ -17,7 +17,7 @@ export interface Clue {
   readonly paths: readonly string[];
 }
 
-/** One reason why a difference matters. */
+/** One reason to suspect that a change on a node caused its failure. More points mean a stronger suspicion. */
 export interface Signal {
   readonly points: number;
   readonly reason: string;
@@ -25,13 +25,16 @@ export interface Signal {
   readonly clue?: Clue;
 }
 
-/** Matches advice that a language runtime appends to every crash. The variable that it names is not the cause. */
+/**
+ * Matches advice that a language runtime appends to every crash, such as Rust's hint to set `RUST_BACKTRACE`. The
+ * environment variable in that advice must not be mistaken for the cause.
+ */
 const RUNTIME_HINT = /\s*note: [^\n]*run with `\w+=\w+`.*/g;
 
 /** Matches a stack trace or usage text after an error. Both name many things that are unrelated to the error. */
 const APPENDIX = /(?: \[stack=|\ngoroutine \d+ |\nstack backtrace:|\nusage:).*/is;
 
-/** Lists a node's errors and symptoms as clues, with those marked `isDecisive` first. */
+/** Lists a node's errors and symptoms as clues. Fatal errors come first. */
 export function listClues(
   { errors, dependencies, isCrashLooping }: Comparison,
   symptoms: readonly string[],
@@ -62,7 +65,7 @@ export function listClues(
 
 /**
  * Returns a list containing the highest-scoring signal from any of the clues, or an empty list if there is no signal.
- * Points are halved for a clue that is not marked `isDecisive`.
+ * Points are halved for a non-fatal clue if the node has also reported a fatal error.
  */
 export function findStrongest(clues: readonly Clue[], read: (clue: Clue) => Signal | null): readonly Signal[] {
   return clues

@@ -11,8 +11,8 @@ import { findObjection } from './objections.js';
 import { planRevert } from './revert.js';
 
 /**
- * The confidence assigned to a cause that is based on a difference. The value ranks such a cause above one that only
- * describes the symptom, and below one from a playbook that a person has accepted.
+ * The confidence assigned to a cause that was found by comparing a node with its healthy state. The value ranks such a
+ * cause above one that only describes the symptom, and below one from a playbook that a person has accepted.
  */
 export const DIFFERENCE_CONFIDENCE = 0.96;
 
@@ -88,8 +88,8 @@ function describeRisk(changes: readonly Change[]): string {
 }
 
 /**
- * Chooses the mount option for the probe to check, which is an option that the remount removes. Probing the whole mount
- * could still report a difference after the repair, because the mount itself stays in place.
+ * Chooses the mount option whose removal shows that a remount repaired the fault. Verification checks only this option,
+ * because the rest of the mount may still differ from its healthy state.
  */
 function chooseProbedOption([change]: readonly Change[]): string | undefined {
   if (change?.kind !== 'mount' || change.options === undefined) return undefined;
@@ -99,8 +99,8 @@ function chooseProbedOption([change]: readonly Change[]): string | undefined {
 const MAX_PROBED_CHARS = 60;
 
 /**
- * Chooses one reverted line for the probe to check, if the repair leaves other edits in the file. Probing the whole
- * file would still report a difference after the repair.
+ * Chooses one reverted line with which to verify a repair that leaves other edits in the file. The file as a whole
+ * cannot be used, because it will still differ from its healthy version.
  */
 function chooseProbedLine([{ difference, lines }]: Suspect): string | undefined {
   const { healthy, current, hunks = [] } = difference;

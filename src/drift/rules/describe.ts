@@ -22,7 +22,10 @@ export function describeSuspect([first, ...others]: Suspect): string {
   return describeDifference(first) + (others.length > 0 ? ` (and ${others.length} related)` : '');
 }
 
-/** Describes a suspected change's differences after the first. {@link describeSuspect} gives only their number. */
+/**
+ * Describes the additional differences that belong to a suspected change. {@link describeSuspect} describes only the
+ * main difference, and counts the others.
+ */
 export const describeRelated = ([, ...others]: Suspect): readonly string[] =>
   others.slice(0, MAX_RELATED).map((one) => `related: ${describeDifference(one)}`);
 

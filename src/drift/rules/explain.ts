@@ -102,8 +102,9 @@ export function listSilentExitSuspects(comparison: Comparison): readonly Suspect
     .filter(({ difference, lines }) => lines.length > 0 || difference.hunks === undefined)
     .flatMap((one) => splitByLine([{ ...one, reasons: [SILENT_EXIT_REASON] }]));
   const unchecked = suspects.filter(([{ difference }]) => !difference.passesCheck);
-  // A file that passes the service's configuration check can still crash the service. Keep such files as suspects only
-  // if the exit status was not 0 and some other suspect has not passed that check.
+  // If the process exited with status 0, suspect only the files that have not passed the service's configuration check.
+  // After any other exit, also suspect the files that passed, because a valid file can still cause a crash. If every
+  // file passed, suspect none.
   const isCleanExit = comparison.errors.some(({ text }) => text === 'exited with status 0');
   return isCleanExit || unchecked.length === 0 ? unchecked : suspects;
 }

@@ -19,7 +19,7 @@ const MAX_SINGLE_STEPS = 3;
  * Plans recursive changes for the data directories in which many owners or modes changed.
  *
  * @param differences - Sorted with the most suspicious difference first. The mode of that first path is restored
- *   exactly, because the probe checks it.
+ *   exactly, because it is used to verify the repair.
  */
 export function planTreeReverts(
   differences: readonly Difference[],

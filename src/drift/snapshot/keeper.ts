@@ -55,7 +55,10 @@ export const listFailingTargets = (results: readonly CheckResult[]): ReadonlySet
     ]),
   );
 
-/** Takes snapshots of healthy nodes in the background, and decides when one becomes a node's baseline. */
+/**
+ * Takes snapshots of healthy nodes in the background, and decides when one becomes a node's baseline, which is the
+ * healthy state that the node is later compared with.
+ */
 export class SnapshotKeeper {
   readonly #deps: KeeperDeps;
   readonly #tasks = new Set<Promise<void>>();
@@ -71,7 +74,8 @@ export class SnapshotKeeper {
   onSample(nodes: readonly NodeDescription[], failing: ReadonlySet<Target | null>): void {
     const nowMs = this.#deps.now();
     this.#nodes = new Map(nodes.map((node) => [node.name, this.#nodes.get(node.name) ?? createProgress(node)]));
-    // A new cluster-wide failure discards every candidate snapshot, because a change on any node could have caused it.
+    // On a new cluster-wide failure, discard every snapshot that is still waiting to be accepted as healthy. Any of
+    // them could contain the change that caused the failure.
     const hasNewSharedFailure = [...failing].some((one) => !this.#failing.has(one) && !this.#nodes.has(one ?? ''));
     this.#failing = failing;
     for (const node of nodes) {

@@ -182,7 +182,7 @@ function parseLabNode(text: string | undefined): ManagerReport | null {
   return {
     state: node.state === 'exited' ? 'stopped' : 'running',
     startedAtMs: Date.parse(node.startedAt) || null,
-    // Nothing restarts a lab's process automatically.
+    // Processes in the test lab are never restarted automatically.
     restarts: 0,
     properties: [],
     failure: hasFailed ? exit : null,

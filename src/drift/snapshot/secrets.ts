@@ -30,7 +30,7 @@ const withDigest = (redacted: string, original: string): string =>
     ? original
     : `${redacted}${DIGEST_SEPARATOR}${createHash('sha256').update(original).digest('hex').slice(0, 4)}`;
 
-/** Removes the digest from a stored line or value. */
+/** Removes the short hash that is appended to a redacted line or value. */
 export const withoutDigest = (text: string): string => text.split(DIGEST_SEPARATOR, 1)[0] ?? '';
 
 /** Checks whether a stored line is exactly the line on the host. */

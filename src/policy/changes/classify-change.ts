@@ -9,13 +9,13 @@ import { getEffectiveOperation, listDisruptedMembers } from './disruption.js';
 import { checkHostChange } from './guard.js';
 import { type Refusal, reject } from './refusal.js';
 
-/** What policy needs to know about a typed change besides the change itself. */
+/** What policy needs to know about a structured change, such as a file edit, besides the change itself. */
 export interface ChangeFacts {
   /** True if the step's calls are exactly those that Medic derives from the change. */
   readonly isDerived: boolean;
   /** The nodes on the change's host. */
   readonly neighbours: readonly Target[];
-  /** For a lab, the only directories that may be changed. */
+  /** In a test lab, the only directories that may be changed. */
   readonly confinedTo?: readonly string[];
 }
 

@@ -9,7 +9,7 @@ import { forbid, forbidSelf, isOwnUnit, type Refusal } from './refusal.js';
 /** The restrictions on which paths may be changed on a host. */
 export interface PathLimits {
   readonly self: SelfScope;
-  /** For a lab, the only directories that may be changed. They may be inside Medic's home. */
+  /** In a test lab, the only directories that may be changed. They may be inside Medic's own state directory. */
   readonly confinedTo?: readonly string[];
 }
 

@@ -36,8 +36,8 @@ export function readWord(word: bash.Word): Word {
 const PID_LOOKUP = /\$\((?:pidof|pgrep)((?: -[onxs]+| -d,?)*) (?!medic|temporal|labd|node)[a-z][\w-]{2,}\)/g;
 
 /**
- * Matches a `date` substitution whose output starts with a number or a name. The format is restricted because `date`
- * also prints any literal text in it.
+ * Matches a `$(date +FORMAT)` substitution whose format contains only date fields and separators. Other formats are
+ * excluded, because `date` prints any literal text in its format, and so could produce an arbitrary argument.
  */
 const DATE_SUBSTITUTION =
   /\$\(date(?: -u)?(?: -d '[\w ]+')? (?:'\+%-?[YmdHMSFTbeBajy](?:%-?[YmdHMSFTbeBajy]|[-:._T/ ])*'|\+%-?[YmdHMSFTbeBajy](?:%-?[YmdHMSFTbeBajy]|[-:._T/])*)\)/g;

@@ -99,7 +99,10 @@ export async function makePaidCall(deps: PaidCallDeps, call: PaidCall): Promise<
   return result;
 }
 
-/** Timeout for looking up cloud credentials. The lookup can hang, for example if a metadata address drops packets. */
+/**
+ * Timeout for looking up cloud credentials. The lookup can hang, for example if traffic to the cloud's instance
+ * metadata service is dropped.
+ */
 const CREDENTIALS_TIMEOUT_MS = 30_000;
 
 /** Obtains credentials. This happens before any budget is reserved, so that a failed lookup costs nothing. */

@@ -34,7 +34,10 @@ export function chooseNodesToCompare<P>(
   return { affected, others: ordered.filter((name) => name !== affected).slice(0, MAX_CALLS_PER_QUERY - 1) };
 }
 
-/** Lists a node's comparisons since the ticket was opened or reopened, including those that failed. */
+/**
+ * Lists the attempts to compare a node with its healthy state since the ticket was opened or reopened, including those
+ * that failed.
+ */
 export const listComparisons = ({ evidence, reopenedAt = '' }: ReasonerInput, node: Target): readonly Evidence[] =>
   evidence.filter(
     ({ call, at }) => at >= reopenedAt && call && serializeCall(call) === serializeCall(buildDiffCall(node)),

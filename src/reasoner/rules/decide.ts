@@ -95,7 +95,10 @@ function isFresh<P>({ evidence, picture: stateSummary }: ReasonerInput, { candid
   return answer > before;
 }
 
-/** Chooses the repair. A team's own playbook comes first, then the catalogue's repair, then a built-in playbook. */
+/**
+ * Chooses the repair. A team's own playbook comes first, then the repair that the diagnosis rule suggests, then a
+ * built-in playbook.
+ */
 export function chooseRepairPlan<P>(
   { candidate }: ScoredCause<P>,
   playbooks: readonly Playbook[],
@@ -122,8 +125,8 @@ interface ProposeInput<P> extends Pick<DecisionInput<P>, 'reasonerInput' | 'boar
 function propose<P>({ reasonerInput, board, leading, repair }: ProposeInput<P>): NextStep {
   const { wouldHaveRefuted, ...plan } = repair;
   const { candidate, assessment } = leading;
-  // A plan with a probe needs no separate query that could refute its cause, because Medic runs the probe to test for
-  // the cause.
+  // A probe is a query that shows whether the fault is present. If the plan has one, Medic runs it to test the
+  // diagnosis, so the proposal does not need to cite another query.
   if (plan.probe) return { kind: 'propose', proposal: { ...plan, cause: candidate.cause, evidence: assessment.for } };
   const test = findRefutationTest(reasonerInput, leading);
   const alternative = findAlternative(board, leading);
@@ -164,8 +167,8 @@ interface ConcludeInput<P> {
 }
 
 /**
- * Concludes the ticket. An `expected` conclusion is accepted only if the fresh cluster state shows the expected
- * condition. If it does not, the cause's queries are run again.
+ * Concludes that the ticket needs no repair. If the symptoms are attributed to an expected condition, such as a planned
+ * stop, the latest cluster state must show that condition. If it does not, the cause's queries are run again.
  */
 function conclude<P>({ reasonerInput, leading, ending }: ConcludeInput<P>): NextStep {
   const { candidate, assessment } = leading;

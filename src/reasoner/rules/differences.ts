@@ -78,8 +78,8 @@ const rankBelowDifference = <P>({ candidate, assessment }: ScoredCause<P>): Scor
 });
 
 /**
- * Number of times that Medic compares a node, looking for a logged error, before it blames a change that no error
- * points to. A process can lose its last log line when it exits, so the error may appear only after a later exit.
+ * If a process exits without logging an error, Medic inspects the node this many times before blaming a change anyway.
+ * A process can lose its last log line when it exits, so the error may appear only after a later exit.
  */
 const SILENT_EXIT_COMPARISONS = 3;
 /** Time to wait for a crashing process to exit again. With a 15 s restart delay, this is long enough for two exits. */
@@ -122,7 +122,7 @@ export function waitForNextExit<P>(
 }
 
 /**
- * Replaces the repair's steps with an equivalent catalogue action, if one exists, so that policy can pre-approve it.
+ * Replaces the repair's steps with an equivalent predefined action, if one exists, so that policy can pre-approve it.
  * Such actions only start the process, so they are not equivalent if it is still running with the faulty change.
  */
 function preferAction<P>(
@@ -142,8 +142,8 @@ function preferAction<P>(
 }
 
 /**
- * Withdraws any hypothesis that blames a change on a node, if the latest comparison no longer links that change to the
- * failure. The hypothesis goes back to the status `open`, with low confidence.
+ * Withdraws any hypothesis that blames a change on a node, if the latest comparison with the node's healthy state no
+ * longer links that change to the failure. The hypothesis goes back to the status `open`, with low confidence.
  */
 export function withdrawDifferences<P>(
   hypotheses: Hypotheses<P>,

@@ -62,7 +62,10 @@ export function waitForClear<P>({
   return first ? requeryCandidate(reasonerInput, first.candidate, why) : null;
 }
 
-/** Last turn in which Medic waits for receding symptoms, so that a flapping symptom cannot prevent escalation. */
+/**
+ * Medic waits for the remaining symptoms to clear only during this many rounds at the start of an investigation.
+ * Without a limit, a flapping symptom could prevent escalation.
+ */
 const MAX_RECEDING_TURNS = 6;
 
 /**

@@ -46,7 +46,7 @@ export type NodeRunner =
   | { readonly kind: 'systemd'; readonly name: string; readonly isUserUnit: boolean }
   /** `isHost` is set if the host's commands run inside this container. */
   | { readonly kind: 'container'; readonly name: string; readonly engine: 'docker' | 'podman'; readonly isHost?: true }
-  /** A process of a local lab. Nothing outside `directory` is read. */
+  /** A process in a local test lab. Medic reads nothing outside `directory`. */
   | { readonly kind: 'lab'; readonly name: string; readonly directory: string }
   /** It is not known what starts the process, so Medic finds the process by the port on which it listens. */
   | { readonly kind: 'unknown' };
