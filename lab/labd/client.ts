@@ -21,7 +21,7 @@ export interface Lab extends LabNodes {
 }
 
 /**
- * Root access to the nodes' hosts. A `node` of `null` selects the underlying machine. Both methods throw
+ * Root access to the nodes' hosts. A `node` of `null` selects the computer that hosts the lab. Both methods throw
  * `MEDIC_LAB_FAILED` if the host is off.
  */
 export interface LabHosts {

@@ -38,12 +38,12 @@ const SHUTDOWN_GRACE_MS = 1_200;
 const LEFTOVER_TIMEOUT_MS = 5_000;
 
 /**
- * Starts a lab in a directory. Locks the directory, kills leftovers from an earlier labd, claims a port block, starts
- * the nodes, serves the API and finally writes `lab.json`. Existing data is reused, so empty the directory to reset the
- * lab.
+ * Starts a lab in a directory. Locks the directory, kills node processes left by an earlier lab daemon (labd), reserves
+ * a range of ports, starts the nodes, serves the API and finally writes `lab.json`. Existing data is reused, so empty
+ * the directory to reset the lab.
  *
- * @throws MedicError `MEDIC_LAB_RUNNING`, `MEDIC_HOME_UNWRITABLE`, `MEDIC_PORT_TAKEN`, or `MEDIC_USAGE` if the shape
- *   differs from the existing lab's.
+ * @throws MedicError `MEDIC_LAB_RUNNING`, `MEDIC_HOME_UNWRITABLE`, `MEDIC_PORT_TAKEN`, or `MEDIC_USAGE` if the
+ *   requested size differs from the existing lab's.
  */
 export async function startLabd<Shape extends object, Role extends string>(
   kind: LabKind<Shape, Role>,

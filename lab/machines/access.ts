@@ -50,7 +50,7 @@ const renderSshConfig = (folder: string, machines: readonly MachinePlan[]): stri
     `  UserKnownHostsFile "${join(folder, 'known_hosts')}"`,
     '  StrictHostKeyChecking yes',
     // Use a cheaper key exchange, because the default one takes most of a login's CPU time. This is safe because the
-    // connections never leave the underlying machine.
+    // connections never leave the computer that hosts the lab.
     '  KexAlgorithms curve25519-sha256',
     '',
   ].join('\n');

@@ -5,10 +5,13 @@ import { buildNodeArguments, V8_FLAGS } from '../labd/node-arguments.js';
 import type { LabShape, NodePlan } from '../labd/topology.js';
 import type { MachinePlan } from './machine.js';
 
-/** Specification of a lab cluster in which each node runs on its own lab machine. */
+/** Specification of a lab cluster in which each node runs on its own lab machine (a systemd-nspawn container). */
 export interface MachineClusterSpec {
   readonly profile: ProfileName;
-  /** With `realVolumeMib`, each real store keeps its data on a tmpfs of that size instead of on this machine's disk. */
+  /**
+   * The cluster's size. If `realVolumeMib` is set, each store that runs a real TiKV binary keeps its data on a tmpfs of
+   * that size instead of on this machine's disk.
+   */
   readonly shape: LabShape & { readonly realVolumeMib?: number };
   /**
    * Request rate of the cluster's clients.
@@ -115,8 +118,8 @@ function planClientsMachine(
 const MEDIC_INSTALL_DIR = '/opt/medic';
 
 /**
- * Data volume of a simulated store. It is small, so that it can be filled quickly without affecting the underlying
- * machine.
+ * Data volume of a simulated store. It is small, so that it can be filled quickly without affecting the computer that
+ * hosts the lab.
  */
 const VOLUME = { target: '/tidb-data', mib: 256 } as const;
 

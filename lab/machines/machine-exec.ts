@@ -10,7 +10,7 @@ import { runSystemCommand, SYSTEM_ENV } from './system.js';
 export const runInMachine = (dir: string, name: string, command: readonly string[]): Promise<string> =>
   run([...buildEnterCommand(dir, name), ...command]);
 
-/** Returns shell access to a lab's machines and the underlying machine. */
+/** Returns shell access to a lab's machines and to the computer that hosts them. */
 export function createLabHosts(dir: string): LabHosts {
   const shell = (name: string | null, script: string) => [
     ...(name === null ? [] : buildEnterCommand(dir, name)),

@@ -14,7 +14,7 @@ export interface MachinePlan {
   /** The machine's host name. */
   readonly name: string;
   readonly address: string;
-  /** Files and directories of the underlying machine to bind-mount read-only. */
+  /** Files and directories to bind-mount read-only from the computer that hosts the lab. */
   readonly mounts?: readonly { readonly source: string; readonly target: string }[];
   /** A small in-memory file system mounted at the given directory. */
   readonly volume?: { readonly target: string; readonly mib: number };
@@ -34,7 +34,7 @@ export interface SharedResources {
   readonly network: LabNetwork;
 }
 
-/** Returns the path of a running machine's file system on the underlying machine. */
+/** Returns the path at which a running machine's file system is visible from outside that machine. */
 export const getMachineRoot = (dir: string, name: string): string => join(dir, 'machines', name, 'root');
 
 /**

@@ -7,8 +7,8 @@ import { getSharingSshConfigPath } from './access.js';
 import { getClientsUrl, getDeployment } from './cluster.js';
 
 /**
- * Returns the path of the medic.yaml for a lab of machines. The file looks like one that a user would write for real
- * hosts.
+ * Returns the path of the medic.yaml for a lab whose nodes each run on their own machine. The file looks like one that
+ * a user would write for real hosts.
  */
 export const getMedicYamlPath = (dir: string): string => join(dir, 'medic.yaml');
 

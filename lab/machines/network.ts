@@ -4,9 +4,9 @@ import { networkInterfaces } from 'node:os';
 import { MedicError } from '../../src/domain/errors.js';
 import { runSystemCommand } from './system.js';
 
-/** A private network for one lab's machines. They can reach only each other and the underlying machine. */
+/** A private network for one lab's machines. They can reach only each other and the computer that hosts the lab. */
 export interface LabNetwork {
-  /** Name of the bridge on the underlying machine. */
+  /** Name of the bridge on the computer that hosts the lab. */
   readonly bridge: string;
   /** Prefix of all addresses, such as `10.213.7`. */
   readonly prefix: string;

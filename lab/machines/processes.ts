@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { getLabMarker, MACHINE_NAME_VARIABLE } from './leftovers.js';
 
-/** Returns the PID of a machine's init as seen from the underlying machine, or `undefined` if the machine is off. */
+/** Returns the PID of a machine's init as seen from outside that machine, or `undefined` if the machine is off. */
 export function findInitPid(dir: string, name: string): number | undefined {
   const marks = [getLabMarker(dir), `${MACHINE_NAME_VARIABLE}=${name}`];
   return listPids().find((pid) => {

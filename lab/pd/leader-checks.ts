@@ -13,7 +13,8 @@ export interface LeaderChecksOptions {
   /** Returns the other members that could currently take over leadership. */
   readonly listOtherMembers: () => readonly string[];
   /**
-   * Proposes a command to the Raft group on a best-effort basis. A lost command is proposed again in the next round.
+   * Proposes a command to the Raft group on a best-effort basis. A lost command is proposed again by the next periodic
+   * check.
    */
   readonly tryPropose: (command: Command) => void;
   readonly transfer: (to: string) => void;

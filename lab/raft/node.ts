@@ -134,8 +134,9 @@ export class RaftNode implements RaftMember {
 
   reportUnreachable(peer: NodeId): void {
     const progress = this.core.peers.get(peer);
-    // Act only on a peer to which entries are being streamed. Lost probes and snapshots are retried automatically, and
-    // resending them on every unreachable report would cause an endless retry loop.
+    // Act only on a peer to which entries are being streamed. Lost snapshots and probes (appends that search for where
+    // the two logs match) are retried automatically, and resending them on every unreachable report would cause an
+    // endless retry loop.
     if (progress?.state === 'replicate') progress.becomeProbe(progress.match + 1);
   }
 
@@ -218,7 +219,7 @@ function handle(core: Core, message: Message): void {
       onTimeoutNow(core, message);
       break;
     case 'outdated':
-      // `step` has already adopted the term, which is all that this message contains.
+      // This message only announces a newer term, and `step()` has already switched to that term.
       break;
   }
 }

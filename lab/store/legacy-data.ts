@@ -13,7 +13,7 @@ export interface LegacyDataOptions {
 }
 
 /**
- * Migrates data from a lab version in which regions could not change and snapshots contained only the rows.
+ * Migrates data from a lab version in which regions could not change and snapshots contained only the key-value pairs.
  *
  * @returns The groups after migration.
  */

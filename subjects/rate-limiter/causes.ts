@@ -77,8 +77,8 @@ function evaluateCheck(state: LimiterState, name: string): CheckVerdict {
 }
 
 /**
- * Extends a Redis cause to limiter nodes, whose processes can die or freeze in the same way. Recovery is checked
- * against the state of whichever component is the target.
+ * Extends a failure cause defined for Redis, such as a dead or frozen process, to limiter nodes. A limiter node has
+ * recovered once it is serving again. Any other target uses the Redis recovery check.
  */
 function extendToLimiterNodes(cause: Cause): Cause {
   const isGone: Cause['isGone'] = (state, target) =>

@@ -80,8 +80,8 @@ export const RULES: readonly Rule[] = [nodeUnresponsiveRule, ...REDIS_RULES, key
 export const RULES_VERSION = `limiter-rules-3, ${REDIS_VERSION}`;
 
 /**
- * Implements `Subject.initialQueries`. Returns the queries, without duplicates, that tell apart the candidate causes of
- * the first matching rule.
+ * Returns an investigation's first queries, without duplicates. They distinguish between the possible causes listed by
+ * the first diagnosis rule that matches the failing health checks.
  */
 export function getInitialQueries(violations: readonly Violation[], state: LimiterState): readonly Call[] {
   return listRuleQueries(RULES, { violations, state });

@@ -27,7 +27,7 @@ const checkServing: RedisCause['isGone'] = (state, node) =>
     evaluateCheck(state, node, respondsCheck),
   );
 
-/** Builds the recovery check for a cause whose only symptom is that the given health checks fail for the target. */
+/** Builds a check that considers a fault resolved once all the given health checks pass for the affected server. */
 const buildRecoveryCheck =
   (...healthChecks: readonly HealthCheck<RedisState>[]): RedisCause['isGone'] =>
   (state, target) =>

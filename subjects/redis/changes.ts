@@ -15,8 +15,9 @@ const SERVER_ROLES = ['primary', 'replica', 'unknown'];
 export const REDIS_CHANGES: ChangeSupport<RedisState> = {
   getSettingAccess(_, node, name) {
     if (UNSAFE_SETTING.test(name)) return { refusal: `changing ${name} could overwrite files or lock Medic out` };
-    // Use the command classifier to detect settings that may be passwords. It accepts only letters and hyphens in a
-    // setting name, so replace any digits first, or a harmless name with a digit would be refused.
+    // `classifyRedisCommand` does not count `CONFIG GET` as a safe read if it may reveal a password. It accepts only
+    // letters and hyphens in a setting name, so replace any digits first, or a harmless name with a digit would be
+    // refused.
     if (classifyRedisCommand(['CONFIG', 'GET', name.replaceAll(/\d/g, 'x')], node).kind !== 'read')
       return { refusal: `${name} may be a password` };
     return {

@@ -149,8 +149,8 @@ function classifyConfigSet([name = '', ...rest]: readonly string[], node: Target
   const setting = SETTINGS.find((one) => one === name.toLowerCase());
   if (rest.length !== 1 || !setting || node === null)
     return { ...buildDefaultMutation(node), reversible: setting !== undefined };
-  // Leave `capacity` unset, because changing a setting restarts no node and moves no data. The policy therefore does
-  // not require other causes to be ruled out before this change.
+  // Do not set `capacity`, the flag for commands that restart nodes or move load. Changing a setting does neither, so
+  // Medic need not rule out other causes first.
   return {
     kind: 'mutate',
     influence: { touches: [buildSettingTarget({ name: node }, setting)], takesAway: [] },

@@ -54,8 +54,8 @@ function findViolationTarget(violations: readonly Violation[], checkNames: reado
 }
 
 /**
- * Implements `Subject.initialQueries`. Returns the queries, without duplicates, that tell apart the candidate causes of
- * the first matching rule.
+ * Returns an investigation's first queries, without duplicates. They distinguish between the possible causes listed by
+ * the first diagnosis rule that matches the failing health checks.
  */
 export function getInitialQueries(violations: readonly Violation[], state: RedisState): readonly Call[] {
   return listRuleQueries(RULES, { violations, state });

@@ -40,7 +40,7 @@ export interface ServiceNode extends NodeLayout {
   /** The number of automatic restarts in quick succession. It returns to 0 when the process stays up. */
   readonly recentRestarts: number;
   /**
-   * The data directories that are missing or empty. Medic checks them only when it reads the state for a ticket and the
+   * The data directories that are missing or empty. Medic checks them only while it works on a ticket, and only if the
    * process is down.
    */
   readonly emptyDataDirs?: readonly string[];

@@ -3,8 +3,8 @@ import type { Violation } from '../../src/domain/monitor/violation.js';
 import type { DiagnosisRule } from '../../src/subject/diagnosis-rule.js';
 
 /**
- * Returns the queries that tell apart the candidate causes of the first matching rule, followed by `extra`, without
- * duplicates. Returns no queries if no rule matches.
+ * Finds the first diagnosis rule that matches the failing health checks. Returns the queries that distinguish between
+ * that rule's possible causes, followed by `extra`, without duplicates. Returns no queries if no rule matches.
  */
 export function listRuleQueries<State>(
   rules: readonly DiagnosisRule<State>[],

@@ -7,7 +7,10 @@ import { findStore } from './state/lookup.js';
 import type { TikvState } from './state.js';
 import { getStoreSources } from './store-sources.js';
 
-/** Number of samples between reads of a node's configuration. It rarely changes, so it is read once a minute. */
+/**
+ * Number of monitoring cycles (samples) between reads of a node's configuration. The configuration rarely changes, so
+ * it is read once a minute.
+ */
 const CONFIG_EVERY_SAMPLES = 12;
 /**
  * Maximum rate of reads of store configurations, which is 18 per minute. In a cluster with more than 18 stores, each

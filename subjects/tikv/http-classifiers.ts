@@ -148,8 +148,8 @@ function defineMutation(
 }
 
 /**
- * Wraps a classifier so that its mutations count as affecting the cluster's serving capacity. Such calls make PD start
- * or stop moving leaders or replicas.
+ * Wraps the classifier for a request that makes PD start or stop moving leaders or replicas. Sets the `capacity` flag,
+ * which requires Medic to rule out other causes before it makes the change.
  */
 function markAsMovingData(row: HttpClassifier): HttpClassifier {
   const classify: HttpClassifier['classify'] = (call) => {

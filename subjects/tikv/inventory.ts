@@ -2,7 +2,8 @@ import type { Target } from '../../src/domain/ids.js';
 import { parseAddress } from '../../src/subject/address.js';
 
 /**
- * Addresses of a cluster's members. This is the only source of endpoints. A reasoner names members, never addresses.
+ * Addresses of a cluster's members. Diagnosis rules and language models refer to members only by name, and Medic looks
+ * up the addresses here.
  */
 export interface TikvInventory {
   readonly subject: 'tikv';

@@ -165,8 +165,8 @@ export const RULES: readonly Rule[] = [
 ].map(withNoHostFallback);
 
 /**
- * Version of the diagnosis rules. Change it whenever a rule, query or confidence changes. It is part of the hash of
- * every reasoner result.
+ * Version of the diagnosis rules. Change it whenever a rule, query or confidence changes. A hash of the version is
+ * recorded with each result that the rules produce.
  */
 export const RULES_VERSION = 'tikv-rules-21';
 

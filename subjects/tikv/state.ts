@@ -6,8 +6,8 @@ import type { Service } from '../shared/processes/manager.js';
 import type { ProcessStatus } from '../shared/processes/status.js';
 
 /**
- * Everything known about a TiKV cluster at one moment. It is plain JSON, because it is stored as the body of an
- * evidence record.
+ * Everything known about a TiKV cluster at one moment. It is plain JSON, because it is stored with a ticket as
+ * evidence.
  */
 export interface TikvState {
   /** Start time of the observation. Ages are measured relative to it. */
@@ -74,7 +74,7 @@ export interface Scheduling {
   readonly limits: Reading<ScheduleLimits>;
   /** IDs of the stores that each evict-leader or grant-leader scheduler applies to, keyed by scheduler name. */
   readonly held: Reading<Readonly<Record<string, readonly string[]>>>;
-  /** Replica counts and placement constraints. Omitted in evidence stored by Medic 0.1. */
+  /** Replica counts and placement constraints. Omitted in cluster states saved by Medic 0.1. */
   readonly copies?: Reading<ReplicaRules>;
 }
 
@@ -87,9 +87,9 @@ export interface ReplicaRules {
   readonly mostVoters: number;
   /** The distinct sets of label constraints that allow a store to be a leader. An empty set allows every store. */
   readonly leadersOn: readonly (readonly LabelConstraint[])[];
-  /** The distinct requirements of the rules. Omitted in evidence stored by Medic 0.1. */
+  /** The distinct requirements of the rules. Omitted in cluster states saved by Medic 0.1. */
   readonly demands?: readonly PlacementDemand[];
-  /** The labels by which PD separates replicas. Omitted in evidence stored by Medic 0.1. */
+  /** The labels by which PD separates replicas. Omitted in cluster states saved by Medic 0.1. */
   readonly locationLabels?: readonly string[];
 }
 
@@ -148,19 +148,21 @@ export interface Trends {
   readonly deafSince: Readonly<Record<string, Instant>>;
   /** When each store's client port stopped accepting connections. */
   readonly shutSince: Readonly<Record<string, Instant>>;
-  /** Time since which PD has reported no leader. Omitted while there is one, and in evidence stored by Medic 0.1. */
+  /**
+   * Time since which PD has reported no leader. Omitted while there is one, and in cluster states saved by Medic 0.1.
+   */
   readonly leaderlessSince?: Instant;
   /**
    * When the number of regions with a pending peer became abnormally high. Omitted while that number is normal, and in
-   * evidence stored by Medic 0.1.
+   * cluster states saved by Medic 0.1.
    */
   readonly pendingSince?: Instant;
   /**
-   * Response times of each store's status port, excluding stores with too few measurements. Omitted in evidence from
-   * version 0.1.
+   * Response times of each store's status port, excluding stores with too few measurements. Omitted in cluster states
+   * saved by Medic 0.1.
    */
   readonly answers?: Readonly<Record<string, ResponseTimes>>;
-  /** When leader eviction began for each store, by store ID. Omitted in evidence stored by Medic 0.1. */
+  /** When leader eviction began for each store, by store ID. Omitted in cluster states saved by Medic 0.1. */
   readonly heldSince?: Readonly<Record<string, Instant>>;
 }
 
@@ -266,7 +268,7 @@ export type StoreState = 'Up' | 'Disconnected' | 'Down' | 'Offline' | 'Tombstone
 export interface PdStore {
   /** The store ID. It is a decimal string, because IDs are 64 bits wide. */
   readonly id: string;
-  /** Client address that the store advertises to PD. Omitted in evidence stored by Medic 0.1. */
+  /** Client address that the store advertises to PD. Omitted in cluster states saved by Medic 0.1. */
   readonly address?: string;
   /** Labels set by operators. A TiFlash store has `engine: tiflash`. Omitted if there are none. */
   readonly labels?: Readonly<Record<string, string>>;
@@ -285,8 +287,8 @@ export interface PdStore {
   readonly leaderScore: number;
   readonly regionScore: number;
   /**
-   * The weights by which PD divides the leader and region scores. Omitted if PD did not report them, and in evidence
-   * stored by Medic 0.1.
+   * The weights by which PD divides the leader and region scores. Omitted if PD did not report them, and in cluster
+   * states saved by Medic 0.1.
    */
   readonly weights?: StoreWeights;
   readonly pendingPeers: number;
@@ -323,8 +325,8 @@ export interface Regions {
   readonly downPeer: Reading<number>;
   readonly missingPeer: Reading<number>;
   /**
-   * Number of regions with a pending or down peer, by the ID of the store that has the peer. Omitted in evidence from
-   * version 0.1.
+   * Number of regions with a pending or down peer, by the ID of the store that has the peer. Omitted in cluster states
+   * saved by Medic 0.1.
    */
   readonly pendingOn?: Reading<PeersByStore>;
   readonly downOn?: Reading<PeersByStore>;

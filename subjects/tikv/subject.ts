@@ -36,10 +36,10 @@ export interface FleetOptions {
 }
 
 /**
- * Creates the subject for a cluster that Medic did not create. Medic can query a node's host only if it knows the
- * node's service unit. Queries for other hosts cannot run, but are still listed with the hypotheses, so that a reader
- * can see which query would have confirmed or refuted a cause. The result of such a query explains what access is
- * missing.
+ * Creates the checks, diagnosis rules and repairs for a cluster that Medic did not create. Medic can query a node's
+ * host only if it knows the node's service unit. Queries for other hosts cannot run, but are still listed with the
+ * hypotheses, so that a reader can see which query would have confirmed or refuted a cause. The result of such a query
+ * explains what access is missing.
  */
 export function createFleetTikv({ name, units, hosts, hasClients = false }: FleetOptions): Subject<TikvState> {
   return createTikvSubject({

@@ -25,7 +25,10 @@ const REMOVED = json('The scheduler is removed.');
 const EXISTED = json('[PD:scheduler:ErrSchedulerExisted]scheduler existed', 500);
 const NOT_FOUND_TEXT = '[PD:scheduler:ErrSchedulerNotFound]scheduler not found';
 
-/** Handles `POST /schedulers`. If the evict or grant scheduler already exists, the store is added to it. */
+/**
+ * Handles `POST /schedulers`. If the request is for an evict-leader or grant-leader scheduler that already exists, the
+ * requested store is added to that scheduler.
+ */
 export function addScheduler(view: PdView, { body }: RouteRequest): RouteOutcome {
   const read = parseObjectBody(body);
   if (!read.ok) return read.answer;

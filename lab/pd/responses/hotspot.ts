@@ -57,7 +57,7 @@ export function handleGetHotRegions(
   });
 }
 
-/** Handles `GET /hotspot/buckets`. The simulator has no buckets. */
+/** Handles `GET /hotspot/buckets`. The simulator does not divide regions into buckets (smaller key ranges). */
 export function handleGetHotspotBuckets(): PdResponse {
   return json({});
 }

@@ -10,8 +10,8 @@ import { findPeerOnStore, isInJointState, type PeerRef, type Step } from './step
 export type DraftBase = Pick<OperatorDraft, 'desc' | 'kinds' | 'report' | 'priority'>;
 
 /**
- * Builds an operator draft that transfers leadership to the voter on store `to`. A transfer to any of `candidates` also
- * counts as success.
+ * Proposes a PD scheduling operator that transfers leadership to the voter on store `to`. A transfer to any of
+ * `candidates` also counts as success.
  */
 export function transferLeader(
   spec: DraftBase,
@@ -26,8 +26,8 @@ export function transferLeader(
 }
 
 /**
- * Builds an operator draft that adds a peer. A voter joins as a learner first, so that it does not count towards quorum
- * before it has its data.
+ * Proposes a PD scheduling operator that adds a peer. A voter joins as a learner first, so that it does not count
+ * towards quorum before it has its data.
  */
 export function addPeer(spec: DraftBase, peer: PeerRef & { readonly role: 'Voter' | 'Learner' }): OperatorDraft {
   const { storeId, peerId, role } = peer;
@@ -36,15 +36,15 @@ export function addPeer(spec: DraftBase, peer: PeerRef & { readonly role: 'Voter
   return { ...withRegionKind(spec), brief: `add peer: store [${storeId}]`, steps };
 }
 
-/** Builds an operator draft that promotes an existing learner to voter. */
+/** Proposes a PD scheduling operator that promotes an existing learner to voter. */
 export function promotePeer(spec: DraftBase, { id, storeId }: Peer): OperatorDraft {
   const steps: Step[] = [{ kind: 'promote-learner', storeId, peerId: id }];
   return { ...withRegionKind(spec), brief: `promote peer: store [${storeId}]`, steps };
 }
 
 /**
- * Builds an operator draft that removes the peer on store `from`. If that peer is the leader, leadership first moves to
- * `newLeader`.
+ * Proposes a PD scheduling operator that removes the peer on store `from`. If that peer is the leader, leadership first
+ * moves to `newLeader`.
  */
 export function removePeer(
   spec: DraftBase,
@@ -73,8 +73,8 @@ export interface MovePeerOptions {
 }
 
 /**
- * Builds an operator draft that replaces the peer on store `from` with a new peer or an existing learner. Returns
- * `null` if the peer to replace is the leader and no other peer can take over leadership.
+ * Proposes a PD scheduling operator that replaces the peer on store `from` with a new peer or an existing learner.
+ * Returns `null` if the peer to replace is the leader and no other peer can take over leadership.
  */
 export function movePeer(spec: DraftBase, { from, to, newLeader, joint }: MovePeerOptions): OperatorDraft | null {
   const old = findPeerOnStore(spec.report, from);
@@ -99,8 +99,8 @@ export function movePeer(spec: DraftBase, { from, to, newLeader, joint }: MovePe
 }
 
 /**
- * Builds an operator draft that takes a region out of joint consensus, for use when the operator that began the
- * membership change no longer exists. A leader that is being demoted transfers leadership first.
+ * Proposes a PD scheduling operator that takes a region out of joint consensus, for use when the operator that began
+ * the membership change no longer exists. A leader that is being demoted transfers leadership first.
  */
 export function leaveJoint(spec: DraftBase, newLeader: number | null): OperatorDraft | null {
   const { report } = spec;

@@ -18,8 +18,8 @@ export type OperatorRequest =
   | { readonly kind: 'cancel'; readonly regionId: number };
 
 /**
- * Builds the operator draft for a manual request. Returns `null` if the region is unknown, no peer ID is available, or
- * no other peer can take over leadership.
+ * Builds the operator (PD scheduling task) for a manual request, without starting it. Returns `null` if the region is
+ * unknown, no peer ID is available, or no other peer can take over leadership.
  */
 export function buildManualDraft(round: SchedulingRound, request: ManualOperatorRequest): OperatorDraft | null {
   const report = round.survey.scene.regions.get(request.regionId);

@@ -16,8 +16,8 @@ export interface OperatorDraft {
 }
 
 /**
- * Operator priority, where `admin` outranks `repair` and `repair` outranks `balance`. A draft with higher priority
- * replaces a running operator.
+ * Operator priority, where `admin` outranks `repair` and `repair` outranks `balance`. A new operator replaces the one
+ * running on the same region if the new one has a higher priority.
  */
 export type Priority = 'balance' | 'repair' | 'admin';
 

@@ -28,7 +28,7 @@ export interface OperatorControllerOptions {
   readonly onChange: (operator: Operator) => void;
 }
 
-/** Result of trying to start an operator from a draft. */
+/** Result of trying to start a proposed operator (a PD scheduling task). */
 export type AddOperatorResult = 'added' | 'region-gone' | 'region-changed' | 'region-busy' | 'store-limited';
 
 interface RunningOperator {
@@ -83,7 +83,7 @@ export class OperatorController {
   }
 
   /**
-   * Starts an operator from a draft and sends its first step. If the region already has a running operator of lower
+   * Starts a proposed operator and sends its first step. If the region already has a running operator of lower
    * priority, the new operator replaces it.
    */
   add(draft: OperatorDraft): AddOperatorResult {

@@ -28,7 +28,7 @@ export interface ScheduleTimes {
   readonly limitMinuteMs: number;
   /** Time after which a store that was slow can receive leaders again (PD: `recovery-duration`, 1800 s). */
   readonly recoveryMs: number;
-  /** Length of one simulated PD second. */
+  /** Number of real milliseconds that count as one second in the simulated PD. */
   readonly secondMs: number;
 }
 

@@ -4,7 +4,7 @@ import { parse } from 'yaml';
 import { packageRoot } from '../../../src/util/package-root.js';
 import type { MachineFile, MachinePlan } from '../../machines/machine.js';
 
-/** Plan for a lab machine that runs a compose service in place of its container. */
+/** Specification of a lab machine that runs a Docker Compose service directly, without Docker. */
 export type ServiceMachinePlan = Omit<MachinePlan, 'name' | 'address'>;
 
 /** Reads a service from a compose file in deploy/. Returns its command and its environment variables, one per line. */

@@ -24,9 +24,7 @@ describeMachines(
     let medic: Deployment;
     let temporal: ConnectedClient;
 
-    /**
-     * Resolves once every subject is monitored by a worker, and each subject's `Watcher` record satisfies `predicate`.
-     */
+    /** Resolves once each Redis server is monitored by a worker and its monitoring status satisfies `predicate`. */
     const allWatched = (deadlineMs: number, predicate: (watcher: Watcher) => boolean = () => true) => {
       let seen: readonly Watcher[] = [];
       const pollWatchers = async () => {

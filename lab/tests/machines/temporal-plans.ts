@@ -19,8 +19,8 @@ if (!server !== !postgres) throw new Error('TEMPORAL_SERVER_DIR and POSTGRES_DIR
 export const isOnPostgres = server !== '';
 
 /**
- * Returns the plans of Temporal's machines, by machine name. Uses the setup in deploy/temporal if the Temporal server
- * and PostgreSQL binaries are provided. Otherwise uses the dev server with an on-disk database.
+ * Returns the specifications of the machines that run Temporal, by machine name. Uses the setup in deploy/temporal if
+ * the Temporal server and PostgreSQL binaries are provided. Otherwise uses the dev server with an on-disk database.
  */
 export async function buildTemporalPlans(address: string): Promise<Readonly<Record<string, ServiceMachinePlan>>> {
   const { mounts = [], files } = isOnPostgres ? buildServerPlan(address) : buildDevServerPlan();

@@ -9,8 +9,9 @@ import { EVENTS, getMembershipAt, SCENARIOS, SETUPS } from './scenarios.js';
 import { getTier } from './tiers.js';
 
 /**
- * Matching rules for values that the simulator cannot reproduce exactly. Either PD smooths them over time, or the
- * recorded stores reported them through parts of the protocol that the simulator does not implement.
+ * Rules for comparing the simulator's responses with recordings of a real PD. They cover values that the simulator
+ * cannot reproduce exactly. Either PD smooths those values over time, or the recorded stores reported them through
+ * parts of the protocol that the simulator does not implement.
  */
 const COMMON_MATCH_RULES: MatchRules = {
   slow_trend: 'absent',

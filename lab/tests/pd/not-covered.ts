@@ -2,8 +2,8 @@
 export type NotCoveredReason = keyof typeof NOT_COVERED;
 
 /**
- * Tier 3: recorded responses that the simulator does not claim to reproduce. This list is meant to shrink, so add a
- * recording only as a deliberate exception.
+ * Recorded responses of a real PD that the simulator is not expected to reproduce (tier 3 in `tiers.ts`). This list is
+ * meant to shrink, so add a recording only as a deliberate exception.
  */
 export const NOT_COVERED = {
   'shows-scheduling': [

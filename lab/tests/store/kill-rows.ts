@@ -36,8 +36,8 @@ export type KillEvent =
 export type KillTimes = Partial<Record<KillEvent, number>>;
 
 /**
- * Returns each event's time, taken from the first row that shows the event. For an event that can only happen after the
- * kill, the restart or another event, rows before that point are ignored.
+ * Returns each event's time, taken from the first observation (row) that shows the event. For an event that can only
+ * happen after the kill, the restart or another event, rows before that point are ignored.
  */
 export function extractKillTimes(rows: readonly KillRow[], healedAtS: number): KillTimes {
   const dead = rows.filter(({ s }) => s >= 0 && s < healedAtS);

@@ -155,7 +155,7 @@ function hasNoFailedCalls({ clients }: LimiterState): boolean {
 const buildNodeQueries = (state: LimiterState): readonly Call[] =>
   listRespondingNodes(state).map(({ name }) => buildNodeStatusQuery(name));
 
-/** Returns the evidence ID of a successful query, or `null` if it did not succeed. */
+/** Returns the ID under which a query's response is stored as evidence, or `null` if the query did not succeed. */
 function getEvidenceId(facts: LimiterFacts, call: Call): EvidenceId | null {
   const { id, exit } = facts.getResponse(call)?.evidence ?? { id: null, exit: null };
   return exit === (call.kind === 'http' ? 200 : 0) ? id : null;

@@ -24,8 +24,9 @@ export function createHistoryRecorder(isOnDemand?: true): (state: RedisState) =>
   const primaries = new Map<Target, LastPrimary>();
   let previous: RedisState | null = null;
   return (state) => {
-    // A ticket's sample can run concurrently with a routine sample, so samples can arrive out of order. Do not record a
-    // sample that is older than the previous one, because it would look as if a change had been reversed.
+    // An investigation and routine monitoring can sample the cluster at the same time, so samples can arrive out of
+    // order. Do not record a sample that is older than the previous one, because it would look as if a change had been
+    // reversed.
     if (previous && state.at < previous.at) return { ...state, history: previous.history };
     const { startedAt = state.at, since = {}, events = [] } = previous?.history ?? {};
     const before = new Map(previous?.servers.map((server) => [server.name, server]));

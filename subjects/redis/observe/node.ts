@@ -45,7 +45,7 @@ export interface NodeObservation {
   readonly watched: Reading<readonly MonitoredSetByAddress[]>;
   /** The Redis Cluster state, if the node is a cluster member. */
   readonly cluster: Reading<ClusterState> | null;
-  /** Other nodes that this node reports. */
+  /** The other nodes that this node knows of, such as its primary and its replicas. */
   readonly names: readonly ReportedNode[];
   /** The last run ID that the node reported. */
   readonly runId?: string;

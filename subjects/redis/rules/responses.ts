@@ -29,8 +29,8 @@ export const getNodeLog = (facts: RedisFacts, node: Target) =>
   getReportedLog(facts, getProcessManager(facts.state), getProcessCommands(facts.state, node).log);
 
 /**
- * Returns the evidence ID of a server's response to a query, so that it can be cited together with the cluster state.
- * Returns `null` if the query did not succeed.
+ * Returns the ID under which a query's response is stored, so that a diagnosis can cite it as evidence. Returns `null`
+ * if the query did not succeed.
  */
 export function getEvidenceId(facts: RedisFacts, call: HttpCall): EvidenceId | null {
   const answer = facts.getResponse(call);

@@ -5,8 +5,8 @@ import { findSettingChange, getTargetServer } from './changes.js';
 import { findServer, getLastInfo, getProcessStatus } from './lookup.js';
 
 /**
- * Returns the facts that identify a server for an approval: its role and its process. The process is identified by the
- * status that the host reports, or otherwise by the server's run ID.
+ * Returns the facts about a server that must stay the same for a repair's approval to remain valid, including its role
+ * and its process. The process is identified by the status that the host reports, or otherwise by the server's run ID.
  */
 export function getIdentityFacts(state: RedisState, target: Target): readonly ApprovalFact[] {
   const name = getTargetServer(target);

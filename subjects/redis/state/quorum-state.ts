@@ -7,8 +7,9 @@ import { getLastInfo, isResponding, isUnresponsive, listReplicaSets, listServers
 import { explainUnsafeStart } from './persistence.js';
 
 /**
- * Builds the groups and members for the quorum check. Each replica set must keep one server. The Sentinels need a
- * majority to fail over, and so do the primaries of a cluster.
+ * Builds the groups and members for the quorum check, which refuses a repair that would leave too few nodes running.
+ * Each replica set must keep one server. The Sentinels need a majority to fail over, and so do the primaries of a
+ * cluster.
  */
 export function buildQuorumState(state: RedisState): QuorumState {
   const { at, servers, sentinels } = state;

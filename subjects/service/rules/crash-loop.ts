@@ -49,7 +49,8 @@ export function assessCrashLoop(facts: Facts<ServiceState>, node: ServiceNode, n
 }
 
 /**
- * If the assessment's status is `supported`, adds evidence from the node's logs and disks about why the node exited.
+ * Adds clues from the node's logs and disks about why the node exited. Call this only for a cause that the evidence
+ * already supports, because the result always has the status `supported`.
  */
 export function addClues(assessment: Assessment, facts: Facts<ServiceState>, node: ServiceNode): Assessment {
   const clues = [describeLog(facts, node), ...describeFullDisks(facts, node)];

@@ -5,7 +5,10 @@ import { getDownFlag } from '../../shared/processes/status.js';
 import type { ServiceNode, ServiceState } from '../state.js';
 import { findNode, getNodeHealth } from './nodes.js';
 
-/** Builds the facts for the quorum check. All nodes form one group, of which `minUp` must stay up. */
+/**
+ * Builds the input to the quorum check, which refuses a repair that would leave too few nodes running. All nodes form
+ * one group, of which `minUp` must stay up.
+ */
 export function buildQuorumState(state: ServiceState): QuorumState {
   const { at, name, minUp, nodes } = state;
   return {

@@ -24,8 +24,8 @@ const ATTEMPTS_FOR_RANDOM_LOSS = 16;
 
 /**
  * Measures the effect of each host's firewall and traffic shapers on connections between members. Only connections that
- * a firewall rule may stop are tested. Only hosts with such a rule or with a shaper are read a second time, so other
- * hosts need no further login.
+ * a firewall rule may stop are tested. Only hosts with such a rule or with a shaper have their packet counters read a
+ * second time, which saves a login on the other hosts.
  */
 export async function measureTraffic(options: MeasureOptions): Promise<ReadonlyMap<string, HostTraffic>> {
   const { members, connections, readings } = options;

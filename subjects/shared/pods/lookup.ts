@@ -23,7 +23,10 @@ export const findWorkload = (state: WithPods, target: Target): Workload | undefi
     .filter(({ kind, name }) => kind === 'deployment' && target.startsWith(`${name}-`))
     .sort((a, b) => b.name.length - a.name.length)[0];
 
-/** Returns the names under which a pod appears in violations and in the quorum check. */
+/**
+ * Returns the names by which health checks and the quorum check refer to a pod. These are the names of the service
+ * nodes, such as Redis servers, that run in the pod, or the pod's own name if there are none.
+ */
 export const listTargets = ({ name, nodes }: Pod): readonly [Target, ...Target[]] => [
   nodes[0] ?? name,
   ...nodes.slice(1),

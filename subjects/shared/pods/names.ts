@@ -1,4 +1,4 @@
-/** The API through which Medic describes and repairs a subject's pods. */
+/** Name of Medic's internal API for describing and repairing the pods of a monitored service. */
 export const WORKLOADS_API = 'workloads';
 
 export const POD_CHECK = 'pod-ready';

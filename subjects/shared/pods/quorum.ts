@@ -3,8 +3,9 @@ import { describePod, isProblem, listPods, type PodInWorkload } from './lookup.j
 import type { WithPods } from './state.js';
 
 /**
- * Adds pod health to a subject's quorum facts. A service node whose pod is not ready does not count as live. A pod with
- * no known service node is added as a non-voting member.
+ * Adds pod health to the data from which Medic decides whether a repair leaves enough nodes running. A service node
+ * (such as a Redis server) whose pod is not ready does not count as live. A pod with no known service node is added as
+ * a non-voting member.
  */
 export function addPodsToQuorum(quorum: QuorumState, state: WithPods): QuorumState {
   const pods = listPods(state);

@@ -45,8 +45,8 @@ export function assessFrozen({ node, host, doesAnswer, stateId }: NodeFacts): As
 const STARTUP_GRACE_MS = 15_000;
 
 /**
- * Returns a "too early" assessment for a process that has just started. Returns `null` if it is responding, is not
- * running, or is past its start-up grace period.
+ * Tells the investigation to wait and check again if a process has only just started. Returns `null` if the process is
+ * responding, is not running, or is past its start-up grace period.
  *
  * @param at - Time of the cluster state.
  */

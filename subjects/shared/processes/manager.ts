@@ -14,8 +14,8 @@ export interface ProcessManager {
   /** Returns one query per host. Together they cover the status of every node. */
   listStatusQueries(): readonly ShellCall[];
   /**
-   * Lists other read-only commands for a reasoner that chooses its own queries. Placeholders for node and unit names
-   * are in capitals.
+   * Lists other read-only commands that a language model can choose from during an investigation. Placeholders for node
+   * and unit names are in capitals.
    */
   listExampleQueries(): readonly string[];
   /**

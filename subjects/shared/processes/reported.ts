@@ -5,8 +5,8 @@ import type { LogTail, ProcessManager, ProcessQueryResult } from './manager.js';
 import type { ProcessStatus } from './status.js';
 
 /**
- * A fact from a query, with the evidence to cite. `value` is `null` if the query was not run or its response lacked the
- * fact.
+ * A fact taken from a query's response, with the ID under which that response is stored. `value` is `null` if the query
+ * was not run or its response lacked the fact.
  */
 export interface ReportedFact<T> {
   readonly value: T | null;

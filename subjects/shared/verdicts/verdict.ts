@@ -17,9 +17,9 @@ export function allOf(...parts: readonly CheckVerdict[]): CheckVerdict {
 }
 
 /**
- * Returns the verdicts for use in `allOf`, or an empty list if Medic has no access to the data source that they need.
- * If the source is accessible but fails, its verdicts are kept and count as unknown. Always combine the result with a
- * verdict from a source that is always available.
+ * Returns the given check results, or an empty list if Medic has no access to the data source that they need. If the
+ * source is accessible but fails, the results are kept and count as unknown. Because the list may be empty, pass it to
+ * `allOf` together with a result from a source that is always available.
  */
 export const ifAvailable = (source: Reading<unknown>, ...verdicts: readonly CheckVerdict[]): readonly CheckVerdict[] =>
   isUnavailable(source) ? [] : verdicts;

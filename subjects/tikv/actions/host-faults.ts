@@ -7,7 +7,10 @@ import { checkHostFaults, type HostFault, type HostFaultKind } from '../state/ho
 import type { TikvState } from '../state.js';
 import { buildRootCall, getTargetItem, getTargetNode } from './on-host.js';
 
-/** Builds the target for a host fault, such as `tikv-1 INPUT -s 10.0.1.4/32 -j DROP`. */
+/**
+ * Builds the string that tells a repair which firewall rule or traffic shaper to delete, such as
+ * `tikv-1 INPUT -s 10.0.1.4/32 -j DROP`.
+ */
 export const buildHostFaultTarget = ({ node, name }: HostFault): Target => `${node} ${name}`;
 
 /**

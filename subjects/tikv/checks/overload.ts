@@ -4,7 +4,10 @@ import type { HealthCheck } from '../../../src/subject/health-check.js';
 import { type Finding, LATE, unknownWithout } from '../../shared/verdicts/check.js';
 import type { TikvState } from '../state.js';
 
-/** Returns the finding for a reading that is missing, or that is distrusted because this machine is overloaded. */
+/**
+ * Returns the "unknown" health check result for data that is missing, or that is unreliable because Medic's own machine
+ * is overloaded.
+ */
 export const gapToFinding = (gap: Gap, { late }: TikvState): Finding =>
   gap.reason === late ? LATE : unknownWithout(gap);
 

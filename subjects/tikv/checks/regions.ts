@@ -19,7 +19,7 @@ import type { TikvState } from '../state.js';
 /*
  * Region symptoms are consequences of store problems. A symptom that a lost store causes has that store as its target,
  * so it joins the store's ticket however late it appears (a peer is reported down only after minutes). Other symptoms
- * have no target, and the dispatcher attaches them to a ticket opened in the same minute.
+ * have no target, and Medic attaches them to a ticket opened in the same minute.
  *
  * PD learns a region's peers from the region leader's heartbeats, so a newly elected PD leader does not know them yet.
  * Until it does, a count of zero affected regions is treated as unknown, but a nonzero count is reliable.

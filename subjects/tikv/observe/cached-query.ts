@@ -12,12 +12,12 @@ export interface CachedQueryOptions<T> {
   readonly isOutdated?: () => boolean;
 }
 
-/** A query whose caching depends on `tier`, the level of detail of the cluster state being collected. */
+/** A query that may return a cached result if `tier` is `vitals`, which means routine monitoring. */
 export type TieredQuery<T> = (tier: ObservationTier, signal?: AbortSignal) => Promise<T>;
 
 /**
- * Caches a query for data that rarely changes. The monitor reuses the last result, with its original timestamp, until
- * it expires. Tickets always get fresh data, because they base decisions, repairs and verification on it.
+ * Caches a query for data that rarely changes. Routine monitoring reuses the last result, with its original timestamp,
+ * until it expires. Work on an incident always gets fresh data, because repairs and their verification depend on it.
  */
 export function createCachedQuery<T>(options: CachedQueryOptions<T>): TieredQuery<T> {
   const { query, everyMs, clock, isComplete, isOutdated } = options;

@@ -79,7 +79,10 @@ export async function discover(options: DiscoverOptions): Promise<Reading<Discov
   return { ...members, value: { clusterId: members.value.header.cluster_id, inventory, versions } };
 }
 
-/** Returns the inventory to use before PD has responded. It lists the endpoints as members and has no stores. */
+/**
+ * Returns the list of cluster nodes to use before PD has responded. It lists the configured endpoints as PD members and
+ * has no stores.
+ */
 export const buildInitialInventory = (endpoints: readonly string[]): TikvInventory => ({
   subject: 'tikv',
   pd: endpointsToMembers(endpoints),

@@ -33,7 +33,10 @@ export interface FleetObserverOptions {
   readonly warn: (why: string) => void;
   /** Returns the current time in epoch milliseconds. */
   readonly clock: () => number;
-  /** Minimum time between discoveries. A failed discovery is retried sooner if PD responds to samples. */
+  /**
+   * Minimum time between attempts to discover the cluster's members. A failed attempt is retried sooner if PD is
+   * responding to routine monitoring.
+   */
   readonly everyMs: number;
 }
 

@@ -17,7 +17,8 @@ const MIN_WAITING_SHARE = 0.25;
 
 /**
  * Reads the cluster while its hosts are inspected. An inspection can take several rounds of commands, especially during
- * a network fault. The policy rejects an old cluster state, so the cluster is read again after a slow inspection.
+ * a network fault. Medic allows no repair on the basis of an old cluster state, so the cluster is read again after a
+ * slow inspection.
  */
 export async function readWithInspection(options: InspectionOptions): Promise<TikvState> {
   const { readCluster, inspectHosts, maxAgeMs, clock } = options;

@@ -43,7 +43,7 @@ export interface TikvObserverOptions {
   readonly profile: Profile;
   /**
    * Fetches the process status of the nodes in `units` from their hosts, or of all nodes if `units` is omitted. `tier`
-   * is the level of detail of the cluster state being collected.
+   * says whether the data is for routine monitoring (`vitals`) or for an incident (`placement`).
    */
   readonly fetchProcessStatus: (
     tier: ObservationTier,
@@ -70,7 +70,7 @@ export interface TikvObserverOptions {
   readonly ports?: PortMemory;
   /** Set if the cluster runs on the same machine as Medic, so load that delays Medic also delays the cluster. */
   readonly isColocated?: true;
-  /** Set if the observer is opened for an on-demand investigation. See `OpenDeps`. */
+  /** Set for a one-off investigation, which has no monitoring history to compare with. */
   readonly isOnDemand?: true;
   /** Measures how overloaded this machine is. Closed together with the observer. If omitted, a new one is started. */
   readonly slowdown?: SlowdownWatch;
@@ -135,8 +135,8 @@ export function createTikvObserver(options: TikvObserverOptions): SubjectObserve
     return readWithInspection({
       readCluster,
       inspectHosts: () => inspectHosts(few?.hosts ?? units ?? [], signal),
-      // Allow two sample intervals, to stay within the policy's age limit of three. Samples that verify a repair need
-      // no age limit, because they are not used for policy decisions.
+      // The safety policy rejects a cluster state that is more than three sample intervals old, so allow two. Samples
+      // that verify a repair need no age limit, because the policy does not use them.
       maxAgeMs: proving ? Number.POSITIVE_INFINITY : 2 * profile.watch.sampleMs,
       clock,
     });

@@ -81,7 +81,7 @@ export const scheduleConfigSchema = z.object({
 /** `/pd/api/v1/scheduler-config/{evict,grant}-leader-scheduler/list` */
 export const schedulerStoresSchema = z.object({ 'store-id-ranges': z.record(z.string(), z.unknown()).nullish() });
 
-/** `/pd/api/v1/regions/check/miss-peer`. Samples need only the count. */
+/** `/pd/api/v1/regions/check/miss-peer`. Routine monitoring needs only the count. */
 export const countSchema = z.object({ count: z.number() });
 
 const peerSchema = z.object({

@@ -23,8 +23,8 @@ export const PD_REQUESTS_PER_SECOND = 2;
 const TOTAL_REQUESTS_PER_SECOND = 200;
 
 /**
- * Fraction of the request limit that samples plan to use. The rest is headroom for once-a-minute requests, and for
- * retries when a PD member does not respond within its share of the timeout.
+ * Fraction of the request limit that is budgeted for routine polling. The rest is headroom for once-a-minute requests,
+ * and for retries when a PD member does not respond within its share of the timeout.
  */
 const SAMPLE_BUDGET_RATIO = 0.93;
 const MAX_INTERVAL_MS = 300_000;

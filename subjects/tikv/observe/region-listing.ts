@@ -33,12 +33,13 @@ const MAX_REGIONS_ALWAYS_LISTED = 5_000;
 const LIST_TIMEOUT_MS = 3_000;
 /**
  * Maximum number of regions in one response. PD does not paginate region checks or the regions of a store. Transferring
- * 10,000 regions (5 MB) takes 0.3 s, so at this limit a policy decision still takes under a second.
+ * 10,000 regions (5 MB) takes 0.3 s, so at this limit checking whether a repair is safe still takes under a second.
  */
 const MAX_REGIONS_PER_RESPONSE = 20_000;
 
 /**
- * Fetches as much region placement as a policy decision needs. For a large cluster, it avoids fetching every region:
+ * Fetches enough replica locations to decide whether a repair is safe. For a large cluster, it avoids fetching every
+ * region:
  * - If every voting store is Up, only the regions with an unhealthy peer are fetched. PD's region and replica counts
  *   are used to verify that the rest are healthy.
  * - If one store is not Up, those counts are enough as long as nothing else is unhealthy. Otherwise that store's

@@ -11,7 +11,7 @@ export interface PagesOptions {
   readonly reader: PdReader;
   /** Version of the PD leader, or `null` if it reported none. */
   readonly version: string | null;
-  /** Time limit for the whole listing. The caller is waiting for a policy decision. */
+  /** Time limit for the whole listing, which delays the decision on whether a repair is safe. */
   readonly withinMs: number;
   readonly signal?: AbortSignal;
 }

@@ -15,7 +15,7 @@ export interface TrendSample {
 }
 
 export interface TrendWatchOptions {
-  /** Set if the samples are taken for an on-demand investigation. See `OpenDeps`. */
+  /** Set for a one-off investigation, which has no monitoring history to compare with. */
   readonly isOnDemand?: true;
 }
 
@@ -72,7 +72,8 @@ function createScoreWatch(
   let previous: readonly ListedStore[] = [];
   let observationCount = 0;
   return ({ at: now, stores }) => {
-    // In an on-demand investigation, assume that a score that is high in the first sample has been high for a while.
+    // A one-off investigation has no earlier samples, so assume that a score that is high in the first sample has been
+    // high for a while.
     const at = isOnDemand && observationCount === 0 ? instant(Date.parse(now) - windowMs) : now;
     const seen = { at, source: 'slow score history from PD' };
     const listed = getListedStores(stores);

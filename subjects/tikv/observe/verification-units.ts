@@ -20,8 +20,8 @@ export interface KnownUnits {
 }
 
 /**
- * Maps each host-level cause to the number of other hosts whose round-trip times are needed for comparison. A
- * comparison needs two hosts, plus one spare in case a host does not respond.
+ * For each kind of host fault, the number of other hosts to query when verifying a repair. Their round-trip times are
+ * compared with the repaired host's. That takes two other hosts, plus a spare in case one does not respond.
  */
 const COMPARISON_HOSTS_BY_CAUSE: Readonly<Record<string, number>> = {
   'packet-filter': 3,

@@ -198,7 +198,7 @@ interface ObserverDeps {
 }
 
 /**
- * The reason given for missing host data in the monitor's samples. An SSH login in every sample would flood the hosts'
+ * The reason given for missing host data during routine monitoring. An SSH login in every sample would flood the hosts'
  * logs, and no check that opens a ticket needs host data.
  */
 const HOSTS_NOT_SAMPLED_REASON = `${NOT_AVAILABLE}Medic only queries hosts while it works on a ticket`;

@@ -53,7 +53,8 @@ export function buildLinkFlappingCandidate({ node, host, sudo }: Service, state:
 }
 
 /**
- * Time to wait for an unreachable host in case its link is only flapping, in multiples of PD's Disconnected threshold.
+ * Time to wait for an unreachable host in case its link is only flapping, in multiples of the heartbeat timeout after
+ * which PD marks a store Disconnected.
  */
 const HOST_WAIT_FACTOR = 2;
 /** Time that a link must stay up after a drop to count as stable, in multiples of PD's Disconnected threshold. */

@@ -158,8 +158,8 @@ function buildHostFaultCandidate(
 }
 
 /**
- * Assesses a possible firewall rule or traffic shaper before the ticket has run its own query on the host. If the
- * cluster state already shows such a fault, the assessment marks it as intermittent, because the symptoms of packet
+ * Assesses a possible firewall rule or traffic shaper before the investigation has run its own query on the host. If
+ * the cluster state already shows such a fault, the assessment marks it as intermittent, because the symptoms of packet
  * loss and delay come and go. That keeps the ticket open for another round of investigation.
  */
 function assessBeforeQuery(kind: HostFaultKind, measured: readonly HostFault[], state: TikvState): Assessment {

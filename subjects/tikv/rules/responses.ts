@@ -56,7 +56,10 @@ export function classifyLogEnding(facts: TikvFacts, node: Target): ReportedFact<
   return { value: hasShutdownMessage ? 'logs a shutdown' : 'ends abruptly', id, why: '' };
 }
 
-/** Returns the evidence ID of a successful query, to cite alongside the cluster state that shows the same fact. */
+/**
+ * Returns the ID under which a query's response is stored, so that a diagnosis can cite it as evidence. Returns `null`
+ * if the query did not succeed.
+ */
 export function getEvidenceId(facts: TikvFacts, call: Call): EvidenceId | null {
   const answer = facts.getResponse(call);
   return answer && answer.evidence.exit === 200 ? answer.evidence.id : null;

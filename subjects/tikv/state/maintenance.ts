@@ -10,7 +10,7 @@ const MAX_EVICTION_MS = 15 * 60_000;
 
 /**
  * Returns the store whose leaders are being evicted for a planned restart. TiUP and the Kubernetes operator evict one
- * store at a time during an upgrade or reload. Callers should excuse only the symptoms that an eviction causes.
+ * store at a time during an upgrade or reload. Callers should ignore only the symptoms that an eviction causes.
  *
  * @returns `null` if there is no eviction, several stores are evicted, or the eviction has lasted so long that it was
  *   probably left behind by mistake.

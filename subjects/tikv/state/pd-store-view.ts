@@ -26,7 +26,7 @@ export function getPdStoreView(state: TikvState, { pd }: Store): PdStoreView {
   return { kind: 'listed', store: pd.value, silentMs: lastHeartbeat === null ? null : getAgeMs(state, lastHeartbeat) };
 }
 
-/** Checks that the store is `Up` and that its last heartbeat is within PD's Disconnected threshold. */
+/** Checks that the store is `Up` and that its last heartbeat is too recent for PD to mark it Disconnected. */
 export function isUpWithFreshHeartbeat(state: TikvState, pdView: PdStoreView): boolean {
   if (pdView.kind !== 'listed' || pdView.store.state !== 'Up') return false;
   return pdView.silentMs !== null && pdView.silentMs <= getTimings(state).disconnectedMs;

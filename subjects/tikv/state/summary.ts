@@ -161,7 +161,7 @@ function formatProbeLine(state: TikvState): string {
   return `probe: ${regionsOk} of ${regionsOk + regionsFailed} regions served, p99 ${p99Ms ?? '-'} ms${failureSuffix}`;
 }
 
-/** Lists the sources that are permanently inaccessible, so that a reasoner does not wait for them. */
+/** Lists the data sources that are permanently inaccessible, so that an investigation does not wait for them. */
 function formatUnavailableLine({ vitals: { stores } }: TikvState): readonly string[] {
   const closed = stores.filter(({ reach }) => isUnavailable(reach)).length;
   const hidden = stores.filter(({ witness }) => isUnavailable(witness)).map(({ name }) => name);

@@ -19,7 +19,7 @@ const { roundMs } = getScheduleTimings(TIMES);
 /** Store IDs of each region's peers. The first is the leader. */
 export type Layout = readonly (readonly number[])[];
 
-/** The lab's seed layout: 24 regions of 3 voters across 4 stores, with 6 leaders on each store. */
+/** The region placement of a new lab: 24 regions of 3 voters across 4 stores, with 6 leaders on each store. */
 export const SEED: Layout = Array.from({ length: 24 }, (_, index) => [0, 1, 2].map((step) => ((index + step) % 4) + 1));
 
 /** A region as its stores see it. */

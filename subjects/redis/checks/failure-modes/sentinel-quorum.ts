@@ -67,8 +67,8 @@ function findProblem(state: RedisState, views: readonly SentinelView[]): readonl
 }
 
 /**
- * Returns the Sentinels in `names` that Medic cannot reach. The `answers` health check already opens tickets for them,
- * so the quorum violation is added to the ticket for the first Sentinel in this list.
+ * Returns the Sentinels in `names` that Medic cannot reach. Each already gets a ticket for not responding, so the
+ * quorum problem is added to the ticket for the first Sentinel in this list.
  */
 const listDeadSentinels = (state: RedisState, names: readonly Target[]): readonly Target[] =>
   [...names].sort().filter((name) => {

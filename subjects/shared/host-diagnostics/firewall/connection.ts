@@ -22,7 +22,7 @@ interface Endpoint {
   readonly device: string | null;
 }
 
-/** Follows the handshake and the data of a connection through the firewalls of both hosts. */
+/** Finds the firewall rules on either host that may stop a connection's handshake or data packets. */
 export function traceConnection({ from, to }: Connection, readings: Readings): readonly ConnectionHit[] {
   const out = findRoute(readings, from, to.address);
   const source = out?.source ?? findRoute(readings, to, from.address)?.address ?? from.address;

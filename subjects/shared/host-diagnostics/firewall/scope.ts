@@ -5,7 +5,8 @@ import { ANY_ADDRESS, ANY_PORT, parseAddressRange, type Range } from './packet.j
 /**
  * Determines which traffic would be allowed if a rule were deleted. It does so by testing the rule against variations
  * of the packet that it matched: first with remote addresses outside the cluster, and then with ports that the cluster
- * does not use. A rule that drops packets at random is not access control, so its scope is always `members`.
+ * does not use. A rule that drops packets at random is not access control, so it is always treated as affecting only
+ * traffic between cluster members.
  */
 export function getScope(
   { rule, packet }: ConnectionHit,

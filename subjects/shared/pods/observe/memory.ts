@@ -31,7 +31,10 @@ export interface PodMemoryStore {
 
 const EMPTY: PodMemory = { revisions: {}, goodConfigMaps: {}, replacedConfigMaps: {}, addresses: {} };
 
-/** Opens a subject's `PodMemory`. If `store` is undefined, nothing is saved, and the data is lost when Medic exits. */
+/**
+ * Opens the data that Medic keeps about a service's pods, such as their last healthy revisions. If `store` is
+ * undefined, nothing is saved, and the data is lost when Medic exits.
+ */
 export function openPodMemory(store: SubjectStateStore | undefined): PodMemoryStore {
   const inOrder = pLimit(1);
   let memory = EMPTY;

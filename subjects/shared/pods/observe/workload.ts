@@ -29,7 +29,10 @@ export interface WorkloadDeps extends Namespace {
   readonly now: () => number;
 }
 
-/** Reads a workload. Its ConfigMaps are always read if `isForTicket` is set, and otherwise only periodically. */
+/**
+ * Reads a workload. Its ConfigMaps are always read while Medic works on an incident (`isForTicket`), and otherwise only
+ * periodically.
+ */
 export type WorkloadReader = (isForTicket: boolean, signal?: AbortSignal) => Promise<Workload>;
 
 /** Creates the reader of one workload. It rejects with a `KubernetesError` if the workload or its pods cannot be read. */

@@ -66,8 +66,8 @@ function checkLimitRaised({ raisedLimit = '', memoryLimits }: Workload, state: W
   if (toBytes(limit) !== toBytes(memoryLimits[container])) return no('the current memory limit was not set by Medic');
   const pod = findPod(state, target)?.pod;
   const ownLimit = pod?.containers.find(({ name }) => name === container)?.memoryLimit;
-  // If the pod runs out of memory at the limit that Medic set, that limit may date from an earlier incident. It then
-  // does not prove that this action has run, so return unknown.
+  // If the pod still runs out of memory at the limit that Medic set, Medic may have set that limit during an earlier
+  // incident. It is then unknown whether the current repair has been applied.
   return pod?.health.kind === 'out-of-memory' && toBytes(ownLimit) === toBytes(limit)
     ? unknown(describePod(pod))
     : yes(`the memory limit of container ${container} is ${limit}`);
@@ -92,7 +92,10 @@ function getInverse(repair: Repair | undefined): Inverse {
   return { kind: 'restore', describe: `change back from ${repair.to} to ${repair.from}`, call: toRepairCall(reversed) };
 }
 
-/** Builds the actions. `getQuorum` returns the subject's quorum facts, including those of its pods. */
+/**
+ * Builds the repair actions for pods. `getQuorum` returns the service's replica groups and which of their members are
+ * alive, taking pod health into account.
+ */
 export const buildPodActions = (getQuorum: (state: WithPods) => QuorumState): readonly Action<WithPods>[] =>
   POD_ACTIONS.map((name) => {
     const { describe, cures, isDone } = DEFINITIONS[name];

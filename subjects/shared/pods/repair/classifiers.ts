@@ -14,7 +14,8 @@ import { parseRepairCall, type Repair } from './requests.js';
 import { explainQuorumLoss, explainUnsafeRollout, findUnsafeStart, isPodDown } from './rollout-safety.js';
 
 /**
- * Returns the latest cluster state read for a ticket, along with that state's quorum facts, or `null` if there is none.
+ * Returns the latest cluster state that Medic read while working on an incident, along with the replica groups and the
+ * health of their members. Returns `null` if no state has been read.
  */
 export type LatestFacts = () => { readonly state: WithPods; readonly quorum: QuorumState } | null;
 
@@ -23,8 +24,8 @@ const forbid = (reason: string): CommandClass => ({ kind: 'forbidden', reason })
 const USAGE = `the ${WORKLOADS_API} API only has GET /pods/NAME and the actions ${POD_ACTIONS.join(', ')}`;
 
 /**
- * Builds the policy classifiers for calls to the `workloads` API. A direct API call gets the same safety checks as the
- * equivalent built-in action.
+ * Builds the rules that classify calls to `workloads`, Medic's internal API for pods, as reads, changes or forbidden. A
+ * direct API call gets the same safety checks as the equivalent built-in action.
  */
 export const buildWorkloadClassifiers = (getLatest: LatestFacts): readonly HttpClassifier[] => [
   { api: WORKLOADS_API, method: 'GET', path: /^\/pods\/[^/]+$/, classify: () => READ },

@@ -51,7 +51,7 @@ export const toRepairCall = ({ action, ...body }: Pick<Repair, 'action'>): HttpC
   body: JSON.stringify(body),
 });
 
-/** Parses a call of the `workloads` API. Returns `null` if it is not a valid repair. */
+/** Parses a request to Medic's internal API for pods. Returns `null` if it is not a valid repair. */
 export function parseRepairCall({ method, path, body = '' }: HttpCall): Repair | null {
   const fields = parseJsonOrUndefined(body);
   if (method !== 'POST' || typeof fields !== 'object') return null;

@@ -87,7 +87,8 @@ export function listPodCandidates(
       advice: getAdvice(cause, namespace, found),
       ...(repair && { repair: buildRepairPlan(repair, workload, target) }),
       // Several causes can be true at once, such as a bad rollout and the missing image that it introduced. With
-      // `explainsOthers`, the most likely one is accepted as the root cause even if the others are also supported.
+      // `explainsOthers`, the most likely one is accepted as the root cause even if the evidence also supports the
+      // others.
       ...(isProblem(pod.health) && { explainsOthers: true }),
       assess(facts) {
         const podFacts = getPodFacts(facts, pod);

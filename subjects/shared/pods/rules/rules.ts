@@ -33,9 +33,9 @@ export function withPodRules(own: readonly Rule[], getQuorum: (state: WithPods) 
 }
 
 /**
- * Lists the subject's own candidate causes for a critical outage that a broken pod has caused. A candidate is included
- * only if it has a repair, such as a failover, and needs no queries on a host. These repairs take priority over
- * repairing the pod.
+ * Lists the service-level (not Kubernetes) candidate causes for a critical outage that a broken pod has caused. A
+ * candidate is included only if it has a repair, such as a failover, and needs no queries on a host. These repairs take
+ * priority over repairing the pod.
  */
 function listUrgentCandidates(
   own: readonly Rule[],

@@ -7,7 +7,10 @@ import { describePod } from '../lookup.js';
 import type { Claim, PodEvent } from '../state.js';
 import type { PodFacts } from './queries.js';
 
-/** The confidence in a cause that only restates the pod's status. A cause that explains the status ranks higher. */
+/**
+ * Confidence given to a diagnosis that only restates the pod's status, such as a crash loop. A diagnosis that explains
+ * the status, such as a bad rollout, ranks higher.
+ */
 const SYMPTOM = 0.75;
 
 /** Describes a pod's problem and quotes the log line that most likely explains the problem. */
