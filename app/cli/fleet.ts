@@ -9,6 +9,7 @@ import { loadWebConfig } from '../config/medic.js';
 import type { FleetSubject } from '../config/subject.js';
 import { bringUpFleet, type FleetOptions, type RunningFleet } from '../instance/bring-up-fleet.js';
 import type { WorkerSettings } from '../worker/settings.js';
+import { buildPolicy } from '../worker/subject-policy.js';
 import { warnWhenBusy } from './busy.js';
 import { describeChildEvent } from './child-events.js';
 import { createLinePrinter, printHeading } from './demo-lines.js';
@@ -83,7 +84,9 @@ async function describeCluster(subject: FleetSubject): Promise<string> {
   const onboarding = await getSubjectType(subject.type).onboarding?.();
   resolveContainerNames(subject.hosts, process.env);
   const probe = await onboarding?.probe(subject, getConnectionDeps());
-  const autonomyText = `autonomy ${subject.autonomy}${subject.autonomy === 'observe' ? ': Medic proposes repairs but never runs them' : ''}`;
+  // A missing policy file has already been reported, and must not prevent monitoring.
+  const { autonomy } = await buildPolicy(subject).catch(() => subject);
+  const autonomyText = `autonomy ${autonomy}${autonomy === 'observe' ? ': Medic proposes repairs but never runs them' : ''}`;
   if (!probe) return `type ${subject.type} · ${autonomyText}`;
   return `${probe.known ? probe.value : `cannot be read yet (${probe.reason})`} · ${autonomyText}`;
 }

@@ -101,8 +101,8 @@ const COMMON_FIELDS = {
   module: z.string().min(1).optional().describe('A JavaScript file whose default export defines the `type`.'),
   autonomy: z.enum(AUTONOMY).default('observe'),
   /**
-   * Policy file with the pre-approved actions. The subject's own environment and autonomy settings override those in
-   * the file.
+   * Policy file with the pre-approved actions. If the file's autonomy is stricter than the subject's, the file's
+   * autonomy applies.
    */
   policy: z.string().min(1).optional(),
   /** Folder with the team's playbooks. */

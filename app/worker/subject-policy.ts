@@ -1,13 +1,12 @@
 import { loadPolicy } from '../../src/config/policy.js';
-import type { PolicyFile } from '../../src/policy/policy-file.js';
+import { getEffectiveAutonomy, type PolicyFile } from '../../src/policy/policy-file.js';
 import { knownNames } from '../config/known-names.js';
 import { loadMedicConfig } from '../config/medic.js';
 import type { FleetSubject } from '../config/subject.js';
 import type { WorkerSettings } from './settings.js';
 
 /**
- * Returns a subject's current policy. A cluster listed in medic.yaml gets the environment and autonomy configured
- * there. A cluster that has been removed from the file is only observed.
+ * Returns a subject's current policy. A cluster that has been removed from medic.yaml is only observed.
  *
  * @throws MedicError `MEDIC_CONFIG_*` if the configuration is invalid. No policy decision is made until it is fixed.
  */
@@ -31,7 +30,12 @@ async function reloadSubject(
   return subjects.find(({ name }) => name === started.name) ?? { ...started, autonomy: 'observe' };
 }
 
-async function buildPolicy({ environment, autonomy, policy }: FleetSubject): Promise<PolicyFile> {
-  const preApproved = policy === undefined ? [] : (await loadPolicy(policy, await knownNames())).policy.preApproved;
-  return { version: 1, environment, autonomy, preApproved };
+/**
+ * Combines a subject's entry in medic.yaml with its policy file. The stricter autonomy applies. The environment always
+ * comes from medic.yaml, because a policy file may say `lab`, which would allow unsigned approvals.
+ */
+export async function buildPolicy({ environment, autonomy, policy }: FleetSubject): Promise<PolicyFile> {
+  if (policy === undefined) return { version: 1, environment, autonomy, preApproved: [] };
+  const { policy: file } = await loadPolicy(policy, await knownNames());
+  return { ...file, environment, autonomy: getEffectiveAutonomy(file.autonomy, autonomy) };
 }

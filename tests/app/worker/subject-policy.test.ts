@@ -41,7 +41,7 @@ describe('the policy of a subject', () => {
     expect(policy).toMatchObject({ environment: 'lab', autonomy: 'playbooks' });
   });
 
-  it('takes its environment and autonomy from medic.yaml, and its pre-approvals from its own file', async () => {
+  it('takes its environment from medic.yaml, and its pre-approvals from its own file', async () => {
     const [ask, playbooks] = [
       await loadPolicyAcrossEdits(buildConfigYaml('ask')),
       await loadPolicyAcrossEdits(buildConfigYaml('playbooks', `    policy: ${policyFile}\n`)),
@@ -50,6 +50,21 @@ describe('the policy of a subject', () => {
     expect(playbooks).toMatchObject({ environment: 'production', autonomy: 'playbooks' });
     expect((playbooks as { preApproved: object[] }).preApproved.length).toBeGreaterThan(0);
   });
+
+  it.each([
+    ['playbooks', 'observe', 'observe'],
+    ['playbooks', 'ask', 'ask'],
+    ['ask', 'observe', 'observe'],
+    ['ask', 'playbooks', 'ask'],
+    ['observe', 'playbooks', 'observe'],
+  ])('has the stricter autonomy of %s in medic.yaml and %s in its policy file', (configured, inFile, autonomy) =>
+    withHome(async (home) => {
+      const file = join(home, 'policy.yaml');
+      writeFileSync(file, `version: 1\nenvironment: lab\nautonomy: ${inFile}\npreApproved: []\n`);
+      const [policy] = await loadPolicyAcrossEdits(buildConfigYaml(configured, `    policy: ${file}\n`));
+      expect(policy).toMatchObject({ autonomy, environment: 'production' });
+    }),
+  );
 
   it('loses autonomy immediately when the file lowers it or removes the subject, but needs a restart to leave observe', async () => {
     const autonomy = (seen: unknown[]) => seen.map((policy) => (policy as { autonomy: string }).autonomy);
