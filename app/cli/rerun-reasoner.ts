@@ -1,13 +1,18 @@
+import { join } from 'node:path';
+import { getAgentAnalyzer } from '../../src/agents/tools.js';
+import { loadAgent } from '../../src/config/agent.js';
 import { loadModels } from '../../src/config/models.js';
 import type { BudgetPort } from '../../src/domain/budget/reservation.js';
 import { MedicError } from '../../src/domain/errors.js';
 import type { EvidenceStore } from '../../src/evidence/store.js';
 import type { Reasoner } from '../../src/reasoner/reasoner.js';
+import { createReportReasoner, REPORT_RULES_VERSION } from '../../src/reasoner/report.js';
 import { createRulesReasoner, hashRulesVersion } from '../../src/reasoner/rules.js';
 import { listOwnSecrets } from '../config/claude.js';
-import { type ContentFiles, contentFiles } from '../config/content.js';
+import { agentsFolder, type ContentFiles, contentFiles } from '../config/content.js';
 import { rebuildSubject } from '../replay/recorded-subject.js';
 import type { Recording } from '../replay/whatif/recording.js';
+import { describeAgentSubject } from '../worker/agent-reasoners.js';
 import { createLiveClaude, currentPrompt } from '../worker/claude.js';
 import type { WorkerSettings } from '../worker/settings.js';
 import { type BudgetOwner, openInstanceBudget } from './instance-budget.js';
@@ -49,11 +54,10 @@ export interface RerunReasoner {
  */
 export async function createRerunReasoner(options: RerunReasonerOptions): Promise<RerunReasoner> {
   const { reasoner: asked, claude, home, session, evidence, wrapBudget = (budget) => budget } = options;
-  const { forRules: subject, forPrompt } = await rebuildSubject(options.recording, evidence);
-  const rules = createRulesReasoner(subject);
-  const promptSha = hashRulesVersion(subject.rulesVersion);
+  const { rules, rulesVersion, forPrompt } = await rebuildReasonerParts(options);
+  const promptSha = hashRulesVersion(rulesVersion);
   if (asked.kind !== 'claude') return { reasoner: rules, promptSha, model: null, tries: 1 };
-  const files = { ...contentFiles(), ...options.files };
+  const files = { ...contentFiles(), ...options.files, agentFile: await chooseAgentFile(options) };
   const shared = { files, claude, ...forPrompt };
   const [prompt, models] = await Promise.all([currentPrompt(shared), loadModels(files.modelsFile, claude?.modelsFile)]);
   const reasoner = createLiveClaude({
@@ -68,6 +72,32 @@ export async function createRerunReasoner(options: RerunReasonerOptions): Promis
   });
   return { reasoner, promptSha: prompt.sha256, model: asked.model ?? models.use, tries: models.triesEach };
 }
+
+/** Rebuilds the rules and the prompt's subject for a ticket, which is about either a service or an agent's input files. */
+async function rebuildReasonerParts({ recording, evidence }: RerunReasonerOptions) {
+  const { agent } = recording.input.admission;
+  if (isFileAgent(agent))
+    return {
+      rules: createReportReasoner(),
+      rulesVersion: REPORT_RULES_VERSION,
+      forPrompt: describeAgentSubject(agent),
+    };
+  const { forRules, forPrompt } = await rebuildSubject(recording, evidence);
+  return { rules: createRulesReasoner(forRules), rulesVersion: forRules.rulesVersion, forPrompt };
+}
+
+/** Returns the definition of the ticket's agent. A replacement that was written for another agent does not apply. */
+async function chooseAgentFile({ recording, files }: RerunReasonerOptions): Promise<string> {
+  const bundled = getBundledAgentFile(recording.input.admission.agent);
+  if (files?.agentFile === undefined) return bundled;
+  const { name } = await loadAgent(files.agentFile);
+  return getBundledAgentFile(name) === bundled ? files.agentFile : bundled;
+}
+
+const getBundledAgentFile = (agent: string): string =>
+  isFileAgent(agent) ? join(agentsFolder(), `${agent}.md`) : contentFiles().agentFile;
+
+const isFileAgent = (agent: string): boolean => getAgentAnalyzer(agent) !== undefined;
 
 /**
  * Returns the running instance's budget, from which the cost of each model call is reserved. If no instance is running,

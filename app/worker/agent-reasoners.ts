@@ -22,12 +22,17 @@ export async function openAgentReasoners(
       ...deps,
       files: { ...deps.files, agentFile: join(agentsFolder(), `${name}.md`) },
       model: reasoner.model ?? null,
-      subject: { name, causes: [], actions: [], promptContext: PROMPT_CONTEXT },
-      hosts: [],
+      ...describeAgentSubject(name),
       rules: createReportReasoner(),
     });
   return new Map(names.map((name) => [name, { reasoner: claude(name) }]));
 }
+
+/** Returns the subject and hosts for the prompt of an agent that analyses files, and so has no service. */
+export const describeAgentSubject = (name: string): Pick<LiveClaudeDeps, 'subject' | 'hosts'> => ({
+  subject: { name, causes: [], actions: [], promptContext: PROMPT_CONTEXT },
+  hosts: [],
+});
 
 const PROMPT_CONTEXT = `This ticket has no service, so there is nothing to query or repair. A user submitted files, or a message arrived. The input is evidence \`e1\`, as JSON
 \`[{"name", "lines"}]\`. Code has already analyzed the input. The report is under EVIDENCE and contains the findings, a plan and anything that could not be read. Explain the report to the

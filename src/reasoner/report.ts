@@ -2,6 +2,8 @@ import type { AgentReport } from '../domain/agents/agent-report.js';
 import type { Reasoner } from './reasoner.js';
 import { hashRulesVersion } from './rules.js';
 
+export const REPORT_RULES_VERSION = 'report-1';
+
 /**
  * Creates the fallback reasoner for an agent that has no model. It only reports the findings of the agent's tools,
  * which are in the last evidence item.
@@ -18,7 +20,7 @@ export function createReportReasoner(): Reasoner {
         reasoner: 'rules',
         model: null,
         requestId: null,
-        promptSha: hashRulesVersion('report-1'),
+        promptSha: hashRulesVersion(REPORT_RULES_VERSION),
         usage: { inputTokens: 0, outputTokens: 0, usd: 0 },
       };
     },
