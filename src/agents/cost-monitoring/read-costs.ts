@@ -76,6 +76,8 @@ function listMissingColumns({ columns = {} }: CostSettings, bills: readonly Inpu
 function parseBill({ name, text }: InputFile, settings: CostSettings): Bill {
   const json = parseJsonOrUndefined(text);
   const own = readOwnSpending(json);
+  if (own?.item.costs.size === 0)
+    return unreadableBill("Medic's budget shows no spending on model calls yet, so there are no costs to analyze");
   if (own) return { items: [own.item], ceiling: own.ceiling, currencies: ['USD'], gaps: [], notes: [] };
   const series = parsePrometheusSeries(json, { fallback: posix.parse(name).name });
   if (series) return seriesToBill(series);

@@ -44,4 +44,12 @@ describe('cost monitoring', () => {
     const gaps = ['costs.csv: 01/02/2026 is ambiguous (day or month first): write dates as 2026-12-24'];
     expect(report.gaps).toEqual(name === 'odd-which-month' ? gaps : []);
   });
+
+  it('names the cause when Medic has spent nothing', () => {
+    const budget = { kind: 'budget', value: { total: { ceilingMicros: 50_000_000 }, days: [] } };
+    expect(runAgent('cost-monitoring', { 'budget.json': JSON.stringify(budget) })).toMatchObject({
+      verdict: 'cannot tell',
+      gaps: [expect.stringContaining('no spending on model calls')],
+    });
+  });
 });
