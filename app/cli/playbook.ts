@@ -5,10 +5,12 @@ import { withDryRun } from '../../activities/dry-run.js';
 import { describeCall } from '../../src/domain/diagnosis/query.js';
 import { MedicError } from '../../src/domain/errors.js';
 import { type Finding, fix, ok } from '../../src/domain/finding.js';
+import { formatCountWithNoun } from '../../src/domain/render/format-values.js';
 import { describeRollback } from '../../src/domain/render/proposal-lines.js';
 import { listEnvSecrets } from '../../src/evidence/own-secrets.js';
 import { readPlay } from '../../src/playbooks/ansible/play.js';
 import { ensureAnsible } from '../../src/playbooks/ansible/program.js';
+import { PLACEHOLDER } from '../../src/playbooks/fill.js';
 import { getPlaybookFolder } from '../../src/playbooks/folder.js';
 import { type LoadedPlaybook, loadPlaybooks } from '../../src/playbooks/load.js';
 import { isProbed } from '../../src/playbooks/probed.js';
@@ -89,7 +91,9 @@ export async function showPlaybook(
   }
   for (const [at, step] of steps.entries()) screen.out(`${at + 1}. ${describePlaybookStep(step)}`);
   for (const { play, files, tasks } of plays) {
-    screen.out(`${play} loads ${files.length} files and has ${tasks.length} tasks:`);
+    screen.out(
+      `${play} loads ${formatCountWithNoun(files.length, 'file')} and has ${formatCountWithNoun(tasks.length, 'task')}:`,
+    );
     for (const task of tasks) screen.out(`  - ${task.name} (${task.module})`);
   }
   screen.out("To pre-approve this playbook, add this line under `preApproved` in the service's policy file:");
@@ -224,8 +228,10 @@ async function dryRunStep(
   return { ...step, precondition, trial, failure: ruling.reason || null };
 }
 
-function printDryRunStep(step: DryRunStepResult, number: number, { out }: Screen): void {
+/** Prints one step of a dry run. A step that cannot run may have unfilled placeholders, which are shown as `<name>`. */
+export function printDryRunStep(step: DryRunStepResult, number: number, screen: Screen): void {
   const { precondition, trial = [], failure } = step;
+  const out = (line: string) => screen.out(precondition.verdict === 'yes' ? line : line.replace(PLACEHOLDER, '<$1>'));
   out(`${number}. ${step.describe}`);
   out(`   ${describeCall(step.call)}`);
   out(`   can run: ${precondition.verdict}, ${precondition.reason}; undo: ${describeRollback(step)}`);

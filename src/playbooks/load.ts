@@ -118,8 +118,7 @@ function validatePlaceholders({ steps, parameters }: PlaybookDefinition): string
     const unknown = [...commands, ...others]
       .flatMap(listPlaceholders)
       .find((name) => !TARGET_FACTS.includes(name) && !parameters[name]);
-    if (unknown)
-      return `step ${at + 1}: \`{{${unknown}}}\` is neither a parameter nor one of ${TARGET_FACTS.join(', ')}`;
+    if (unknown) return `step ${at + 1}: ${describeUnknownPlaceholder(unknown)}`;
     const text = commands.flatMap(listPlaceholders).find((name) => parameters[name]?.type === 'text');
     if (text) return `step ${at + 1}: \`{{${text}}}\` is a text parameter, which is only allowed in \`variables\``;
     const later = listPlaceholders(describe ?? '').find((name) => parameters[name]?.from !== undefined);
@@ -132,7 +131,10 @@ function validateProbedPlaceholders({ probe, claim, steps, parameters }: Playboo
   const unknown = listPlaceholders(JSON.stringify([probe, claim, steps.map(({ change }) => change)])).find(
     (name) => !TARGET_FACTS.includes(name) && !Object.hasOwn(parameters, name),
   );
-  if (unknown) return `\`{{${unknown}}}\` is neither a parameter nor one of ${TARGET_FACTS.join(', ')}`;
+  if (unknown) return describeUnknownPlaceholder(unknown);
   const text = listPlaceholders(probe?.query ?? '').find((name) => parameters[name]?.type === 'text');
   return text ? `probe: \`{{${text}}}\` is a text parameter, which is not allowed in a query` : null;
 }
+
+const describeUnknownPlaceholder = (name: string): string =>
+  `unknown placeholder \`{{${name}}}\`. Declare it under \`parameters\`, or use a built-in placeholder: ${TARGET_FACTS.join(', ')}`;

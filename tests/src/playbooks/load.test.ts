@@ -58,7 +58,7 @@ describe('a playbook', () => {
     [
       'an undefined placeholder',
       buildPlaybookYaml('- check: test -d {{folder}}'),
-      '`{{folder}}` is neither a parameter nor',
+      'unknown placeholder `{{folder}}`. Declare it under `parameters`',
     ],
     [
       'a free-text parameter in a command',
