@@ -4,6 +4,7 @@ import type { Client } from '@temporalio/client';
 import { readConfigText } from '../../src/config/yaml-file.js';
 import { MedicError } from '../../src/domain/errors.js';
 import { instant, type TicketId, ticketWorkflowId } from '../../src/domain/ids.js';
+import { formatCountWithNoun } from '../../src/domain/render/format-values.js';
 import { renderTicketReport } from '../../src/domain/render/report.js';
 import { resumeTicket, type Ticket } from '../../src/domain/ticket/ticket.js';
 import { type Archive, type ArchivedTicket, createArchive } from '../../src/evidence/archive.js';
@@ -45,7 +46,9 @@ export const exportTicket = (
       throw new MedicError('MEDIC_BUNDLE_UNWRITABLE', `${path}: ${failure.message}`);
     });
     screen.out(path);
-    screen.err(`${source}: ${archived.phase}, ${bundle.bodies.size} evidence items, ${bytes.length} bytes`);
+    screen.err(
+      `${source}: ${archived.phase}, ${formatCountWithNoun(bundle.bodies.size, 'evidence item')}, ${bytes.length} bytes`,
+    );
     return EXIT.ok;
   });
 
@@ -70,7 +73,7 @@ export async function importBundle(file: string, { home }: BundleOptions, screen
   for (const run of earlier) await archive.saveEarlierRun(run);
   await archive.save(archived);
   screen.out(id);
-  screen.err(`${id} (${archived.phase}), ${bodies.size} evidence items`);
+  screen.err(`${id} (${archived.phase}), ${formatCountWithNoun(bodies.size, 'evidence item')}`);
   return EXIT.ok;
 }
 

@@ -7,6 +7,7 @@ import type { KnownNames } from '../../src/config/check-names.js';
 import { loadPolicy } from '../../src/config/policy.js';
 import { MedicError } from '../../src/domain/errors.js';
 import { type Finding, fix, formatFindingError, ok, runDoctorCheck, unreachable } from '../../src/domain/finding.js';
+import { formatCountWithNoun } from '../../src/domain/render/format-values.js';
 import { connectClient } from '../client/connection.js';
 import { getBudgetFile } from '../config/claude.js';
 import { contentFiles } from '../config/content.js';
@@ -279,5 +280,5 @@ async function checkLab(dir: string | undefined): Promise<string> {
   const nodes = await (await connectToLab(dir)).ps();
   const bad = nodes.filter((node) => node.state !== 'running');
   if (bad.length > 0) throw new Error(bad.map((node) => `${node.name} ${node.state}`).join(', '));
-  return `${nodes.length} nodes running`;
+  return `${formatCountWithNoun(nodes.length, 'node')} running`;
 }

@@ -1,5 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { formatCountWithNoun } from '../../src/domain/render/format-values.js';
 import { formatAge } from '../../src/domain/text/age.js';
 import { readExportedCampaign } from '../eval/exported.js';
 import { type CampaignFiles, campaignNames, createCampaign, evalHome, openCampaign } from '../eval/files.js';
@@ -76,7 +77,9 @@ export function printScores(files: CampaignFiles, screen: Screen): void {
       screen.out(`${arm}: improvement in recovery rate compared with having no operator: ${formatInterval(lift)}`);
   }
   if (voids.length > 0)
-    screen.out(`${voids.length} trials were invalid and not scored; first reason: ${voids[0]?.why}`);
+    screen.out(
+      `${formatCountWithNoun(voids.length, 'trial')} ${voids.length === 1 ? 'was' : 'were'} invalid and not scored; first reason: ${voids[0]?.why}`,
+    );
   screen.out('');
   printTable(screen, {
     heads: ['FAULT', 'OPERATOR', 'PASSED', '95% CI', 'VERIFIED'],
@@ -142,7 +145,7 @@ export async function importEval(file: string, { home }: EvalOptions, screen: Sc
   const { campaign, conditions, prompts, trials } = await readExportedCampaign(file);
   const files = createCampaign(home, campaign, { conditions, prompts });
   for (const record of trials) files.save(record);
-  screen.out(`${campaign.name}: imported ${trials.length} of ${files.trials.length} trials`);
+  screen.out(`${campaign.name}: imported ${trials.length} of ${formatCountWithNoun(files.trials.length, 'trial')}`);
   return EXIT.ok;
 }
 

@@ -1,5 +1,6 @@
 import { resolve } from 'node:path';
 import { getLabType } from '../../chaos/labs.js';
+import { formatCountWithNoun } from '../../src/domain/render/format-values.js';
 import { runCampaign } from '../eval/campaign.js';
 import { describeCost } from '../eval/cost-estimate.js';
 import { type CampaignFiles, openCampaign } from '../eval/files.js';
@@ -24,7 +25,7 @@ export async function runEval(
   if (!dryRun) return continueCampaign(await beginCampaign(file, options, screen), home, screen);
   const campaign = await readCampaign(file);
   const trials = planTrials(campaign);
-  screen.out(`${campaign.name}: ${trials.length} trials`);
+  screen.out(`${campaign.name}: ${formatCountWithNoun(trials.length, 'trial')}`);
   screen.out(await describeCost(campaign, trials, home));
   return EXIT.ok;
 }
@@ -58,7 +59,7 @@ async function continueCampaign(files: CampaignFiles, home: string, screen: Scre
     screen.err(`to resume: ${formatCliCommand(`eval resume ${name}`, home)}`);
     return running.stop();
   });
-  screen.out(`${name}: ${files.trials.length} trials; follow them at ${running.uiUrl}`);
+  screen.out(`${name}: ${formatCountWithNoun(files.trials.length, 'trial')}; follow them at ${running.uiUrl}`);
   const records = new Map(files.records().map((record) => [record.trial.number, record]));
   const printNewRecords = () => {
     for (const trial of files.trials.filter(({ number }) => !records.has(number))) {

@@ -1,4 +1,5 @@
 import { loadPolicyCases, type PolicyCase } from '../../src/config/policy-cases.js';
+import { formatCountWithNoun } from '../../src/domain/render/format-values.js';
 import { toOneLine } from '../../src/domain/text/plain-text.js';
 import type { CommandClass } from '../../src/policy/classifier.js';
 import { type Classification, classify } from '../../src/policy/classify.js';
@@ -50,7 +51,7 @@ export async function testPolicy(file: string, { json, ...where }: PolicyOptions
         `${file}:${line}  ${toOneLine(command, 200)}  expected ${expect.join(' or ')}, got ${seen}: ${reason}`,
       );
     }
-    screen.out(`${cases.length} cases, ${mismatches.length} mismatches`);
+    screen.out(`${formatCountWithNoun(cases.length, 'case')}, ${formatCountWithNoun(mismatches.length, 'mismatch')}`);
   }
   return mismatches.length > 0 ? EXIT.findings : EXIT.ok;
 }

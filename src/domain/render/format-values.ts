@@ -11,7 +11,7 @@ export const formatTicketUsage = ({ turns, looks, acts, usd }: TicketUsage): str
 
 /** Formats a count with a singular or plural noun, such as `1 act` or `5 queries`. */
 export const formatCountWithNoun = (count: number, noun: string): string =>
-  `${count} ${count === 1 ? noun : `${noun}s`.replace(/([^aeiou])ys$/, '$1ies')}`;
+  `${count} ${count === 1 ? noun : `${noun}s`.replace(/([^aeiou])ys$/, '$1ies').replace(/(tch|sh|ss|x)s$/, '$1es')}`;
 
 /** Formats milliseconds as seconds, such as `3.2 s`. */
 export const formatMsAsSeconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`;

@@ -55,10 +55,10 @@ describe('medic policy', () => {
       code: 3,
       out: [
         `${file}:2  rm /x  expected read or forbidden, got mutate: the command is not known to be read-only with these arguments (rm /x)`,
-        '2 cases, 1 mismatches',
+        '2 cases, 1 mismatch',
       ],
     });
     await writeFile(file, '{"command":"df -h","expect":"read"}\n');
-    expect(await policy('test', file)).toMatchObject({ code: 0, out: ['1 cases, 0 mismatches'] });
+    expect(await policy('test', file)).toMatchObject({ code: 0, out: ['1 case, 0 mismatches'] });
   });
 });
