@@ -51,11 +51,11 @@ export const ERRORS = {
   MEDIC_TICKET_UNKNOWN: { what: 'There is no such ticket.', next: 'List tickets with `./medic tickets`.' },
   MEDIC_TICKET_CLOSED: {
     what: 'The ticket is closed.',
-    next: 'View the ticket with `./medic show`. If the problem recurs, Medic opens a new ticket.',
+    next: 'View the ticket with `./medic show TICKET`. If the problem recurs, Medic opens a new ticket.',
   },
   MEDIC_RETRY_REFUSED: {
     what: 'The ticket cannot be retried.',
-    next: 'Check the ticket with `./medic show`, which lists the commands that apply to it.',
+    next: 'Check the ticket with `./medic show TICKET`, which lists the commands that apply to it.',
   },
   MEDIC_SUBJECT_UNKNOWN: {
     what: 'There is no such subject (a cluster or service that Medic monitors).',
@@ -63,15 +63,15 @@ export const ERRORS = {
   },
   MEDIC_RESET_ACTING: {
     what: 'A ticket cannot be reset while it is running an action on a host.',
-    next: 'Wait until verification starts, or stop the ticket first with `./medic abort`.',
+    next: 'Wait until verification starts, or stop the ticket first with `./medic abort TICKET --reason TEXT`.',
   },
   MEDIC_RESET_TURN: {
     what: "The ticket's current run has no turn (investigation round) with this number.",
-    next: 'Choose one of the listed turns; `./medic timeline` shows what happened in each.',
+    next: 'Choose one of the listed turns; `./medic timeline TICKET` shows what happened in each.',
   },
   MEDIC_WHATIF_TURN: {
     what: 'The recorded run has no turn (investigation round) with this number.',
-    next: 'Choose one of the listed turns; `./medic timeline` shows what happened in each.',
+    next: 'Choose one of the listed turns; `./medic timeline TICKET` shows what happened in each.',
   },
   MEDIC_WHATIF_EVIDENCE: {
     what: 'The evidence cannot be replaced as requested.',
@@ -79,7 +79,7 @@ export const ERRORS = {
   },
   MEDIC_DECIDE_NOTHING_PENDING: {
     what: 'No proposal is waiting for a decision.',
-    next: 'Check the ticket with `./medic show`.',
+    next: 'Check the ticket with `./medic show TICKET`.',
   },
   MEDIC_DECIDE_STALE: {
     what: 'The decision refers to a different proposal, or the facts that the proposal was based on have changed.',
@@ -91,7 +91,7 @@ export const ERRORS = {
   },
   MEDIC_AMEND_OVERTAKEN: {
     what: 'The ticket changed state before policy evaluated the amended plan, so that plan is not pending.',
-    next: 'Check the ticket with `./medic show` and respond to its current state.',
+    next: 'Check the ticket with `./medic show TICKET` and respond to its current state.',
   },
   MEDIC_EDITOR_FAILED: {
     what: 'The editor exited with an error, so nothing was submitted.',
@@ -123,11 +123,11 @@ export const ERRORS = {
   },
   MEDIC_DECIDE_FORGED: {
     what: 'The signature does not match this decision.',
-    next: 'Retry with `./medic approve`. If it fails again, compare `./medic identity show` with medic.yaml.',
+    next: 'Retry with `./medic approve TICKET`. If it fails again, compare `./medic identity show` with medic.yaml.',
   },
   MEDIC_DECIDE_NOT_ALLOWED: {
     what: "None of this person's roles allows this decision.",
-    next: 'Ask an approver listed by `./medic show`, or allow this decision for one of the roles that this person has in medic.yaml.',
+    next: 'Ask an approver listed by `./medic show TICKET`, or allow this decision for one of the roles that this person has in medic.yaml.',
   },
   MEDIC_DECIDE_EXPIRED: {
     what: 'The decision has expired, or its expiry time is too far in the future.',
@@ -176,7 +176,7 @@ export const ERRORS = {
   },
   MEDIC_POLICY_OBSERVE: {
     what: 'The subject is in observe mode: proposals are shown, but never run.',
-    next: "Run the steps manually, or set the subject's autonomy to `ask`.",
+    next: "Run the steps manually, or set the subject's autonomy to `ask` in medic.yaml and in its policy file, if it has one.",
   },
   MEDIC_POLICY_QUORUM: {
     what: 'A replica group would lose its majority, or a second member would be disrupted while one is already impaired.',
@@ -296,11 +296,11 @@ export const ERRORS = {
   },
   MEDIC_DISK_FULL: {
     what: "The disk with Medic's home directory is full, so evidence or an archived ticket could not be stored. Nothing was lost.",
-    next: 'Free disk space. Pending work resumes automatically; resume escalated tickets with `./medic hint`.',
+    next: 'Free disk space. Pending work resumes automatically; resume escalated tickets with `./medic hint TICKET TEXT`.',
   },
   MEDIC_BUNDLE_UNREADABLE: {
     what: 'The file is not an exported ticket, or is corrupt.',
-    next: 'Export the ticket again with `./medic export`.',
+    next: 'Export the ticket again with `./medic export TICKET`.',
   },
   MEDIC_BUNDLE_UNWRITABLE: { what: 'The file cannot be written.', next: 'Choose a different path.' },
   MEDIC_IMPORT_EXISTS: {

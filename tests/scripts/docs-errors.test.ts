@@ -20,3 +20,8 @@ describe('the error reference page', () => {
     );
   });
 });
+
+it('suggests no ticket command without its ticket argument', () => {
+  const incomplete = /medic (show|timeline|abort|approve|deny|export|hint|retry|close)`/;
+  expect(Object.values(ERRORS).filter(({ next }) => incomplete.test(next))).toEqual([]);
+});
