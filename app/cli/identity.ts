@@ -58,6 +58,9 @@ async function requireIdentity(path: string): Promise<Identity> {
   return identity;
 }
 
+/** Name of the Slack connector's identity. The connector's key must not also belong to a person. */
+const SLACK_CONNECTOR_NAME = 'slack';
+
 /** Prints the public part of an identity. The private key is never printed. */
 async function printIdentity(
   { name, publicKey }: Identity,
@@ -66,9 +69,14 @@ async function printIdentity(
 ): Promise<void> {
   if (json) return printJson(screen, 'identity', { name, key: publicKey, file: path });
   const file = resolveConfigFile(config);
+  screen.err(`The private key is in ${path}. Do not share that file.`);
+  if (name === SLACK_CONNECTOR_NAME) {
+    screen.out(`key: ${publicKey}`);
+    screen.err(`Add this line under \`slack:\` in ${file ?? 'medic.yaml'} (see docs/slack.md).`);
+    return;
+  }
   const roles = await loadRoles(file);
   screen.out(`- { name: ${name}, key: ${publicKey}, roles: [${roles[0] ?? 'approver'}] }`);
-  screen.err(`The private key is in ${path}. Do not share that file.`);
   screen.err(`Add this line under \`people:\` in ${file ?? 'medic.yaml'} (see docs/tickets.md).`);
   if (roles.length > 1) screen.err(`Available roles: ${roles.join(', ')}.`);
   if (roles.length === 0)

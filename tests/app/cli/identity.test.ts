@@ -32,3 +32,13 @@ describe('the line printed by identity create', () => {
     }),
   );
 });
+
+it("prints the Slack connector's key for the slack section, and not for people", () =>
+  withHome(async (home) => {
+    for (const command of [['create', '--name', 'slack'], ['show']]) {
+      const { out, err } = await run('identity', ...command, '--file', join(home, 'k'));
+      expect(out).toEqual([expect.stringMatching(/^key: ed25519:\S+$/)]);
+      expect(err.join()).toContain('`slack:`');
+      expect(err.join()).not.toMatch(/people|roles/);
+    }
+  }));
