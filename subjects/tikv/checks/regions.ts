@@ -13,7 +13,7 @@ import {
 import { formatRegionsHave } from '../state/format.js';
 import { findPdMember, getAgeMs, getTimings } from '../state/lookup.js';
 import { explainNewPdLeader, isStoreLost } from '../state/pd-store-view.js';
-import { hasManyPendingPeers } from '../state/pending-peers.js';
+import { hasManyPendingPeers, MANY_RATIO, MANY_REGIONS } from '../state/pending-peers.js';
 import type { TikvState } from '../state.js';
 
 /*
@@ -38,13 +38,19 @@ export const regionsHaveLeaderCheck: HealthCheck<TikvState> = {
 };
 
 /**
+ * Number of region heartbeat intervals for which a large number of peers must stay pending before the check fails. One
+ * interval is not enough, because PD's count can be a whole interval out of date.
+ */
+const PENDING_HEARTBEATS = 2;
+
+/**
  * Fails if a region has a pending peer, meaning a replica that lags behind the region's leader or that a new leader
  * cannot reach. This is the earliest sign of a lost replica. The check ignores learners (non-voting replicas) that PD
  * is adding, and followers that are only briefly behind.
  */
 export const noPendingPeerCheck: HealthCheck<TikvState> = {
   name: 'regions-no-pending-peer',
-  title: 'no region has a pending peer',
+  title: `at most ${MANY_REGIONS} regions, and at most ${MANY_RATIO * 100}%, have a pending peer for ${PENDING_HEARTBEATS} region heartbeats; none is on a lost store`,
   use: 'files',
   optional: true,
   check: (state) => {
@@ -53,12 +59,6 @@ export const noPendingPeerCheck: HealthCheck<TikvState> = {
     return withOldestReadingTime(found, state.vitals.regions.pendingPeer);
   },
 };
-
-/**
- * Number of region heartbeat intervals for which a large number of peers must stay pending before the check fails. One
- * interval is not enough, because PD's count can be a whole interval out of date.
- */
-const PENDING_HEARTBEATS = 2;
 
 /** Ignores pending peers on stores that are not lost, unless there are many such peers and they stay pending. */
 function ignoreBriefPendingPeers(state: TikvState, result: CheckResult): CheckResult {

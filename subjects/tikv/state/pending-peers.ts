@@ -5,12 +5,12 @@ import type { Regions } from '../state.js';
  * Number of regions with a pending peer above which the count is abnormal in a cluster of any size. It is the threshold
  * of PingCAP's alert `PD_pending_peer_region_count`.
  */
-const MANY_REGIONS = 100;
+export const MANY_REGIONS = 100;
 /**
  * In a cluster with fewer than 10,000 regions, this fraction of all regions is used as the threshold instead of
  * `MANY_REGIONS`.
  */
-const MANY_RATIO = 0.01;
+export const MANY_RATIO = 0.01;
 
 /**
  * Checks whether more regions have a pending peer than normal write load explains. In a busy cluster, a few followers are
