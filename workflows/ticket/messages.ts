@@ -134,7 +134,9 @@ function checkDecisionStale(run: TicketRun, inbox: Inbox, decision: Decision): R
 }
 
 const DECISION_SHAPE_ERROR =
-  'a decision must have the form {proposal, answer: approve|deny, by, note, basisHash}, plus expiresAt and signature if signed; without a signature, it is easier to send `approve` or `deny` with the code shown above the plan on the User Metadata tab';
+  'a decision must have the form {proposal, answer: approve|deny, by, note, basisHash}, plus expiresAt and signature if signed. ' +
+  '`basisHash` is a hash of the facts on which the plan is based. In the Temporal UI, run the `status` query on the Queries tab, and copy `pending.proposal.id` and `pending.basisHash`. ' +
+  'Without a signature, it is easier to send `approve` or `deny` with the code shown above the plan on the User Metadata tab';
 
 const isDecision = (d: Decision | undefined | null): boolean =>
   typeof d === 'object' &&
