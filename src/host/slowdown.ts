@@ -42,9 +42,9 @@ export function computeSlowdown(
 
 export const isTooSlowFor = (profile: ProfileName, slowdown: number): boolean => slowdown >= MAX_SLOWDOWN[profile];
 
-/** Formats a message such as `this machine is too busy: everything takes 4.2 times as long`. */
+/** Formats a message such as `this machine is too busy: everything takes 4.2 times as long as usual`. */
 export const describeSlowdown = (slowdown: number): string =>
-  `this machine is too busy: everything takes ${slowdown.toFixed(slowdown < 10 ? 1 : 0)} times as long`;
+  `this machine is too busy: everything takes ${slowdown.toFixed(slowdown < 10 ? 1 : 0)} times as long as usual`;
 
 /** Tracks the recent slowdown of this process. */
 export interface SlowdownWatch {

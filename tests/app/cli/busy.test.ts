@@ -11,11 +11,11 @@ describe('the timing profile of a new lab', () => {
   it('is the slower one on a busy machine, unless the fast one was requested explicitly', () => {
     expect(chooseTimingProfile({ profile: 'fast', isUsualProfile: true }, 3)).toEqual({
       profile: 'real',
-      why: 'this machine is too busy: everything takes 3.0 times as long. Using --profile real instead, so expect this to take a few minutes',
+      why: 'this machine is too busy: everything takes 3.0 times as long as usual. Using --profile real instead, so expect this to take a few minutes',
     });
     expect(chooseTimingProfile({ profile: 'fast' }, 3)).toEqual({
       profile: 'fast',
-      why: 'this machine is too busy: everything takes 3.0 times as long. Keeping --profile fast, but the lab may fail even if no fault is injected; --profile real has longer timeouts',
+      why: 'this machine is too busy: everything takes 3.0 times as long as usual. Keeping --profile fast, but the lab may fail even if no fault is injected; --profile real has longer timeouts',
     });
   });
 
@@ -30,7 +30,7 @@ describe('a start-up timeout', () => {
   it('names the busy machine as the reason', async () => {
     await expect(withOverloadHint(late(), () => 4)).rejects.toMatchObject({
       code: 'MEDIC_LAB_UNHEALTHY',
-      message: 'waited 60 s for the patrol; this machine is too busy: everything takes 4.0 times as long',
+      message: 'waited 60 s for the patrol; this machine is too busy: everything takes 4.0 times as long as usual',
     });
   });
 

@@ -32,7 +32,7 @@ describe('the slowdown factor', () => {
   it('may be five times higher with the slower timing profile', () => {
     expect([1.9, 2, 9.9, 10].map((slowdown) => isTooSlowFor('fast', slowdown))).toEqual([false, true, true, true]);
     expect([1.9, 2, 9.9, 10].map((slowdown) => isTooSlowFor('real', slowdown))).toEqual([false, false, false, true]);
-    expect(describeSlowdown(4.23)).toBe('this machine is too busy: everything takes 4.2 times as long');
+    expect(describeSlowdown(4.23)).toBe('this machine is too busy: everything takes 4.2 times as long as usual');
   });
 });
 

@@ -62,7 +62,7 @@ describe('a stalled Medic process', () => {
 });
 
 describe('Medic on an overloaded machine', () => {
-  const busy = 'this machine is too busy: everything takes 4.2 times as long';
+  const busy = 'this machine is too busy: everything takes 4.2 times as long as usual';
   const late = (state: TikvState): TikvState => ({
     ...state,
     vitals: discountLocalStall(state.vitals, { lostMs: 0, requestMs: 900, busy }),
