@@ -1,0 +1,128 @@
+import { describe, expect, it } from '@jest/globals';
+import { buildDiffCall } from '../../../../src/domain/drift/comparison.js';
+import type { EvidenceId } from '../../../../src/domain/ids.js';
+import { createRulesReasoner } from '../../../../src/reasoner/rules.js';
+import { firstAttempt } from '../../../support/first-attempt.js';
+import { added, CONFIG, comparisonWith, edited, fatal } from '../../drift/comparisons.js';
+import { buildCandidate, buildInput, buildQueryEvidence, type Lamps, STATE_EVIDENCE_ID, supported } from './lamps.js';
+
+describe('a process that exits without a message', () => {
+  const engine = createRulesReasoner<Lamps>({
+    rules: [{ name: 'dark', matches: () => 'lamp-1', candidates: () => [] }],
+    checks: [],
+    rulesVersion: 'lamps-1',
+    tools: ['diff'],
+    nodes: () => [{ name: 'lamp-1' }],
+  });
+
+  /**
+   * Returns the reasoner's next step after it has run the `diff` tool on lamp-1 `count` times. Each result shows that
+   * `lines` were added to the configuration file, and reports `exit` as a fatal error.
+   */
+  async function decide(count: number, lines: string[], exit = 'exited with status 1, result exit-code', rest = {}) {
+    const comparison = comparisonWith({
+      ...rest,
+      node: 'lamp-1',
+      errors: [fatal(exit)],
+      differences: [edited(CONFIG, [], lines)],
+    });
+    const evidence = Array.from({ length: count }, (_, at) =>
+      buildQueryEvidence(at + 2, buildDiffCall('lamp-1'), { exit: 200 }),
+    );
+    const body = async (id: EvidenceId) => JSON.stringify(id === STATE_EVIDENCE_ID ? { lit: 'some' } : comparison);
+    return (await engine.reason(buildInput({ evidence }), { body, attempt: firstAttempt() })).nextStep;
+  }
+
+  it('gets more exits in which to log its error', async () => {
+    expect(await decide(1, ['fast = true'])).toMatchObject({ kind: 'wait' });
+  });
+
+  it('has its only edit reverted after three silent exits', async () => {
+    expect(await decide(3, ['fast = true'])).toMatchObject({ proposal: { cause: { class: 'file-changed' } } });
+  });
+
+  it('is escalated with a list if it has several edits', async () => {
+    expect(await decide(3, ['fast = true', 'keep = 14'])).toMatchObject({
+      kind: 'escalate',
+      why: expect.stringMatching(/^several-changes.*fast = true.*keep = 14/),
+    });
+  });
+
+  it('has nothing reverted until systemd has tried to start it again', async () => {
+    const decideWith = (rest) => decide(1, ['pool-size = 0'], 'bad pool-size', rest);
+    expect(await decideWith({ startup: 'pending' })).toMatchObject({ kind: 'wait' });
+    expect(await decideWith({})).toMatchObject({ kind: 'propose' });
+  });
+
+  it('has no edit reverted if it was killed', async () => {
+    expect(await decide(3, ['fast = true'], 'killed by signal SIGKILL')).toMatchObject({ kind: 'escalate' });
+  });
+});
+
+describe("a running node that another node's host cuts off", () => {
+  // `blocked` is diagnosed with high confidence, but has no repair. It is the result of a change on lamp-2's host.
+  const blocked = buildCandidate('blocked', { ...supported, confidence: 0.97 });
+  const engine = createRulesReasoner<Lamps>({
+    rules: [{ name: 'dark', matches: () => 'lamp-1', candidates: () => [{ ...blocked, queries: [] }] }],
+    checks: [],
+    rulesVersion: 'lamps-1',
+    tools: ['diff'],
+    nodes: () => [{ name: 'lamp-2' }, { name: 'lamp-1' }],
+  });
+
+  /** Decides the next step after the given nodes were compared, each with its own differences. */
+  async function decide(compared: Record<string, unknown[]>) {
+    const nodes = Object.keys(compared);
+    const evidence = nodes.map((node, at) => buildQueryEvidence(at + 2, buildDiffCall(node), { exit: 200 }));
+    const body = async (id: EvidenceId) => {
+      const node = nodes[evidence.findIndex((one) => one.id === id)];
+      const comparison = comparisonWith({ node, process: 'running', differences: compared[node] });
+      if (node === 'lamp-1') comparison.dependencies.addresses = ['10.0.1.5:7000'];
+      return JSON.stringify(comparison);
+    };
+    const { nextStep, hypotheses } = await engine.reason(buildInput({ evidence }), { body, attempt: firstAttempt() });
+    return { ...nextStep, leading: hypotheses.toSorted((a, b) => b.confidence - a.confidence)[0]?.cause.class };
+  }
+
+  it('makes the rules compare the other nodes before they escalate', async () => {
+    expect(await decide({ 'lamp-1': [] })).toMatchObject({ calls: ['lamp-1', 'lamp-2'].map(buildDiffCall) });
+  });
+
+  it('is repaired on that host', async () => {
+    expect(await decide({ 'lamp-1': [], 'lamp-2': [added('route', 'prohibit 10.0.1.5')] })).toMatchObject({
+      leading: 'route-added',
+      proposal: { cause: { class: 'route-added', target: 'lamp-2' }, steps: [{ target: 'lamp-2' }] },
+    });
+  });
+
+  it("is escalated if that host's changes do not block its traffic", async () => {
+    const edit = edited(CONFIG, ['peer = 10.0.1.5:7000'], []);
+    expect(await decide({ 'lamp-1': [], 'lamp-2': [edit, added('route', 'prohibit 10.0.1.6')] })).toMatchObject({
+      kind: 'escalate',
+    });
+  });
+});
+
+it.each([
+  ['failing', ['action']],
+  ['running', ['change', 'change']],
+])('reverts a change to a %s process with the steps %j, since only typed steps restart it', async (process, kinds) => {
+  const engine = createRulesReasoner<Lamps>({
+    rules: [{ name: 'dark', matches: () => 'lamp-1', candidates: () => [] }],
+    checks: [],
+    rulesVersion: 'lamps-1',
+    tools: ['diff'],
+    nodes: () => [{ name: 'lamp-1' }],
+    actions: [{ name: 'revert', findEquivalentTarget: () => 'lamp-1', precondition: () => ({ verdict: 'yes' }) }],
+  });
+  const comparison = comparisonWith({
+    node: 'lamp-1',
+    process,
+    errors: [fatal('invalid max-watts')],
+    differences: [edited(CONFIG, [], ['max-watts = 0'])],
+  });
+  const evidence = [buildQueryEvidence(2, buildDiffCall('lamp-1'), { exit: 200 })];
+  const body = async (id: EvidenceId) => JSON.stringify(id === STATE_EVIDENCE_ID ? { lit: 'some' } : comparison);
+  const { nextStep } = await engine.reason(buildInput({ evidence }), { body, attempt: firstAttempt() });
+  expect(nextStep.proposal.steps.map(({ kind }) => kind)).toEqual(kinds);
+});
