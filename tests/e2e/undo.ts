@@ -1,10 +1,14 @@
 import { describe, expect, it } from '@jest/globals';
 import { getInjectedFault } from '../../chaos/faults.js';
+import { createCommandRunner } from '../app/cli/command-runner.js';
 import type { TestMedic } from '../support/medic.js';
 
 /** Tests rollback on a full Medic instance. */
 export function defineRollbackTests(medic: TestMedic): void {
   describe('an abort with rollback', () => {
+    // The abort must arrive during verification, which can be over before a new CLI process has started.
+    const run = createCommandRunner(['messages']);
+
     it("restores each of PD's previous limits once, and ends the ticket", async () => {
       await medic.waitUntilIdle();
       const before = medic.journal();
@@ -13,7 +17,8 @@ export function defineRollbackTests(medic: TestMedic): void {
       const ticket = await medic.waitForNextTicket();
       await medic.waitForEvent(ticket, 'the first proof sample', (e) => e.type === 'sampled');
       expect(await truth()).toBe('gone');
-      expect(await medic.runCli('abort', ticket, '--undo', '--reason', 'we want it so')).toMatchObject({ exitCode: 0 });
+      const abort = await run('abort', ticket, '--undo', '--reason', 'we want it so', '--home', medic.home);
+      expect(abort).toMatchObject({ code: 0, err: [] });
       expect(await medic.result(ticket)).toMatchObject({ phase: 'aborted' });
       expect(await truth()).toBe('present');
       const ran = medic.journal().filter((entry) => !before.includes(entry));
