@@ -34,15 +34,23 @@ export const adaptTypeForMachines = (type: LabSubjectType): LabSubjectType => ({
 /**
  * Waits until the monitor has seen every health check pass often enough to trust the result, and no check is failing or
  * pending. A fault injected earlier could not be distinguished from start-up effects.
+ *
+ * @param failsOnTicket - Throw as soon as a ticket opens, instead of waiting for the service to recover.
  */
-export async function waitForHealthyBaseline(watched: GateOptions): Promise<{ judged: number; tookMs: number }> {
+export async function waitForHealthyBaseline(
+  watched: GateOptions,
+  { failsOnTicket = false } = {},
+): Promise<{ judged: number; tookMs: number }> {
   const began = performance.now();
   const { checks } = await watched.type.describe();
   const ticketingCheckCount = checks.filter(({ use }) => use === 'files').length;
-  const last = await poll(
-    watched,
-    ({ lastReport }) => lastReport?.quiet === true && lastReport.judged >= ticketingCheckCount,
-  );
+  const last = await poll(watched, ({ lastReport, tickets: [ticket] }) => {
+    if (failsOnTicket && ticket) {
+      const symptoms = ticket.active.map(({ message }) => message).join('; ') || 'its symptoms have cleared';
+      throw new MedicError('MEDIC_LAB_UNHEALTHY', `${ticket.id} was opened before the fault was injected: ${symptoms}`);
+    }
+    return lastReport?.quiet === true && lastReport.judged >= ticketingCheckCount;
+  });
   return { judged: last.lastReport?.judged ?? 0, tookMs: performance.now() - began };
 }
 

@@ -47,12 +47,15 @@ export const createMedicOperator = (folder: string, reasonerOptions: ReasonerOpt
     const archive = createArchive({ home });
     const repository = createTicketRepository({ client: running.client, archive });
     try {
-      await waitForHealthyBaseline({
-        client: running.client,
-        type,
-        withinMs: MAX_TICKET_SAMPLES * sampleMs,
-        everyMs: POLL_MS,
-      });
+      await waitForHealthyBaseline(
+        {
+          client: running.client,
+          type,
+          withinMs: MAX_TICKET_SAMPLES * sampleMs,
+          everyMs: POLL_MS,
+        },
+        { failsOnTicket: true },
+      );
     } catch (error) {
       await running.stop();
       throw error;

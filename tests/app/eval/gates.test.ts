@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { assertNoTicketBefore } from '../../../app/eval/gates.js';
+import { assertNoTicketBefore, waitForHealthyBaseline } from '../../../app/eval/gates.js';
 import { instant, ticketId } from '../../../src/domain/ids.js';
 
 it('refuses to attribute a ticket to a fault that was injected after the ticket opened', () => {
@@ -13,5 +13,17 @@ it('refuses to attribute a ticket to a fault that was injected after the ticket 
   ).not.toThrow();
   expect(() => assertNoTicketBefore(begunAt, [buildOpenedTicket(1, 9_000), buildOpenedTicket(2, 61_000)])).toThrow(
     'tikv/1 was opened before the fault was injected',
+  );
+});
+
+it('gives up on a lab that has a ticket before the fault, and names the symptom', async () => {
+  const dispatcher = { lastReport: null, tickets: [{ id: 'tikv/1', active: [{ message: 'the disk is 85% full' }] }] };
+  const watched = {
+    client: { workflow: { getHandle: () => ({ query: async () => dispatcher }) } },
+    type: { name: 'tikv', describe: async () => ({ checks: [] }) },
+    withinMs: 3_600_000,
+  };
+  await expect(waitForHealthyBaseline(watched as never, { failsOnTicket: true })).rejects.toThrow(
+    'tikv/1 was opened before the fault was injected: the disk is 85% full',
   );
 });
