@@ -74,6 +74,9 @@ export const storeUpCheck: HealthCheck<TikvState> = {
         formatMessage: (count) => describeDisconnectedStores(state, count),
       },
     ),
+  // A removal can be cancelled only until PD has moved the store's last region, which takes seconds for a small store.
+  isDefinite: ({ vitals }, target) =>
+    vitals.stores.some(({ name, pd }) => name === target && pd.known && pd.value?.state === 'Offline'),
 };
 
 const isMissingHeartbeats = (state: TikvState, store: Store): boolean => {

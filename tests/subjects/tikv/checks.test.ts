@@ -84,6 +84,15 @@ describe('a store', () => {
     ]);
   });
 
+  it.each([
+    ['Offline', true],
+    ['Disconnected', false],
+  ] as const)('that is %s has its failure confirmed at once: %s', (state, isDefinite) => {
+    const check = TIKV.checks.find(({ name }) => name === 'store-up');
+    const cluster = withStore(healthy(), 'tikv-2', { pd: pdStore('3', { state }) });
+    expect(check?.isDefinite?.(cluster, 'tikv-2')).toBe(isDefinite);
+  });
+
   it('is treated as removed when PD no longer lists it in an external cluster, unlike in the lab', () => {
     const gone = withStore(healthy(), 'tikv-2', { pd: fact(null), clientPort: NO_RESPONSE });
     expect(listFailures({ ...gone, units: [] })).toEqual([]);
