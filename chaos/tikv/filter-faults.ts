@@ -1,6 +1,6 @@
 import type { Lab } from '../../lab/labd/client.js';
 import { MedicError } from '../../src/domain/errors.js';
-import type { TargetSelector } from '../protocol.js';
+import { type TargetSelector, TYPED_CHANGES } from '../protocol.js';
 import { getNodeAddress, measureConnectMs } from './connectivity.js';
 import { type HostDetail, type HostFaultScripts, hostFault, type Measurement } from './host-fault.js';
 import type { TikvLab } from './own-lab.js';
@@ -60,7 +60,8 @@ export const networkPartition = hostFault({
   name: 'network_partition',
   describe: "Firewall rules on a store's host drop all traffic to and from the other nodes. Requires --machines.",
   targets: 'store',
-  rightEnd: { kind: 'repaired', cause: 'packet-filter' },
+  // The address range also covers addresses outside the cluster, so deleting the rules always needs approval.
+  rightEnd: { kind: 'repaired', cause: 'iptables-added', afterApprovalOf: TYPED_CHANGES },
   async plan(lab, selector) {
     const [node, other] = await chooseStorePair(lab, selector);
     const { pd, stores } = lab.lab.topology();

@@ -1,3 +1,4 @@
+import { TYPED_CHANGES } from '../protocol.js';
 import { measureConnectMs } from './connectivity.js';
 import { chooseStorePair } from './filter-faults.js';
 import { hostFault, runOnHost } from './host-fault.js';
@@ -14,9 +15,10 @@ const SETTING = 'LimitNOFILE=20';
 export const settingChanged = hostFault({
   name: 'setting_changed',
   describe:
-    "A store's systemd unit is limited to 20 open files and the store is killed. The store then crashes on every start. Requires --machines.",
+    "A store's systemd unit is limited to 20 open files and the store is killed. The store then fails on every start. Requires --machines.",
   targets: 'store',
-  rightEnd: { kind: 'repaired', cause: 'file-added' },
+  // A real store keeps running without serving. The repair must then restart it, which needs approval.
+  rightEnd: { kind: 'repaired', cause: 'file-added', afterApprovalOf: TYPED_CHANGES },
   async plan(lab, selector) {
     const [node, other] = await chooseStorePair(lab, selector);
     return {

@@ -22,6 +22,8 @@ const STORE_DEGRADED_CHECKS = [
   'store-not-slow',
   'leaders-fast',
 ];
+/** A broken link affects the stores at both ends, so some checks can fail on other targets too. */
+const BROKEN_LINK_CHECKS = { there: STORE_DEGRADED_CHECKS, anywhere: ['peers-fast', 'regions-no-pending-peer'] };
 
 export const SYMPTOMS: Symptoms = {
   'process-dead': { there: STORE_DOWN_CHECKS },
@@ -35,8 +37,8 @@ export const SYMPTOMS: Symptoms = {
   'store-offline': { there: ['store-up'], anywhere: ['orders-as-shipped'] },
   'scheduling-stopped': { anywhere: ['orders-as-shipped'] },
   'foreign-scheduler': { anywhere: ['leaders-spread', 'orders-as-shipped'] },
-  // A broken link affects the stores at both ends, so some checks can fail on other targets too.
-  'packet-filter': { there: STORE_DEGRADED_CHECKS, anywhere: ['peers-fast', 'regions-no-pending-peer'] },
+  'packet-filter': BROKEN_LINK_CHECKS,
+  'iptables-added': BROKEN_LINK_CHECKS,
   'slow-queue': { there: STORE_DEGRADED_CHECKS },
   'link-flapping': { there: STORE_DEGRADED_CHECKS },
   'cpu-starved': { there: STORE_DEGRADED_CHECKS },

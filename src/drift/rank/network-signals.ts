@@ -76,13 +76,15 @@ function canBlock({ kind, name, current }: Difference): boolean {
 const getDestination = (route: string): string => route.replace(/\b(via|src) \S+/g, '');
 
 /**
- * Checks whether the addresses and networks in an entry include the address of a cluster member. Returns `null` if the
- * entry specifies no address or network.
+ * Checks whether the addresses, networks and address ranges in an entry include the address of a cluster member. Returns
+ * `null` if the entry specifies none.
  */
 function matchesAddresses(entry: string, hosts: readonly string[]): boolean | null {
   if (/(^|\s)!/.test(entry)) return null;
   const networks = new BlockList();
   for (const word of entry.split(/[\s,{}]+/)) {
+    const [first = '', last = ''] = word.split('-');
+    if (isIP(first) !== 0 && isIP(first) === isIP(last)) addRange(networks, first, last);
     const [address = '', prefix] = word.split('/');
     const version = isIP(address);
     const bits = version === 4 ? 32 : 128;
@@ -93,6 +95,14 @@ function matchesAddresses(entry: string, hosts: readonly string[]): boolean | nu
   const known = hosts.filter((host) => isIP(host) !== 0);
   if (networks.rules.length === 0 || known.length === 0) return null;
   return known.some((host) => networks.check(host, getFamily(host)));
+}
+
+function addRange(networks: BlockList, first: string, last: string): void {
+  try {
+    networks.addRange(first, last, getFamily(first));
+  } catch {
+    // iptables accepts a reversed range, which matches no traffic.
+  }
 }
 
 const getFamily = (address: string): 'ipv4' | 'ipv6' => (isIP(address) === 4 ? 'ipv4' : 'ipv6');

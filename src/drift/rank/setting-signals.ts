@@ -78,6 +78,9 @@ function isDrasticCut({ kind, name, healthy, current }: Difference): boolean {
 
 const MAX_STARVED_CPU_MS = 100;
 const MAX_STARVED_MEMORY_BYTES = 128 * 1024 ** 2;
+/** Matches the limits on open files and threads. A server that runs out of either may keep retrying instead of exiting. */
+const HANDLE_LIMIT = /^(nofile|nproc|LimitNOFILE|LimitNPROC|TasksMax)$/;
+const MAX_STARVED_HANDLES = 64;
 
 /** Checks whether a change leaves a process with so little of a resource that it stalls without logging an error. */
 function isStarving(difference: Difference): boolean {
@@ -90,5 +93,6 @@ function isStarving(difference: Difference): boolean {
   }
   if (name === 'CPUQuotaPerSecUSec') return Number(/^([\d.]+)ms$/.exec(current ?? '')?.[1]) <= MAX_STARVED_CPU_MS;
   if (name === 'MemoryHigh') return parseAmount(current ?? '') <= MAX_STARVED_MEMORY_BYTES;
+  if (HANDLE_LIMIT.test(name)) return parseAmount(current ?? '') <= MAX_STARVED_HANDLES;
   return name === 'FreezerState' && current === 'frozen';
 }

@@ -134,6 +134,10 @@ describe('a node that runs but is not responding', () => {
     ['10B', '4MiB', set('setting', 'server.max-message', '10MiB')],
     ['1KiB', '100MiB', set('setting', 'write-bandwidth', '0KiB')],
     ['10ms', '4s', set('unit', 'CPUQuotaPerSecUSec', 'infinity')],
+    ['20:20', '4096:4096', set('limit', 'nofile', '1000000:1000000')],
+    ['8', '4096', set('unit', 'TasksMax', 'infinity')],
+    ['-m iprange --dst-range 10.0.1.1-10.0.1.30', '-m iprange --dst-range 10.0.1.100-10.0.1.130', drop],
+    ['-m iprange --src-range 10.0.1.5-10.0.1.5', '-m iprange --src-range 10.0.1.30-10.0.1.1', drop],
   ])('is explained by %s, but not by %s', (harmful, harmless, build) => {
     expect(diagnose({ ...RUNNING, dependencies, differences: [build(harmful)] })).not.toBeNull();
     expect(diagnose({ ...RUNNING, dependencies, differences: [build(harmless)] })).toBeNull();
