@@ -6,6 +6,7 @@ import type { HypothesisStatus } from '../domain/diagnosis/hypothesis.js';
 import type { Conclusion } from '../domain/diagnosis/next-step.js';
 import type { Probe } from '../domain/diagnosis/probe.js';
 import type { Call } from '../domain/diagnosis/query.js';
+import type { FactKind } from '../domain/drift/comparison.js';
 import type { EvidenceId, Instant, Target } from '../domain/ids.js';
 import type { Violation } from '../domain/monitor/violation.js';
 
@@ -51,6 +52,11 @@ export interface CandidateCause<P> {
    * competing explanations.
    */
   readonly explainsOthers?: true;
+  /**
+   * The kinds of change on the target, such as `iptables`, that this cause's repair reverts. If the cause returns after
+   * its repair, Medic does not propose reverting such a change again under another name.
+   */
+  readonly reverts?: readonly FactKind[];
   /** The way the ticket ends if this cause is confirmed and needs no repair. */
   readonly outcome?: CandidateOutcome;
 }

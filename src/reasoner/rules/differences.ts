@@ -2,7 +2,7 @@ import { formatCause } from '../../domain/diagnosis/cause.js';
 import type { HypothesisUpdate } from '../../domain/diagnosis/hypothesis.js';
 import type { NextStep } from '../../domain/diagnosis/next-step.js';
 import type { ReasonerInput } from '../../domain/diagnosis/reasoner-input.js';
-import { type Comparison, getDifferenceKey } from '../../domain/drift/comparison.js';
+import { type Comparison, type Difference, getDifferenceKey } from '../../domain/drift/comparison.js';
 import { getComparison } from '../../domain/drift/recorded.js';
 import type { Target } from '../../domain/ids.js';
 import { buildDifferenceCandidate, DIFFERENCE_CONFIDENCE } from '../../drift/rules/candidates.js';
@@ -48,7 +48,8 @@ export function addDifference<P>(
     const { comparison } = recorded;
     const suspects =
       node === affected ? chooseSuspects(comparison, reasonerInput) : listNetworkSuspects(comparison, addresses);
-    return buildDifferenceCandidate<P>(recorded, suspects) ?? [];
+    const unclaimed = suspects.filter(([{ difference }]) => !isRevertedByKnownRepair(difference, node, known));
+    return buildDifferenceCandidate<P>(recorded, unclaimed) ?? [];
   });
   const tried = new Set(
     reasonerInput.proposals.flatMap(({ cause, end }) =>
@@ -65,6 +66,12 @@ export function addDifference<P>(
   const rest = known.filter((other) => formatCause(other.candidate.cause) !== formatCause(candidate.cause));
   return [...assessCandidates([preferAction(candidate, actions, facts)], facts), ...rest.map(rankBelowDifference)];
 }
+
+const isRevertedByKnownRepair = <P>({ kind }: Difference, node: Target, known: Hypotheses<P>): boolean =>
+  known.some(
+    ({ candidate: { cause, reverts }, assessment }) =>
+      assessment.status === 'supported' && cause.target === node && reverts?.includes(kind),
+  );
 
 const MAX_EXPLAINED_CONFIDENCE = 0.95;
 
@@ -175,7 +182,9 @@ export function listUnexplained<P>(
   { facts, affected: node }: DifferenceInput<P>,
 ): NextStep {
   if (node === null) return step;
-  const { differences = [] } = getComparison(facts, node)?.comparison ?? {};
+  const differences = (getComparison(facts, node)?.comparison.differences ?? []).filter(
+    (difference) => !isRevertedByKnownRepair(difference, node, hypotheses),
+  );
   if (
     step.kind !== 'escalate' ||
     differences.length === 0 ||

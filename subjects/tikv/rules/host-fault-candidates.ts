@@ -1,4 +1,5 @@
 import type { ShellCall } from '../../../src/domain/diagnosis/query.js';
+import type { FactKind } from '../../../src/domain/drift/comparison.js';
 import type { Target } from '../../../src/domain/ids.js';
 import type { Assessment, CandidateCause, RepairPlan } from '../../../src/subject/diagnosis-rule.js';
 import { buildFirewallJobsQuery, buildHostStateQuery, buildNftQuery } from '../../shared/host-diagnostics/state.js';
@@ -112,6 +113,11 @@ const HOST_FAULT_LABELS: Readonly<
   },
 };
 
+const REVERTED_CHANGES: Readonly<Record<HostFaultKind, readonly FactKind[]>> = {
+  'packet-filter': ['iptables', 'nftables'],
+  'slow-queue': ['qdisc'],
+};
+
 const MAX_FILES_SHOWN = 3;
 const MAX_HOST_FAULTS_SHOWN = 3;
 
@@ -153,7 +159,9 @@ function buildHostFaultCandidate(
       const because = describeHostFaults(kind, now) + by;
       return supported(0.97, because, { for: [...ids, by === '' ? null : (owner?.evidence.id ?? null)] });
     },
-    ...(found.length > 0 && found.every(({ removal }) => removal) ? { repair: planRemoval(kind, found) } : {}),
+    ...(found.length > 0 && found.every(({ removal }) => removal)
+      ? { repair: planRemoval(kind, found), reverts: REVERTED_CHANGES[kind] }
+      : {}),
   };
 }
 
