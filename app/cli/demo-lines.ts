@@ -26,7 +26,7 @@ export interface Heading {
   readonly reasoner: string;
 }
 
-/** Prints a heading such as `medic 0.1.0 · instance .medic · profile fast · reasoner rules (no ANTHROPIC_API_KEY)`. */
+/** Prints a heading such as `medic 0.2.0 · instance .medic · profile fast · reasoner rules (no ANTHROPIC_API_KEY)`. */
 export function printHeading({ home, profile, reasoner }: Heading, screen: Screen): void {
   const text = `${VERSION} · instance ${home} · profile ${profile} · reasoner ${reasoner}`;
   if (!screen.isTty) return createLinePrinter(screen)('medic', text);

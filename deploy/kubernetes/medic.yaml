@@ -112,7 +112,7 @@ spec:
         seccompProfile: { type: RuntimeDefault }
       containers:
         - name: medic
-          image: "medic:0.1.0"
+          image: "medic:0.2.0"
           imagePullPolicy: IfNotPresent
           args: [up, --metrics-port, "9464"]
           env:
