@@ -4,7 +4,15 @@ import type { EvidenceId } from '../../../../src/domain/ids.js';
 import { createRulesReasoner } from '../../../../src/reasoner/rules.js';
 import { firstAttempt } from '../../../support/first-attempt.js';
 import { added, CONFIG, comparisonWith, edited, fatal } from '../../drift/comparisons.js';
-import { buildCandidate, buildInput, buildQueryEvidence, type Lamps, STATE_EVIDENCE_ID, supported } from './lamps.js';
+import {
+  buildCandidate,
+  buildInput,
+  buildQueryEvidence,
+  type Lamps,
+  REPAIR_PLAN,
+  STATE_EVIDENCE_ID,
+  supported,
+} from './lamps.js';
 
 describe('a process that exits without a message', () => {
   const engine = createRulesReasoner<Lamps>({
@@ -125,4 +133,28 @@ it.each([
   const body = async (id: EvidenceId) => JSON.stringify(id === STATE_EVIDENCE_ID ? { lit: 'some' } : comparison);
   const { nextStep } = await engine.reason(buildInput({ evidence }), { body, attempt: firstAttempt() });
   expect(nextStep.proposal.steps.map(({ kind }) => kind)).toEqual(kinds);
+});
+
+it.each([
+  ['the same kind of change is escalated', added('iptables', '-t filter -A INPUT -s 10.0.1.5/32 -j DROP'), 'escalate'],
+  ['another kind of change is reverted', added('route', 'prohibit 10.0.1.5'), 'propose'],
+])('when a cause remains after its repair, %s', async (_, difference, kind) => {
+  const filter = buildCandidate('filter', supported, { queries: [], repair: REPAIR_PLAN, reverts: ['iptables'] });
+  const engine = createRulesReasoner<Lamps>({
+    rules: [{ name: 'dark', matches: () => 'lamp-1', candidates: () => [filter] }],
+    checks: [],
+    rulesVersion: 'lamps-1',
+    tools: ['diff'],
+    nodes: () => [{ name: 'lamp-1' }],
+  });
+  const comparison = comparisonWith({ node: 'lamp-1', process: 'running', differences: [difference] });
+  const input = buildInput({
+    evidence: [buildQueryEvidence(2, buildDiffCall('lamp-1'), { exit: 200 })],
+    proposals: [{ number: 1, cause: filter.cause, end: 'ran', note: '' }],
+  });
+  const { nextStep } = await engine.reason(input, {
+    body: async () => JSON.stringify(comparison),
+    attempt: firstAttempt(),
+  });
+  expect(nextStep.kind).toBe(kind);
 });
