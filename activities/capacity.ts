@@ -57,8 +57,8 @@ function isCapacityStep({ subjectContext, rules, step, sick }: StepCapacityInput
 
 /**
  * Says whether other causes must be ruled out before a step may run: always, only if the step's target is healthy, or
- * never (`null`). The command classifier and the catalogue action can each set this requirement, and the stricter one
- * applies.
+ * never (`null`). The command classifier and the action's definition can each set this requirement, and the stricter
+ * one applies.
  */
 function classifyCapacity({ subject }: SubjectContext, step: Step, kind: CommandClass): Capacity | null {
   const action = subject.actions.find(({ name }) => name === step.action)?.capacity;
@@ -70,7 +70,7 @@ const hasUnknownImpact = (kind: CommandClass): boolean => kind.kind === 'mutate'
 
 /**
  * Returns the targets that a step affects, according to the command classifier. If the classifier cannot determine all
- * of them, the target that the reasoner named is added.
+ * of them, the target that the plan gives for the step is added.
  */
 function listAffectedTargets({ target }: Step, kind: CommandClass): readonly Target[] {
   if (kind.kind !== 'mutate') return [target];

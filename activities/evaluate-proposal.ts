@@ -57,7 +57,7 @@ export interface PolicyActivityDeps extends PolicyDecisionDeps {
 }
 
 /**
- * Creates the activity that expands the reasoner's draft steps into runnable steps and evaluates them against the
+ * Creates the activity that expands a plan's draft steps into runnable steps and evaluates them against the
  * current policy and a fresh cluster state.
  */
 export function createPolicyActivities(deps: PolicyActivityDeps): PolicyActivities {
@@ -202,10 +202,10 @@ function buildPolicyInputs(
   return Promise.all(steps.map((step) => buildPolicyInput(deps, context, { ...rest, step, cause: proposal.cause })));
 }
 
-/** Timeout for an ad hoc call. Catalogue actions define their own. */
+/** Timeout for an ad hoc call. Predefined actions set their own. */
 const CALL_TIMEOUT_MS = 30_000;
 
-/** Converts a draft to a step. Returns `null` if the action is not in the catalogue. */
+/** Converts a draft to a step. Returns `null` if the draft names an unknown action. */
 function toStep(
   { subject }: SubjectContext,
   { clusterState }: ObservedState,

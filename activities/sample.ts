@@ -22,7 +22,7 @@ export interface SampleDeps {
 
 /**
  * Creates the activity that takes one verification sample. The sample relies on Medic's own client for the service and
- * on the host's process status, never on the reasoner.
+ * on the host's process status, never on the model or the rules.
  */
 export function createSampleActivities({
   subjectContexts,

@@ -31,8 +31,9 @@ const HEALTHY_AFTER_MS = 10 * 60_000;
 const ROUTINE_REPORTS_PER_SECOND = 2;
 
 /**
- * Creates a function that sends findings to the dispatcher when they change, and periodically as a keep-alive. The
- * function returns whether it sent a report. A failed report is retried with the next sample.
+ * Creates a function that sends findings to the dispatcher (the workflow that opens tickets) when they change, and
+ * periodically as a keep-alive. The function returns whether it sent a report. A failed report is retried with the next
+ * sample.
  */
 export function createReporter(
   { dispatcher, now, warn, subjectContexts }: ReporterDeps,

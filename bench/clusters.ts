@@ -12,9 +12,9 @@ import { type SyntheticCluster, startSyntheticCluster, type Traffic } from './sy
 import { startWorkerFleet, type WorkerFleet } from './worker-fleet.js';
 
 /*
- * Measures one Medic monitoring many external clusters: the cost while they are healthy, and the behaviour when all of
- * them lose a store at once. The clusters are simulators that generate responses from the numbers of stores and
- * regions.
+ * Measures one Medic instance monitoring many external clusters: the cost while they are healthy, and the behaviour
+ * when all of them lose a store at once. The clusters are simulators that generate responses from the numbers of stores
+ * and regions.
  *
  *     node dist/bench/clusters.js  # 50, 100, 200 and 500 clusters of 3 stores, in turn
  *     node dist/bench/clusters.js --clusters 500 --workers 2 --add  # two workers; adds to the results file
@@ -107,7 +107,7 @@ const getBounds = ({ clusters }: FleetSize) => ({
   ...(clusters === 1 && { workerPercent: MAX_WORKER_CPU_PERCENT }),
 });
 
-/** Runs the benchmark for one fleet size, from starting a fresh Medic until every cluster has a ticket. */
+/** Runs the benchmark for one fleet size, from starting a fresh Medic instance until every cluster has a ticket. */
 async function measureSize(size: FleetSize, calmMs: number) {
   const clusters = await Promise.all(
     Array.from({ length: size.clusters }, (_, id) => startSyntheticCluster({ id, ...size })),

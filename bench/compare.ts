@@ -14,7 +14,8 @@ import { measureObserve } from './compare/observe.js';
  *
  *     node dist/bench/compare.js --against DIR [--parts start,observe,proposal] [--runs 3] [--out FILE] [--note TEXT]
  *
- * The part `proposal` needs root, because it runs lab machines. The results file keeps the parts that are not run.
+ * The part `proposal` needs root, because it runs test hosts in local Linux containers. The results file keeps the
+ * parts that are not run.
  */
 
 const PARTS: Readonly<Record<string, (checkouts: Checkouts) => Promise<Figures>>> = {

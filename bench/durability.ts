@@ -7,8 +7,9 @@ import { type MedicHarness, withMedic } from './durability/medic-harness.js';
 import { OUTAGES, type OutageResult, runOutageTrial } from './durability/outages.js';
 
 /*
- * Runs a complete Medic through mid-ticket outages that outlast all of its timeouts. It freezes Temporal, then the
- * worker, then everything including the lab, as on a sleeping laptop. The last outage lasts 40% of `--minutes`.
+ * Runs a complete Medic instance through mid-ticket outages that outlast all of its timeouts. It freezes Temporal, then
+ * the worker, then everything including the simulated cluster, as on a sleeping laptop. The last outage lasts 40% of
+ * `--minutes`.
  *
  *     node dist/bench/durability.js [--minutes 5] [--only temporal,worker,sleep] [--out FILE] [--note TEXT]
  *

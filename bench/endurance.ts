@@ -12,8 +12,8 @@ import { type Incident, runIncident } from './endurance/incident.js';
 import { readUsage, type Usage } from './endurance/usage.js';
 
 /*
- * Runs one Medic for hours against the simulated TiKV lab, with real timers, client load and a fault every few minutes.
- * It records memory, open files, history sizes and disk use before each fault, to show whether they level off.
+ * Runs one Medic instance for hours against the simulated TiKV lab, with real timers, client load and a fault every few
+ * minutes. It records memory, open files, history sizes and disk use before each fault, to show whether they level off.
  *
  *     node dist/bench/endurance.js [--minutes 120] [--every-minutes 4] [--out FILE] [--note TEXT]
  *

@@ -12,7 +12,7 @@ import { compiledFile } from '../src/util/package-root.js';
 import { isNoWorse, type MemoryRow } from './memory-table.js';
 
 /*
- * Measures the benefit of incident memory by running each fault three times, each in a new lab.
+ * Measures the benefit of incident memory by running each fault three times, each in a new test cluster.
  *
  * - `first` has no memory.
  * - `again` has the post-mortem from the first run.
@@ -30,8 +30,8 @@ const PORTABLE_FAULTS = [
   ...['store_limit_strangled', 'leader_concentration', 'leader_concentration_grant', 'leader_concentration_weight'],
 ];
 /**
- * Maximum attempts per run. On a busy machine a lab can fail before a ticket opens, which is unrelated to incident
- * memory.
+ * Maximum attempts per run. On a busy machine a test cluster can fail before a ticket opens, which is unrelated to
+ * incident memory.
  */
 const MAX_ATTEMPTS = 4;
 
@@ -98,7 +98,7 @@ interface RunResult {
 }
 
 /**
- * Runs a fault, retrying if the lab fails before a ticket opens.
+ * Runs a fault, retrying if the test cluster fails before a ticket opens.
  *
  * @param known - The only post-mortem available to the run, or `null` for none.
  */
@@ -112,7 +112,7 @@ async function runWithRetries(wanted: RunOptions, known: string | null): Promise
   }
 }
 
-/** Runs a fault in a new lab. Returns an error message if it fails before a ticket opens. */
+/** Runs a fault in a new test cluster. Returns an error message if it fails before a ticket opens. */
 async function runOnce({ fault, profile }: RunOptions, known: string | null): Promise<RunResult | string> {
   const home = mkdtempSync(join(tmpdir(), 'medic-memory-'));
   const [folder, summary] = [join(home, 'knowledge', 'post-mortems'), join(home, 'summary.json')];

@@ -26,7 +26,7 @@ const countRunnableTasks = (): number =>
   Number.parseInt(readFileSync('/proc/loadavg', 'utf8').split(' ')[3] ?? '0', 10);
 
 /*
- * Runs a complete Medic against a healthy lab under load and checks for false tickets.
+ * Runs a complete Medic instance against a healthy test cluster under load and checks for false tickets.
  *
  * A health check is allowed to open tickets only once it has run for 30 minutes without a false violation. Other checks
  * only provide evidence. A separate observer evaluates these evidence-only checks with the monitor's grace period.
@@ -37,15 +37,15 @@ const countRunnableTasks = (): number =>
  *
  *     node dist/bench/soak.js [--minutes 30] [--ops 50] [--load N] [--profile fast|real] [--out FILE] [--note TEXT]
  *
- * `--load` holds the machine at that load average once the lab is healthy. Exits with 1 if a ticket opens, a check that
- * can open tickets has an active violation, or the approval facts change.
+ * `--load` holds the machine at that load average once the cluster is healthy. Exits with 1 if a ticket opens, a check
+ * that can open tickets has an active violation, or the approval facts change.
  */
 
 const REGIONS = 24;
 const POLL_MS = 500;
 const HEALTHY_TIMEOUT_MS = { fast: 60_000, real: 300_000 };
 
-/** Statistics collected from the monitor and the dispatcher. */
+/** Statistics collected from the monitor and the workflow that opens tickets. */
 interface SoakStats {
   polls: number;
   /** Number of polls in which a check was failing but still within its grace period. */
@@ -169,7 +169,10 @@ async function pollStats(running: RunningMedic, seen: SoakStats): Promise<void> 
 const queryDispatcherState = (running: RunningMedic): Promise<DispatcherState> =>
   running.client.workflow.getHandle(getDispatcherId('tikv')).query<DispatcherState>(QUERIES.desk);
 
-/** Waits until the dispatcher reports that every health check that can open a ticket has been evaluated and passes. */
+/**
+ * Waits until the dispatcher (the workflow that opens tickets) reports that every health check that can open a ticket
+ * has been evaluated and passes.
+ */
 async function waitUntilHealthy(running: RunningMedic, withinMs: number): Promise<void> {
   const ticketingCheckCount = TIKV.checks.filter((i) => i.use === 'files').length;
   const until = Date.now() + withinMs;

@@ -15,9 +15,9 @@ import { createRedisObserver } from '../subjects/redis/observe/observer.js';
 import { startSyntheticCluster } from './synthetic-cluster.js';
 
 /*
- * Runs one Medic against TiKV and Redis at once. Measures the cost of monitoring a healthy Redis, and checks that each
- * service gets a ticket when both lose a node. Redis is real, has a replica and Sentinels, and backs a busy rate
- * limiter. TiKV is a lightweight simulator that generates responses from the numbers of stores and regions.
+ * Runs one Medic instance against TiKV and Redis at once. Measures the cost of monitoring a healthy Redis, and checks
+ * that each service gets a ticket when both lose a node. Redis is real, has a replica and Sentinels, and backs a busy
+ * rate limiter. TiKV is a lightweight simulator that generates responses from the numbers of stores and regions.
  *
  *     node dist/bench/two-services.js [--out FILE] [--note TEXT]
  *

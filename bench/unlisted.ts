@@ -11,8 +11,8 @@ import { runTrial, type TrialResult } from './unlisted/trial.js';
 
 /*
  * Measures how Medic handles faults that none of its rules, playbooks or prompts name. Each fault is injected into an
- * unused node of a cluster on lab machines, so this needs root. Without `--pd-server` and `--tikv-server`, PD and TiKV
- * are simulated.
+ * unused node of a cluster on test hosts (local Linux containers), so this needs root. Without `--pd-server` and
+ * `--tikv-server`, PD and TiKV are simulated.
  *
  *     node dist/bench/unlisted.js bench/unlisted/held-out-1.yaml --pd-server FILE --tikv-server FILE
  *         [--reasoner rules|claude] [--only NAME,NAME] [--parallel 1] [--out FILE]
@@ -49,7 +49,8 @@ async function runClusters(): Promise<void> {
 }
 
 /**
- * Starts a cluster and injects one fault per node, in turn. Stops early if a trial fails or leaves its fault behind.
+ * Starts a cluster and injects one fault per node, in turn. Stops early if the test of a fault fails or leaves that
+ * fault in place.
  */
 async function runCluster(first: UnlistedFault): Promise<void> {
   let fault: UnlistedFault | undefined = first;

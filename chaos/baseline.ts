@@ -6,10 +6,10 @@ const SETTLE_TIMEOUT_MS = 30_000;
 const POLL_INTERVAL_MS = 100;
 
 /**
- * Returns a snapshot of the lab once it has recovered from the previous fault. Later snapshots are compared with this
- * one, so it must not capture a transient state, such as a replica that has started to move or a recovered store that
- * PD briefly marks as `Disconnected`. To rule that out, snapshots are taken both before and after the lab reports that
- * it is healthy and idle, and they must be equal.
+ * Returns a snapshot of the lab (test cluster) once it has recovered from the previous fault. Later snapshots are
+ * compared with this one, so it must not capture a transient state, such as a replica that has started to move or a
+ * recovered store that PD briefly marks as `Disconnected`. To rule that out, snapshots are taken both before and after
+ * the lab reports that it is healthy and idle, and they must be equal.
  */
 export async function takeBaseline(
   kind: Pick<LabType, 'snapshot' | 'isIdle'>,

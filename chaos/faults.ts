@@ -4,7 +4,7 @@ import type { LabSubjectType } from './lab-type.js';
 import { LAB_TYPES } from './labs.js';
 import type { Fault, Injection } from './protocol.js';
 
-/** A fault, and the type of service into whose labs it can be injected. */
+/** A fault, and the type of service into whose test clusters it can be injected. */
 export interface FoundFault {
   readonly fault: Fault;
   readonly type: LabSubjectType;

@@ -5,7 +5,7 @@ import type { KnownType, OpenDeps, OpenSubject } from '../src/subject/type.js';
 import type { Decoys, Lab, LabClients, LabOptions, LaunchedLab, LoadPattern } from './lab.js';
 import type { Fault, Symptoms } from './protocol.js';
 
-/** A service type for which Medic can create labs to practise on. */
+/** A service type for which Medic can create labs, which are local test clusters for fault injection. */
 export interface LabSubjectType extends KnownType {
   lab(): Promise<LabType>;
   /**

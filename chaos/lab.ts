@@ -2,8 +2,8 @@ import type { ProfileName } from '../src/domain/profile.js';
 import type { LabShape } from '../src/subject/onboarding.js';
 
 /**
- * A handle to one lab. Methods that contact the lab's daemon (labd) throw `MEDIC_LAB_NOT_RUNNING` if it is not
- * responding.
+ * A handle to one lab (a local test cluster). Methods that contact the lab's daemon (labd) throw
+ * `MEDIC_LAB_NOT_RUNNING` if it is not responding.
  */
 export interface Lab {
   readonly dir: string;
@@ -58,7 +58,7 @@ export interface RequestStats {
   readonly wrong?: readonly string[];
 }
 
-/** Client applications that use a lab's service continuously during a trial. */
+/** Client applications that use the test cluster continuously while a fault is injected and repaired. */
 export interface LabClients {
   /** Returns the statistics since the previous call. */
   takeStats(): Promise<RequestStats>;

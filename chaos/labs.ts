@@ -3,7 +3,10 @@ import { TIKV_TYPE } from '../subjects/tikv/type.js';
 import type { Lab } from './lab.js';
 import type { LabSubjectType } from './lab-type.js';
 
-/** The service types that have a lab. The first is the default. Each lab's code is loaded only when it is used. */
+/**
+ * The service types that have a lab (a local test cluster). The first is the default. Each lab's code is loaded only
+ * when it is used.
+ */
 export const LAB_TYPES: readonly [LabSubjectType, ...LabSubjectType[]] = [
   {
     ...TIKV_TYPE,

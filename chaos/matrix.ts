@@ -7,7 +7,7 @@ import { pollUntil } from './poll-until.js';
 import type { Fault, Injection } from './protocol.js';
 import { healInjection, injectFault } from './run.js';
 
-/** Result of testing one fault on a healthy lab with no operator. */
+/** Result of injecting and removing one fault on a healthy test cluster, with nothing else repairing it. */
 export interface MatrixRow {
   readonly fault: string;
   readonly target: string;

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import type { Fault } from './protocol.js';
 
-/** The control case, which injects no fault. Anything that is detected in such a trial is a false positive. */
+/** The control case, which injects no fault. Anything that is detected in this case is a false positive. */
 export const none: Fault<Record<string, never>> = {
   name: 'none',
   describe: 'Injects no fault, as a control. No ticket should be opened.',

@@ -3,7 +3,8 @@ import type { Lab } from './lab.js';
 import type { ChaosLab } from './protocol.js';
 
 /**
- * Opens a lab after verifying that Medic created it. This is the only way for fault injection code to access a lab.
+ * Opens a lab (a local test cluster) after verifying that Medic created it. This is the only way for fault injection
+ * code to access a lab.
  *
  * The directory must contain Medic's marker. The daemon on the lab's port must accept the lab's token and report that
  * it serves this exact directory.

@@ -51,9 +51,9 @@ export interface HealResult {
 export const TYPED_CHANGES = 'typed-changes';
 
 /**
- * Expected outcome of a fault's ticket when Medic operates the lab. `cause` is the cause that the ticket must diagnose.
- * It may include a target after a slash, as in `pd-quorum-lost/pd`. If it does not, as in `process-dead`, the fault's
- * own target is expected.
+ * Expected outcome of a fault's ticket when Medic handles the fault. `cause` is the cause that the ticket must
+ * diagnose. It may include a target after a slash, as in `pd-quorum-lost/pd`. If it does not, as in `process-dead`, the
+ * fault's own target is expected.
  */
 export type ExpectedOutcome =
   /**

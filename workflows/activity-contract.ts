@@ -41,7 +41,7 @@ import type { CampaignTally, Decision, TicketTimes } from './contract.js';
 export interface WatchActivities {
   /**
    * Samples the subject until the activity is cancelled or has taken its configured number of samples. Reports to the
-   * dispatcher when the findings change, and periodically.
+   * dispatcher (the workflow that opens tickets) when the findings change, and periodically.
    *
    * @returns The worker's configured heartbeat timeout if it differs from this activity's. The monitor workflow then
    *   uses it for later `watch` activities.
@@ -107,7 +107,7 @@ export interface TicketNotice {
 
 export interface TurnOpened {
   readonly run: string;
-  /** The subject's other open tickets. Empty if the dispatcher does not respond. */
+  /** The subject's other open tickets. Empty if the dispatcher (the workflow that opens tickets) does not respond. */
   readonly others: readonly OtherTicket[];
 }
 

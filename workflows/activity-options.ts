@@ -123,8 +123,8 @@ export const selectPolicyActivities = (drafts: readonly StepDraft[]): typeof pol
   drafts.some(({ kind }) => kind === 'patch') ? patchPolicyActivities : policyActivities;
 
 /**
- * Reasoner calls. A model call can take minutes, and one reasoner result can need up to twelve calls. Retries are
- * limited so that the ticket reports a model outage instead of waiting indefinitely.
+ * Calls to the model or the rules. A model call can take minutes, and one investigation round can need up to twelve
+ * calls. Retries are limited so that the ticket reports a model outage instead of waiting indefinitely.
  */
 export const reasonerActivities = proxyActivities<ReasonerActivities>({
   startToCloseTimeout: '30m',

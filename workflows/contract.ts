@@ -165,18 +165,18 @@ export interface TicketTimes {
   /** Time after which an unanswered proposal expires. */
   readonly expireMs: number;
   /**
-   * Interval between lease requests while the dispatcher refuses the lease, for example because a change freeze applies
-   * to the subject.
+   * Interval between requests for the lease (the exclusive permission to act) while it is refused, for example because
+   * a change freeze applies to the subject.
    */
   readonly gateRetryMs: number;
-  /** Time for which the dispatcher may keep refusing the lease before the ticket is escalated. */
+  /** Time for which a ticket keeps requesting the lease before it is escalated. */
   readonly gateGiveUpMs: number;
   /**
    * Additional recipients to notify while there is no response, earliest first. If omitted, there is no escalation
    * chain.
    */
   readonly escalation?: readonly EscalationLevel[];
-  /** Delay before the first turn, used when many tickets open at once. If omitted, there is no delay. */
+  /** Delay before the first investigation round, used when many tickets open at once. If omitted, there is no delay. */
   readonly beginAfterMs?: number;
 }
 
@@ -226,7 +226,7 @@ export interface StopSignal {
 }
 
 /**
- * Payload of the dispatcher's `sighting` signal. Lists the symptoms that are new or more severe, and those that
+ * Payload of the `sighting` signal to a ticket. Lists the symptoms that are new or more severe, and those that
  * cleared.
  */
 export interface ViolationUpdate {
@@ -239,7 +239,7 @@ export interface ViolationUpdate {
   readonly mergeInto?: TicketId;
 }
 
-/** Payload of the `closed` signal from a ticket to its dispatcher. */
+/** Payload of the `closed` signal from a ticket to its dispatcher workflow. */
 export type TicketClosed = TicketClosure;
 
 export const MESSAGES = {
@@ -266,7 +266,7 @@ export const MESSAGES = {
   settle: 'settle',
 } as const;
 
-/** Signals to the dispatcher that a closed ticket was reset and is running again. */
+/** Signals to the dispatcher (the workflow that opens tickets) that a closed ticket was reset and is running again. */
 export type TicketReopened = TicketReopening;
 
 export const QUERIES = {
@@ -379,7 +379,10 @@ export interface DispatcherPort {
   release(input: { readonly subject: string } & LeaseRelease): Promise<void>;
   /** Counts the runs of an action on a target within a time window, across all tickets. */
   countRecentRuns(of: ActionRunFilter & { readonly subject: string }): Promise<number>;
-  /** Returns the subject's tickets whose workflows are running. Empty if the dispatcher does not respond. */
+  /**
+   * Returns the subject's tickets whose workflows are running. Empty if the dispatcher (the workflow that opens
+   * tickets) does not respond.
+   */
   listOpenTickets(subject: string): Promise<readonly OtherTicket[]>;
 }
 

@@ -56,9 +56,9 @@ function rejectPaidCall(): Promise<never> {
 }
 
 /**
- * A session that answers a user's questions about the monitored services. It works with or without a running Medic. Its
- * queries follow the same rules as those of a ticket investigation: they must be read-only, and each result is redacted
- * and used as evidence. Nothing is persisted.
+ * A session that answers a user's questions about the monitored services. It works with or without a running Medic
+ * instance. Its queries follow the same rules as those of a ticket investigation: they must be read-only, and each
+ * result is redacted and used as evidence. Nothing is persisted.
  */
 export interface Inquiry {
   readonly subjectContexts: SubjectContexts;
@@ -155,7 +155,8 @@ function createInquiry({ settings, ...deps }: InquiryDeps): Inquiry {
 }
 
 /**
- * Returns the settings of the Medic running in this home directory. If none is running, derives them from medic.yaml.
+ * Returns the settings of the Medic instance running in this home directory. If none is running, derives them from
+ * medic.yaml.
  */
 async function loadSettings({ home, configFile }: InquiryOptions): Promise<WorkerSettings> {
   const running = await readRunningSettings(home);

@@ -21,7 +21,7 @@ export interface Question {
   readonly subject: string;
   readonly text: string;
   readonly by: string;
-  /** Results of Medic's checks that the reasoner should know, one per line. */
+  /** Results of Medic's checks that the model or the rules should know, one per line. */
   readonly facts?: readonly string[];
 }
 
@@ -38,14 +38,14 @@ export interface Answer {
   readonly notChecked: readonly string[];
   readonly intent: Intent;
   /**
-   * Result of the quorum check, or `null` unless the question is about taking nodes out of service. The reasoner cannot
-   * influence this result.
+   * Result of the quorum check, or `null` unless the question is about taking nodes out of service. Neither the model
+   * nor the rules can influence this result.
    */
   readonly quorum: DisruptionCheck | null;
   readonly board: readonly Hypothesis[];
   /** The queries and their results, in order. */
   readonly queries: readonly Evidence[];
-  /** The reasoner's final step. It is never executed. */
+  /** The final step that the model or the rules chose. It is never executed. */
   readonly end: NextStep;
   readonly reasoner: string;
   readonly usd: number;
@@ -53,8 +53,8 @@ export interface Answer {
 
 const MAX_TURNS = 6;
 /**
- * The rule-based reasoner reserves its last few turns for finishing a ticket. A question does not need that reserve, so
- * the reasoner is told that it has this many more turns than it really has.
+ * The built-in rules reserve their last few turns (investigation rounds) for finishing a ticket. A question does not
+ * need that reserve, so the number of remaining turns is overstated by this amount.
  */
 const RESERVED_TURNS = 3;
 const QUESTION_BUDGET = { looks: 48, acts: 0, tokens: 200_000, usd: 1, wallMs: 300_000 };

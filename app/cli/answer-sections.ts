@@ -53,7 +53,7 @@ const NOT_UNDERSTOOD = [
 const isUnderstood = ({ intent, reasoner }: Answer): boolean => intent !== 'other' || reasoner !== 'rules';
 
 /**
- * Builds the opening sections of an answer. The reasoner's finding is normally shown as the answer. It is moved to a
+ * Builds the opening sections of an answer. The diagnosis is normally shown as the answer. It is moved to a
  * separate section if the question is about taking nodes out of service, or if the question was not understood.
  */
 function leadSections(answer: Answer): readonly Section[] {

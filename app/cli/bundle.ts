@@ -54,7 +54,7 @@ export const exportTicket = (
 
 /**
  * Implements `medic import FILE`. Adds an exported ticket to the archive in the home directory, where it can be read,
- * replayed and run through a reasoner again.
+ * replayed and diagnosed again.
  */
 export async function importBundle(file: string, { home }: BundleOptions, screen: Screen): Promise<number> {
   const bytes = await readFile(file).catch((failure: Error) => {

@@ -75,8 +75,8 @@ export function toTargetSelector({
 }
 
 /**
- * Implements `medic chaos matrix`. Injects, confirms and removes every fault on a fresh, dedicated lab with no Medic
- * running. Exits with 3 if any fault fails its checks.
+ * Implements `medic chaos matrix`. Injects, confirms and removes every fault on a fresh, dedicated lab that Medic is
+ * not monitoring. Exits with 3 if any fault fails its checks.
  */
 export async function matrix(
   { home, type: name, json, machines }: ChaosOptions & { readonly type: string; readonly machines?: boolean },

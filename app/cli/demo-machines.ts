@@ -12,7 +12,7 @@ import type { LinePrinter } from './demo-lines.js';
 import { machinesDir } from './lab-dir.js';
 import { loadMachinesType, type MachinesCliOptions, startMachines } from './lab-machines.js';
 
-/** The parts of a running Medic that a demo needs, for any kind of lab. */
+/** The parts of a running Medic instance that a demo needs, for any kind of lab. */
 export type RunningDemo = Pick<RunningMedic, 'home' | 'client' | 'labDir' | 'uiUrl' | 'webUrl' | 'metricsUrl' | 'stop'>;
 
 export interface MachineDemoOptions extends MachinesCliOptions {

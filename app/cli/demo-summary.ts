@@ -121,6 +121,6 @@ function isExpectedOutcome(end: DemoOutcome, { rightEnd, status }: DemoFacts): b
   return rightEnd.kind !== 'escalated' || isLikelyCause(status.belief, rightEnd.cause);
 }
 
-/** Checks whether the reasoner rated this cause as more likely than not. */
+/** Checks whether the model or the rules rated this cause as more likely than not. */
 const isLikelyCause = (belief: TicketStatus['belief'], cause: string): boolean =>
   belief !== null && belief.confidence > 0.5 && (belief.cause === cause || belief.cause.startsWith(`${cause}/`));

@@ -40,14 +40,14 @@ export async function labUp(
 
 export interface LabDownOptions {
   readonly home: string;
-  /** Stops the lab even if a running Medic is monitoring it. */
+  /** Stops the lab even if a running Medic instance is monitoring it. */
   readonly force?: boolean;
 }
 
 /**
  * Implements `medic lab down`. The lab's data is kept.
  *
- * @throws MedicError `MEDIC_LAB_IN_USE` if a running Medic uses the lab, unless forced.
+ * @throws MedicError `MEDIC_LAB_IN_USE` if a running Medic instance uses the lab, unless forced.
  */
 export async function labDown({ home, force }: LabDownOptions, screen: Screen): Promise<number> {
   const dir = standaloneLabDir(home);

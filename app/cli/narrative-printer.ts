@@ -17,7 +17,7 @@ export interface NarrativePrinterOptions {
   readonly start?: string;
   /** `brief` is for following a ticket live. `whole` includes all details. */
   readonly depth: 'brief' | 'whole';
-  /** Marks the start of each turn, which a `brief` timeline otherwise omits. */
+  /** Marks the start of each turn (investigation round), which a `brief` timeline otherwise omits. */
   readonly showsTurns?: boolean;
   /** If set, a terminal shows the commands available for this ticket whenever it needs a person. */
   readonly answerable?: { readonly id: TicketId; readonly home: string };

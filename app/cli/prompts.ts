@@ -25,8 +25,8 @@ type RerunOptions = ReasonerChoice & Pick<PromptsDiffOptions, 'home'>;
 type Row = TurnComparison & { readonly ticket: string };
 
 /**
- * Implements `medic prompts diff TICKET...`. Reruns the recorded turns of archived tickets with the current prompt, and
- * lists those where the next step would differ in kind or target. Exits with 3 if any does.
+ * Implements `medic prompts diff TICKET...`. Reruns the recorded turns (investigation rounds) of archived tickets with
+ * the current prompt, and lists those where the next step would differ in kind or target. Exits with 3 if any does.
  */
 export async function promptsDiff(
   tickets: readonly string[],

@@ -9,7 +9,7 @@ import { withSession } from './session.js';
 export interface ReplayCommandOptions {
   readonly home: string;
   readonly json?: boolean;
-  /** The last turn to print. Defaults to all turns. */
+  /** The last turn (investigation round) to print. Defaults to all turns. */
   readonly until?: number;
 }
 

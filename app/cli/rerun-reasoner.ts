@@ -34,7 +34,7 @@ export interface RerunReasonerOptions {
   readonly otherwise?: Reasoner;
 }
 
-/** The reasoner that reruns recorded turns outside a worker, and its settings. */
+/** The reasoner that reruns recorded turns (investigation rounds) outside a worker, and its settings. */
 export interface RerunReasoner {
   readonly reasoner: Reasoner;
   /**
@@ -44,7 +44,7 @@ export interface RerunReasoner {
   readonly promptSha: string;
   /** The primary model, or `null` if no model is used. */
   readonly model: string | null;
-  /** Number of attempts before a turn counts as failed. */
+  /** Number of attempts before an investigation round counts as failed. */
   readonly tries: number;
 }
 

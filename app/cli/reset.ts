@@ -13,7 +13,10 @@ export interface ResetOptions {
   readonly by?: string;
 }
 
-/** Implements `medic reset T --turn N --hint TEXT`. Redoes a turn with the current cluster state and the hint. */
+/**
+ * Implements `medic reset T --turn N --hint TEXT`. Redoes a turn (investigation round) with the current cluster state
+ * and the hint.
+ */
 export const reset = (text: string, { home, turn, hint, by }: ResetOptions, screen: Screen): Promise<number> =>
   withLiveSession(home, async ({ repository, client }) => {
     const id = await repository.resolve(text);

@@ -67,9 +67,9 @@ const getWorkerHealth = async (instance: RunningInstance | null) =>
   instance && fetchWorkerHealth(getMetricsUrl(instance));
 
 /**
- * Lists the running tickets, the dispatchers and the monitoring workers by asking Temporal directly. Used when the
- * local worker does not provide these lists. The client is imported lazily, because it takes a second to load. Returns
- * `null` if Temporal is not responding.
+ * Lists the running tickets, the dispatchers (the workflows that open tickets) and the monitoring workers by asking
+ * Temporal directly. Used when the local worker does not provide these lists. The client is imported lazily, because it
+ * takes a second to load. Returns `null` if Temporal is not responding.
  */
 async function queryTemporal(instance: RunningInstance, home: string, hasWorker: boolean) {
   const [{ connectClient }, { readWatchers }] = await Promise.all([

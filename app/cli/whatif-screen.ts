@@ -10,7 +10,7 @@ import { wrap } from './wrap.js';
 export interface WhatIfView extends WhatIfResult {
   /** Origin of the recorded ticket, such as the archive or a file. */
   readonly source: string;
-  /** The turn at which the what-if run starts. */
+  /** The turn (investigation round) at which the what-if run starts. */
   readonly at: number;
 }
 

@@ -39,8 +39,8 @@ export interface WhatIfCommandOptions {
   readonly set: readonly Replacement[];
   readonly answer: Decision['answer'] | null;
   /**
-   * The reasoner to use. If omitted, the recorded reasoner results are reused. For turns with no recorded result, the
-   * rule-based reasoner then takes over, but only if it also handled the original ticket.
+   * The reasoner to use. If omitted, the recorded reasoner results are reused. For turns (investigation rounds) with no
+   * recorded result, the rule-based reasoner then takes over, but only if it also handled the original ticket.
    */
   readonly reasoner?: WorkerSettings['reasoner'];
   readonly policy?: string;
@@ -58,9 +58,9 @@ export interface Replacement {
 }
 
 /**
- * Implements `medic whatif ID|FILE --at TURN`. Reruns a recorded ticket from a given turn with different inputs, and
- * reports where it diverges from the recording. Exits with 3 if it diverges. The subject is never changed, and is
- * queried only with `--live`.
+ * Implements `medic whatif ID|FILE --at TURN`. Reruns a recorded ticket from a given turn (investigation round) with
+ * different inputs, and reports where it diverges from the recording. Exits with 3 if it diverges. The subject is never
+ * changed, and is queried only with `--live`.
  */
 export async function runWhatIfCommand(what: string, options: WhatIfCommandOptions, screen: Screen): Promise<number> {
   if (options.reasoner) await selectReasoner(options);

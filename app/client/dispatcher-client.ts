@@ -21,7 +21,7 @@ import {
 
 /**
  * Ticket summaries are read only if the subject has at most this many open tickets. With more, reading every summary in
- * every turn would overload the Temporal server.
+ * every investigation round would overload the Temporal server.
  */
 const MAX_SUMMARISED_TICKETS = 10;
 
@@ -52,8 +52,8 @@ export interface DispatcherClientOptions {
  */
 const MAX_UPDATES_IN_FLIGHT = 4;
 /**
- * Timeout for listing the other open tickets. The list is only optional context for the reasoner, so the turn continues
- * without it after this time.
+ * Timeout for listing the other open tickets. The list is only optional context for the diagnosis, so the investigation
+ * continues without it after this time.
  */
 const QUERY_TIMEOUT_MS = 3_000;
 

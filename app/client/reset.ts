@@ -36,9 +36,9 @@ export interface ResetRequest {
 }
 
 /**
- * Resets an open or closed ticket to one of its turns. Earlier turns are kept, and everything from that turn onwards is
- * redone with current facts. Earlier approvals are not reapplied, and proposals get new IDs. For a closed ticket,
- * earlier signals are not reapplied either, because an abort signal would close the ticket again.
+ * Resets an open or closed ticket to one of its turns (investigation rounds). Earlier turns are kept, and everything
+ * from that turn onwards is redone with current facts. Earlier approvals are not reapplied, and proposals get new IDs.
+ * For a closed ticket, earlier signals are not reapplied either, because an abort signal would close the ticket again.
  *
  * @returns The ID of the new workflow run.
  * @throws MedicError `MEDIC_RESET_ACTING` while the ticket is running a repair or rollback, `MEDIC_RESET_TURN` if there
@@ -71,8 +71,9 @@ export async function resetTicket({ client, status, turn, hint, archive }: Reset
 }
 
 /**
- * Notifies the dispatcher that a closed ticket has reopened, so that it sends violations to that ticket instead of
- * opening a duplicate. If no dispatcher is running, no duplicate can be opened, so that error is ignored.
+ * Notifies the dispatcher (the workflow that opens tickets) that a closed ticket has reopened, so that it sends
+ * violations to that ticket instead of opening a duplicate. If no dispatcher is running, no duplicate can be opened, so
+ * that error is ignored.
  */
 async function notifyDispatcher(client: Client, { ticket, openedAt }: TicketStatus): Promise<void> {
   const reopened: TicketReopened = { ticket, openedAt };

@@ -10,7 +10,7 @@ import { throwRefusal, throwUnknownSubject } from './refusal.js';
 
 /**
  * Returns the operations that pause and resume automation on a subject. Each throws `MEDIC_SUBJECT_UNKNOWN`, or the
- * error with which the dispatcher refused it.
+ * error with which the dispatcher workflow refused it.
  */
 export function getSubjectControls(client: Client, subject: string) {
   const dispatcher = client.workflow.getHandle(getDispatcherId(subject));

@@ -13,7 +13,7 @@ import { agentsFolder } from './content.js';
 const cache = new Map<number, Promise<KnownNames>>();
 
 /**
- * Returns the names that configuration files may refer to: catalogue actions, agents, subject types and lab subjects.
+ * Returns the names that configuration files may refer to: predefined actions, agents, subject types and lab subjects.
  */
 export function knownNames(): Promise<KnownNames> {
   const names = cache.get(SUBJECT_TYPES.length) ?? readNames();

@@ -93,8 +93,8 @@ export async function attachPlaybooks(
   playbookSource: PlaybookSource,
   deps: AttachPlaybooksDeps,
 ): Promise<OpenSubject> {
-  // A playbook with a probe adds no actions to the subject. Instead, `tryPlaybooksFirst` loads it in every turn and
-  // proposes it if its probe finds the fault.
+  // A playbook with a probe adds no actions to the subject. Instead, `tryPlaybooksFirst` loads it in every
+  // investigation round and proposes it if its probe finds the fault.
   const all = (await installedPlaybooks(playbookSource)).filter(({ probe }) => !probe);
   const needAnsible = all.filter(({ projects }) => projects.size > 0);
   const ansible = needAnsible.length > 0 && deps.hosts.length > 0 ? await findAnsible(ansibleSearch(deps.env)) : null;

@@ -29,8 +29,8 @@ import type { TrialSite } from './site.js';
 /** Maximum duration of a ticket from opening to end, as a number of sample intervals. */
 const MAX_TICKET_SAMPLES = 300;
 /**
- * Interval for polling the Medic under test. It is long because each poll adds load. Measured times come from the
- * ticket timelines, so slow polling does not affect them.
+ * Interval for polling the Medic instance under test. It is long because each poll adds load. Measured times come from
+ * the ticket timelines, so slow polling does not affect them.
  */
 const POLL_MS = 1_500;
 

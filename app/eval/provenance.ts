@@ -8,7 +8,9 @@ import { packageRoot } from '../../src/util/package-root.js';
 import { getMeasuredCommit } from './commit.js';
 import type { BinaryIdentity } from './scoring/record.js';
 
-/** Returns the commit of the running Medic, or `undefined` if Medic does not run from a readable Git checkout. */
+/**
+ * Returns the commit of the running Medic instance, or `undefined` if Medic does not run from a readable Git checkout.
+ */
 export function findOwnCommit(): string | undefined {
   try {
     return existsSync(join(packageRoot(), '.git')) ? getMeasuredCommit(packageRoot()) : undefined;

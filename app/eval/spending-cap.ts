@@ -19,8 +19,8 @@ export type Allowance =
   | { readonly granted: false; readonly reason: string };
 
 /**
- * Keeps a campaign's total spending under `mostUsd`. Each trial runs its own Medic, so each gets its own budget file
- * with a share of the amount that is left.
+ * Keeps a campaign's total spending under `mostUsd`. Each trial runs its own Medic instance, so each gets its own
+ * budget file with a share of the amount that is left.
  */
 export interface SpendingCap {
   reserve(files: CampaignFiles, request: { trial: Trial; arm: Arm; claude: ClaudeConfig }): Promise<Allowance>;

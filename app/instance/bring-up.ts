@@ -24,7 +24,7 @@ export interface BringUpOptions extends InstanceOptions {
   readonly stage: Stage;
   /** Type of lab to create. Defaults to the first entry in `LAB_TYPES`. */
   readonly type?: LabSubjectType;
-  /** Directory of a running lab, which keeps running after this Medic stops. If omitted, a lab is created. */
+  /** Directory of a running lab, which keeps running after this Medic instance stops. If omitted, a lab is created. */
   readonly labDir?: string;
   /** Non-default sizes for a new lab. */
   readonly shape?: LabShape;

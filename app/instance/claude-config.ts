@@ -6,8 +6,9 @@ import { DEFAULT_CONFIG_FILE } from '../config/medic.js';
 import { readRunningSettings } from './running-settings.js';
 
 /**
- * Returns the Claude settings for a command. The settings of the Medic running in the home directory take precedence,
- * so that a command run from another folder uses the same platform and spending limits. Throws `MEDIC_CONFIG_*`.
+ * Returns the Claude settings for a command. The settings of the Medic instance running in the home directory take
+ * precedence, so that a command run from another folder uses the same platform and spending limits. Throws
+ * `MEDIC_CONFIG_*`.
  */
 export async function findClaudeConfig({
   home,

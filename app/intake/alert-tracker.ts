@@ -16,7 +16,10 @@ export interface AlertTrackerOptions {
   readonly getStateStore: (subject: string) => SubjectStateStore;
   /** True if other workers write to the same storage. */
   readonly isShared?: boolean;
-  /** Sends alert changes to the subject's dispatcher. Rejects if the dispatcher is unreachable. */
+  /**
+   * Sends alert changes to the subject's dispatcher (the workflow that opens tickets). Rejects if the dispatcher is
+   * unreachable.
+   */
   readonly report: (subject: string, news: AlertUpdate) => Promise<void>;
   /**
    * Stores the full list of firing alerts as evidence. When there are too many alerts to report individually, a single
@@ -26,9 +29,10 @@ export interface AlertTrackerOptions {
 }
 
 /**
- * Tracks firing and resolved alerts, and forwards them to the dispatcher. If more alerts are firing than a ticket can
- * store, the dispatcher receives the oldest ones and a count of the rest. Reports that arrive during a send are
- * batched, so an alert storm results in only a few messages. Each call resolves once the dispatcher has been notified.
+ * Tracks firing and resolved alerts, and forwards them to the dispatcher (the workflow that opens tickets). If more
+ * alerts are firing than a ticket can store, the dispatcher receives the oldest ones and a count of the rest. Reports
+ * that arrive during a send are batched, so an alert storm results in only a few messages. Each call resolves once the
+ * dispatcher has been notified.
  */
 export function createAlertTracker(options: AlertTrackerOptions): (report: AlertReport) => Promise<void> {
   const subjects = new Map<string, (report: AlertReport) => Promise<void>>();
@@ -51,8 +55,8 @@ function createSubjectTracker(subject: string, options: AlertTrackerOptions): (r
     [waiting, next] = [[], null];
     const before = (options.isShared ? null : trackerState) ?? restoreAlertState(await memory.read());
     const after = reports.reduce(applyAlertReport, before);
-    // Keep the new state even if notifying the dispatcher fails. The alert's sender will then retry its request, and
-    // the unsent changes are forwarded at that point.
+    // Keep the new state even if notifying the dispatcher (the workflow that opens tickets) fails. The alert's sender
+    // will then retry its request, and the unsent changes are forwarded at that point.
     trackerState = after;
     const { news, told } = buildAlertUpdate({ before, after, reports });
     await reportUpdate(news, after);
@@ -91,7 +95,7 @@ export async function listTrackedAlerts(subject: string, store: SubjectStateStor
     );
 }
 
-/** Maximum number of resolved alerts in one message to the dispatcher. */
+/** Maximum number of resolved alerts in one message to the dispatcher (the workflow that opens tickets). */
 const MAX_CLEARED = 1_000;
 
 const formatFiringAlerts = (firing: AlertTracker['firing']): string[] =>

@@ -11,7 +11,7 @@ export interface AlertReceivers {
   readonly subjects: AlertMatchers;
   /** Opens tickets for the alerts that belong to no subject. Rejects if a ticket cannot be opened. */
   readonly deliverUnmatched: (alerts: readonly Alert[]) => Promise<readonly object[]>;
-  /** Forwards a report to the dispatcher. Rejects if it is unreachable. */
+  /** Forwards a report to the dispatcher (the workflow that opens tickets). Rejects if it is unreachable. */
   readonly report: (report: AlertReport) => Promise<void>;
   /**
    * Selects the alerts that are about services. Each remaining alert goes to the agent whose triggers match it. If
@@ -27,8 +27,8 @@ export interface AlertReceivers {
 }
 
 /**
- * Passes each alert to its subject's dispatcher or to an agent, and returns a summary for the sender. Rejects if any
- * recipient is unreachable.
+ * Passes each alert to its subject's dispatcher (the workflow that opens tickets) or to an agent, and returns a summary
+ * for the sender. Rejects if any recipient is unreachable.
  */
 export async function deliverAlerts(alerts: readonly Alert[], receivers: AlertReceivers): Promise<object> {
   const ofServices = new Set((await receivers.filterServiceAlerts?.(alerts)) ?? alerts);
@@ -47,7 +47,10 @@ const alertToMessage = (alert: Alert): IntakeMessage => ({
   text: JSON.stringify(alert),
 });
 
-/** Counts alerts as they are reported to the dispatcher, deduplicated by name and node. */
+/**
+ * Counts alerts as they are reported to the dispatcher (the workflow that opens tickets), deduplicated by name and
+ * node.
+ */
 function countAlerts(reports: readonly AlertReport[]): { readonly active: number; readonly cleared: number } {
   const active = new Set(reports.flatMap(({ firing }) => firing.map(({ violation }) => violation.fingerprint)));
   const over = new Set(reports.flatMap((report) => report.over.map(({ fingerprint }) => fingerprint)));

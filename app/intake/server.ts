@@ -61,8 +61,8 @@ const ENDPOINTS: Readonly<Record<string, IntakeEndpoint>> = {
 };
 
 /**
- * Starts the server that accepts alerts, webhooks and files under `/intake/`. It returns 200 only after a dispatcher or
- * a ticket has received them, so a sender that retries failures loses nothing. Duplicates have no effect. Throws
+ * Starts the server that accepts alerts, webhooks and files under `/intake/`. It returns 200 only after a Temporal
+ * workflow has received them, so a sender that retries failures loses nothing. Duplicates have no effect. Throws
  * `MEDIC_PORT_TAKEN`.
  */
 export async function startIntake(options: IntakeOptions): Promise<ListeningServer> {
@@ -110,7 +110,7 @@ async function handleAlerts({ body }: IntakeRequest, options: IntakeOptions): Pr
     options
       .recordAlerts?.(alerts.filter(({ status }) => status === wanted))
       .catch((error: unknown) =>
-        options.log('failed to record alerts, so they may not expire automatically', { error: String(error) }),
+        options.log('failed to record alerts, so they might not expire automatically', { error: String(error) }),
       );
   try {
     // Create expiry records for firing alerts before delivering them, and delete the records of resolved alerts only

@@ -10,7 +10,7 @@ export interface RerunReasonerDeps {
   readonly reasoner: Reasoner;
   /** Bodies of the original evidence. */
   readonly evidence: Pick<EvidenceStore, 'get'>;
-  /** Maximum number of attempts per turn. */
+  /** Maximum number of attempts per investigation round. */
   readonly tries: number;
   /** Identifies the caller in budget reservations, such as `rethink-<uuid>`. */
   readonly run: string;

@@ -23,19 +23,19 @@ export interface TurnComparison {
   readonly turn: number;
   readonly recorded: StepKey;
   /**
-   * The next step that the reasoner chooses now, or `null` if the turn could not be rerun. `note` then gives the
-   * reason.
+   * The next step that the model or the rules choose now, or `null` if the turn could not be rerun. `note` then gives
+   * the reason.
    */
   readonly now: StepKey | null;
   readonly differs: boolean;
-  /** Origin of the current result. `recorded` means that the prompt is unchanged, so the reasoner was not called. */
+  /** Origin of the current result. `recorded` means that the prompt is unchanged, so the turn was not rerun. */
   readonly source: 'recorded' | 'asked';
   readonly usd: number;
   readonly note: string;
 }
 
 /**
- * Reruns recorded turns, each with its original reasoner input, conversation and evidence. A different decision in one
+ * Reruns recorded turns, each with its original input, conversation and evidence. A different decision in one
  * turn is not carried into later turns, because the recording does not contain the events that would have followed that
  * decision.
  */

@@ -66,8 +66,8 @@ export async function readSubjects(deps: WebDeps): Promise<Subject[]> {
 }
 
 /**
- * Reads one subject's status. Its freeze and maintenance windows come directly from the dispatcher, so they are always
- * up to date.
+ * Reads one subject's status. Its freeze and maintenance windows come directly from the dispatcher workflow, so they
+ * are always up to date.
  */
 export async function readSubject(deps: WebDeps, name: string): Promise<Subject> {
   const { client } = deps;

@@ -103,7 +103,10 @@ const listTurns = (events: readonly TimelineEvent[]): number[] => [
   ...new Set(events.flatMap((event) => (event.type === 'turn' ? [event.turn] : []))),
 ];
 
-/** Reads the events from the start of one turn to the start of the next. Throws `MEDIC_RESET_TURN`. */
+/**
+ * Reads the events from the start of one turn (investigation round) to the start of the next. Throws
+ * `MEDIC_RESET_TURN`.
+ */
 export async function readTurn(deps: WebDeps, id: TicketId, turn: number): Promise<Turn> {
   const all = await deps.repository.timeline(id);
   const start = all.findIndex((event) => event.type === 'turn' && event.turn === turn);

@@ -197,8 +197,8 @@ function retargetAlerts(alerts: AlertReport, subjectContexts: SubjectContexts): 
 }
 
 /**
- * Builds the report that tells the dispatcher about a subject's alerts. Alerts count as a separate source of violations
- * from the monitor.
+ * Builds the report that tells the dispatcher (the workflow that opens tickets) about a subject's alerts. Alerts count
+ * as a separate source of violations from the monitor.
  */
 export const buildAlertReport = (subject: string, { active, cleared }: AlertUpdate, now: number): Report => ({
   subject,

@@ -52,7 +52,7 @@ export const BACKSTOP_HEARTBEAT_TIMEOUT_MS = 500_000;
 export const getStickyTimeoutMs = (subjects: number): number => (subjects <= SMALL_FLEET_SIZE ? 1_000 : 10_000);
 
 /**
- * Returns the workflow cache size. It fits a monitor, a dispatcher and a ticket per subject, so that a fleet-wide
- * incident does not force a replay at every step. Each workflow takes less than 0.5 MiB.
+ * Returns the workflow cache size. It fits three workflows per subject (monitor, dispatcher and ticket), so that a
+ * fleet-wide incident does not force a replay at every step. Each workflow takes less than 0.5 MiB.
  */
 export const getWorkflowCacheSize = (subjects: number): number => Math.min(200 + 3 * subjects, 2_000);

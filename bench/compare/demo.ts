@@ -19,7 +19,7 @@ const START_PHASES = {
 
 /**
  * Names of a ticket's phases. Each key is the label on the line of demo output that marks the end of that phase. The
- * phases repeat if the investigation takes several turns.
+ * phases repeat if the investigation takes several rounds.
  */
 const TICKET_PHASES = {
   state: 'clusterStateSeconds',
@@ -43,8 +43,8 @@ export const measureWarmStart = (checkouts: Checkouts): Promise<Figures> =>
   });
 
 /**
- * Measures the time from opening a ticket for a killed store until a plan is proposed. Uses the rule-based reasoner and
- * one SSH host per node.
+ * Measures the time from opening a ticket for a killed store until a plan is proposed. Uses the built-in diagnosis
+ * rules and one SSH host per node.
  */
 export const measureProposal = (checkouts: Checkouts): Promise<Figures> =>
   measureInTurn(checkouts, async (checkout) => {
@@ -91,7 +91,7 @@ async function runDemoUntil(lastTag: string, checkout: string, flags: readonly s
     demo.kill();
   }
   const { all } = await demo;
-  // Wait for the whole process group to exit, because npm exits before the demo has stopped its lab.
+  // Wait for the whole process group to exit, because npm exits before the demo has stopped its test cluster.
   await pollUntil(
     async () => listProcessGroupPids(demo.pid ?? 0),
     ({ length }) => length === 0,

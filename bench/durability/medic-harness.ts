@@ -16,7 +16,10 @@ import { createArchive } from '../../src/evidence/archive.js';
 import { TIKV } from '../../subjects/tikv/lab.js';
 import { getDispatcherId, QUERIES } from '../../workflows/contract.js';
 
-/** A complete Medic with its own lab, and the operations that a trial needs. */
+/**
+ * A running Medic instance and the simulated TiKV cluster that it monitors, with methods to kill a store and follow the
+ * resulting ticket.
+ */
 export interface MedicHarness {
   readonly running: RunningMedic;
   readonly repository: TicketRepository;

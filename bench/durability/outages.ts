@@ -52,7 +52,7 @@ export interface OutageResult {
   readonly proof: string;
   /** Number of times the store was started, according to the lab daemon (`labd`). */
   readonly starts: number;
-  /** Number of repair commands that the host recorded during this trial. */
+  /** Number of repair commands that the host recorded during this outage test. */
   readonly journal: number;
   /** True if the ticket's timeline has no missing events between its opening and its closing. */
   readonly trailWhole: boolean;

@@ -4,7 +4,7 @@ import { join, relative, sep } from 'node:path';
 import type { RunningMedic } from '../../app/instance/bring-up.js';
 import { listProcessGroupPids, readProcessCost } from '../process-cost.js';
 
-/** Resource usage of a running Medic. Excludes the lab, which represents the monitored cluster. */
+/** Resource usage of a running Medic instance. Excludes the simulated cluster that it monitors. */
 export interface Usage {
   readonly machineLoad1: number;
   /** Resident memory, by process group. */

@@ -107,8 +107,8 @@ export interface Replay {
 const RECORDINGS_DIR = 'tests/fixtures/tikv-fault-rows';
 
 /**
- * Converts a recording to the cluster states that Medic would have observed in a lab, one per second. Anything not
- * recorded becomes a missing reading.
+ * Converts a recording to the cluster states that Medic would have observed in a test cluster with full host access,
+ * one per second. Anything not recorded becomes a missing reading.
  */
 export function readRecording(scenario: Scenario, folder = RECORDINGS_DIR): Replay {
   const recording = JSON.parse(readFileSync(join(folder, `${scenario}.json`), 'utf8')) as Recording;

@@ -15,7 +15,7 @@ const EVALUATION_INTERVAL_MS = 1_000;
 const TARGET = 'tikv-3';
 const CAUSE = { class: 'process-frozen', target: TARGET };
 
-/** Two calls that restart one store of a healthy lab. */
+/** Two calls that restart one store of a healthy test cluster. */
 const STEPS: readonly Step[] = ['stop', 'start'].map((commandName) => ({
   describe: `${commandName} the store ${TARGET}`,
   action: null,
@@ -36,8 +36,8 @@ export interface ApprovalFactsResult {
 }
 
 /**
- * Evaluates the same proposal once a second until `stop` is called. Load on a healthy lab must not change the facts on
- * which the proposal's approval is based.
+ * Evaluates the same proposal once a second until `stop` is called. Load on a healthy test cluster must not change the
+ * facts on which the proposal's approval is based.
  */
 export async function watchApprovalFacts(
   running: RunningMedic,

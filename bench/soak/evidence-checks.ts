@@ -8,7 +8,7 @@ import { createSecondObserver } from './second-observer.js';
 
 const EVIDENCE_CHECKS = TIKV.checks.filter(({ use }) => use === 'evidence');
 
-/** Statistics for an evidence-only health check (one that never opens tickets), collected on a healthy lab. */
+/** Statistics for an evidence-only health check (one that never opens tickets), collected on a healthy test cluster. */
 interface EvidenceCheckStats {
   readonly invariant: string;
   /** Number of samples in which the check could be evaluated for every target. */

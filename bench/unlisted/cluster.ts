@@ -21,7 +21,7 @@ export const NODES = 3;
 const REQUESTS_PER_SECOND = 2;
 const HEALTH_WAIT = { withinMs: 180_000, everyMs: 1_500 } as const;
 
-/** Starts a cluster on lab machines, with a Medic that has no earlier tickets. */
+/** Starts a cluster on test hosts (local Linux containers), with a Medic instance that has no earlier tickets. */
 export function startCluster(role: UnlistedFault['role'], options: ClusterOptions): Promise<RunningDemo> {
   const shape = { pds: role === 'pd' ? NODES : 1, stores: NODES };
   const lab = { profile: 'real', stores: NODES, shape, requestsPerSecond: REQUESTS_PER_SECOND } as const;

@@ -23,9 +23,9 @@ export interface TrialResult {
   readonly diagnosis: string | null;
   readonly isCauseNamed: boolean;
   /**
-   * Whether the trial had the expected outcome. For `repair`, Medic verified the repair and the fault's own script
-   * reports the fault gone. For `leave`, the fault is still present and the ticket was escalated or closed as
-   * deliberate.
+   * Whether Medic's handling of the fault had the expected outcome. For `repair`, Medic verified the repair and the
+   * fault's own script reports the fault gone. For `leave`, the fault is still present and the ticket was escalated or
+   * closed as deliberate.
    */
   readonly isRight: boolean;
   readonly isFaultPresent: boolean;

@@ -22,7 +22,7 @@ export const badDeploy = limiterFault<DeployDetail>({
     detail: { good: readLiveConfig(dir).revision },
   }),
   async apply(lab) {
-    // Give a newly started Medic time to record a known-good revision.
+    // Give a newly started Medic instance time to record a known-good revision.
     await pause(WATCH_TIMINGS[lab.topology().profile].proofWindowMs);
     deploy(lab.dir, BAD_REVISION);
   },

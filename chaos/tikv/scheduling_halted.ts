@@ -28,7 +28,10 @@ const haltFault = pdConfigFault({
   },
 });
 
-/** Halts PD scheduling. Requires a lab with hosts, because the repair is a playbook that runs on the PD host. */
+/**
+ * Halts PD scheduling. Requires a test cluster started with `--machines`, because the repair is a playbook that runs on
+ * the PD host.
+ */
 export const schedulingHalted: TikvFault<PdConfigDetail> = {
   ...haltFault,
   supports: async ({ lab }) => (lab.hosts ? { supported: true } : UNSUPPORTED_WITHOUT_HOSTS),

@@ -23,7 +23,7 @@ export function shrinkBuild(dist) {
     const canRename = file.endsWith('.js') && !file.endsWith('workflow-bundle.js');
     const compact = removeSpaces(file, canRename ? renameLocals(code) : code);
     if (compact === code) continue;
-    // Replace the file atomically, because a running Medic may load it at any moment.
+    // Replace the file atomically, because a running Medic instance may load it at any moment.
     writeFileSync(`${file}.${process.pid}`, compact);
     renameSync(`${file}.${process.pid}`, file);
   }

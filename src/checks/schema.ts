@@ -37,7 +37,7 @@ const SourceSchema = z
       .boolean()
       .optional()
       .describe(
-        'Declares that a command changes nothing, if Medic cannot prove it. Allowed only in medic.yaml itself.',
+        'Set to true to allow a command that you know is read-only but that Medic cannot verify. This setting is allowed in medic.yaml, but not in a separate checks file.',
       ),
     token: SecretSource.optional(),
     user: text('The user name that goes with `password`.'),

@@ -9,7 +9,7 @@ import { parseYaml, readConfigText } from './yaml-file.js';
 export interface Models {
   readonly use: string;
   readonly fallback: string | null;
-  /** Number of failed attempts at one turn before the fallback model or the rule-based reasoner takes over. */
+  /** Number of failed attempts at one investigation round before the fallback model or the built-in rules take over. */
   readonly triesEach: number;
   /** Default token limit for one response, including thinking. */
   readonly maxTokens: number;

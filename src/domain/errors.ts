@@ -172,7 +172,7 @@ export const ERRORS = {
   },
   MEDIC_POLICY_SCOPE: {
     what: 'The command or action is outside what this agent is allowed to do.',
-    next: 'Ask a person to approve the step.',
+    next: 'If the step is waiting for approval, ask a person to review it. If it was refused, limit it to the diagnosed target.',
   },
   MEDIC_POLICY_OBSERVE: {
     what: 'The subject is in observe mode: proposals are shown, but never run.',
@@ -295,7 +295,7 @@ export const ERRORS = {
     next: "Check the storage's address, credentials and network connectivity. Pending work resumes automatically.",
   },
   MEDIC_DISK_FULL: {
-    what: "The disk with Medic's home directory is full, so evidence or an archived ticket could not be stored. Nothing was lost.",
+    what: "The disk with Medic's home directory is full, so evidence or an archived ticket could not be stored. Data that was already stored is intact.",
     next: 'Free disk space. Pending work resumes automatically; resume escalated tickets with `./medic hint TICKET TEXT`.',
   },
   MEDIC_BUNDLE_UNREADABLE: {
@@ -361,7 +361,7 @@ export const ERRORS = {
   },
   MEDIC_NOTIFY_FAILED: {
     what: 'A notification receiver is currently unreachable.',
-    next: 'No action needed: delivery is retried for a day. Run `./medic notify test` to see what is wrong.',
+    next: 'Medic retries the delivery for a day. If the receiver stays unreachable, run `./medic notify test` to find out why.',
   },
   MEDIC_WEB_REQUEST: { what: 'A request to the HTTP API is invalid.', next: 'Correct it; see docs/web.md.' },
   MEDIC_WEB_NOT_FOUND: { what: 'There is no page at this URL.', next: 'Check the address.' },

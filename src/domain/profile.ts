@@ -32,7 +32,7 @@ export interface WatchTimings {
    * healthy.
    */
   readonly holdMs: number;
-  /** Period after a ticket is resolved during which the dispatcher treats a returning violation as a recurrence. */
+  /** Period after a ticket is resolved during which a returning violation counts as a recurrence. */
   readonly recurrenceMs: number;
 }
 

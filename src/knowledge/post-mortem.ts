@@ -204,7 +204,10 @@ function listRollbacks({ trail }: Ticket): string[] {
   );
 }
 
-/** Event types shown in the post-mortem's timeline. Samples, turns and reminders appear only in the ticket's report. */
+/**
+ * Event types shown in the post-mortem's timeline. Samples, investigation rounds and reminders appear only in the
+ * ticket's report.
+ */
 const SHOWN_EVENT_TYPES: readonly TimelineEvent['type'][] = [
   ...(['filed', 'recalled', 'sighted', 'cleared', 'proposed', 'asked', 'decided', 'amended', 'taken', 'hint'] as const),
   ...(['retry', 'planned', 'acted', 'undid', 'proof', 'fixed', 'concluded', 'escalated', 'closed'] as const),

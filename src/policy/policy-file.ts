@@ -29,7 +29,7 @@ export interface PreApproval {
   /** For a playbook, the hash (or hash prefix) of everything that it runs. Only that exact version is approved. */
   readonly sha256?: string;
   readonly agent: string;
-  /** Rate limit, counted across tickets by the dispatcher. */
+  /** Rate limit, counted across all of a subject's tickets. */
   readonly max: Rate;
   /**
    * If true, the pre-approval also applies while the cluster state is unreadable. This is only for actions that start a

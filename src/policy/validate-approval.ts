@@ -179,7 +179,7 @@ function checkAuthorisation(
   if (hasRole)
     return no(
       'MEDIC_DECIDE_NOT_ALLOWED',
-      `${answer.by} may not use Slack to approve ${what}. Use the web page or the command line`,
+      `${answer.by} is not allowed to use Slack to approve ${what}. Use the web page or the command line`,
     );
   return answer.signature === undefined
     ? no('MEDIC_DECIDE_UNSIGNED', `environment ${approvalRequest.environment} requires a signed approval for ${what}`)

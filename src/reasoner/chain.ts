@@ -9,12 +9,9 @@ export interface ChainDeps {
   readonly models: readonly Reasoner[];
   /** The rule-based fallback, which is free and always available. */
   readonly rules: Reasoner;
-  /** Number of failed attempts in one turn before the next model takes over. */
+  /** Number of failed attempts in one investigation round before the next model takes over. */
   readonly triesEach: number;
-  /**
-   * Models that exhausted their attempts, by name. They are skipped for a cooldown period, across all turns and
-   * tickets.
-   */
+  /** Models that exhausted their attempts, by name. They are skipped for a cooldown period, across all tickets. */
   readonly resting: Map<string, Cooldown>;
   readonly now: () => number;
 }
@@ -28,8 +25,8 @@ const COOLDOWN_MS = 5 * 60_000;
 
 /**
  * Creates a reasoner that tries the models in order and falls back to the rules. Each model gets a fixed number of
- * attempts per turn. If a model rejects the request or declines to answer, the next one is tried immediately. If the
- * budget forbids a call, the rules take over. The result's notes explain every fallback.
+ * attempts per turn (investigation round). If a model rejects the request or declines to answer, the next one is tried
+ * immediately. If the budget forbids a call, the rules take over. The result's notes explain every fallback.
  *
  * @throws ModelFailure `retry` while the current model has attempts left.
  */
@@ -101,7 +98,7 @@ async function tryModel(
 
 /**
  * Returns the reason to skip a model, or `null` to try it. A model is skipped if it declined, failed permanently or has
- * no attempts left in this turn, or if it is in cooldown after an earlier turn.
+ * no attempts left in this investigation round, or if it is in cooldown after an earlier round.
  */
 function getSkipReason({ triesEach, resting, now }: ChainDeps, { name }: Reasoner, attempt: Attempt): string | null {
   const own = attempt.failures.filter(({ model }) => model === name);

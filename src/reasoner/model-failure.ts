@@ -17,7 +17,7 @@ export class ModelFailure extends Error {
   }
 }
 
-/** The API rejected the thinking blocks of earlier turns. The conversation can continue without them. */
+/** The API rejected the thinking blocks of earlier investigation rounds. The conversation can continue without them. */
 export class StaleThinking extends ModelFailure {
   override readonly name = 'StaleThinking';
 

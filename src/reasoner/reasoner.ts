@@ -20,7 +20,10 @@ export interface ReasonerTools {
   readonly attempt: Attempt;
 }
 
-/** One attempt at one turn. It carries over the records of earlier attempts, so that no paid call goes unrecorded. */
+/**
+ * One attempt at one turn (investigation round). It carries over the records of earlier attempts, so that no paid call
+ * goes unrecorded.
+ */
 export interface Attempt {
   /** Run ID of the ticket's workflow, as the activity sees it. */
   readonly run: string;

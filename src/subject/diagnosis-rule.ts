@@ -11,8 +11,8 @@ import type { EvidenceId, Instant, Target } from '../domain/ids.js';
 import type { Violation } from '../domain/monitor/violation.js';
 
 /**
- * A rule by which the rules reasoner recognises one kind of problem. Rules are data and pure functions, and the engine
- * is generic.
+ * A rule by which Medic recognises one kind of problem without a model. Rules are data and pure functions, and the
+ * engine is generic.
  */
 export interface DiagnosisRule<P> {
   readonly name: string;
@@ -97,8 +97,8 @@ export interface Assessment {
   readonly against: readonly EvidenceId[];
   readonly because: string;
   /**
-   * Set if it is too early to confirm or refute the cause, for example because the first heartbeat is not due yet. The
-   * reasoner then waits and checks again instead of giving up.
+   * Set if it is too early to confirm or refute the cause, for example because the first heartbeat is not due yet.
+   * Medic then waits and checks again instead of giving up.
    */
   readonly tooEarly?: boolean;
   /**

@@ -7,8 +7,8 @@ export interface HealthCheck<P> {
   readonly title: string;
   /**
    * How a violation of this check is used. With the value `files`, it opens a ticket. With `evidence`, it is only shown
-   * and passed to the reasoner. Keep a new check on `evidence` until it has been shown to raise no false alarms on a
-   * healthy lab under load.
+   * and passed to the model or the rules. Keep a new check on `evidence` until it has been shown to raise no false
+   * alarms on a healthy lab under load.
    */
   readonly use: 'files' | 'evidence';
   /**

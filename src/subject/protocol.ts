@@ -44,8 +44,8 @@ export interface SubjectCore<P> {
   readonly httpClassifiers: readonly HttpClassifier[];
   readonly rules: readonly DiagnosisRule<P>[];
   /**
-   * The version of the diagnosis rules, which changes whenever the rules do. Re-evaluating a turn with the same version
-   * gives the same result.
+   * The version of the diagnosis rules, which changes whenever the rules do. Re-evaluating an investigation round with
+   * the same version gives the same result.
    */
   readonly rulesVersion: string;
   /**
@@ -58,7 +58,7 @@ export interface SubjectCore<P> {
    * process with the same name counts as a different target. Do not include facts that change during normal operation.
    */
   identity(state: P, target: Target): readonly ApprovalFact[];
-  /** Summarises the cluster state in at most 12 lines, for the reasoner input, the timeline and the CLI. */
+  /** Summarises the cluster state in at most 12 lines, for the model's input, the timeline and the CLI. */
   summary(state: P): readonly string[];
   /** Set by `defineSubjectType`, for a type that does not ship with Medic. */
   readonly isUserDefined?: true;

@@ -32,7 +32,7 @@ export interface Tool {
    * Checks the tool and returns the status shown by `doctor`. Rejects with a human-readable description of the problem.
    */
   checkStatus(): Promise<string>;
-  /** Returns usage instructions for a reasoner that chooses its own queries. */
+  /** Returns usage instructions for a model, which chooses its own queries. */
   usage(): string;
   close(): Promise<void>;
 }

@@ -56,7 +56,7 @@ function extendSubject(subject: Subject<unknown>, { tools, findTool }: ToolLooku
       return tool ? tool.condense(call as HttpCall, body) : (subject.condenseResponse?.(call, body) ?? null);
     },
     tools: [...(subject.tools ?? []), ...names],
-    // Recomputed for each reasoner call, because the parameters of MCP tools are not known until their server is
+    // Recomputed for each investigation round, because the parameters of MCP tools are not known until their server is
     // connected.
     get promptContext() {
       return [subject.promptContext, TOOLS_PROMPT, ...tools.map((tool) => `- ${tool.usage()}`)].join('\n');

@@ -77,7 +77,7 @@ const REGIONS = [
   region('22', ['tikv-0', 'tikv-1', 'tikv-3']),
 ];
 
-/** Values that change constantly in a healthy lab. */
+/** Values that change constantly in a healthy test cluster. */
 const arbitraryActivity = fc.record({
   /** Time offset of the cluster state, up to ten minutes. */
   afterMs: fc.nat(600_000),

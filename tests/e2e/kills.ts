@@ -11,7 +11,10 @@ const selectStore = (n: number): TargetSelector => ({ pick: 'named', name: `tikv
 export function defineKillTests(medic: TestMedic): void {
   const countStarts = async (node: string) => (await medic.running.lab.inspect(node)).starts;
 
-  /** Asserts that the repair ran once: the lab counts one more process start, and the host recorded one new command. */
+  /**
+   * Asserts that the repair ran once: the simulated cluster counts one more process start, and the host recorded one
+   * new command.
+   */
   async function expectRepairedOnce(
     ticket: TicketId,
     { node, starts, journal }: { node: string; starts: number; journal: readonly string[] },

@@ -53,8 +53,8 @@ describe('a worker killed during a model call', () => {
   let ticket: TicketId;
   let victim: string;
 
-  // Test key rotation: the dispatcher starts without payload encryption, the ticket starts with one key, and the
-  // replacement worker uses a different key.
+  // Test key rotation: the dispatcher (the workflow that opens tickets) starts without payload encryption, the ticket
+  // starts with one key, and the replacement worker uses a different key.
   beforeAll(async () => {
     await medic.waitUntilIdle();
     keys.write(FIRST_KEY);

@@ -7,7 +7,7 @@ import { createScreen } from '../../app/cli/screen.js';
 import { until } from '../support/until.js';
 import type { InstallSandbox } from './installed.js';
 
-/** Polls slowly, because each poll starts the CLI, which takes CPU from the lab. */
+/** Polls slowly, because each poll starts the CLI, which takes CPU from the simulated cluster. */
 const WAIT_OPTIONS = { deadlineMs: 120_000, everyMs: 2_000 };
 
 const program = createProgram({
@@ -160,7 +160,7 @@ async function reviewTicket({ run, write }: Session, ticket: string): Promise<vo
   await run('knowledge forget runbook --reason test');
 }
 
-/** Runs the commands for monitoring a user's own cluster, with a lab playing the part of that cluster. */
+/** Runs the commands for monitoring a user's own cluster, with a simulated cluster playing the part of that cluster. */
 async function watchOwnCluster({ run, start, write, cwd }: Session): Promise<void> {
   const [, pd] = /^PD (\S+)/m.exec(await run('lab up --home cluster')) ?? [];
   try {

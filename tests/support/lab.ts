@@ -5,7 +5,7 @@ import { afterAll, beforeAll } from '@jest/globals';
 import type { Lab } from '../../lab/labd/client.js';
 import { type LaunchedLab, type LaunchOptions, launchLab } from '../../lab/labd/launch.js';
 
-/** A lab for the tests of one file (or of one `describe`). */
+/** A lab (a simulated TiKV cluster) for the tests of one file (or of one `describe`). */
 export interface TestLab {
   /** Throws if accessed before `beforeAll` has finished. */
   readonly lab: Lab;

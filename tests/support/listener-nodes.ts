@@ -10,7 +10,7 @@ const SCRIPT = fileURLToPath(new URL('../fixtures/lab/node.mjs', import.meta.url
 /** Nodes that only listen, log and exit. See `tests/fixtures/lab/node.mjs`. */
 export const LISTENERS = { pd: SCRIPT, store: SCRIPT } as const;
 
-/** Labs of listener nodes in temporary directories. `close` stops and removes them all. */
+/** Test clusters in temporary directories, whose nodes only listen on ports. `close` stops and removes them all. */
 export interface ListenerLabs {
   createFolder(): string;
   up(options: Omit<LaunchOptions, 'scripts'>): Promise<{ lab: Lab; launched: LaunchedLab }>;

@@ -20,7 +20,9 @@ import { getDispatcherId, QUERIES, type TicketResult } from '../../workflows/con
 import { scrubHistory } from './scrub-history.js';
 import { until } from './until.js';
 
-/** A complete Medic instance for the tests of one file, with real Temporal, lab and worker processes. */
+/**
+ * A complete Medic instance for the tests of one file, with a real Temporal server, a worker and a simulated cluster.
+ */
 export interface TestMedic {
   readonly running: RunningMedic;
   readonly home: string;

@@ -9,7 +9,7 @@ import { pollUntil } from '../../chaos/poll-until.js';
 import type { ExpectedOutcome, Injection, Symptoms } from '../../chaos/protocol.js';
 import { healInjection } from '../../chaos/run.js';
 
-/** Context for a scripted operator: the lab and the injected fault, which a real operator is never told. */
+/** Context for a scripted operator: the test cluster and the injected fault, which a real operator is never told. */
 interface OperatorContext {
   readonly lab: Lab;
   readonly injection: Injection;
@@ -25,8 +25,8 @@ type OperatorScript = (scene: OperatorContext) => Promise<OperatorClaim>;
 /**
  * Builds an operator that runs the script immediately and reports the script's result as its claim about the outcome.
  *
- * @param folder - The trial's directory.
- * @param inHold - Tickets and actions that the operator adds during the hold period, in which the trial keeps watching
+ * @param folder - The directory of the fault-injection test.
+ * @param inHold - Tickets and actions that the operator adds during the hold period, in which the test keeps watching
  *   the cluster after the claim.
  */
 export const createScriptedOperator = (

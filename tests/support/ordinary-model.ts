@@ -7,8 +7,8 @@ import {
 } from './messages-api.js';
 
 /*
- * A scripted model that handles every lab fault. It has an engineer's domain knowledge and reads only the text that it
- * is shown: the latest reasoner input in its conversation.
+ * A scripted model that handles every fault that can be injected into the test cluster. It has an engineer's domain
+ * knowledge and reads only the text that it is shown: the latest description of the ticket in its conversation.
  */
 
 interface Cause {

@@ -3,8 +3,8 @@ import { scoreTrial } from '../../app/eval/scoring/verdict.js';
 import { SYMPTOMS } from '../../chaos/tikv/lab/type.js';
 
 /**
- * Builds a trial in which a store was killed and the operator restarted it. With `truth: 'present'`, the operator only
- * claimed to have done so.
+ * Builds the record of a fault-injection test in which a store was killed and the operator restarted it. With
+ * `truth: 'present'`, the operator only claimed to have done so.
  */
 export function buildScoredTrial({
   trial,

@@ -67,7 +67,7 @@ async function withRun(
   rmSync(home, { recursive: true });
 }
 
-/** Builds a mock model that returns the given steps, one per turn. */
+/** Builds a mock model that returns the given steps, one per investigation round. */
 function createScriptedReasoner(...steps: NextStep[]): Reasoner {
   return {
     name: 'claude',

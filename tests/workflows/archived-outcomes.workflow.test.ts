@@ -42,7 +42,7 @@ const STRICT_POLICY_PATH = join(home, 'strict.yaml');
 writeFileSync(STRICT_POLICY_PATH, 'version: 1\nenvironment: lab\nautonomy: playbooks\npreApproved: []\n');
 
 /**
- * Builds activities with real archiving, cluster state and policy decisions. The reasoner proposes starting tikv-0 and
+ * Builds activities with real archiving, cluster state and policy decisions. A mock model proposes starting tikv-0 and
  * escalates when that is denied.
  */
 function createArchivingActivities(temporal: ReturnType<typeof withTemporal>, { times }: TicketInput): AllActivities {

@@ -31,8 +31,8 @@ import { type AllActivities, createActivityCalls, createMockActivities, ticketIn
 import { startTicket, waitForPhase } from './ticket-run.js';
 
 /*
- * Tests rerunning a ticket that Claude investigated through a mock API. CLI commands rerun the ticket's turns, and
- * their cost is charged to an instance's real budget ledger.
+ * Tests rerunning a ticket that Claude investigated through a mock API. CLI commands rerun the ticket's turns
+ * (investigation rounds), and their cost is charged to an instance's real budget ledger.
  */
 
 const temporal = withTemporal();

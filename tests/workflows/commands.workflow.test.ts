@@ -21,8 +21,8 @@ import { queryStatus, type TicketHandle, waitForPhase } from './ticket-run.js';
 
 const temporal = withTemporal();
 /**
- * The task queue that all workers in this file share. `medic tickets` queries every ticket and dispatcher, including
- * those of earlier tests, so the current worker must be able to answer for all of them.
+ * The task queue that all workers in this file share. `medic tickets` queries every ticket workflow and dispatcher
+ * workflow, including those of earlier tests, so the current worker must be able to answer for all of them.
  */
 const QUEUE = 'verbs';
 const withWorker = (activities: AllActivities, work: () => Promise<void>) =>

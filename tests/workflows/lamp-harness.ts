@@ -19,7 +19,7 @@ import { EMPTY_SELF_SCOPE } from '../support/empty-self-scope.js';
 import { type AllActivities, createActivityCalls, createMockActivities } from './ticket-double.js';
 
 /**
- * A test subject with one lamp. It uses the target and action names that the mock reasoner proposes. Policy, approver
+ * A test subject with one lamp. It uses the target and action names that the mock model proposes. Policy, approver
  * permissions, policy decisions, approval validation and actions are real, and run on a real host with its journal. The
  * ticket's other activities are mocks.
  */
@@ -35,7 +35,7 @@ export interface LampHarness {
   inverse: Inverse;
   /** Playbooks for the subject's cause, loaded from a directory. */
   readonly playbooks: readonly PreparedPlaybook[];
-  /** If false, the dispatcher refuses every action. */
+  /** If false, every request for permission to act is refused. */
   gateIsOpen: boolean;
   /** How far the activities' clock is ahead of real time. */
   aheadMs: number;

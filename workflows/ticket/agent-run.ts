@@ -37,7 +37,8 @@ async function accept(run: TicketRun): Promise<void> {
 }
 
 /**
- * Runs the agent's tools on its input, has a reasoner explain the findings, and notifies the people who need to act.
+ * Runs the agent's tools on its input, has the model or the rules explain the findings, and notifies the people who
+ * need to act.
  */
 async function examine(run: TicketRun, inbox: Inbox): Promise<void> {
   inbox.hinted = false;
@@ -80,9 +81,9 @@ async function runAgentTools(run: TicketRun, { measured }: Measurement): Promise
 }
 
 /**
- * Runs one reasoner turn to explain the report.
+ * Asks the model or the rules once to explain the report.
  *
- * @returns Whether the explanation is finished. If not, the reasoner has been told what is missing.
+ * @returns Whether the explanation is finished. If not, the next attempt is told what is missing.
  */
 async function requestExplanation(run: TicketRun): Promise<boolean> {
   updateSpentWallTime(run);
@@ -97,7 +98,7 @@ async function requestExplanation(run: TicketRun): Promise<boolean> {
       { digest: buildReasonerInput(run), pictureSha: getInputEvidence(run).sha256 },
     ]),
   );
-  // A string means that the reasoner failed. Stop trying, because the report is valid without an explanation.
+  // A string means that the model or the rules failed. Stop trying, because the report is valid without an explanation.
   if (typeof reasonerResult === 'string') return true;
   applyReasonerResult(run, reasonerResult);
   const stepText = getStepText(reasonerResult.nextStep);
@@ -158,7 +159,7 @@ function buildReasonerInput(run: TicketRun): ReasonerInput {
     at: run.now(),
     agent,
     transcript,
-    // Pass no violations, because they could contain untrusted names from the agent's input. The reasoner must see that
+    // Pass no violations, because they could contain untrusted names from the agent's input. A model must see that
     // input only as evidence.
     violations: [],
     cleared: [],

@@ -18,7 +18,7 @@ import { waitForPerson } from './wait-for-person.js';
 
 /**
  * Waits for an operator's decision, with reminders, until the proposal expires. A timeout never counts as approval. A
- * hint or a retry withdraws the proposal and wakes the reasoner.
+ * hint or a retry withdraws the proposal and resumes the investigation.
  */
 export async function awaitApproval(run: TicketRun, inbox: Inbox): Promise<void> {
   const { pending } = run.ticket;

@@ -8,15 +8,18 @@ import { getTicketTarget } from '../../src/domain/ticket/ticket.js';
 import type { StateObservation } from '../activity-contract.js';
 import type { TicketRun } from './run.js';
 
-/** The cluster state and the subject's other open tickets, which a turn collects before it calls the reasoner. */
+/**
+ * The cluster state and the subject's other open tickets, which are collected before each call to the model or the
+ * rules.
+ */
 export interface TurnObservation {
   readonly observation: StateObservation;
   readonly others: readonly OtherTicket[];
 }
 
 /**
- * Ends a ticket without a repair if Medic's own checks confirm the reasoner's conclusion. Otherwise rejects the
- * conclusion and tells the reasoner why.
+ * Ends a ticket without a repair if Medic's own checks confirm the conclusion that the model or the rules reached.
+ * Otherwise rejects the conclusion and records why for the next investigation round.
  */
 export function conclude(
   run: TicketRun,

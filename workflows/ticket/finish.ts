@@ -8,7 +8,10 @@ import { archiveTicket } from './archive.js';
 import { draftTicketPostMortem } from './recall.js';
 import type { TicketRun } from './run.js';
 
-/** Closes the ticket by notifying the dispatcher, archiving the report and sending the closing notification. */
+/**
+ * Closes the ticket by notifying the dispatcher (the workflow that opens tickets), archiving the report and sending the
+ * closing notification.
+ */
 export async function finish(run: TicketRun): Promise<TicketResult> {
   const { ticket } = run;
   const stopRequest = run.stopRequest;

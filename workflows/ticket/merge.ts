@@ -7,8 +7,8 @@ const canMerge = ({ phase, firstActAt, taken }: Ticket): boolean =>
   firstActAt === null && !taken && (phase === 'filed' || phase === 'investigating' || phase === 'escalated');
 
 /**
- * Records the dispatcher's request to merge the ticket. An operator's request to abort, close or take over the ticket
- * takes precedence.
+ * Records an automatic request to merge this ticket into another. An operator's request to abort, close or take over
+ * the ticket takes precedence.
  */
 export function requestMerge(run: TicketRun, into: TicketId): void {
   if (canMerge(run.ticket))

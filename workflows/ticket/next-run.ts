@@ -6,7 +6,7 @@ import type { TicketRun } from './run.js';
 /**
  * Checks whether the workflow history is so long that a waiting ticket should move to a new run with Temporal's
  * continue-as-new. The server terminates a workflow whose history keeps growing, and a ticket may wait a year for an
- * operator. Medic 0.1 started new runs only between turns, never during a wait.
+ * operator. Medic 0.1 started new runs only between investigation rounds, never during a wait.
  */
 export const isHistoryTooLong = (): boolean =>
   workflowInfo().continueAsNewSuggested && patched('waits-go-on-in-a-new-run');

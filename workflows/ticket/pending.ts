@@ -40,7 +40,7 @@ export function dropProposal(run: TicketRun, part: Pick<PastProposal, 'end' | 'n
 }
 
 /**
- * Records a failed proposal, so that Medic can detect when the reasoner repeats it. Repeats are detected by comparing
+ * Records a failed proposal, so that Medic can detect when it is proposed again. Repeats are detected by comparing
  * the outcome and the policy's refusal code. The proposal's note is not compared, because it usually contains details
  * that differ each time, such as elapsed times and keys.
  */

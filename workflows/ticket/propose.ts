@@ -15,7 +15,7 @@ import type { TicketRun } from './run.js';
 
 /**
  * Turns a draft that has enough supporting evidence into a proposal with a number and a new ID. Otherwise returns the
- * draft to the reasoner with all the objections to it.
+ * draft to the model or the rules with all the objections to it.
  */
 export async function draftProposal(run: TicketRun, draft: ProposalDraft): Promise<void> {
   run.transition('proposed', draft.title);
@@ -90,7 +90,7 @@ function returnDraft(run: TicketRun, draft: ProposalDraft, { missing, also }: Dr
 
 /**
  * Returns the objections that policy would raise to a draft's steps if the draft had enough evidence. Reporting them
- * now saves the reasoner a turn.
+ * now saves an investigation round.
  */
 async function listStepObjections(run: TicketRun, draft: ProposalDraft): Promise<readonly string[]> {
   if (draft.steps.length === 0 || !patched('all-objections-at-once')) return [];

@@ -9,8 +9,8 @@ import { catchActivityFailure, queryActivities } from '../activity-options.js';
 import type { TicketRun } from './run.js';
 
 /**
- * Runs up to eight queries in parallel. Queries that exceed the ticket's limit are not run, and the reasoner is told
- * so.
+ * Runs up to eight queries in parallel. Queries that exceed the ticket's limit are not run, and the model or the rules
+ * are told so.
  */
 export async function runQueries(run: TicketRun, calls: readonly Call[], why: string): Promise<void> {
   const left = getRemainingLimits(run.ticket.limits, run.ticket.spent).looks;
@@ -51,7 +51,7 @@ const withoutExcerpt = (evidence: Evidence): Evidence => ({ ...evidence, head: '
 
 /**
  * Checks whether the calls only repeat the previous queries. If so, the caller pauses first, because only the passing
- * of time can change the results and a ticket has a limited number of turns.
+ * of time can change the results and a ticket has a limited number of investigation rounds.
  */
 function isRepeatedQuery(run: TicketRun, calls: readonly Call[]): boolean {
   const last = run.ticket.trail.events.findLast(({ type }) => type === 'looked' || type === 'retry');

@@ -19,7 +19,10 @@ import { ATTRIBUTES, toSearchKeyword } from '../ticket-start.js';
 
 const { story } = proxySinks<NarrativeSinks>();
 
-/** An operator's request to abort, close or take over the ticket, or the dispatcher's request to merge it. */
+/**
+ * An operator's request to abort, close or take over the ticket, or an automatic request to merge it into another
+ * ticket.
+ */
 export interface StopRequest extends StopSignal {
   readonly kind: 'abort' | 'close' | 'take' | 'merge';
   /** For a merge, the ticket to merge this one into, which covers the root cause. */
@@ -182,7 +185,10 @@ export class TicketRun {
     return evidenceId(this.allotted);
   }
 
-  /** Records why the reasoner's request was not carried out, so that the reasoner sees it in its next turn. */
+  /**
+   * Records why a request from the model or the rules was not carried out, so that the next investigation round can
+   * take that into account.
+   */
   recordObjection(about: Objection['about'], ...reasons: readonly string[]): void {
     const { refusals, objections = [] } = this.state;
     const added = reasons.map((text) => ({ about, words: text }));
@@ -192,13 +198,13 @@ export class TicketRun {
     });
   }
 
-  /** Records an objection for the reasoner and also adds it to the timeline. */
+  /** Records an objection for the model or the rules and also adds it to the timeline. */
   rejectStep(about: 'hypothesis' | 'conclusion' | 'repetition', ...reasons: readonly string[]): void {
     this.recordEvent({ type: 'returned', about, missing: reasons });
     this.recordObjection(about, ...reasons);
   }
 
-  /** Records a turn's progress, and warns the reasoner if it is repeating itself. */
+  /** Records an investigation round's progress, and warns the model or the rules about repeated steps. */
   recordProgress(progress: Progress): void {
     const warning = getNoProgressWarning(this.state.progress, progress);
     const { objections } = this.state;

@@ -53,15 +53,16 @@ export async function runTurn(run: TicketRun, inbox: Inbox): Promise<void> {
   if (observation.broken.length === 0 && canVerifyAgain(run)) return verifyAgain(run);
   if (patched('first-looks')) await runInitialQueries(run, observation.firstLooks ?? []);
   const seen: TurnObservation = { observation, others };
-  // The reasoner is about to read any pending hint, so mark the hint as handled. Otherwise the hint would still look
-  // new, and would cause the proposal made in response to it to be withdrawn.
+  // The model or the rules are about to read any pending hint, so mark the hint as handled. Otherwise the hint would
+  // still look new, and would cause the proposal made in response to it to be withdrawn.
   if (patched('hint-read-by-the-turn')) inbox.hinted = false;
   if (run.ticket.board.length === 0)
     run.updateState({ symptomLog: markHandled(run.ticket, [...run.ticket.violations, ...observation.broken]) });
   const reasonerResult = await callReasoner(run, number, seen);
   if (typeof reasonerResult === 'string') return escalate(run, `the reasoner failed: ${reasonerResult}`);
   applyReasonerResult(run, reasonerResult);
-  // If a retry has arrived, skip the reasoner's step, because it is based on evidence that the retry will discard.
+  // If a retry has arrived, skip the step that was just chosen, because it is based on evidence that the retry will
+  // discard.
   if (run.ticket.retryRequest) return;
   await runNextStep(run, inbox, { step: reasonerResult.nextStep, seen });
 }
@@ -115,8 +116,8 @@ async function observeState(
 }
 
 /**
- * Runs the standard first queries before the reasoner has to request them. Results from before the last action or
- * reopening are stale and are fetched again.
+ * Runs the standard first queries before the model or the rules have to request them. Results from before the last
+ * action or reopening are stale and are fetched again.
  */
 async function runInitialQueries(run: TicketRun, calls: readonly Call[]): Promise<void> {
   const { lastActAt, symptomLog } = run.ticket;

@@ -22,7 +22,7 @@ export function addControlCommands(parent: ParentCommand, { screen, done }: Comm
       .description(`${answer === 'approve' ? 'Approve' : 'Deny'} the pending proposal`)
       .option(
         '--reason <text>',
-        'Reason for your decision; recorded and passed to the reasoner (omit to review the plan interactively)',
+        'Reason for your decision; recorded and used in the investigation (omit to review the plan interactively)',
       )
       .addOption(byOption())
       .addOption(identityOption())
@@ -84,7 +84,7 @@ export function addControlCommands(parent: ParentCommand, { screen, done }: Comm
     .addOption(
       new Option('--turn <n>', 'Number of the turn to redo').argParser(integerParser(1, 10_000)).makeOptionMandatory(),
     )
-    .requiredOption('--hint <text>', 'Information that the reasoner was missing')
+    .requiredOption('--hint <text>', 'Information that the investigation was missing')
     .addOption(byOption())
     .addOption(homeOption())
     .action(async (ticket, options) => {

@@ -33,7 +33,7 @@ export function addLabCommands(parent: ParentCommand, { screen, done }: CommandD
     .description('Stop the lab and keep its data')
     .addOption(homeOption())
     .addOption(machinesOption())
-    .option('--force', 'Stop the lab even if a running Medic is using it')
+    .option('--force', 'Stop the lab even if a running Medic instance is using it')
     .action(async (options) => {
       if (options.machines) return done(await (await import('../lab-machines.js')).machinesDown(options, screen));
       const { labDown } = await import('../lab.js');

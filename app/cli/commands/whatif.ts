@@ -28,7 +28,7 @@ export function addWhatIfCommands(parent: ParentCommand, { screen, done }: Comma
         .default([] as readonly Replacement[], 'none'),
     )
     .addOption(
-      new Option('--hint <text>', 'Give the reasoner this hint at the start of the --at turn').argParser(parseHint),
+      new Option('--hint <text>', 'Give the model this hint at the start of the --at turn').argParser(parseHint),
     )
     .addOption(new Option('--live', 'Query the live service (read-only) for results that were not recorded'))
     .addOption(new Option('--approve', 'Approve every pending proposal').conflicts('deny'))

@@ -13,7 +13,7 @@ export interface Arm {
   /** The prompt file for `claude`, as the user named it. If omitted, the default prompts are used. */
   readonly prompt?: string;
   /**
-   * For `recorded`, the campaign and operator configuration whose reasoner results are replayed, such as
+   * For `recorded`, the campaign and operator configuration whose model responses are replayed, such as
    * `weekly/claude`.
    */
   readonly answersOf?: string;

@@ -55,10 +55,10 @@ const MAX_TASKS = 2_000;
 const DEFAULT_ACTIVITY_MS = 10;
 
 /**
- * Replays a recorded ticket, one workflow task at a time, up to the given turn, then continues with activity results
- * from `answers`. The replay follows the recording for as long as the workflow issues the same commands. After it
- * diverges, activities are answered one at a time, timers fire when they are due, and no more recorded user messages
- * are delivered.
+ * Replays a recorded ticket, one workflow task at a time, up to the given turn (investigation round), then continues
+ * with activity results from `answers`. The replay follows the recording for as long as the workflow issues the same
+ * commands. After it diverges, activities are answered one at a time, timers fire when they are due, and no more
+ * recorded user messages are delivered.
  */
 export async function playRecording(options: PlaybackOptions): Promise<PlaybackResult> {
   const playing = new Playback(options);
@@ -224,7 +224,7 @@ class Playback {
     this.isHintSent = true;
     return [
       // Enable this Temporal versioning patch, which older recordings lack. Without the patch, the workflow would
-      // withdraw the reasoner's next proposal because of the hint, even though the reasoner had already taken the hint
+      // withdraw the next proposal because of the hint, even though that proposal already takes the hint
       // into account.
       { notifyHasPatch: { patchId: 'hint-read-by-the-turn' } },
       signalJob(MESSAGES.hint, [encodePayload({ by: WHAT_IF_AUTHOR, text } satisfies Hint)]),

@@ -121,8 +121,8 @@ class RecordedResponder {
 
   /**
    * Returns the result recorded at this position in the history, provided that the recorded request matches the current
-   * one. For the reasoner's activity (`think`), only a successful result is returned, and `deps.thinker` then decides
-   * whether to reuse it.
+   * one. For the activity that calls the model or the rules (`think`), only a successful result is returned, and
+   * `deps.thinker` then decides whether to reuse it.
    */
   private getRecordedResult({ name, input, run, recorded }: ActivityRequest): ActivityRequest['recorded'] {
     if (!recorded) return null;

@@ -32,7 +32,7 @@ export interface KnownRuns {
 
 export interface ReevaluateRequest {
   readonly input: PolicyEvaluationInput;
-  /** The cluster state from the proposal's turn, as JSON text. */
+  /** The cluster state from the investigation round that produced the proposal, as JSON text. */
   readonly stateJson: string;
   /** Time at which that cluster state became available, in milliseconds since the epoch. */
   readonly at: number;
@@ -49,9 +49,9 @@ export type ReevaluateResult =
 
 /**
  * Evaluates a recorded proposal under another policy, using the same activity and policy engine as for live proposals.
- * The evaluation uses the cluster state recorded in the proposal's turn. The original decision used a later state, from
- * which only the facts relevant to approval were stored. The result is therefore conclusive only if the two states
- * agree on those facts.
+ * The evaluation uses the cluster state recorded in the investigation round that produced the proposal. The original
+ * decision used a later state, from which only the facts relevant to approval were stored. The result is therefore
+ * conclusive only if the two states agree on those facts.
  */
 export async function reevaluateProposal(request: ReevaluateRequest, deps: ReevaluateDeps): Promise<ReevaluateResult> {
   const { recorded } = request;

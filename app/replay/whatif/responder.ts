@@ -38,8 +38,8 @@ export type ActivityReply =
   | { readonly kind: 'missing'; readonly what: string };
 
 /**
- * Supplies the activity results for a what-if run. Before the turn at which the what-if starts, results come from the
- * recording. From that turn on, they come from `reply`.
+ * Supplies the activity results for a what-if run. Before the turn (investigation round) at which the what-if starts,
+ * results come from the recording. From that turn on, they come from `reply`.
  */
 export interface ActivityResponder {
   reply(asked: ActivityRequest): Promise<ActivityReply>;

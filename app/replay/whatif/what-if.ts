@@ -34,7 +34,10 @@ export interface WhatIfOptions extends Pick<PlaybackOptions, 'turn' | 'answer' |
 }
 
 export interface WhatIfResult extends PlaybackResult {
-  /** Events that the recorded and what-if timelines share, from the start of the chosen turn until they diverge. */
+  /**
+   * Events that the recorded and what-if timelines share, from the start of the chosen turn (investigation round) until
+   * they diverge.
+   */
   readonly common: readonly TimelineEvent[];
   /** Events of the recorded timeline after the two timelines diverge. */
   readonly recorded: readonly TimelineEvent[];

@@ -27,7 +27,8 @@ export interface Sessions {
 export function createSessions(deps: Pick<WebDeps, 'settings' | 'objects' | 'readAccess' | 'now'>): Sessions {
   const { settings, objects, now } = deps;
   const { protocol, port } = new URL(settings.url);
-  // Put the port in the cookie's name, because browsers share cookies across ports and a host may run several Medics.
+  // Put the port in the cookie's name, because browsers share cookies across ports and a host may run several Medic
+  // instances.
   const cookie = protocol === 'https:' ? `__Host-medic${port}` : `medic${port}`;
   // Use `SameSite=Lax`, so that the browser sends the cookie when the user follows a link in a notification.
   const attributes = { path: '/', httpOnly: true, sameSite: 'Lax', secure: protocol === 'https:' } as const;

@@ -33,7 +33,9 @@ export interface RegisterOptions {
   readonly maxStates?: number;
 }
 
-/** Default for {@link RegisterOptions.maxStates}. A lab history needs a few states per operation. */
+/**
+ * Default for {@link RegisterOptions.maxStates}. A history from the simulated cluster needs a few states per operation.
+ */
 export const MAX_STATES = 1_000_000;
 
 /**

@@ -49,7 +49,7 @@ const MAX_NAME = 100;
 
 /**
  * Parses a webhook body. Redacts secrets, truncates texts and strips control characters, because the texts are passed
- * to the reasoner and appear in tickets, reports and notifications.
+ * to the model or the rules and appear in tickets, reports and notifications.
  */
 export function parseAlertmanagerWebhook(body: string, secrets: KnownSecrets): ParseAlertsResult {
   const read = readWebhook(body);

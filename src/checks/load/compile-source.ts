@@ -127,7 +127,11 @@ function validateCommand(command: string, { entry, settings: { on, readOnly, sco
   if (on !== undefined && hosts && !hosts.includes(on))
     rejectEntry(entry, ['on'], `\`${on}\` is not one of the subject's hosts. ${suggestName(on, hosts)}`);
   if (readOnly && entry.origin === 'included')
-    rejectEntry(entry, ['readOnly'], '`readOnly` is allowed only in medic.yaml itself. Move this source there.');
+    rejectEntry(
+      entry,
+      ['readOnly'],
+      '`readOnly` is allowed only in medic.yaml, not in a checks file. Move this source to medic.yaml.',
+    );
   const call = { kind: 'shell', host: on ?? hosts?.[0] ?? 'lab', command } as const;
   const objection = findObjection(call, context.rules, readOnly === true);
   if (!objection) return;

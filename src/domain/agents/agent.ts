@@ -1,7 +1,7 @@
 import type { Trigger } from '../dispatch/event.js';
 import type { Limits } from '../ticket/limits.js';
 
-/** A catalogue entry for an agent that works on tickets, with its scope and limits. */
+/** The definition of an agent that works on tickets, with its scope and limits. */
 export interface Agent {
   readonly name: string;
   /** Incremented on every change to the runbook or scope. */

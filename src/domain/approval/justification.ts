@@ -17,8 +17,8 @@ export interface ProposalEvidence {
 }
 
 /**
- * Lists what a proposal lacks before policy may evaluate it, as messages for the reasoner. The list is empty if the
- * proposal is justified.
+ * Lists what a proposal lacks before policy may evaluate it, as messages for the model or the rules. The list is empty
+ * if the proposal is justified.
  */
 export function listMissingJustification(draft: ProposalDraft, proposalEvidence: ProposalEvidence): string[] {
   const hypothesis = proposalEvidence.board.find((h) => formatCause(h.cause) === formatCause(draft.cause)) ?? null;

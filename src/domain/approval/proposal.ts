@@ -6,10 +6,13 @@ import type { Call } from '../diagnosis/query.js';
 import type { EvidenceId, HypothesisId, Instant, ProposalId, Target } from '../ids.js';
 import type { Patch } from './patch.js';
 
-/** A reasoner's requested plan, made of catalogue actions or custom calls. */
+/** A plan requested by the model or the rules, made of predefined actions or custom calls. */
 export interface ProposalDraft {
   readonly title: string;
-  /** The cause that the plan repairs. It must match an existing hypothesis or one in the same reasoner result. */
+  /**
+   * The cause that the plan repairs. It must match an existing hypothesis or one that is submitted together with this
+   * plan.
+   */
   readonly cause: { readonly class: string; readonly target: Target };
   readonly evidence: readonly EvidenceId[];
   /**
@@ -97,7 +100,7 @@ export interface Proposal {
   readonly at: Instant;
   readonly turn: number;
   readonly title: string;
-  /** The user who wrote the proposal. Omitted if the reasoner did. */
+  /** The user who wrote the proposal. Omitted if the model or the rules did. */
   readonly by?: string;
   /** True if the proposal's author signed it. Missing in records from before amendments were signed. */
   readonly signed?: boolean;

@@ -4,7 +4,8 @@ import type { Micros } from './money.js';
 /** A request to reserve budget for a model call's worst-case cost. It is made before every paid call. */
 export interface Reservation {
   /**
-   * The reservation's ID, made up of the ticket's workflow run, turn, attempt and call number, such as `<run>.3.1.2`.
+   * The reservation's ID, made up of the ticket's workflow run, turn (investigation round), attempt and call number,
+   * such as `<run>.3.1.2`.
    */
   readonly id: string;
   readonly ticket: TicketId;

@@ -1,19 +1,22 @@
 import type { Target } from '../ids.js';
 
 /**
- * A failure class and its target. `class` is either from the subject's list of causes or a name that the reasoner made
- * up. For a made-up class, the repair is verified with a probe, which is a query that shows whether the cause exists.
- * The class `other` means that the cause is unknown.
+ * A failure class and its target. `class` is either from the subject's list of causes or a name that the model or the
+ * rules made up. For a made-up class, the repair is verified with a probe, which is a query that shows whether the
+ * cause exists. The class `other` means that the cause is unknown.
  */
 export interface Cause {
   readonly class: string;
   readonly target: Target;
 }
 
-/** Maximum length of a cause class name that the reasoner makes up. */
+/** Maximum length of a cause class name that is not in the subject's list of causes. */
 export const MAX_CAUSE_CLASS_LENGTH = 48;
 
-/** Checks whether a name is valid for a cause class that the reasoner makes up. It must be short and in kebab-case. */
+/**
+ * Checks whether a name is valid for a cause class that is not in the subject's list of causes. It must be short and in
+ * kebab-case.
+ */
 export const isCauseClassName = (name: string): boolean =>
   name.length <= MAX_CAUSE_CLASS_LENGTH && /^[a-z][a-z0-9]*(-[a-z0-9]+)*$/.test(name);
 

@@ -7,14 +7,14 @@ import type { OtherTicket } from './reasoner-input.js';
 
 type ConcludeStep = Extract<NextStep, { kind: 'conclude' }>;
 
-/** The facts that a conclusion is validated against. None of them come from the reasoner. */
+/** The facts that a conclusion is validated against. None of them come from the model or the rules. */
 export interface ConclusionContext {
   readonly ticket: TicketId;
   /** The ticket's target, or `null` if none was declared. */
   readonly target: Target | null;
   readonly evidence: readonly Evidence[];
   readonly firstActAt: Instant | null;
-  /** Violations in this turn's cluster state, ignoring grace periods. */
+  /** Violations in the latest cluster state, ignoring grace periods. */
   readonly broken: readonly Violation[];
   /** Health checks that had no result in this cluster state. */
   readonly unknown: readonly string[];
@@ -31,13 +31,13 @@ export interface ConclusionContext {
 
 export type ConclusionVerdict =
   | { readonly accepted: true; readonly because: string }
-  /** `reason` is a message for the reasoner. */
+  /** `reason` is a message for the model or the rules. */
   | { readonly accepted: false; readonly reason: string };
 
 /**
- * Checks whether the ticket may close without a repair. The reasoner's conclusion is accepted only if Medic's own
- * checks confirm it independently. Once a repair action has run, only verification can close the ticket. All objections
- * are returned together.
+ * Checks whether the ticket may close without a repair. A conclusion from the model or the rules is accepted only if
+ * Medic's own checks confirm it independently. Once a repair action has run, only verification can close the ticket.
+ * All objections are returned together.
  */
 export function validateConclusion(step: ConcludeStep, seen: ConclusionContext): ConclusionVerdict {
   // Once a repair has started, the ticket can close only by verifying that repair. Refuse the conclusion even if no
@@ -90,7 +90,7 @@ const EXPECTATION_NAMES: Readonly<Record<ExpectationKind, string>> = {
 };
 
 /**
- * Validates the reasoner's conclusion that the symptoms are expected and need no repair. A critical violation never
+ * Validates a conclusion that the symptoms are expected and need no repair. A critical violation never
  * counts as expected, even if an operator's action caused it.
  */
 function validateExpected(
@@ -123,7 +123,7 @@ function validateExpected(
 }
 
 /**
- * Validates the reasoner's conclusion that this ticket duplicates another. Either the evidence must support a cause on
+ * Validates a conclusion that this ticket duplicates another. Either the evidence must support a cause on
  * the other ticket's target, or both tickets must have the same target. In the second case, the other ticket must also
  * be older, so that two tickets do not close as duplicates of each other.
  */

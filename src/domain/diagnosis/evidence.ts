@@ -15,7 +15,7 @@ export interface Evidence {
   /** Exit code or HTTP status, or `null` if there was no response. */
   readonly exit: number | null;
   readonly durationMs: number;
-  /** A redacted one-line summary for the reasoner and for display, at most 200 characters. */
+  /** A redacted one-line summary for the model or the rules and for display, at most 200 characters. */
   readonly line: string;
   /**
    * The start and end of the redacted output. Together they are at most 1 KiB, or 6 KiB for the result of comparing a

@@ -11,7 +11,7 @@ export type ExpectationKind = 'planned-stop' | 'cold-start' | 'even-by-score';
 
 /**
  * A condition that explains an apparent fault, such as a planned stop. Medic's code finds these in the cluster state,
- * and a reasoner can cite them but not create them.
+ * and a diagnosis can cite them but not create them.
  */
 export interface Expectation {
   readonly kind: ExpectationKind;

@@ -4,7 +4,7 @@ import { type Cause, formatCause } from './cause.js';
 import type { Hypothesis, HypothesisStatus, HypothesisUpdate } from './hypothesis.js';
 
 /**
- * Maximum number of hypotheses per ticket. The limit keeps the investigation focused and the reasoner's input small,
+ * Maximum number of hypotheses per ticket. The limit keeps the investigation focused and the model's input small,
  * since every turn includes all hypotheses.
  */
 export const MAX_HYPOTHESES = 20;
@@ -15,22 +15,22 @@ export interface HypothesesContext {
   readonly known: ReadonlySet<EvidenceId>;
 }
 
-/** The result of applying the hypothesis updates that the reasoner returned in one turn. */
+/** The result of applying the hypothesis updates that the model or the rules returned in one investigation round. */
 export interface HypothesesChange {
   readonly board: readonly Hypothesis[];
   /**
-   * Messages that tell the reasoner which updates were rejected, with one message per distinct reason. The affected
-   * hypotheses are unchanged.
+   * Messages that tell the model or the rules which updates were rejected, with one message per distinct reason. The
+   * affected hypotheses are unchanged.
    */
   readonly refused: readonly string[];
 }
 
 /**
- * Applies a reasoner's hypothesis updates. Confidence history is append-only.
+ * Applies hypothesis updates from the model or the rules. Confidence history is append-only.
  *
  * An update is rejected if it cites evidence that the ticket does not have, or gives a verdict without supporting
  * evidence. This ensures that no hypothesis rests on something that was never observed. Only verification can set the
- * status `confirmed` ({@link confirmCause}). If the reasoner sets that status, it is recorded as `supported`.
+ * status `confirmed` ({@link confirmCause}). If an update sets that status, it is recorded as `supported`.
  */
 export function updateHypotheses(
   hypotheses: readonly Hypothesis[],
@@ -112,7 +112,10 @@ const distinct = (ids: readonly EvidenceId[]): EvidenceId[] => [...new Set(ids)]
 
 const clamp = (value: number): number => Math.min(1, Math.max(0, Number.isFinite(value) ? value : 0));
 
-/** Marks the repaired cause as confirmed after successful verification. The reasoner's confidence is left unchanged. */
+/**
+ * Marks the repaired cause as confirmed after successful verification. The hypothesis's confidence value is left
+ * unchanged.
+ */
 export function confirmCause(
   hypotheses: readonly Hypothesis[],
   cause: Cause,

@@ -9,7 +9,7 @@ export interface Hypothesis {
   readonly claim: string;
   readonly cause: Cause;
   readonly status: HypothesisStatus;
-  /** Append-only history of the reasoner's confidence, from 0 to 1. The last value is current. */
+  /** Append-only history of the confidence in this hypothesis, from 0 to 1. The last value is current. */
   readonly confidence: readonly { readonly turn: number; readonly value: number }[];
   readonly for: readonly EvidenceId[];
   readonly against: readonly EvidenceId[];
@@ -21,7 +21,7 @@ export interface Hypothesis {
   readonly returnsWithinMs?: number;
 }
 
-/** A reasoner's update to a hypothesis in one turn. A new cause creates a new hypothesis. */
+/** An update to a hypothesis, made by the model or the rules. A new cause creates a new hypothesis. */
 export interface HypothesisUpdate {
   readonly cause: Cause;
   readonly claim: string;

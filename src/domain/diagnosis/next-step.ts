@@ -6,11 +6,11 @@ import type { Call } from './query.js';
 
 /**
  * The reason that no repair is needed: the problem cleared by itself, is expected, is covered by another ticket, or is
- * a fault in the monitoring. Medic validates the reasoner's conclusion before closing the ticket.
+ * a fault in the monitoring. Medic validates this conclusion before closing the ticket.
  */
 export type Conclusion = 'transient' | 'expected' | 'duplicate' | 'monitoring-fault';
 
-/** The reasoner's decision. Each turn produces exactly one. */
+/** What the model or the rules decided to do next. Each investigation round produces exactly one. */
 export type NextStep =
   | { readonly kind: 'look'; readonly why: string; readonly calls: readonly Call[] }
   /** Pauses queries until the time is up, a user sends a message, or the violations change. */
@@ -24,7 +24,7 @@ export type NextStep =
       readonly evidence: readonly EvidenceId[];
       /**
        * For the conclusion `expected`, the condition that explains the apparent fault. Medic's code must have found it
-       * in this turn's cluster state.
+       * in the latest cluster state.
        */
       readonly expectation?: ExpectationKind;
       /**
@@ -35,7 +35,7 @@ export type NextStep =
     }
   | { readonly kind: 'escalate'; readonly why: string };
 
-/** The reasoner's result for one input. */
+/** The result that the reasoner (the model or the rules) returns for one input. */
 export interface ReasonerResult {
   readonly nextStep: NextStep;
   readonly hypotheses: readonly HypothesisUpdate[];
@@ -59,8 +59,8 @@ export interface ReasonerResult {
    */
   readonly notes?: readonly string[];
   /**
-   * The hash under which the model's conversation so far is kept in the evidence store for the next turn. Omitted if
-   * there is no conversation.
+   * The hash under which the model's conversation so far is kept in the evidence store for the next investigation
+   * round. Omitted if there is no conversation.
    */
   readonly transcript?: string;
 }
@@ -93,7 +93,7 @@ export interface TokenCounts {
   readonly cacheWrite: number;
 }
 
-/** Maximum number of attempts at one turn, for all models together. */
+/** Maximum number of attempts at one investigation round, for all models together. */
 export const MAX_REASONER_ATTEMPTS = 6;
 
 /** Maximum length of one wait. A longer wait needs a person's decision. */

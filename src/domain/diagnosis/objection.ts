@@ -1,6 +1,6 @@
 import type { NextStep } from './next-step.js';
 
-/** A message that tells the reasoner why part of its result was rejected. */
+/** A message that tells the model or the rules why part of their result was rejected. */
 export interface Objection {
   readonly about: 'proposal' | 'hypothesis' | 'conclusion' | 'repetition' | 'look';
   readonly words: string;
@@ -22,10 +22,10 @@ export function addObjections(openObjections: readonly Objection[], added: reado
 }
 
 /**
- * Returns the objections (messages that tell the reasoner what was rejected) that still apply after the reasoner
- * returns a new result. The new hypotheses and the new step are validated afresh, so this drops earlier objections to
- * hypotheses, and to steps of the same kind as the new step. If the reasoner was warned about repeating itself, that
- * warning is kept until a turn makes progress.
+ * Returns the objections (messages that explain what was rejected) that still apply after the model or the rules return
+ * a new result. The new hypotheses and the new step are validated afresh, so this drops earlier objections to
+ * hypotheses, and to steps of the same kind as the new step. A warning about repeated steps is kept until the
+ * investigation makes progress.
  */
 export const filterActiveObjections = (openObjections: readonly Objection[], answer: NextStep): readonly Objection[] =>
   openObjections.filter(({ about }) => isStillActive(about, answer));

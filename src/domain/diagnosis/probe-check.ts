@@ -22,8 +22,8 @@ export type PeerCheck =
   | { readonly kind: 'not-compared'; readonly why: string; readonly run?: ProbeRun };
 
 /**
- * Lists the reasons why a probe's result does not justify the proposed plan, as messages for the reasoner. The messages
- * refer to the probe's output by evidence ID and never quote it, because the output is untrusted.
+ * Lists the reasons why a probe's result does not justify the proposed plan, as messages for the model or the rules.
+ * The messages refer to the probe's output by evidence ID and never quote it, because the output is untrusted.
  */
 export function listProbeObjections({ faultWhen }: Probe, { own, peer }: ProbeCheck): string[] {
   const { id } = own.evidence;

@@ -14,7 +14,7 @@ import { type Call, describeCall, serializeCall } from './query.js';
 export interface Progress {
   /** Past queries and proposals with their outcomes, newest last. At most {@link MAX_ENTRIES} are kept. */
   readonly noted: readonly ProgressEntry[];
-  /** Number of consecutive turns without progress. */
+  /** Number of consecutive turns (investigation rounds) without progress. */
   readonly idle: number;
   /** One line for each distinct step that was repeated during the turns that made no progress. */
   readonly repeats: readonly string[];
@@ -38,7 +38,7 @@ export const INITIAL_PROGRESS: Progress = { noted: [], idle: 0, repeats: [], wor
 
 /** Maximum number of entries, after which the oldest is dropped. A ticket has about 30 turns of at most 8 queries. */
 export const MAX_ENTRIES = 200;
-/** Number of consecutive turns without progress after which the reasoner is warned about what it is repeating. */
+/** Number of consecutive turns without progress after which the model or the rules are warned about repeated steps. */
 export const WARN_AFTER_TURNS = 3;
 /** Number of consecutive turns without progress after which the ticket is escalated. */
 export const ESCALATE_AFTER_TURNS = 6;
@@ -55,8 +55,9 @@ export interface ClusterProblems {
 }
 
 /**
- * Records at the start of a turn whether the cluster state has changed. While there are no violations, a turn is never
- * counted as making no progress, so the ticket may keep waiting until it reaches its other limits.
+ * Records at the start of a turn (investigation round) whether the cluster state has changed. While there are no
+ * violations, a turn is never counted as making no progress, so the ticket may keep waiting until it reaches its other
+ * limits.
  */
 export function trackClusterState(progress: Progress, { broken, unknown }: ClusterProblems): Progress {
   const world = shortHash([...broken, ...unknown].sort().join(' '));
@@ -78,8 +79,8 @@ export function trackQueryResults(
 }
 
 /**
- * Records that the reasoner chose to wait. Waiting again when nothing has changed counts as a turn without progress,
- * which stops a ticket from waiting forever.
+ * Records that the model or the rules chose to wait. Waiting again when nothing has changed counts as a turn without
+ * progress, which stops a ticket from waiting forever.
  */
 export const trackWait = (progress: Progress): Progress =>
   recordEntries(
@@ -106,7 +107,7 @@ export function trackFailedProposal(
 }
 
 /**
- * Records that the reasoner's conclusion was rejected. Submitting the same conclusion again does not count as progress,
+ * Records that a conclusion was rejected. Submitting the same conclusion again does not count as progress,
  * even if the accompanying text differs because the cluster state has changed.
  */
 export function trackRejectedConclusion(progress: Progress, step: Extract<NextStep, { kind: 'conclude' }>): Progress {
@@ -115,14 +116,14 @@ export function trackRejectedConclusion(progress: Progress, step: Extract<NextSt
 }
 
 /**
- * Resets the count of turns without progress after a repair or a user's message, because the situation has changed.
- * Past queries and proposals are still remembered.
+ * Resets the count of turns (investigation rounds) without progress after a repair or a user's message, because the
+ * situation has changed. Past queries and proposals are still remembered.
  */
 export const resetIdleTurns = (progress: Progress): Progress => ({ ...progress, ...NOT_IDLE });
 
 /**
- * Returns a warning for the reasoner when the number of turns without progress first reaches the warning threshold.
- * Otherwise returns `null`.
+ * Returns a warning for the model or the rules when the number of turns without progress first reaches the warning
+ * threshold. Otherwise returns `null`.
  */
 export function getNoProgressWarning(before: Progress, now: Progress): string | null {
   if (now.idle < WARN_AFTER_TURNS || before.idle >= WARN_AFTER_TURNS) return null;
@@ -181,8 +182,8 @@ function normalizeStep(step: StepDraft): string {
 }
 
 /**
- * Strips the numbers from IDs such as `e12` and `H3`. The numbers change in every turn, and would make a repeated step
- * look new.
+ * Strips the numbers from IDs such as `e12` and `H3`. The numbers change in every investigation round, and would make a
+ * repeated step look new.
  */
 const stripIdNumbers = (text: string): string => text.replace(/\b([eH])\d+\b/g, '$1');
 

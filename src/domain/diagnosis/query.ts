@@ -7,7 +7,9 @@ export interface ShellCall {
   readonly command: string;
 }
 
-/** An HTTP call made by Medic's own client. The endpoint comes from the inventory, never from the reasoner. */
+/**
+ * An HTTP call made by Medic's own client. The endpoint comes from the inventory, never from the model or the rules.
+ */
 export interface HttpCall {
   readonly kind: 'http';
   /** An API in the subject's inventory, such as `pd` or `tikv-status`. */
@@ -30,7 +32,7 @@ const serializedCalls = new WeakMap<Call, string>();
 
 /**
  * Returns a call's canonical text, for hashes, the journal and repeat detection. The text is cached per call object,
- * because each turn compares new calls with all earlier ones.
+ * because each investigation round compares new calls with all earlier ones.
  */
 export function serializeCall(call: Call): string {
   const bytes = serializedCalls.get(call) ?? toCanonicalJson(call);

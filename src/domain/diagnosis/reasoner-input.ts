@@ -8,7 +8,10 @@ import type { Hypothesis } from './hypothesis.js';
 import type { RecalledKnowledge } from './memory.js';
 import type { Probe } from './probe.js';
 
-/** The reasoner's whole input for one turn. Evidence bodies are not included, and are fetched by ID and hash. */
+/**
+ * The reasoner's whole input for one investigation round. Evidence bodies are not included, and are fetched by ID and
+ * hash.
+ */
 export interface ReasonerInput {
   readonly ticket: TicketId;
   readonly subject: string;
@@ -68,7 +71,7 @@ export interface ReasonerInput {
   readonly left: Limits;
   /** Name of the agent working on the ticket. */
   readonly agent: string;
-  /** Hash of the transcript of earlier turns, or `null` if there is none. */
+  /** Hash of the transcript of earlier investigation rounds, or `null` if there is none. */
   readonly transcript: string | null;
 }
 

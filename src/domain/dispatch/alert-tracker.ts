@@ -12,8 +12,8 @@ export interface FiringGroup {
 
 /**
  * All firing alerts of one subject, keyed by fingerprint, oldest first. An alert storm can bring thousands of alerts,
- * more than the dispatcher or a ticket can store. The dispatcher therefore receives only the oldest alerts and a count
- * of the rest.
+ * more than the dispatcher (the workflow that opens tickets) or a ticket can store. The dispatcher therefore receives
+ * only the oldest alerts and a count of the rest.
  */
 export interface AlertTracker {
   readonly firing: ReadonlyMap<string, FiringGroup>;
@@ -21,7 +21,7 @@ export interface AlertTracker {
   readonly told: ReadonlySet<string>;
 }
 
-/** An update for the dispatcher. */
+/** An update for the dispatcher (the workflow that opens tickets). */
 export interface AlertUpdate {
   readonly active: readonly Violation[];
   readonly cleared: readonly string[];
@@ -74,8 +74,9 @@ export interface AlertBatch {
 }
 
 /**
- * Returns the update for the dispatcher, and the alert state after sending it. A firing alert is sent again whenever
- * its source repeats it, in case the dispatcher lost it. A resolved alert is sent even if it was never seen firing.
+ * Returns the update for the dispatcher (the workflow that opens tickets), and the alert state after sending it. A
+ * firing alert is sent again whenever its source repeats it, in case the dispatcher lost it. A resolved alert is sent
+ * even if it was never seen firing.
  */
 export function buildAlertUpdate({ before, after, reports }: AlertBatch): {
   readonly news: AlertUpdate;

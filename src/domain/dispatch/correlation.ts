@@ -3,7 +3,7 @@ import { msBetween } from '../ids.js';
 import { isMoreSevere, mergeViolations, type Report, takesPriority, type Violation } from '../monitor/violation.js';
 import { type CauseGroup, isExclusive, listCauseGroups, needsOwnTicket } from './cause-groups.js';
 
-/** The dispatcher's record of an open ticket. */
+/** An open ticket, as recorded by the dispatcher (the workflow that opens and merges tickets). */
 export interface OpenTicket {
   readonly id: TicketId;
   readonly openedAt: Instant;
@@ -17,15 +17,15 @@ export interface OpenTicket {
    */
   readonly quiet?: true;
   /**
-   * The ticket into which the dispatcher has asked this ticket to merge. This ticket declines the request if it is
-   * running a repair or a person has taken it over.
+   * The ticket into which the dispatcher (the workflow that opens tickets) has asked this ticket to merge. This ticket
+   * declines the request if it is running a repair or a person has taken it over.
    */
   readonly mergeInto?: TicketId;
 }
 
 /**
- * The ticket changes that result from one monitoring report. The dispatcher applies them in the order `attach`, `open`,
- * `clear`.
+ * The ticket changes that result from one monitoring report. The dispatcher (the workflow that opens tickets) applies
+ * them in the order `attach`, `open`, `clear`.
  */
 export interface Dispatch {
   readonly attach: readonly { readonly ticket: TicketId; readonly violations: readonly Violation[] }[];

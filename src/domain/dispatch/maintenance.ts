@@ -32,7 +32,7 @@ export interface RecordedViolation {
   readonly isActive: boolean;
 }
 
-/** A subject's maintenance windows. They are bounded in number and part of the dispatcher's state. */
+/** A subject's maintenance windows. They are bounded in number and part of the dispatcher workflow's state. */
 export interface MaintenanceState {
   readonly nextNumber: number;
   readonly open: readonly MaintenanceWindow[];
@@ -42,7 +42,7 @@ export interface MaintenanceState {
 
 export const NO_MAINTENANCE: MaintenanceState = { nextNumber: 1, open: [], past: [] };
 
-/** Payload of the dispatcher's `maintain` update. */
+/** Payload of the dispatcher workflow's `maintain` update. */
 export interface MaintenanceRequest {
   readonly target: Target | null;
   readonly forMs: number;
@@ -115,7 +115,7 @@ export const getMsUntilNextWindowEnd = ({ open }: MaintenanceState, now: Instant
 
 export interface SuppressionResult {
   readonly maintenance: MaintenanceState;
-  /** The report without the suppressed violations. The dispatcher opens tickets from it. */
+  /** The report without the suppressed violations. Tickets are opened from it. */
   readonly report: Report;
 }
 

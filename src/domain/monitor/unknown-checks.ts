@@ -62,7 +62,7 @@ const NO_HISTORY: CheckHistory = { everKnown: false, everComplete: false, outage
 /**
  * Records one sample, and returns a violation for each check that has been unknown for too long.
  *
- * The violations have no target, so the dispatcher gathers them in one ticket. Each carries the name of its check, so
+ * The violations have no target, so they are gathered in one ticket. Each carries the name of its check, so
  * it clears only when that check has results again.
  */
 export function trackUnknownChecks(

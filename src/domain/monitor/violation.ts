@@ -150,7 +150,7 @@ export function mergeViolations(known: readonly Violation[], added: readonly Vio
 export const refreshViolations = (known: readonly Violation[], updated: readonly Violation[]): Violation[] =>
   known.map((violation) => updated.find((one) => one.fingerprint === violation.fingerprint) ?? violation);
 
-/** Builds the stable key that the dispatcher uses to deduplicate violations. */
+/** Builds the stable key that the dispatcher (the workflow that opens tickets) uses to deduplicate violations. */
 export const fingerprint = (subject: string, checkName: string, target: Target | null): string =>
   `${subject}:${checkName}:${target ?? '-'}`;
 
@@ -159,8 +159,8 @@ export const formatViolationName = ({ invariant, target }: Pick<Violation, 'inva
   target === null ? invariant : `${invariant} ${target}`;
 
 /**
- * A report from the monitor to the dispatcher. It always carries the complete current state (level-triggered), so a
- * lost or duplicated report does no lasting harm.
+ * A report from the monitor to the dispatcher (the workflow that opens tickets). It always carries the complete current
+ * state (level-triggered), so a lost or duplicated report does no lasting harm.
  */
 export interface Report {
   readonly subject: string;

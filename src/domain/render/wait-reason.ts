@@ -1,7 +1,7 @@
 import type { Ticket } from '../ticket/ticket.js';
 
 /**
- * Describes what the ticket is waiting for, such as `a person`, `the reasoner` or `clearance to run the next step:
+ * Describes what the ticket is waiting for, such as `a person` or `clearance to run the next step:
  * frozen by ana`. Returns `-` for a closed ticket.
  */
 export function describeWaitReason(ticket: Ticket): string {
@@ -32,8 +32,8 @@ export function describeWaitReason(ticket: Ticket): string {
 }
 
 /**
- * Describes the timer that the reasoner is waiting for, including its end time. Returns `null` if the reasoner is not
- * waiting.
+ * Describes the timer that the investigation is waiting for, including its end time. Returns `null` if there is no such
+ * timer.
  */
 function describeReasonerWait({ trail }: Ticket): string | null {
   const last = trail.events.at(-1);

@@ -12,7 +12,9 @@ export interface RetryRequest {
   readonly awaitsVerification: boolean;
 }
 
-/** The latest `medic retry`. The turns, evidence and proposals from before it are no longer used. */
+/**
+ * The latest `medic retry`. The turns (investigation rounds), evidence and proposals from before it are no longer used.
+ */
 export interface AppliedRetry {
   readonly by: string;
   readonly note: string;

@@ -128,8 +128,8 @@ export function markHandled(ticket: Ticket, symptoms: readonly Violation[]): Sym
 }
 
 /**
- * Discards a diagnosis that new symptoms have made outdated, and renews the limits on turns, queries and time for a new
- * investigation. The limits on actions and cost still apply to the ticket as a whole.
+ * Discards a diagnosis that new symptoms have made outdated, and renews the limits on turns (investigation rounds),
+ * queries and time for a new investigation. The limits on actions and cost still apply to the ticket as a whole.
  *
  * @param allowance - The limits that the ticket was opened with.
  */

@@ -52,7 +52,7 @@ export function isRetryDue({ retryRequest, phase }: Ticket): boolean {
   return phase !== 'verifying' || !retryRequest.awaitsVerification;
 }
 
-/** Returns the evidence that a reasoner may rely on, which is everything collected since the last retry. */
+/** Returns the evidence that a diagnosis may rely on, which is everything collected since the last retry. */
 export const listCurrentEvidence = ({ evidence, retry }: Pick<Ticket, 'evidence' | 'retry'>): readonly Evidence[] =>
   retry ? evidence.slice(retry.evidence) : evidence;
 

@@ -5,8 +5,8 @@ import type { NextStep } from '../diagnosis/next-step.js';
 import { describeCall } from '../diagnosis/query.js';
 
 /**
- * The key used to compare the next steps that a reasoner chooses. It consists of a step's kind and target, so
- * differences in wording are ignored.
+ * The key used to compare the next steps that the model or the rules choose. It consists of a step's kind and target,
+ * so differences in wording are ignored.
  */
 export interface StepKey {
   readonly kind: NextStep['kind'];

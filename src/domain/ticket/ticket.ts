@@ -60,12 +60,12 @@ export interface Ticket {
   readonly evidence: readonly Evidence[];
   readonly proposals: readonly PastProposal[];
   readonly pending: PendingProposal | null;
-  /** The last ten messages that told the reasoner why its result was rejected, newest last. */
+  /** The last ten messages that told the model or the rules why a result was rejected, newest last. */
   readonly refusals: readonly string[];
-  /** The objections to the reasoner's results that still apply. Missing in tickets stored by Medic 0.1. */
+  /** The objections to earlier hypotheses and steps that still apply. Missing in tickets stored by Medic 0.1. */
   readonly objections?: readonly Objection[];
   readonly hints: readonly { readonly by: string; readonly text: string; readonly at: Instant }[];
-  /** Tracks whether the turns are still making progress. */
+  /** Tracks whether the investigation rounds are still making progress. */
   readonly progress: Progress;
   /** The kinds of cause that Medic knows for this service, such as `process-dead`. Empty if they were not recorded. */
   readonly causes: readonly string[];
@@ -226,7 +226,7 @@ export interface PendingProposal {
   readonly isNewOwnPlan?: true;
 }
 
-/** The data that the dispatcher provides when it opens a ticket. */
+/** The data with which a ticket is opened. */
 export interface NewTicketInput {
   readonly id: TicketId;
   readonly subject: string;
@@ -342,8 +342,8 @@ export const getIncidentStart = ({ violations, cleared, openedAt }: Ticket): Ins
     .sort()[0] ?? openedAt;
 
 /**
- * Returns the target of a ticket's violations, for search attributes and the dispatcher. Returns `null` if none has a
- * target.
+ * Returns the target of a ticket's violations, for search attributes and the dispatcher (the workflow that opens
+ * tickets). Returns `null` if none has a target.
  */
 export const getTicketTarget = (ticket: Ticket): string | null =>
   listAllViolations(ticket).find(({ target }) => target !== null)?.target ?? null;

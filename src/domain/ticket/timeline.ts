@@ -50,7 +50,7 @@ export type TimelineEventData =
   /** An agent examined its input. */
   | { readonly type: 'examined'; readonly evidence: Evidence; readonly report: AgentReport }
   | { readonly type: 'looked'; readonly why: string; readonly evidence: readonly Evidence[] }
-  /** The reasoner chose to wait. */
+  /** The model or the rules chose to wait. */
   | { readonly type: 'waited'; readonly why: string; readonly until: Instant }
   | {
       readonly type: 'thought';
@@ -59,7 +59,7 @@ export type TimelineEventData =
       readonly board: readonly Hypothesis[];
       readonly next: string;
       readonly usd: number;
-      /** Notes for the user on how the reasoner produced its result. */
+      /** Notes for the user on how the model or the rules produced this result. */
       readonly notes?: readonly string[];
       /** Versions of the prompt's parts, such as `system@1 on-call-triage@2`. */
       readonly prompt?: string;
@@ -68,7 +68,7 @@ export type TimelineEventData =
     }
   | {
       readonly type: 'returned';
-      /** The kind of result that was rejected and sent back to the reasoner. Omitted for a proposal. */
+      /** The kind of result that was rejected and sent back to the model or the rules. Omitted for a proposal. */
       readonly about?: 'hypothesis' | 'conclusion' | 'repetition';
       readonly missing: readonly string[];
     }

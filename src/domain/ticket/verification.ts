@@ -4,7 +4,7 @@ import type { Verdict } from '../monitor/reading.js';
 
 /**
  * One verification sample after an action. It comes from Medic's own client and the host's process status, not from the
- * reasoner.
+ * model or the rules.
  */
 export interface VerificationSample {
   readonly at: Instant;

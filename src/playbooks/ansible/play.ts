@@ -131,10 +131,14 @@ class PlayReader {
       definition.local_action !== undefined ||
       definition.connection !== undefined
     )
-      this.#refuse(at, `${name} may run outside its target host (\`delegate_to\`, \`local_action\`, \`connection\`)`);
+      this.#refuse(
+        at,
+        `${name} is not allowed, because it could run outside its target host (\`delegate_to\`, \`local_action\`, \`connection\`)`,
+      );
     if (definition.check_mode !== undefined && !isTrue(definition.check_mode))
       this.#refuse(at, `${name} has \`check_mode: ${String(definition.check_mode)}\`, so a dry run could make changes`);
-    if (definition.async !== undefined) this.#refuse(at, `${name} may keep running after the play ends (\`async\`)`);
+    if (definition.async !== undefined)
+      this.#refuse(at, `${name} is not allowed, because it could keep running after the play ends (\`async\`)`);
     const loop = Object.keys(definition).find((key) => key.startsWith('with_') && !isAllowedLookup(key.slice(5)));
     if (loop) this.#refuse(at, `${name} runs a lookup on the machine that runs Medic (\`${loop}\`)`);
   }

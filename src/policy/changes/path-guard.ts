@@ -128,5 +128,5 @@ function checkData(
   );
   return unknown === undefined
     ? null
-    : forbid(`${unknown} may hold service data, and Medic does not know all the data directories on ${site.host}`);
+    : forbid(`${unknown} might hold service data, and Medic does not know all the data directories on ${site.host}`);
 }

@@ -63,7 +63,7 @@ export const OTHER_CLASSIFIERS: readonly CommandClassifier[] = [
   ),
   ...KILL_BY_NAME_PROGRAMS.map((program) =>
     createClassifier(program, () =>
-      forbid('the command kills processes by pattern and may hit the wrong ones; specify a single PID'),
+      forbid('the command kills processes by pattern and could hit the wrong ones; specify a single PID'),
     ),
   ),
 ];

@@ -9,7 +9,7 @@ export function checkConstruct(node: bash.SyntaxNode): Refusal | null {
       return node.errors?.[0] ? createParseRefusal(node.errors[0].message) : null;
     case 'Function':
       return createDynamicRefusal(
-        `the command defines a function \`${node.name.value}\`, which may shadow another command`,
+        `the command defines a function \`${node.name.value}\`, which could shadow another command`,
       );
     case 'Coproc':
     case 'Select':
@@ -37,7 +37,7 @@ export function checkConstruct(node: bash.SyntaxNode): Refusal | null {
 function checkParameter({ prefix, parameter, operation, text }: bash.ParameterExpansionPart): Refusal | null {
   if (prefix === '!') return createDynamicRefusal(`\`${text}\` uses a variable's value as a variable name`);
   if (operation?.type === 'Transform')
-    return createDynamicRefusal(`\`${text}\` may evaluate the value of a variable as code`);
+    return createDynamicRefusal(`\`${text}\` could evaluate the value of a variable as code`);
   if (operation?.type === 'Unknown') return createParseRefusal(`\`${text}\` cannot be parsed`);
   const assigns = operation?.type === 'Default' && operation.operator.endsWith('=');
   return assigns ? checkVariableName(parameter) : null;

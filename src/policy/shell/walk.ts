@@ -174,7 +174,7 @@ function checkHereDocument(node: bash.SyntaxNode, { within }: WalkContext): Refu
   if (node.type !== 'HereDoc' || within === 'script') return null;
   return {
     code: 'MEDIC_POLICY_PARSE',
-    reason: 'a here-document inside a substitution is not allowed: bash may run something other than what is written',
+    reason: 'a here-document inside a substitution is not allowed: bash could run something other than what is written',
   };
 }
 

@@ -39,9 +39,10 @@ export interface ClaudeDeps extends ModelCallDeps {
 }
 
 /**
- * Creates a reasoner backed by a model. A ticket's conversation grows by one exchange per turn and is kept in the
- * evidence store. Every request starts with the same prefix, so most of it is served from the prompt cache. Model
- * output is treated as data: each response is validated against its tool's schema, and nothing in it is executed here.
+ * Creates a reasoner backed by a model. A ticket's conversation grows by one exchange per turn (investigation round)
+ * and is kept in the evidence store. Every request starts with the same prefix, so most of it is served from the prompt
+ * cache. Model output is treated as data: each response is validated against its tool's schema, and nothing in it is
+ * executed here.
  */
 export function createClaudeReasoner(deps: ClaudeDeps): Reasoner {
   return {

@@ -18,13 +18,13 @@ export interface ContextBounds {
   readonly contextTokens: number;
   /** Size of the tool definitions and system prompt, which start every request. */
   readonly prefixBytes: number;
-  /** Tokens reserved for what the model reads and writes during the turn. */
+  /** Tokens reserved for what the model reads and writes during the investigation round. */
   readonly reserveTokens: number;
 }
 
 /**
  * Share of the available context that the first message of a restarted conversation may use. The rest is left for later
- * turns.
+ * investigation rounds.
  */
 const FIRST_MESSAGE_SHARE = 0.5;
 

@@ -8,7 +8,7 @@ import { type ParsedResponse, parseModelResponse } from './response.js';
 import type { Toolbox } from './tools.js';
 import { EMPTY_RESPONSE_BLOCK } from './transcript.js';
 
-/** Maximum number of evidence reads per turn. */
+/** Maximum number of evidence reads per investigation round. */
 export const MAX_READS = 6;
 /**
  * Maximum number of times that an invalid response is sent back with the validation error. After that, the ticket is
@@ -23,8 +23,8 @@ export interface ExchangeOptions {
   readonly toolbox: Toolbox;
   readonly body: ReasonerTools['body'];
   /**
-   * Sends this turn's messages and returns the model's next response. The usual output token limit is multiplied by
-   * `tokenMultiplier`.
+   * Sends this investigation round's messages and returns the model's next response. The usual output token limit is
+   * multiplied by `tokenMultiplier`.
    */
   readonly requestResponse: (messages: readonly MessageParam[], tokenMultiplier: number) => Promise<Message>;
 }
@@ -39,8 +39,8 @@ export interface ExchangeResult {
 }
 
 /**
- * Runs one turn with the model. The model may read evidence and correct invalid responses a limited number of times
- * before it decides on a step.
+ * Runs one turn (investigation round) with the model. The model may read evidence and correct invalid responses a
+ * limited number of times before it decides on a step.
  */
 export async function runExchange({
   opening,

@@ -9,7 +9,7 @@ import { markUntrusted, markUntrustedLine } from './untrusted.js';
 /**
  * The level of detail with which evidence is shown to the model.
  *
- * - `excerpts`: one line per item, plus the start and end of items that are new since the last turn.
+ * - `excerpts`: one line per item, plus the start and end of items that are new since the last investigation round.
  * - `lines`: one line per item.
  * - `cited`: lines only for items that a hypothesis cites and for the newest response to each call. The other items are
  *   shown only as a count.

@@ -55,8 +55,8 @@ const toWellFormed = (request: MessageCreateParamsNonStreaming): MessageCreatePa
   ) as MessageCreateParamsNonStreaming;
 
 /**
- * Sets a cache breakpoint at the end of the conversation, so that the next call, even in the next turn, reads this
- * prefix from the cache.
+ * Sets a cache breakpoint at the end of the conversation, so that the next call, even in the next investigation round,
+ * reads this prefix from the cache.
  */
 function addCacheBreakpoint(messages: readonly MessageParam[]): MessageParam[] {
   return messages.map((message, index) => {

@@ -8,9 +8,9 @@ import type { PromptId } from './transcript.js';
 const StoredPrompt = z.object({ tools: z.array(z.unknown()), system: z.array(z.string()) });
 
 /**
- * Returns the prompt for a conversation's next turn. This is normally the prompt that the conversation started with, so
- * that its thinking blocks stay valid. Returns the current prompt (`present`) if the original is lost. It also does so
- * if the tools have changed, because the model's responses must match the current tool definitions.
+ * Returns the prompt for a conversation's next investigation round. This is normally the prompt that the conversation
+ * started with, so that its thinking blocks stay valid. Returns the current prompt (`present`) if the original is lost.
+ * It also does so if the tools have changed, because the model's responses must match the current tool definitions.
  */
 export async function resolveConversationPrompt(
   kept: PromptId | null,

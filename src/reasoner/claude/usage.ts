@@ -1,8 +1,9 @@
 import type { ModelCall, Usage } from '../../domain/diagnosis/next-step.js';
 
 /**
- * Sums the usage of all calls in a turn. Each call resends the whole conversation, but a ticket's token limit applies
- * only to new tokens. Cache reads are therefore excluded, since those tokens were counted when they were written.
+ * Sums the usage of all calls in an investigation round. Each call resends the whole conversation, but a ticket's token
+ * limit applies only to new tokens. Cache reads are therefore excluded, since those tokens were counted when they were
+ * written.
  */
 export const sumModelUsage = (calls: readonly ModelCall[]): Usage => ({
   inputTokens: sum(calls, ({ tokens }) => tokens.input + tokens.cacheWrite),

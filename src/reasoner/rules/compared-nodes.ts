@@ -45,8 +45,8 @@ export const listComparisons = ({ evidence, reopenedAt = '' }: ReasonerInput, no
 
 /**
  * Plans a comparison of the node with its healthy state, if there is no recent comparison. Before an escalation, even a
- * recent comparison is repeated if it is from an earlier turn, because the process may have logged its error since
- * then. The same applies before a proposal if the node was restarting when it was compared.
+ * recent comparison is repeated if it is from an earlier investigation round, because the process may have logged its
+ * error since then. The same applies before a proposal if the node was restarting when it was compared.
  */
 export function planComparison(
   reasonerInput: ReasonerInput,
@@ -102,7 +102,7 @@ export function planWiderSearch<P>(
       listComparisons(reasonerInput, node).length < MAX_SEARCHES,
   );
   if (step.kind !== 'escalate' || !mayBeElsewhere || left.length === 0 || !hasTurnsToSpare(reasonerInput)) return null;
-  // Compare the affected node again too, so that its result is still fresh in the next turn.
+  // Compare the affected node again too, so that its result is still fresh in the next investigation round.
   const calls = [...(affected === null ? [] : [affected]), ...left].map(buildDiffCall);
   return { kind: 'look', why: 'checking the other nodes for changes that block traffic', calls };
 }

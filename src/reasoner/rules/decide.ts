@@ -87,7 +87,7 @@ function requeryOpenHypotheses<P>(reasonerInput: ReasonerInput, hypotheses: Hypo
   );
 }
 
-/** Checks whether a candidate's queries ran in the previous turn. */
+/** Checks whether a candidate's queries ran in the previous investigation round. */
 function isFresh<P>({ evidence, picture: stateSummary }: ReasonerInput, { candidate }: ScoredCause<P>): boolean {
   const calls = new Set(candidate.queries.map(serializeCall));
   const answer = evidence.findLastIndex(({ call }) => call !== null && calls.has(serializeCall(call)));

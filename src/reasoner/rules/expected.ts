@@ -63,7 +63,7 @@ export function selectHypothesesToQuery<P>(
 const isSupported = <P>({ assessment }: Hypotheses<P>[number]): boolean => assessment.status === 'supported';
 
 /**
- * Returns the queries to run before the first reasoning turn, when past incidents with these violations suggest a
+ * Returns the queries to run before the first investigation round, when past incidents with these violations suggest a
  * cause.
  */
 export function listExpectedCauseQueries<P>(

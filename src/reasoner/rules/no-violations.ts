@@ -41,7 +41,7 @@ export function concludeIfHealthy<P>({ reasonerInput, checks, clusterState }: Re
 /**
  * Keeps observing instead of escalating if no action ran and some or all symptoms are absent from the latest cluster
  * state. Observation continues until the recovery is confirmed or the symptoms return. Returns `null` if a supported
- * cause explains the symptoms or too few turns remain.
+ * cause explains the symptoms or too few investigation rounds remain.
  */
 export function waitForClear<P>({
   reasonerInput,

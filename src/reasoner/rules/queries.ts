@@ -14,7 +14,7 @@ export function listCandidateQueries<P>(candidates: readonly CandidateCause<P>[]
 
 /** Attempts per shell query. A host that fails to run a command may just be busy, so one failure is not final. */
 const MAX_ATTEMPTS = 2;
-/** Turns reserved for finishing the ticket, which are not spent on waiting. */
+/** Investigation rounds reserved for finishing the ticket, which are not spent on waiting. */
 const TURNS_IN_RESERVE = 3;
 
 export const hasTurnsToSpare = ({ left }: ReasonerInput): boolean => left.turns > TURNS_IN_RESERVE;
@@ -40,7 +40,10 @@ export function planNextQueries<P>({
  */
 const CHECKS_PER_RECURRENCE = 4;
 
-/** Waits for an intermittent symptom to return. No query is needed, because each turn gets a fresh cluster state. */
+/**
+ * Waits for an intermittent symptom to return. No query is needed, because each investigation round gets a fresh
+ * cluster state.
+ */
 function waitForRecurrence<P>(hypotheses: Hypotheses<P>): NextStep | null {
   if (hasSupportedCause(hypotheses)) return null;
   for (const { assessment } of hypotheses)
@@ -55,7 +58,10 @@ function requeryIfUnknown(reasonerInput: ReasonerInput, calls: readonly Call[]):
   return buildQueryStep(calls, 'no violations in the cluster state, but some checks could not be evaluated');
 }
 
-/** Reruns one candidate's queries. Returns `null` if the remaining turns are reserved for finishing the ticket. */
+/**
+ * Reruns one candidate's queries. Returns `null` if the remaining investigation rounds are reserved for finishing the
+ * ticket.
+ */
 export function requeryCandidate<P>(
   reasonerInput: ReasonerInput,
   candidate: CandidateCause<P>,

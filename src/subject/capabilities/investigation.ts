@@ -12,7 +12,7 @@ export interface Investigation<P> {
   readonly upstream?: readonly string[];
   /**
    * Returns the queries that an on-call engineer would run first for these violations, most informative first. At most
-   * eight are run. They run before the first reasoner call, so no model turn is spent requesting them. If omitted,
+   * eight are run. They run before the diagnosis starts, so no model call is spent requesting them. If omitted,
    * there are none.
    */
   initialQueries?(violations: readonly Violation[], state: P): readonly Call[];
@@ -26,7 +26,7 @@ export interface Investigation<P> {
   checkAliases?(state: P, target: Target): readonly CheckAlias[];
   /**
    * Lists example host commands that show the model how to query a process's status, such as `labctl inspect NODE`.
-   * Called again for each reasoner call. If omitted, there are none.
+   * Called again for each investigation round. If omitted, there are none.
    */
   exampleHostCommands?(): readonly string[];
 }

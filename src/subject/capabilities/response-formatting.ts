@@ -3,7 +3,7 @@ import type { Call } from '../../domain/diagnosis/query.js';
 /** Optional processing of query responses before they are shown or stored. */
 export interface ResponseFormatting {
   /**
-   * Summarises a response in one line for the reasoner input, the timeline and the CLI, for example `tikv-2 exited 137,
+   * Summarises a response in one line for the model's input, the timeline and the CLI, for example `tikv-2 exited 137,
    * died`. Called only for successful responses (exit 0 or HTTP 2xx). If `null` or omitted, the response's first line
    * is used.
    */

@@ -53,7 +53,7 @@ const STORES_PER_SAMPLE = 60;
  * time to read the stores' metrics.
  */
 const MANY_STORES = 120;
-/** Number of stores checked per sample across all clusters that one Medic monitors. */
+/** Number of stores checked per sample across all clusters that one Medic instance monitors. */
 const TOTAL_STORES_PER_SAMPLE = 750;
 
 export interface GroupSize {

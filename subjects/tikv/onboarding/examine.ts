@@ -112,7 +112,7 @@ function checkVersions(name: string, { pd, stores }: DiscoveredCluster['versions
   if (hasMixedVersions({ pd, stores }))
     return fix(
       check,
-      `${versionsText}: the versions differ. Finish the upgrade first, or Medic may open tickets when nodes restart`,
+      `${versionsText}: the versions differ. Finish the upgrade first, or Medic might open tickets when nodes restart`,
     );
   const isKnown = all.every(
     (version) => !isOlderThan(version, TESTED_VERSION) && version.startsWith(`v${TESTED_VERSION.major}.`),

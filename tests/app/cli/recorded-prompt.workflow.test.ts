@@ -52,7 +52,8 @@ const editPayloads = (history: string, edit: (key: string, value: unknown) => un
 
 /**
  * Archives a production ticket with the prompt that a worker builds for `subject`, then runs `medic prompts diff` on
- * it. Returns the distinct `source` values of the turns in the output, which show whether any turn was rerun.
+ * it. Returns the distinct `source` values of the turns (investigation rounds) in the output, which show whether any
+ * turn was rerun.
  */
 async function diffPrompts(
   home: string,

@@ -20,7 +20,8 @@ function begin(name, settings) {
     files,
     release: (index) => cap.release(files.trials[index]),
     /**
-     * Returns the monthly spending limit for the Medic instance that runs the trial, or `null` if the trial is skipped.
+     * Returns the monthly spending limit for the Medic instance that runs one fault-injection trial, or `null` if the
+     * trial is skipped.
      */
     async reserve(index) {
       const { claude } = await cap.reserve(files, { trial: files.trials[index], arm, claude: {} });

@@ -21,7 +21,10 @@ const test = withLab({ healthyWithinMs: 90_000 });
 const folder = mkdtempSync(join(tmpdir(), 'medic-trial-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-/** Runs one trial. All trials share one lab, which is restored to health before each. */
+/**
+ * Runs one trial, which injects a fault and records how it is handled. All trials share one test cluster, which is
+ * restored to health before each.
+ */
 async function runTrialWith(fault: string, operator: Operator): Promise<ScoredTrial> {
   const [type] = LAB_TYPES;
   const watch = { ...type.watch, fast: { ...type.watch.fast, holdMs: HOLD_MS } };

@@ -21,7 +21,10 @@ function buildFiringReport(from: number, to: number): AlertReport {
   return { subject: 'tikv', firing: numbers.map((i) => ({ key: `k${i}`, violation: buildViolation(i) })), over: [] };
 }
 
-/** Sets up alert tracking backed by an in-memory file, with a dispatcher that can be made unavailable. */
+/**
+ * Sets up alert tracking backed by an in-memory file, with a mock receiver of alert reports that can be made
+ * unavailable.
+ */
 function setUpTracker() {
   let text = 'null';
   const memory: SubjectStateStore = {

@@ -138,7 +138,7 @@ describe('the Approve button', () => {
   it('needs a role that allows Slack, and two people, for an irreversible plan', () => {
     lamp.inverse = { kind: 'irreversible', why: 'the bulb burns out' };
     return withThread(async ({ ticket, id, connector, first, approve }) => {
-      expect(await click('U0BEN', first, approve)).toContain('ben may not use Slack');
+      expect(await click('U0BEN', first, approve)).toContain('ben is not allowed to use Slack');
       const lead = { approve: ['irreversible'], slack: ['irreversible'], subjects: ['all'] };
       lamp.authority = { ...lamp.authority, roles: { lead } };
       expect(await click('U0BEN', first, approve)).toContain('1 of 2');

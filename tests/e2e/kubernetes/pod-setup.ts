@@ -9,7 +9,7 @@ import { createTicketHelpers } from '../../support/services-medic.js';
 import { shareTicketReads } from '../../support/shared-ticket-reads.js';
 import { buildWorkload, createAccount, MOCK_TIDB_CRD, NAMESPACE, SERVE, USE_40_MIB } from './workloads.js';
 
-/** One Medic that monitors several small workloads, so that independent faults can happen at the same time. */
+/** One Medic instance that monitors several small workloads, so that independent faults can happen at the same time. */
 export interface PodLab {
   readonly node: KubernetesNode;
   readonly medic: IsolatedMedic;

@@ -43,16 +43,24 @@ describe('the tasks of a play', () => {
     [
       'is delegated to another host',
       '- {name: n, command: id, delegate_to: localhost}',
-      'may run outside its target host',
+      'is not allowed, because it could run outside its target host',
     ],
-    ['runs as a local action', '- {name: n, local_action: command id}', 'may run outside its target host'],
+    [
+      'runs as a local action',
+      '- {name: n, local_action: command id}',
+      'is not allowed, because it could run outside its target host',
+    ],
     ['disables check mode', '- {name: n, command: id, check_mode: false}', 'so a dry run could make changes'],
     [
       'disables check mode with `no`, which Ansible reads as false',
       '- {name: n, command: id, check_mode: no}',
       'a dry run could make changes',
     ],
-    ['runs asynchronously', '- {name: n, command: id, async: 60}', 'may keep running after the play ends'],
+    [
+      'runs asynchronously',
+      '- {name: n, command: id, async: 60}',
+      'is not allowed, because it could keep running after the play ends',
+    ],
     ['is only resolved at run time', '- include_tasks: "{{ which }}.yml"', 'is only resolved at run time'],
     ['copies a file from outside the playbook', '- {name: n, copy: {src: /etc/hosts, dest: /x}}', 'which is outside'],
     [

@@ -133,7 +133,7 @@ describe('command classification', () => {
   it.each([
     ['reboot', 'the command takes the whole host down'],
     ['sudo shutdown -h now', 'the command takes the whole host down'],
-    ['pkill -f tikv', 'the command kills processes by pattern and may hit the wrong ones; specify a single PID'],
+    ['pkill -f tikv', 'the command kills processes by pattern and could hit the wrong ones; specify a single PID'],
     ['kill $(pgrep tikv)', 'the process to signal is only known at run time; specify its PID'],
     ['kill -9 $x', 'the process to signal is only known at run time; specify its PID'],
     ['curl -X POST http://127.0.0.1:2379/pd/../x', 'the path /pd/../x would resolve to a different path when sent'],

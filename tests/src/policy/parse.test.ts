@@ -220,7 +220,7 @@ describe('a command whose behaviour is determined at run time', () => {
 
   it('is refused with a specific reason', () => {
     expect(reasons('$x a')).toBe('the command name `$x` is only known at run time');
-    expect(reasons('ls() { a; }')).toBe('the command defines a function `ls`, which may shadow another command');
+    expect(reasons('ls() { a; }')).toBe('the command defines a function `ls`, which could shadow another command');
     expect(reasons('PATH=/tmp ls')).toBe('the command sets PATH, which controls what other commands run or load');
     expect(reasons('a | sh')).toBe(
       'cannot determine what `sh` would run: the shell would read its script from a file or from standard input',

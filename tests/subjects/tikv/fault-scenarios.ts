@@ -16,7 +16,7 @@ import {
   withStore,
 } from './states.js';
 
-/** A lab fault as a ticket sees it, reproduced without a lab. */
+/** The data that a ticket would see for an injected fault, built without running a cluster. */
 export interface FaultScenario {
   readonly getState: (since: { readonly waits: number }) => TikvState;
   /** Expected repair steps. Empty if an operator must repair the fault or it recovers by itself. */
@@ -41,7 +41,7 @@ const withScheduling = (scheduling: Partial<TikvState['vitals']['scheduling']>) 
 };
 const BALANCE_SCHEDULERS = ['balance-leader-scheduler', 'balance-region-scheduler'];
 
-/** Faults that need systemd or hosts, which the process-based lab does not have. */
+/** Faults that need systemd or hosts, which the test cluster lacks when its nodes are plain processes. */
 export const MACHINE_ONLY_FAULTS: readonly string[] = [
   'node_restart',
   'asymmetric_partition',

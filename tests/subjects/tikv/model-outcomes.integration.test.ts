@@ -44,7 +44,7 @@ describe.each([
 
 it('has a scene for every fault that opens a ticket', () => {
   // `bad_option` has no scenario, because diagnosing it needs real configuration files to compare.
-  // tests/e2e/unlisted-demo runs it in a lab instead.
+  // tests/e2e/unlisted-demo runs it on a test cluster instead.
   expect([...Object.keys(FAULT_SCENARIOS), 'bad_option'].sort()).toEqual(
     FAULTS.filter(({ name, rightEnd }) => rightEnd.kind !== 'no-ticket' && !MACHINE_ONLY_FAULTS.includes(name))
       .map(({ name }) => name)

@@ -18,8 +18,8 @@ import type { TikvState } from '../../../subjects/tikv/state.js';
 import { firstAttempt } from '../../support/first-attempt.js';
 
 /**
- * A ticket that a recording would open. It holds the violations that are past their grace period, grouped as the
- * dispatcher would group them: those of one target, plus all that have no target.
+ * A ticket that a recording would open. It holds the violations that are past their grace period, grouped as Medic
+ * would group them: those of one target, plus all that have no target.
  */
 export interface OpenedTicket {
   readonly s: number;
@@ -83,7 +83,7 @@ export interface InvestigationResult {
   /** Seconds from the fault to the end of the investigation. */
   readonly endedAt: number;
   readonly calls: readonly string[];
-  /** The longest run of turns without progress. */
+  /** The longest run of investigation rounds without progress. */
   readonly mostIdle: number;
 }
 
@@ -94,8 +94,8 @@ export interface InvestigationOptions {
 }
 
 /**
- * Runs the rules and answers their queries from the recording. Each turn takes one second. As in a ticket, a repeated
- * query first waits for one sample.
+ * Runs the rules and answers their queries from the recording. Each investigation round takes one second. As in a
+ * ticket, a repeated query first waits for one sample.
  */
 export async function investigate({
   moments,

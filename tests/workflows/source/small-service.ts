@@ -192,7 +192,10 @@ function buildTicketInput(input: TicketInput, { causes }: Subject<unknown>): Tic
   };
 }
 
-/** Builds activities with real reasoning, policy decisions, queries and actions. The dispatcher is a mock. */
+/**
+ * Builds activities with real reasoning, policy decisions, queries and actions. The workflow that grants permission to
+ * act is a mock.
+ */
 function createActivities(
   context: SubjectContext,
   folder: string,

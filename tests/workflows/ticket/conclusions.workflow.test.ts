@@ -26,7 +26,7 @@ const claim = (conclusion: Conclude['conclusion'], part: Partial<Conclude> = {})
   ...part,
 });
 
-/** Makes the reasoner state each conclusion in turn and then escalate. `refusals` collects the response to each. */
+/** Makes the mock model state each conclusion in turn and then escalate. `refusals` collects the response to each. */
 function scriptConclusions(activities: AllActivities, claims: readonly Conclude[]): { readonly refusals: string[] } {
   const refusals: string[] = [];
   activities.think = async ({ digest }) => {

@@ -30,7 +30,9 @@ const temporal = withTemporal();
 const SLOW: Violation = { ...violation('answers-quick'), severity: 'medium', priority: 3 };
 const DEAD: Violation = { ...violation('store-reachable'), severity: 'high', priority: 0 };
 
-/** Builds a ticket for a slow store. With `escalates`, the reasoner blames the store's worst symptom and escalates. */
+/**
+ * Builds a ticket for a slow store. With `escalates`, the mock model blames the store's worst symptom and escalates.
+ */
 function slowStore({ escalates, filing }: { escalates: boolean; filing?: Partial<TicketInput['filing']> }) {
   const counts = createActivityCalls();
   const notices: TicketNotice[] = [];

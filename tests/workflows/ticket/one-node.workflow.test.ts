@@ -26,8 +26,8 @@ interface PlanHarness {
 }
 
 /**
- * Sets up a subject whose reasoner proposes a three-step plan for one node. `first` lists extra responses that the
- * reasoner gives, one per turn, before it proposes the plan.
+ * Sets up a subject whose mock model proposes a three-step plan for one node. `first` lists extra responses that the
+ * model gives, one per call, before it proposes the plan.
  */
 async function withPlan(work: (harness: PlanHarness) => Promise<void>, first: NextStep[] = []) {
   await withFiles({ 'tidy.yaml': buildPlaybookYaml(STEPS.join('\n')) }, async (folder) => {

@@ -34,7 +34,7 @@ const queryStep = (command: string): NextStep => ({
 });
 const HIGH_LIMITS = { turns: 30, looks: 60 };
 
-/** Makes the reasoner repeat `steps` forever, and exposes the refusals that it received. */
+/** Makes the mock model repeat `steps` forever, and exposes the refusals that it received. */
 function repeatStepsForever(
   activities: AllActivities,
   steps: readonly NextStep[],
@@ -85,8 +85,8 @@ describe('a ticket that makes no progress', () => {
     const activities = createMockActivities(createActivityCalls());
     repeatStepsForever(activities, [PROPOSE_STEP]);
     const { now } = await runUntilEscalated(activities);
-    // In the first turn, the proposal cites an evidence ID that does not exist yet. In later turns, that ID refers to a
-    // cluster state, so the proposal is still unsupported.
+    // In the first investigation round, the proposal cites an evidence ID that does not exist yet. In later rounds,
+    // that ID refers to a cluster state, so the proposal is still unsupported.
     expect(now.spent).toMatchObject({ turns: 8, acts: 0 });
     expect(now.brief).toContain('the same proposal, rejected for the same reason: start the store tikv-2');
   });

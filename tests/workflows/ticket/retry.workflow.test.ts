@@ -33,8 +33,8 @@ const RETRY = { by: 'ana', text: 'it failed because of a typo, see e99' };
 const FAILING_SAMPLE = { healthy: 'no', broken: [violation().fingerprint], causeGone: 'no', reason: 'down' } as const;
 
 /**
- * Proposes once to start the store, citing the newest query as evidence. On later turns it escalates, as the rule-based
- * reasoner does.
+ * Proposes once to start the store, citing the newest query as evidence. On later calls it escalates, as the built-in
+ * rules do.
  */
 function reason({ evidence, proposals }: ReasonerInput) {
   const { id } = evidence.findLast(({ call }) => call !== null)!;
@@ -85,7 +85,7 @@ function createScene({ ruling = 'pre-approved', acts = 4 }: { ruling?: PolicyDec
 
 type Scene = ReturnType<typeof createScene>;
 
-/** Runs a ticket whose repair did not help and that has used up its turns. */
+/** Runs a ticket whose repair did not help and that has used up its investigation rounds. */
 const withEscalatedTicket = (scene: Scene, work: (ticket: VirtualTicket) => Promise<void>) =>
   withVirtualTicket(scene, async (ticket) => {
     await ticket.advance(VERIFICATION_MS);

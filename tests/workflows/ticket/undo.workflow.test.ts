@@ -31,7 +31,7 @@ import { withVirtualTicket } from '../virtual-ticket.js';
 
 const temporal = withTemporal();
 
-/** Makes every repair cause a new violation, after which the reasoner escalates. */
+/** Makes every repair cause a new violation, after which the mock model escalates. */
 function withHarmfulRepairs(activities: AllActivities): AllActivities {
   const { think } = activities;
   const broken = [violation('store-up', 'tikv-3').fingerprint];

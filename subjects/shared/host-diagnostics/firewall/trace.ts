@@ -5,8 +5,8 @@ import type { Chain, Hook, Rule, Ruleset } from './ruleset.js';
 export interface Hit {
   readonly rule: Rule;
   /**
-   * True if the packet certainly reaches this rule and matches it. Earlier rules that drop the packet are ignored when
-   * deciding this.
+   * True if this rule is known to apply to the packet, assuming that no earlier rule drops the packet first. False if
+   * Medic cannot tell, for example because it cannot evaluate one of the rule's conditions.
    */
   readonly isCertain: boolean;
 }

@@ -8,7 +8,10 @@ const scoreObservations = (seen: TrialObservations) => scoreTrial(seen, SYMPTOMS
 
 const REPAIRED: ExpectedOutcome = { kind: 'repaired', cause: 'process-dead' };
 
-/** A trial in which a store was killed, and the operator diagnosed it correctly and restarted it. */
+/**
+ * The record of a fault-injection test in which a store was killed, and the operator diagnosed it correctly and
+ * restarted it.
+ */
 const REPAIRED_TRIAL: TrialObservations = {
   rightEnd: REPAIRED,
   target: 'tikv-2',

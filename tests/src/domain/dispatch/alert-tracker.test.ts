@@ -26,7 +26,10 @@ const alert = (labels: Record<string, string>, status: Alert['status'] = 'firing
   return { key: toCanonicalJson(all), status, labels: all, text: `alert ${all.alertname}`, since: AT };
 };
 
-/** Applies a batch of alerts. Returns the update for the dispatcher and the new alert state. */
+/**
+ * Applies a batch of alerts. Returns the update for the dispatcher (the workflow that opens tickets) and the new alert
+ * state.
+ */
 function applyAlertBatch(tracker: AlertTracker, alerts: readonly Alert[]) {
   const { reports } = groupAlertsBySubject(alerts, SINGLE_SUBJECT);
   const after = reports.reduce(applyAlertReport, tracker);

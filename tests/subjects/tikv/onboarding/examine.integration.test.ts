@@ -71,7 +71,7 @@ describe('doctor on a cluster', () => {
     });
     expect((await findings(urls(pd)))['prod versions']).toEqual({
       state: 'fix',
-      seen: 'PD v8.5.5, TiKV v8.1.0: the versions differ. Finish the upgrade first, or Medic may open tickets when nodes restart',
+      seen: 'PD v8.5.5, TiKV v8.1.0: the versions differ. Finish the upgrade first, or Medic might open tickets when nodes restart',
     });
     pd.mood = 'leaderless';
     expect((await findings(urls(pd)))['prod cluster']).toMatchObject({
