@@ -135,7 +135,8 @@ export async function exportEval(
   screen: Screen,
 ): Promise<number> {
   const files = openCampaign(home, name);
-  if (csv) screen.writePartial(renderTrialsCsv(files.records()));
+  // The screen escapes carriage returns, so the rows must end with line feeds only.
+  if (csv) screen.out(renderTrialsCsv(files.records()).trimEnd().replaceAll('\r\n', '\n'));
   else screen.out(serialiseCampaign(files));
   return EXIT.ok;
 }

@@ -68,6 +68,13 @@ it('writes a report that says what ran, plus JSON and CSV files', async () => {
   expect(written('csv').trim().split('\n')).toEqual([expect.stringMatching(/^trial,/), expect.stringMatching(/^1,/)]);
 });
 
+it('exports CSV rows that end with their last column', async () => {
+  const files = createCampaign(getHomePath('csv'), campaign, { conditions, prompts: { short: 'Be short.' } });
+  files.save(buildScoredTrial({ trial: files.trials[0] }));
+  const { out } = await runCli('eval', 'export', 'weekly', '--csv', '--home', getHomePath('csv'));
+  expect(out).toEqual([expect.stringMatching(/^trial,.*,usd$/), expect.stringMatching(/^1,.*,[\d.]+$/)]);
+});
+
 it.each([
   ['a table', 'trial,fault\n1,node_kill\n', 'not JSON output from `medic eval export`'],
   ['another answer of Medic', '{"apiVersion":"medic/v1","kind":"tickets","value":{}}', 'kind'],
