@@ -1,5 +1,6 @@
 import type { Reading } from '../../src/domain/monitor/reading.js';
 import type { Severity } from '../../src/domain/monitor/violation.js';
+import { formatCountWithNoun } from '../../src/domain/render/format-values.js';
 import type { HealthCheck } from '../../src/subject/health-check.js';
 import { liftHealthCheck } from '../../src/subject/lift.js';
 import { SERVER_HEALTH_CHECKS as OF_REDIS } from '../redis/checks.js';
@@ -48,7 +49,9 @@ function describeAffectedTenants(
   count: 'failed' | 'over' | 'wronglyRefused',
 ): string | null {
   const hit = tenants.filter((tenant: Tenant) => tenant[count] > 0);
-  return hit.length === 0 ? null : hit.map((tenant) => `${tenant.key} (${tenant[count]} calls)`).join(', ');
+  return hit.length === 0
+    ? null
+    : hit.map((tenant) => `${tenant.key} (${formatCountWithNoun(tenant[count], 'call')})`).join(', ');
 }
 
 const limitsEnforcedCheck = buildClientCheck(

@@ -21,7 +21,7 @@ describe('rate limiter health checks', () => {
     [
       'left without a decision',
       { failed: 1 },
-      'calls-decided null: calls that failed without being allowed or rejected: acme (1 calls)',
+      'calls-decided null: calls that failed without being allowed or rejected: acme (1 call)',
     ],
   ])('fail and name the client when it was wrongly %s', (_, troubles, expectedText) => {
     expect(listFailures(buildLimiterState(buildClientStats([tenant('acme', troubles), tenant('birch')])))).toEqual([
