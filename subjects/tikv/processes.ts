@@ -67,12 +67,13 @@ function resolveLogFile({ command, folder }: { readonly command: string; readonl
 
 /**
  * Returns the playbook parameters for a node: its host, unit and address, and its data volume if that is nearly full.
+ * A cluster-wide target gets the PD leader's parameters. An unknown node gets none.
  */
 export function getPlaybookParameters(state: TikvState, target: Target): Readonly<Record<string, string>> {
   const { pd, stores, leadership } = state.vitals;
   const isNode = [...pd, ...stores].some(({ name }) => name === target);
-  // A cluster-wide target resolves to the PD leader.
-  const node = isNode ? target : (leadership.known && leadership.value.leader) || target;
+  const isClusterWide = !isNode && /^(cluster|pd|region-\d+)$/.test(target);
+  const node = (isClusterWide && leadership.known && leadership.value.leader) || target;
   const unit = state.units?.find((one) => one.node === node);
   const address = getNodeAddress(state, node);
   const volume = findHostWithFullVolume(state, node)?.volume.mount;
