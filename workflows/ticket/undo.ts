@@ -76,6 +76,13 @@ async function rollBackStep(run: TicketRun, applied: AppliedStep): Promise<strin
 }
 
 function recordNothingToUndo(run: TicketRun, { describe, ran }: AppliedStep, why: string): null {
-  run.recordEvent({ type: 'undid', step: ran?.step ?? 1, command: describe, outcome: `nothing to roll back: ${why}` });
+  const permit = run.ticket.permits?.find(({ proposal }) => proposal.id === ran?.proposal);
+  run.recordEvent({
+    type: 'undid',
+    ...(permit && { proposal: permit.proposal.number }),
+    step: ran?.step ?? 1,
+    command: describe,
+    outcome: `nothing to roll back: ${why}`,
+  });
   return null;
 }

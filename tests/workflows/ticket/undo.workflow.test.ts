@@ -93,6 +93,21 @@ describe('a repair that made things worse', () => {
       await closeManually(ticket);
     }));
 
+  it('records the proposal of a step that needs no rollback, so that the audit export can name its approver', () => {
+    house.inverse = { kind: 'none', why: 'the step takes nothing out of service' };
+    return withTicket(
+      temporal,
+      { activities: house.activities, input: ticketInput(FAST_VERIFICATION) },
+      async (ticket) => {
+        await approve(ticket);
+        await waitForPhase(ticket, 'escalated');
+        const rollbacks = (await queryTimeline(ticket)).filter(({ type }) => type === 'undid');
+        expect(rollbacks).toMatchObject([{ proposal: 1, step: 1 }]);
+        await closeManually(ticket);
+      },
+    );
+  });
+
   it('is escalated with the exact remaining steps if policy now forbids the rollback', () =>
     withTicket(temporal, { activities: house.activities, input: ticketInput(FAST_VERIFICATION) }, async (ticket) => {
       meanwhile = () => {
