@@ -68,7 +68,7 @@ async function executeStep(deps: ActDeps, input: ActionInput): Promise<ActionOut
   const leftMs = Date.parse(input.lease.until) - deps.now();
   if (leftMs < input.plan.timeoutMs)
     return refused(
-      `the ticket's permission to make changes (its lease) expires in ${Math.round(leftMs / 1000)} s, which is less than the command's timeout`,
+      `the ticket's permission to make changes expires in ${Math.round(leftMs / 1000)} s, which is less than the command's timeout`,
     );
   const carryOut = buildCommand({ deps, subjectContext, key }, input.plan);
   if (typeof carryOut === 'string') return refused(carryOut);

@@ -28,7 +28,7 @@ export function createReasoningActivities({ subjectContexts, evidence, onFailure
   return {
     async think({ digest: reasonerInput }) {
       const subjectContext = subjectContexts.get(reasonerInput.subject);
-      if (!subjectContext) throw new Error(`this worker has no subject named ${reasonerInput.subject}`);
+      if (!subjectContext) throw new Error(`this worker has no service named ${reasonerInput.subject}`);
       const { reasoner } = subjectContext;
       const attempt = getCurrentAttempt();
       const reportedCount = attempt.failures.length;

@@ -124,9 +124,10 @@ async function checkStepEffect(
 }
 
 function verdictFromExit({ entry, exit }: JournalResult): CheckVerdict {
-  if (entry === 'running') return { verdict: 'unknown', reason: "the result depends on the command's exit code" };
+  if (entry === 'running')
+    return { verdict: 'unknown', reason: 'the command is still running, so its result is not known yet' };
   return exit === 0
-    ? { verdict: 'yes', reason: 'this step only requires exit code 0' }
+    ? { verdict: 'yes', reason: 'the command exited with code 0, which is all that this step requires' }
     : { verdict: 'no', reason: 'the step did not succeed' };
 }
 

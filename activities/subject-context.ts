@@ -26,7 +26,7 @@ export type SubjectContexts = ReadonlyMap<string, SubjectContext>;
  */
 export function getSubjectContext(subjectContexts: SubjectContexts, subject: string): SubjectContext {
   const context = subjectContexts.get(subject);
-  if (!context) throw new Error(`this worker has no subject named ${subject}`);
+  if (!context) throw new Error(`this worker has no service named ${subject}`);
   return context;
 }
 

@@ -62,7 +62,7 @@ export function createReporter(
       for (const { fingerprint, invariant } of active) memory.uncleared.set(fingerprint, invariant);
       return true;
     } catch (error) {
-      warn('failed to send a report to the dispatcher', { subject, error: String(error) });
+      warn('failed to send a health report to the workflow that opens tickets', { subject, error: String(error) });
       return false;
     }
   };

@@ -24,6 +24,6 @@ export async function takeBaseline(
     withinMs: SETTLE_TIMEOUT_MS,
     everyMs: POLL_INTERVAL_MS,
   });
-  if (baseline === null) throw new Error(`the lab has not settled after ${SETTLE_TIMEOUT_MS} ms`);
+  if (baseline === null) throw new Error(`the lab has not reached a stable state after ${SETTLE_TIMEOUT_MS} ms`);
   return baseline;
 }

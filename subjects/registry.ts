@@ -27,7 +27,7 @@ export const findKnownType = (name: string): KnownType | undefined =>
 /** Returns the type of a subject in medic.yaml. Throws for an unknown name, which a valid file cannot contain. */
 export function getSubjectType(name: string): SubjectType {
   const found = SUBJECT_TYPES.find((type) => type.name === name);
-  if (!found) throw new Error(`unknown subject type: ${name}`);
+  if (!found) throw new Error(`unknown service type: ${name}`);
   return found;
 }
 

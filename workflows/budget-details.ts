@@ -21,7 +21,7 @@ export function describeBudget(ledger: Ledger, now: Instant): string {
     `**${month}** (UTC): ${STATE_LABELS[total.state]}`,
     `${total.calls} calls, ${total.refused} refused, ${total.unknown} with unknown cost (counted at their maximum cost)`,
     [
-      '| USD | spent | reserved | ceiling | |',
+      '| USD | spent | reserved | limit | |',
       '|---|---|---|---|---|',
       formatAccountRow('all', total),
       ...agents.map((agent) => formatAccountRow(agent.agent, agent)),

@@ -65,10 +65,10 @@ export async function budget(input: BudgetInput): Promise<void> {
   );
   setHandler(settleUpdate, (settlement) => apply(settleIn(ledger, settlement, now())), {
     validator: checkSettle,
-    description: 'Records the outcome of a reserved call.',
+    description: 'Records the outcome and cost of a paid model call.',
   });
   setHandler(ledgerQuery, () => ledger, {
-    description: 'Returns the accounts, open reservations and most recently used limits.',
+    description: 'Returns model spending, the budget reserved for unfinished calls, and the latest spending limits.',
   });
 
   setCurrentDetails(describeBudget(ledger, now()));
@@ -103,7 +103,7 @@ async function waitForNextEvent({
   if (expiry === null) return condition(() => isUp() || getNextExpiry(ledger()) !== null);
   // One timer for the earliest expiry is enough, because any reservation made during the wait expires later.
   const waitMs = Math.max(1, Date.parse(expiry) - Date.now());
-  return condition(isUp, waitMs, { summary: 'waiting until the oldest reservation expires' });
+  return condition(isUp, waitMs, { summary: 'waiting until the oldest budget reservation expires' });
 }
 
 /**

@@ -141,23 +141,23 @@ export async function desk(input: DispatcherInput): Promise<void> {
   const dispatcherContext: DispatcherContext = { subject: input.subject, get: () => state, update, now };
   setHandler(unfreezeSignal, (request) => handleUnfreezeSignal(dispatcherContext, request), {
     description:
-      'Unfreezes the subject so that repairs can run again. For tools that can only send signals. A rejected request appears in the workflow details.',
+      'Unfreezes the service so that repairs can run again. For tools that can only send signals. A rejected request appears in the workflow details.',
   });
   setHandler(unfreezeUpdate, (request) => unfreeze(dispatcherContext, request), {
-    description: 'Unfreezes the subject so that repairs can run again.',
+    description: 'Unfreezes the service so that repairs can run again.',
   });
   setHandler(maintainUpdate, (request) => openMaintenanceWindow(dispatcherContext, request), {
     validator: (request) => refuseMisshapen(dispatcherContext, request),
     description:
-      'Starts a maintenance window, during which violations are recorded but no tickets are opened and no actions run.',
+      'Starts a maintenance window, during which failing checks are recorded but no tickets are opened and no actions run.',
   });
   setHandler(endMaintenanceUpdate, (end) => endMaintenanceWindow(dispatcherContext, end), {
     validator: (end) => validateWindowEnd(dispatcherContext, end),
-    description: 'Ends a maintenance window and opens tickets for any remaining violations.',
+    description: 'Ends a maintenance window and opens tickets for checks that still fail.',
   });
   setHandler(dispatcherQuery, () => state, {
     description:
-      "Returns this subject's open tickets, action lease (which ticket may run actions), freeze status and recent actions.",
+      "Returns this service's open tickets, freeze status and recent actions, and which ticket may run actions.",
   });
 
   show();
@@ -337,11 +337,11 @@ function describeDispatcher(dispatcher: DispatcherState): string {
     ...(refused ? [escapeMarkdown(refused)] : []),
     ...getMaintenanceState(dispatcher).open.map(
       ({ id, target, until, by, reason, recorded }) =>
-        `**Maintenance** ${escapeMarkdown(`${id} on ${target ?? 'all targets'} by ${by} until ${until}: ${reason}`)} (violations recorded: ${recorded.length})`,
+        `**Maintenance** ${escapeMarkdown(`${id} on ${target ?? 'all targets'} by ${by} until ${until}: ${reason}`)} (failures recorded: ${recorded.length})`,
     ),
     held
-      ? `Action lease: ${held.ticket} may run actions on ${escapeMarkdown(held.target)} until ${held.until}`
-      : 'No ticket has the action lease (the exclusive right to run actions).',
+      ? `Ticket ${held.ticket} may run actions on ${escapeMarkdown(held.target)} until ${held.until}`
+      : 'No ticket has permission to run actions right now.',
     `Open tickets: ${
       listOpenTickets(dispatcher)
         .map((t) => t.id)

@@ -8,7 +8,7 @@ import type { MonitorInput } from './contract.js';
  */
 export async function patrol(input: MonitorInput): Promise<void> {
   setCurrentDetails(
-    `Monitoring **${input.subject}**. Failed health checks are sent to the dispatcher workflow, which opens tickets.`,
+    `Monitoring **${input.subject}**. Failed health checks are sent to the workflow that opens tickets.`,
   );
   const { watch } = createWatchActivities(input.watchQueue, input.heartbeatMs);
   const changes = await watch.executeWithOptions({ summary: `monitoring ${input.subject}` }, [

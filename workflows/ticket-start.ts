@@ -38,7 +38,7 @@ export function buildTicketStartOptions({ filing, admission }: Pick<TicketInput,
   const first = findWorst(filing.violations);
   const target = filing.violations.find((v) => v.target !== null)?.target;
   return {
-    staticSummary: `${filing.id}: ${escapeMarkdown(first?.message ?? 'no violation')}`,
+    staticSummary: `${filing.id}: ${escapeMarkdown(first?.message ?? 'no symptom')}`,
     staticDetails: [
       `Opened ${filing.at} for **${escapeMarkdown(target ?? filing.subject)}**. See also [all tickets that need a person](${NEEDS_PERSON_PATH}).`,
       '',

@@ -8,6 +8,6 @@ import type { WorkerHeartbeatInput } from './contract.js';
  * never has to wait for Temporal to run this workflow's code.
  */
 export async function workerHeartbeat({ worker, taskQueue, timeoutMs }: WorkerHeartbeatInput): Promise<void> {
-  setCurrentDetails(`If **${worker}** stops sending heartbeats, other workers take over its subjects.`);
+  setCurrentDetails(`If **${worker}** stops sending heartbeats, other workers take over its services.`);
   await catchActivityFailure(createHeartbeatActivities(taskQueue, timeoutMs).sendHeartbeats());
 }

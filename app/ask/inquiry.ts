@@ -52,7 +52,7 @@ const RULES_REASONER_SETUP: ReasonerSetup = {
 };
 
 function rejectPaidCall(): Promise<never> {
-  return Promise.reject(new Error('the rules reasoner makes no paid calls'));
+  return Promise.reject(new Error('the built-in rules make no paid model calls'));
 }
 
 /**
@@ -174,7 +174,7 @@ async function loadSettings({ home, configFile }: InquiryOptions): Promise<Worke
         temporal: { address: '127.0.0.1:7233', namespace: NAMESPACE },
       },
     );
-  const why = configFile === null ? 'there is no medic.yaml' : `${configFile} defines no subjects`;
+  const why = configFile === null ? 'there is no medic.yaml' : `${configFile} defines no services`;
   throw new MedicError('MEDIC_INSTANCE_NOT_RUNNING', `Medic is not running in ${home}, and ${why}`);
 }
 

@@ -76,7 +76,7 @@ async function handleKey(typed: string, { view, actions, dialogue, screen }: Car
       return reason === null ? null : actions.decide('approve', reason, view);
     }
     case 'd': {
-      const reason = await promptFor('reason (passed to the reasoner)');
+      const reason = await promptFor('reason (Medic uses it when it investigates again)');
       return reason === null ? null : actions.decide('deny', reason, view);
     }
     case 'm': {

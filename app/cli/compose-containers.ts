@@ -37,7 +37,7 @@ export async function listComposeContainers(source: string, machine: Host): Prom
   if (ids.length > MAX_CONTAINERS)
     throw new MedicError(
       'MEDIC_COMPOSE_UNREADABLE',
-      `the project has ${ids.length} containers, and the limit is ${MAX_CONTAINERS}`,
+      `the project has ${ids.length} containers, but Medic can discover at most ${MAX_CONTAINERS}`,
       'List the containers in medic.yaml by hand: see docs/docker.md.',
     );
   const lines = await runDocker(machine, `inspect --type container --format '${INSPECT_FORMAT}' ${ids.join(' ')}`);

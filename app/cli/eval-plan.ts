@@ -124,7 +124,7 @@ async function observeClusterSpec(
   if (!found || another) {
     const there = (found ? matchingSubjects : subjects).map((one) => `${one.name} (${one.type})`).join(', ') || 'none';
     const missing = name === undefined ? type : `${type} named ${name}`;
-    const what = found ? `has several matching subjects: ${there}` : `has no ${missing}; available: ${there}`;
+    const what = found ? `has several matching services: ${there}` : `has no ${missing}; available: ${there}`;
     throw new MedicError('MEDIC_USAGE', `${like} ${what}`, 'Choose one with `--subject NAME`.');
   }
   const readSpec = (await getSubjectType(type).onboarding?.())?.readClusterSpec;

@@ -74,7 +74,7 @@ export function printScores(files: CampaignFiles, screen: Screen): void {
     screen.out(`${arm}: ${formatScore(wins)} passed${alone}`);
     if (falseTickets) screen.out(`${arm}: ${describeFalseTickets(falseTickets)}`);
     if (lift)
-      screen.out(`${arm}: improvement in recovery rate compared with having no operator: ${formatInterval(lift)}`);
+      screen.out(`${arm}: improvement in recovery rate compared with leaving the fault alone: ${formatInterval(lift)}`);
   }
   if (voids.length > 0)
     screen.out(

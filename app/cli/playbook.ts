@@ -174,7 +174,7 @@ export async function dryRunPlaybook(name: string, options: DryRunOptions, scree
   const { subjects } = await loadMedicConfig(resolveConfigFile(options.config), await knownNames());
   const fleetSubject =
     options.subject === undefined ? subjects[0] : subjects.find((one) => one.name === options.subject);
-  if (!fleetSubject) throw new MedicError('MEDIC_USAGE', `medic.yaml has no subject ${options.subject ?? 'yet'}`);
+  if (!fleetSubject) throw new MedicError('MEDIC_USAGE', `medic.yaml has no service ${options.subject ?? 'yet'}`);
   const steps = await dryRunSteps(fleetSubject, { ...options, name }, screen);
   if (options.json) printJson(screen, 'playbook-run', { name, target: options.target, steps });
   else for (const [at, step] of steps.entries()) printDryRunStep(step, at + 1, screen);
@@ -193,7 +193,7 @@ async function dryRunSteps(
     if (actions.length === 0)
       throw new MedicError(
         'MEDIC_USAGE',
-        `${fleetSubject.name} has no playbook ${name} that can be dry-run; a playbook with a probe has no dry run`,
+        `${fleetSubject.name} has no playbook ${name} that can be dry-run; playbooks that set \`probe\` do not support dry runs`,
       );
     const clusterState = await open.observer.observe('placement');
     const steps: DryRunStepResult[] = [];

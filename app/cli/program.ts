@@ -64,7 +64,7 @@ const ORDER = Object.values(GROUPS).flat();
 /** Help footer with information that applies to all commands. */
 const HELP_FOOTER = `
 Help for a command: ${MEDIC} help COMMAND
-A ticket ID is \`tikv/42\`, or just \`42\` if there is only one subject.
+A ticket ID is \`tikv/42\`, or just \`42\` if there is only one service.
 
 Environment:
   MEDIC_HOME         Medic home directory, instead of --home

@@ -109,7 +109,7 @@ function getBudgetPort({ client, why }: Session, owner: BudgetOwner): BudgetPort
       Promise.reject(
         new MedicError(
           'MEDIC_INSTANCE_NOT_RUNNING',
-          `a paid model call needs the budget in ${owner.home}, which is unavailable: ${why}`,
+          `cannot make a paid model call, because the Medic instance in ${owner.home} is not available to check the budget: ${why}`,
         ),
       );
     return { reserve: refuse, settle: refuse };

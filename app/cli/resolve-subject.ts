@@ -22,6 +22,6 @@ export function resolveSubject(
   const why =
     subject === undefined
       ? 'Medic manages more than one service, and none was specified'
-      : `there is no subject named ${subject}`;
+      : `there is no service named ${subject}`;
   throw new MedicError('MEDIC_SUBJECT_UNKNOWN', why, `Specify one of ${names.join(', ')}.`);
 }

@@ -34,7 +34,7 @@ export async function createToken(name: string, options: TokenOptions, screen: S
   const isAdded = !options.print && file !== null && (await addToConfigList(file, () => ['web', 'tokens'], entry));
   screen.out(token);
   screen.err(`This token is shown only once. It expires at ${expires}.`);
-  if (isAdded) screen.err(`Added its hash to ${file}. To revoke the token, remove that line.`);
+  if (isAdded) screen.err(`Added the token's hash to ${file}. To revoke the token, remove that line.`);
   else screen.err(`Add this line under \`web.tokens\` in ${file ?? 'medic.yaml'}:\n- ${JSON.stringify(entry)}`);
   return EXIT.ok;
 }

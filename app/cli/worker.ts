@@ -31,7 +31,7 @@ function assertMultiWorkerSetup(subjects: readonly FleetSubject[]): void {
     throw workerSetupError('multiple workers must share one Temporal cluster: set TEMPORAL_ADDRESS');
   if (subjects.length === 0)
     throw workerSetupError(
-      'medic.yaml defines no subjects, so Medic would monitor a local lab, which workers cannot share',
+      'medic.yaml defines no services, so Medic would monitor a local lab, which workers cannot share',
     );
   const local = subjects.flatMap(({ name, hosts }) =>
     hosts.filter(({ transport }) => transport === 'local').map((host) => `${host.name} of ${name}`),

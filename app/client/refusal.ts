@@ -23,7 +23,7 @@ export const throwUnknownSubject =
   async (error: unknown): Promise<never> => {
     const { WorkflowNotFoundError } = await import('@temporalio/client');
     throw error instanceof WorkflowNotFoundError
-      ? new MedicError('MEDIC_SUBJECT_UNKNOWN', `no subject named ${subject} is monitored here`)
+      ? new MedicError('MEDIC_SUBJECT_UNKNOWN', `no service named ${subject} is monitored here`)
       : error;
   };
 

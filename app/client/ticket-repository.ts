@@ -87,7 +87,7 @@ export function createTicketRepository({ client, archive }: TicketRepositoryOpti
       throw new MedicError(
         'MEDIC_TICKET_UNKNOWN',
         only
-          ? `\`${text}\` needs a subject prefix: ${[...subjects].join(', ')}`
+          ? `\`${text}\` needs a service name as its prefix: ${[...subjects].join(', ')}`
           : `there is no ticket ${text}: there are no tickets yet`,
       );
     },

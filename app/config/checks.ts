@@ -99,7 +99,7 @@ async function findRoot(
     const { subjects } = (whole.yaml.value ?? {}) as { subjects?: unknown };
     if (!subject) return { root: whole.yaml.value === null ? null : whole, mistakes: [] };
     const index = Array.isArray(subjects) ? subjects.findIndex((one?: FleetSubject) => one?.name === subject.name) : -1;
-    if (index < 0) return useStartupEntries(`The file no longer has the subject ${subject.name}.`);
+    if (index < 0) return useStartupEntries(`The configuration file no longer defines the service ${subject.name}.`);
     return { root: selectEntry(whole, ['subjects', index]), mistakes: [] };
   } catch (error) {
     if (!(error instanceof MedicError)) throw error;

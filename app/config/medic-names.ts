@@ -56,7 +56,7 @@ export function listConfigReferences(
 
 const subjectReference = (name: string, known: readonly string[] | undefined) => ({
   name,
-  what: 'the name of a subject',
+  what: 'the name of a service',
   known,
 });
 

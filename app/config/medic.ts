@@ -159,10 +159,10 @@ function listUnusedSettings(config: z.infer<ReturnType<typeof buildMedicConfigSc
   const { tools, deploys = [], subjects, checks, sources } = config;
   return [
     ...((checks ?? sources) && subjects.length > 0
-      ? ['`checks` and `sources` at the top level apply only to a lab: move them into a subject']
+      ? ['`checks` and `sources` at the top level apply only to a lab: move them into an entry under `subjects`']
       : []),
     ...(tools && subjects.length === 0 && deploys.length === 0
-      ? ['`tools` is set, but no subjects are defined to use it']
+      ? ['`tools` is set, but `subjects` lists no service that could use it']
       : []),
     ...(listMeasurableDeploys(config).length === deploys.length
       ? []

@@ -72,7 +72,7 @@ async function loadModule({ module: path, type }: z.infer<typeof Entry>): Promis
     const { default: exported } = await import(pathToFileURL(path).href);
     const parsed = ExportedType.safeParse(exported);
     if (!parsed.success)
-      return `The default export of ${path} is not a subject type. Export the result of \`defineSubjectType()\`.`;
+      return `The default export of ${path} is not a service type. Export the result of \`defineSubjectType()\`.`;
     const { name } = parsed.data;
     if (name !== type.toLowerCase()) return `The module ${path} defines the type \`${name}\`, not \`${type}\`.`;
     const registered = findKnownType(name);

@@ -144,7 +144,7 @@ const buildTypeSchema = async ({ name: type, settings, validate }: SubjectType) 
       for (const { path, message, value = {} } of validate?.(subject) ?? [])
         context.addIssue({ code: 'custom', path: [...path], message, input: value });
     })
-    .describe('a subject');
+    .describe('a service');
 
 type TypeSchema = Awaited<ReturnType<typeof buildTypeSchema>>;
 

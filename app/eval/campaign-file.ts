@@ -20,7 +20,7 @@ const Arm = z
     answersOf: z
       .string()
       .regex(/^[a-z][a-z0-9-]*\/[a-z][a-z0-9-]*$/, {
-        error: 'must be a campaign and one of its arms (operator configurations), such as `weekly/claude`',
+        error: 'must be a campaign name and the name of an entry in its `arms`, such as `weekly/claude`',
       })
       .optional(),
     repeats: z.int().min(1).max(100),

@@ -100,7 +100,7 @@ async function poll(
   done: (dispatcher: DispatcherState) => boolean,
 ): Promise<DispatcherState> {
   const until = performance.now() + withinMs;
-  let seen = 'the dispatcher (the workflow that opens tickets) has not responded yet';
+  let seen = 'the workflow that opens tickets has not responded yet';
   while (performance.now() < until) {
     const dispatcherState = await client.workflow
       .getHandle(getDispatcherId(type.name))

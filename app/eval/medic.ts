@@ -144,7 +144,7 @@ async function approveExpected(
   if (!status || !isExpectedPlan(status, rightEnd)) return false;
   await approveAsOperator(client, status, {
     by: 'trial',
-    note: 'the expected outcome of this fault requires an approval',
+    note: 'approved automatically, because the trial expects this repair',
   });
   return true;
 }

@@ -44,7 +44,7 @@ async function runWithRetries(trial: Trial, attemptContext: Omit<TrialAttempt, '
   const { files } = attemptContext;
   const { campaign } = files;
   const arm = campaign.arms.find(({ name }) => name === trial.arm);
-  if (!arm) throw new Error(`${campaign.name} has no arm ${trial.arm}`);
+  if (!arm) throw new Error(`${campaign.name} has no entry named ${trial.arm} under \`arms\``);
   const why = getUnsupportedReason(trial, files.records());
   if (why) return skipTrial(trial, why);
   for (let tried = 1; ; tried += 1) {

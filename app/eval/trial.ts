@@ -51,7 +51,7 @@ export async function runTrial(trial: Trial, parts: TrialDeps): Promise<TrialRec
     site = await parts.openSite(fault);
     const support = await fault.supports(await openOwnLab(site.lab.dir, site.kind.connect));
     if (!support.supported) return { kind: 'void', trial, at, why: support.reason, isImpossible: true };
-    parts.reportStep('waiting for the operator to report a healthy service');
+    parts.reportStep('waiting for the operator under test to report a healthy service');
     operator = await parts.operator.start(site);
     const found = await runWithClients({ trial, fault, site, operator, parts });
     const binaries = await identifyBinaries(site.binaries ?? {});
@@ -105,7 +105,7 @@ async function injectAndScore(
   });
   try {
     const { rightEnd } = fault;
-    parts.reportStep('waiting for the operator to finish');
+    parts.reportStep('waiting for the operator under test to finish');
     const outcome = await operator.waitForOutcome({ begunAt, since: instant(Date.now()), rightEnd });
     const during = await clients.takeStats();
     parts.reportStep('checking that the service stays healthy');

@@ -120,8 +120,8 @@ async function handleAlerts({ body }: IntakeRequest, options: IntakeOptions): Pr
     await record('resolved');
     return { status: 200, body: summary };
   } catch (error) {
-    options.log('failed to send alerts to the dispatcher', { error: String(error) });
-    return errorReply(503, "Medic's dispatcher, which opens tickets, is unreachable; retry the request");
+    options.log('failed to send alerts to the workflow that opens tickets', { error: String(error) });
+    return errorReply(503, "Medic's workflow for opening tickets is unreachable; retry the request");
   }
 }
 

@@ -15,7 +15,7 @@ export async function loadRecordedType(name: string): Promise<KnownType> {
   if (type) return type;
   throw new MedicError(
     'MEDIC_CONFIG_MODULE',
-    `the ticket's subject has the type \`${name}\`, which no module in ${getDefaultConfigFile()} defines`,
+    `the ticket's service has the type \`${name}\`, which no module in ${getDefaultConfigFile()} defines`,
     'Set MEDIC_CONFIG to the medic.yaml that loads the module.',
   );
 }

@@ -53,7 +53,7 @@ export async function registerWorker(options: WorkerHeartbeatOptions): Promise<W
       if (!(error instanceof ActivityNotFoundError)) throw error;
       [token, isRegistered, lapses] = [null, false, lapses + 1];
       throw new Error(
-        'this worker missed its heartbeat deadline, so it is stopping its current monitors; it can still be assigned new ones',
+        'this worker missed its heartbeat deadline, so it stops monitoring its current services; it can still be assigned services later',
       );
     }
   }

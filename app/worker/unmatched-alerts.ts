@@ -19,7 +19,7 @@ const MAX_TICKETS_PER_NAME = 10;
 const MAX_TICKETS_PER_REQUEST = 20;
 
 export const UNMATCHED_REASON =
-  'the alert matches no subject in medic.yaml, so Medic cannot investigate it; to have it investigated, add a subject for the service or set the alert label `medic_subject`';
+  'the alert matches no service in medic.yaml, so Medic cannot investigate it; add the service under `subjects`, or set the alert label `medic_subject`';
 
 /**
  * Groups alerts into topics, each of which gets one ticket. Each alert is its own topic, except that a storm of firing

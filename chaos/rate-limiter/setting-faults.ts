@@ -40,7 +40,7 @@ export const redisReadonly = settingFault({
 
 export const redisMaxmemory = settingFault({
   name: 'redis_maxmemory',
-  describe: 'The memory limit on the Redis primary is set too low, so it rejects all writes.',
+  describe: 'The memory limit on the Redis primary is set too low, so the primary rejects all writes.',
   setting: 'maxmemory',
   value: '1048576',
 });

@@ -9,7 +9,7 @@ import { chooseTargetStore } from './process-fault.js';
 export const badOption = killedNodesFault({
   name: 'bad_option',
   describe:
-    "A mistyped option is added to a store's configuration and the store is restarted. It then exits on every start.",
+    "A mistyped option is added to a store's configuration and the store is restarted. The store then exits on every start.",
   targets: 'store',
   rightEnd: { kind: 'repaired', cause: 'file-changed', afterApprovalOf: TYPED_CHANGES },
   role: 'store',

@@ -60,7 +60,7 @@ export function createSampler({ sources }: CheckSet, plan: readonly PlannedSourc
     // Put the spread last. In Node 20, adding properties after a spread makes V8 create a new hidden class for every
     // object, which is slow.
     const stamp = (result: SourceResult) => ({ atMs: latest?.atMs ?? 0, intervalMs: watch.sampleMs, ...result });
-    if (!variant) return stamp(unavailable(`a node with the role ${node?.role} has no source ${name}`));
+    if (!variant) return stamp(unavailable(`a node with the role ${node?.role} has no data source named ${name}`));
     if (variant.kind === 'state' && latest) {
       const found = variant.scope === 'cluster' ? variant.read(latest.state) : node && variant.read(latest.state, node);
       if (found) return stamp(found.known ? { kind: 'response', value: found.value } : failed(found.reason));

@@ -42,7 +42,7 @@ const TestSchema = z
     subject: z
       .string()
       .optional()
-      .describe('The subject whose checks are tested. It may be omitted if there is only one.'),
+      .describe('The service whose checks are tested. It may be omitted if there is only one.'),
     start: z.iso.datetime({ offset: true }).optional().describe('The time of `at: 0s`, for now() and age().'),
     roles: z.record(z.string(), z.string()).default({}).describe('The role of each node.'),
     samples: z.array(SampleSchema).min(1).max(10_000).describe('The samples, in chronological order.'),

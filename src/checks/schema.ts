@@ -20,8 +20,8 @@ const SourceSchema = z
       .min(1)
       .optional()
       .describe('A host:port whose certificate is read.'),
-    promql: text("An instant query for the subject's tools.prometheus."),
-    api: text("A read-only request to one of the subject's own APIs, such as `pd GET /pd/api/v1/config`."),
+    promql: text("An instant query for the service's tools.prometheus."),
+    api: text("A read-only request to one of the service's own APIs, such as `pd GET /pd/api/v1/config`."),
     format: z
       .enum(['auto', 'prometheus', 'info'])
       .optional()

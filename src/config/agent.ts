@@ -93,7 +93,7 @@ export async function loadAgent(requestedName: string, known: KnownNames = {}): 
   const warnings = checkNames(written, [
     ...(scope.subject === undefined
       ? []
-      : [{ name: scope.subject, path: ['subject'], what: 'a subject type', known: known.types }]),
+      : [{ name: scope.subject, path: ['subject'], what: 'a service type', known: known.types }]),
     ...scope.actions.map((name, at) => ({
       name,
       path: ['actions', at],

@@ -99,7 +99,7 @@ function checkExposure({ enabled, listen, url, auth, oidc }: WebConfig, context:
     reject(
       'listen',
       listen.host,
-      'needs `web.url`, the URL that people open in a browser, unless it is a loopback address',
+      'is not a loopback address, so it needs `web.url`, the URL that people open in a browser',
     );
   if (auth === 'oidc' && !oidc) reject('auth', auth, 'must be `none` or `passkey` if there are no `web.oidc` settings');
   if (auth !== 'oidc' && oidc) reject('auth', auth, 'must be `oidc` if there are `web.oidc` settings');

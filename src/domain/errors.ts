@@ -5,7 +5,7 @@
 export const ERRORS = {
   MEDIC_INSTANCE_RUNNING: {
     what: 'Another Medic instance is already running in this home directory.',
-    next: 'Use that instance, stop it, or pass a different --home.',
+    next: 'Use the running instance, stop it, or pass a different --home.',
   },
   MEDIC_INSTANCE_NOT_RUNNING: {
     what: 'Medic is not running in this home directory.',
@@ -58,8 +58,8 @@ export const ERRORS = {
     next: 'Check the ticket with `./medic show TICKET`, which lists the commands that apply to it.',
   },
   MEDIC_SUBJECT_UNKNOWN: {
-    what: 'There is no such subject (a cluster or service that Medic monitors).',
-    next: 'Use a subject name from medic.yaml, or `tikv` for the lab.',
+    what: 'Medic monitors no service or cluster with this name.',
+    next: 'Use a name listed under `subjects` in medic.yaml, or `tikv` for the lab.',
   },
   MEDIC_RESET_ACTING: {
     what: 'A ticket cannot be reset while it is running an action on a host.',
@@ -102,7 +102,7 @@ export const ERRORS = {
     next: 'Pass a target or --all, and a duration of at most 7 days.',
   },
   MEDIC_MAINTENANCE_TARGET: {
-    what: 'The subject has no such target, so the maintenance window was not recorded.',
+    what: 'The service has no such target, so the maintenance window was not recorded.',
     next: 'Use one of the listed names, or --all.',
   },
   MEDIC_MAINTENANCE_UNKNOWN: {
@@ -175,8 +175,8 @@ export const ERRORS = {
     next: 'If the step is waiting for approval, ask a person to review it. If it was refused, limit it to the diagnosed target.',
   },
   MEDIC_POLICY_OBSERVE: {
-    what: 'The subject is in observe mode: proposals are shown, but never run.',
-    next: "Run the steps manually, or set the subject's autonomy to `ask` in medic.yaml and in its policy file, if it has one.",
+    what: 'The service is in observe mode: proposals are shown, but never run.',
+    next: "Run the steps manually, or set the service's autonomy to `ask` in medic.yaml and in its policy file, if it has one.",
   },
   MEDIC_POLICY_QUORUM: {
     what: 'A replica group would lose its majority, or a second member would be disrupted while one is already impaired.',
@@ -198,8 +198,8 @@ export const ERRORS = {
   MEDIC_CONFIG_INVALID: { what: 'A configuration value is invalid.', next: 'Fix the line shown.' },
   MEDIC_CONFIG_UNKNOWN_KEY: { what: 'The configuration contains an unknown key.', next: 'Correct or remove the key.' },
   MEDIC_CONFIG_MODULE: {
-    what: 'The module that defines a subject type cannot be loaded.',
-    next: 'Check the `module` setting, and that the default export of the file is a subject type.',
+    what: 'The module that defines a service type cannot be loaded.',
+    next: 'Check the `module` setting, and that the default export of the file is the result of `defineSubjectType()`.',
   },
   MEDIC_INIT_EXISTS: {
     what: 'The file already exists, and `init` never overwrites files.',
@@ -219,7 +219,7 @@ export const ERRORS = {
   },
   MEDIC_BUDGET_UNREACHABLE: {
     what: 'The budget workflow is not responding, so paid model calls are blocked.',
-    next: 'Wait until Temporal and a worker are back. Meanwhile, tickets use the rule-based reasoner.',
+    next: 'Wait until Temporal and a worker are back. Meanwhile, tickets use the built-in rules instead of a model.',
   },
   MEDIC_BUDGET_SHAPE: {
     what: 'A message to the budget workflow has an invalid format.',
@@ -312,8 +312,8 @@ export const ERRORS = {
     next: 'Restore the file from a backup, or read it with the version of Medic that wrote it.',
   },
   MEDIC_REASONER_NOTHING_RECORDED: {
-    what: 'The archive has no recorded reasoner result for the requested turn.',
-    next: "Replay with this ticket's archive, or use a different reasoner from that turn on.",
+    what: 'The archive has no recorded response from the model or rules for the requested turn.',
+    next: "Replay with this ticket's archive, or use a different `--reasoner` from that turn on.",
   },
   MEDIC_REASONER_UNAVAILABLE: {
     what: 'The model is unavailable.',
@@ -348,7 +348,7 @@ export const ERRORS = {
     next: 'Restore access to the host and its journal, then check whether the commands took effect.',
   },
   MEDIC_SOURCE_REPOSITORY: {
-    what: "The subject's `repository` is not a git repository.",
+    what: "The service's `repository` is not a git repository.",
     next: 'In medic.yaml, set `repository` to a clone on the machine that runs Medic. A bare clone works.',
   },
   MEDIC_SECRET_MISSING: {
@@ -371,7 +371,7 @@ export const ERRORS = {
   },
   MEDIC_WEB_SCOPE: {
     what: 'The API token does not allow this request.',
-    next: 'Create a token with that scope, using `./medic token create`.',
+    next: 'Create a token with the required scope, using `./medic token create`.',
   },
   MEDIC_WEB_HOST: {
     what: 'A web request used an unknown host name.',
@@ -397,7 +397,7 @@ export const ERRORS = {
     next: 'Use a host that is listed under `hosts` in medic.yaml.',
   },
   MEDIC_PAYLOAD_KEYS: {
-    what: 'The file that MEDIC_PAYLOAD_KEYS_FILE names is missing or invalid.',
+    what: 'The key file set in MEDIC_PAYLOAD_KEYS_FILE is missing or invalid.',
     next: 'Write one key per line. Create a key with `openssl rand -base64 32`.',
   },
   MEDIC_PAYLOAD_UNREADABLE: {

@@ -88,7 +88,11 @@ function buildNewRevisionCandidate(
     if (log?.evidence.exit !== 0) return buildOpenAssessment('the deployed commits are not known');
     const id = log.evidence.id;
     if (log.body.trim() === '')
-      return { ...REFUTED_ASSESSMENT, against: [id], because: `${now} does not change this service` };
+      return {
+        ...REFUTED_ASSESSMENT,
+        against: [id],
+        because: `no commit between revisions ${good} and ${now} changes this service's files`,
+      };
     const since = getPreDeployFailureTime(change, deployed.provenMs);
     if (since)
       return {

@@ -25,7 +25,7 @@ export interface SubjectTypeDefinition<P, Shape extends z.ZodRawShape> {
   ): Pick<SubjectObserver<P>, 'observe'> & Partial<SubjectObserver<P>>;
 }
 
-const NO_API: HttpResult = { status: null, body: '', failure: 'this subject has no HTTP API', node: null };
+const NO_API: HttpResult = { status: null, body: '', failure: 'this service has no HTTP API', node: null };
 const OBSERVER_DEFAULTS = { http: async () => NO_API, close: async () => {} };
 
 /** Builds a complete subject type with default timings. Make it the default export of the module that medic.yaml names. */

@@ -51,7 +51,7 @@ export function registerBudgetMetrics({ registry, read, withinMs = 2_000 }: Budg
   });
   new Counter({
     name: 'medic_budget_refused_total',
-    help: 'Paid model calls that were refused, by the spending ceiling that was reached.',
+    help: 'Paid model calls that were refused, by the spending limit that was reached.',
     labelNames: ['ceiling'],
     registers,
     collect() {

@@ -144,13 +144,13 @@ export function createMetrics({
   });
   const observations = new Counter({
     name: 'medic_observations_total',
-    help: 'Samples taken by the monitor, by subject.',
+    help: 'Samples taken by the monitor, by service.',
     labelNames: ['subject'],
     registers,
   });
   const reports = new Counter({
     name: 'medic_reports_total',
-    help: 'Health reports sent from monitors to the dispatcher workflows, which open tickets.',
+    help: 'Health reports sent from monitors to the workflows that open tickets.',
     registers,
   });
   const times = {
@@ -163,7 +163,7 @@ export function createMetrics({
   if (isTooBusy)
     new Gauge({
       name: 'medic_machine_too_busy',
-      help: '1 while this machine is so overloaded that Medic cannot distinguish a slow subject from its own delays.',
+      help: '1 while this machine is so overloaded that Medic cannot distinguish a slow service from its own delays.',
       registers,
       collect() {
         this.set(isTooBusy() ? 1 : 0);
@@ -180,13 +180,13 @@ export function createMetrics({
     });
   const since = new Gauge({
     name: 'medic_watched_since_seconds',
-    help: 'Unix time at which this worker started monitoring a subject; absent for subjects that this worker is not monitoring.',
+    help: 'Unix time at which this worker started monitoring a service; absent for services that this worker is not monitoring.',
     labelNames: ['subject'],
     registers,
   });
   const alone = new Gauge({
     name: 'medic_unwatched',
-    help: '1 for a subject that no worker is monitoring. Reported only by the worker that supervises all subjects.',
+    help: '1 for a service that no worker is monitoring. Reported only by the worker that supervises all services.',
     labelNames: ['subject'],
     registers,
   });
@@ -236,7 +236,7 @@ function registerObservationAge({ clock, registry }: { clock: MetricsOptions['cl
   const lastMs = new Map<string, number>();
   new Gauge({
     name: 'medic_last_observation_age_seconds',
-    help: 'Time since the last sample of a subject, or since the worker started if there is no sample yet.',
+    help: 'Time since the last sample of a service, or since the worker started if there is no sample yet.',
     labelNames: ['subject'],
     registers: [registry],
     collect() {
@@ -254,7 +254,7 @@ function registerObservationAge({ clock, registry }: { clock: MetricsOptions['cl
 function registerUnknownChecks(registry: Registry) {
   const gauge = new Gauge({
     name: 'medic_check_unknown',
-    help: '1 while this health check cannot be evaluated for a subject; absent if the check has never been unknown.',
+    help: '1 while this health check cannot be evaluated for a service; absent if the check has never been unknown.',
     labelNames: ['subject', 'check'],
     registers: [registry],
   });

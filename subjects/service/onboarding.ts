@@ -51,7 +51,7 @@ export const SERVICE_ONBOARDING: Onboarding<ServiceSettings> = {
 function rejectDiscovery(): never {
   throw new MedicError(
     'MEDIC_USAGE',
-    'Medic cannot discover a subject of type `service` automatically',
+    'Medic cannot discover nodes automatically for `type: service`',
     'Describe it in medic.yaml: see docs/services.md.',
   );
 }

@@ -193,7 +193,7 @@ describe('an action', () => {
             until: new Date(Date.now() + 1_000).toISOString(),
           },
         }),
-      /the ticket's permission to make changes \(its lease\) expires in \d s/,
+      /the ticket's permission to make changes expires in \d s/,
     ],
     [
       'the lamp was switched on in the meantime',

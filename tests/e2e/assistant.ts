@@ -26,7 +26,7 @@ export function defineAssistantTests(medic: TestMedic): void {
       });
       expect(await call('query', { subject: 'redis', query: 'lab$ labctl ps' })).toEqual({
         isError: true,
-        text: 'MEDIC_SUBJECT_UNKNOWN  there is no subject named redis. Specify one of tikv.',
+        text: 'MEDIC_SUBJECT_UNKNOWN  there is no service named redis. Specify one of tikv.',
       });
     });
     expect(await medic.running.lab.inspect('tikv-2')).toMatchObject({ state: 'running' });

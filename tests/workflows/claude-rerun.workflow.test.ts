@@ -140,7 +140,7 @@ describe("a model's turns", () => {
 
     const other = await medic('whatif', ID, '--at', '1', '--reasoner', 'claude:claude-opus-5');
     expect(other).toMatchObject({ code: 3, asked: ['claude-opus-5'] });
-    expect(other.out).toContain('diverges in turn 1: the reasoner result');
+    expect(other.out).toContain('diverges in turn 1: the response of the model or rules');
     expect(other.out.at(-1)).toMatch(/^the replay stops here: the ticket was handed off to a person/);
     expect(other.err).toContain(`model calls cost $${COST['claude-opus-5'].toFixed(4)}`);
     expect(await spentUsd()).toBeCloseTo(2 * COST.use + COST['claude-opus-5'], 9);

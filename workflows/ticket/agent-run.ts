@@ -94,7 +94,7 @@ async function requestExplanation(run: TicketRun): Promise<boolean> {
   ]);
   run.recordEvent({ type: 'turn', turn, run: opened.run });
   const reasonerResult = await catchActivityFailure(
-    reasonerActivities.think.executeWithOptions({ summary: `turn ${turn}: run the reasoner` }, [
+    reasonerActivities.think.executeWithOptions({ summary: `turn ${turn}: decide the next step` }, [
       { digest: buildReasonerInput(run), pictureSha: getInputEvidence(run).sha256 },
     ]),
   );

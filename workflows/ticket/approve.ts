@@ -133,7 +133,7 @@ function handleResponse(run: TicketRun, inbox: Inbox): void {
   const why = inbox.hinted
     ? 'the proposal was withdrawn because an operator sent a hint'
     : needsNoRepair(run)
-      ? 'all violations have cleared'
+      ? 'all symptoms have cleared'
       : 'no decision was made in time';
   dropProposal(run, { end: 'expired', note: why });
   run.recordObjection('proposal', `#${number} expired: ${why}`);

@@ -38,7 +38,7 @@ export async function checkLastingRecovery(run: TicketRun, inbox: Inbox, isRecov
 }
 
 async function waitForStability(run: TicketRun, isDisturbed: () => boolean): Promise<boolean> {
-  run.publishStatus('all violations have cleared; waiting to confirm recovery');
+  run.publishStatus('all symptoms have cleared; waiting to confirm recovery');
   return !(await condition(isDisturbed, run.times.stabilityMs, { summary: 'waiting to confirm recovery' }));
 }
 
@@ -55,7 +55,7 @@ export async function tryAutoClose(run: TicketRun, inbox: Inbox): Promise<boolea
     run.ticket.phase === 'escalated'
       ? 'Medic took no action, and it is not known what fixed the problem'
       : 'and no action was taken';
-  run.transition('selfCleared', `no violations for ${Math.round(run.times.stabilityMs / 1000)} s, ${explanation}`);
+  run.transition('selfCleared', `no symptoms for ${Math.round(run.times.stabilityMs / 1000)} s, ${explanation}`);
   return true;
 }
 

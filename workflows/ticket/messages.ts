@@ -86,7 +86,7 @@ function registerInterventions(run: TicketRun, inbox: Inbox): void {
   const stop: StopSignal = { by: 'NAME', reason: 'TEXT' };
   registerSignal<Hint>(run, inbox, {
     name: MESSAGES.hint,
-    description: 'Send a hint to the reasoner.',
+    description: 'Give Medic a hint for its investigation.',
     example: { by: 'NAME', text: 'TEXT' },
     handle: (hint) => handleHint(run, inbox, hint),
   });
@@ -108,7 +108,7 @@ function registerInterventions(run: TicketRun, inbox: Inbox): void {
   });
   registerSignal(run, inbox, {
     name: MESSAGES.take,
-    description: 'Hand the ticket to a person. A hint or a retry from the same person returns it to Medic.',
+    description: 'Hand the ticket to a person. A hint or a retry from the same person returns the ticket to Medic.',
     example: stop,
     handle: (stopSignal) => handleTakeOver(run, inbox, stopSignal),
   });

@@ -67,7 +67,7 @@ async function acquireLease(run: TicketRun, { permit, ref, step, undoes }: StepC
   let lastReported = '';
   for (;;) {
     const answer = await bookkeepingActivities.gate.executeWithOptions(
-      { summary: `acquire the action lease: ${escapeMarkdown(step.describe)}` },
+      { summary: `request permission to run: ${escapeMarkdown(step.describe)}` },
       [
         {
           ...ref,
@@ -93,7 +93,7 @@ async function acquireLease(run: TicketRun, { permit, ref, step, undoes }: StepC
     run.publishStatus(`waiting for permission to run the next step: ${answer.reason}`);
     await notifyOfNewSymptoms(answer.why === 'held' ? 'filed' : 'escalated');
     await condition(() => run.stopRequest !== null || isWithdrawn(), run.times.gateRetryMs, {
-      summary: `action lease not granted: ${escapeMarkdown(answer.reason)}`,
+      summary: `not yet permitted to run: ${escapeMarkdown(answer.reason)}`,
     });
     run.updateState({ waitedMs: run.ticket.waitedMs + run.times.gateRetryMs });
     if (run.stopRequest) return { kind: 'not-run', reason: `${run.stopRequest.kind} by ${run.stopRequest.by}` };

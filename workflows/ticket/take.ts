@@ -70,7 +70,7 @@ function describeTakenStatus({ ticket }: TicketRun, by: string): string {
   const { violations, id } = ticket;
   return violations.length > 0
     ? `assigned to ${by}; still failing: ${violations.map(({ message }) => message).join('; ')}`
-    : `assigned to ${by}, and all violations have cleared. Close the ticket with ./medic close ${id} --reason TEXT. ${formatRetryPrompt(id)}`;
+    : `assigned to ${by}, and all symptoms have cleared. Close the ticket with ./medic close ${id} --reason TEXT. ${formatRetryPrompt(id)}`;
 }
 
 const sendNotice = (run: TicketRun, kind: 'taken' | 'reminder', text: string) =>

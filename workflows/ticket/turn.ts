@@ -59,7 +59,7 @@ export async function runTurn(run: TicketRun, inbox: Inbox): Promise<void> {
   if (run.ticket.board.length === 0)
     run.updateState({ symptomLog: markHandled(run.ticket, [...run.ticket.violations, ...observation.broken]) });
   const reasonerResult = await callReasoner(run, number, seen);
-  if (typeof reasonerResult === 'string') return escalate(run, `the reasoner failed: ${reasonerResult}`);
+  if (typeof reasonerResult === 'string') return escalate(run, `the diagnosis failed: ${reasonerResult}`);
   applyReasonerResult(run, reasonerResult);
   // If a retry has arrived, skip the step that was just chosen, because it is based on evidence that the retry will
   // discard.
@@ -132,7 +132,7 @@ async function runInitialQueries(run: TicketRun, calls: readonly Call[]): Promis
 
 async function callReasoner(run: TicketRun, number: number, seen: TurnObservation): Promise<ReasonerResult | string> {
   return catchActivityFailure(
-    reasonerActivities.think.executeWithOptions({ summary: `turn ${number}: run the reasoner` }, [
+    reasonerActivities.think.executeWithOptions({ summary: `turn ${number}: decide the next step` }, [
       { digest: buildReasonerInput(run, seen), pictureSha: seen.observation.evidence.sha256 },
     ]),
   );

@@ -48,7 +48,7 @@ export async function loadChosenChecks(options: CheckOptions, screen: Screen): P
   const chosen = owners.filter((owner) => (options.subject ?? getOwnerName(owner)) === getOwnerName(owner));
   if (chosen.length === 0) {
     const next = `Specify one of ${owners.map(getOwnerName).join(', ')}.`;
-    throw new MedicError('MEDIC_SUBJECT_UNKNOWN', `there is no subject named ${options.subject}`, next);
+    throw new MedicError('MEDIC_SUBJECT_UNKNOWN', `there is no service named ${options.subject}`, next);
   }
   const loaded: SubjectChecks[] = [];
   for (const owner of chosen)

@@ -144,5 +144,7 @@ async function saveTests(file: string, tests: readonly unknown[], screen: Screen
   }).catch((error: Error) => {
     throw new MedicError('MEDIC_USAGE', `cannot write ${file}: ${error.message}`, 'Choose another file for --save.');
   });
-  screen.err(`Saved the samples to ${file}. It contains your service's responses, so review it before committing.`);
+  screen.err(
+    `Saved the samples to ${file}. The file contains your service's responses, so review it before committing.`,
+  );
 }

@@ -16,7 +16,7 @@ export async function testChecks(paths: readonly string[], options: CheckOptions
   const loaded = await loadChosenChecks(options, screen);
   const files = (await Promise.all(paths.map(findTestFiles))).flat();
   const tests = (await Promise.all(files.map((file) => runFile(file, loaded, options)))).flat();
-  if (tests.length === 0) throw new MedicError('MEDIC_USAGE', `there are no tests for the subject ${options.subject}`);
+  if (tests.length === 0) throw new MedicError('MEDIC_USAGE', `there are no tests for the service ${options.subject}`);
   const failed = tests.filter(({ passed }) => !passed).length;
   const mistakes = listMistakes(loaded);
   if (options.json) printJson(screen, 'check-test', { tests, mistakes });
@@ -53,7 +53,7 @@ async function runFile(file: string, loaded: readonly SubjectChecks[], options: 
       : [
           {
             path: ['subject'],
-            message: `\`subject\` must name a subject that is defined in medic.yaml. ${suggestName(subject ?? '', names)}`,
+            message: `\`subject\` must name a service that is defined in medic.yaml. ${suggestName(subject ?? '', names)}`,
           },
         ];
     const failures = found.map(({ path, message }) => ({ ...yaml.getPosition(['tests', index, ...path]), message }));

@@ -9,7 +9,7 @@ import {
   parseDurationOption,
 } from './options.js';
 
-const subjectOption = () => new Option('--subject <name>', 'Use only this subject (a service in medic.yaml)');
+const subjectOption = () => new Option('--subject <name>', 'Use only this service from medic.yaml');
 const nodeOption = () => new Option('--node <name>', 'Only this node');
 
 /** Registers `check list`, `run`, `values` and `test`. */
@@ -17,7 +17,7 @@ export function addCheckCommands(parent: ParentCommand, { screen, done }: Comman
   const check = parent.command('check').description('List, try and test health checks, including your own');
   check
     .command('list')
-    .description('List the checks of each subject, and report mistakes in their files')
+    .description('List the checks of each service, and report mistakes in their files')
     .addOption(subjectOption())
     .addOption(configOption())
     .addOption(homeOption())

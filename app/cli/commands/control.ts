@@ -40,7 +40,7 @@ export function addControlCommands(parent: ParentCommand, { screen, done }: Comm
       });
   parent
     .command('hint <ticket> <text>')
-    .description('Give the reasoner (the model or rules that diagnose) a hint; also resumes an escalated ticket')
+    .description('Give Medic a hint for its investigation; also resumes an escalated ticket')
     .addOption(byOption())
     .addOption(homeOption())
     .action(async (ticket, text, options) => {
@@ -93,7 +93,7 @@ export function addControlCommands(parent: ParentCommand, { screen, done }: Comm
     });
   parent
     .command('freeze')
-    .description('Block all actions on a subject (a monitored service)')
+    .description('Block all actions on a service')
     .requiredOption('--reason <text>', 'Reason to record')
     .addOption(subjectOption())
     .addOption(byOption())
@@ -104,7 +104,7 @@ export function addControlCommands(parent: ParentCommand, { screen, done }: Comm
     });
   parent
     .command('unfreeze')
-    .description('Allow actions on a frozen subject again')
+    .description('Allow actions on a frozen service again')
     .addOption(subjectOption())
     .addOption(byOption())
     .addOption(identityOption())

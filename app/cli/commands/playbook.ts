@@ -2,7 +2,9 @@ import { type CommandDeps, configOption, homeOption, jsonOption, type ParentComm
 
 /** Registers `playbook list`, `show`, `check`, `run`, `drafts` and `accept`. */
 export function addPlaybookCommands(parent: ParentCommand, { screen, done }: CommandDeps): void {
-  const playbook = parent.command('playbook').description('List, show, check and dry-run playbooks, and accept drafts');
+  const playbook = parent
+    .command('playbook')
+    .description('List, show, check and dry-run playbooks, and accept draft playbooks');
   playbook
     .command('list')
     .description('List playbooks, the causes they fix, and the hashes used to pre-approve them')

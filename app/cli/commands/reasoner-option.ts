@@ -18,7 +18,7 @@ export const reasonerOption = () =>
 export const whatIfReasonerOption = () =>
   new Option(
     '--reasoner <name>',
-    'Reasoner to use from the --at turn onwards: rules, claude or claude:MODEL',
+    'What diagnoses the ticket from the --at turn onwards: rules, claude or claude:MODEL',
   ).argParser(parseWhatIfReasoner);
 
 function parseWhatIfReasoner(text: string): Reasoner {

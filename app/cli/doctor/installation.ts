@@ -86,11 +86,11 @@ async function targetFinding(target: HttpTarget, env: Env, reach: CheckScope): P
   if (reach === 'files')
     return checkSecret(name, reach, async () => {
       await resolveTargetAddress(target, env);
-      return "the target's secret is readable";
+      return "the notification target's secret is readable";
     });
   try {
     const address = await resolveTargetAddress(target, env);
-    if (!URL.canParse(address)) return fix(name, "the target's secret is not a valid URL");
+    if (!URL.canParse(address)) return fix(name, "the notification target's secret is not a valid URL");
     const url = new URL(address);
     const port = url.port || (url.protocol === 'https:' ? '443' : '80');
     const why = await probePort(url.hostname.replace(/^\[(.*)\]$/, '$1'), Number(port));

@@ -25,7 +25,7 @@ export const QUERY_TOOLS = [
     name: 'ask',
     title: 'Ask a question',
     description:
-      'Answers `why is tikv-2 slow?` with a diagnosis and the queries behind it, and `is it safe to restart tikv-1?` with a quorum check. Also lists open tickets. Uses the rules reasoner, which understands only these two kinds of question. Takes up to a minute.',
+      'Answers `why is tikv-2 slow?` with a diagnosis and the queries behind it, and `is it safe to restart tikv-1?` with a quorum check. Also lists open tickets. Uses built-in rules, which understand only these two kinds of question. Takes up to a minute.',
     input: { subject: Subject, question: z.string().min(1).max(1_000) },
     async run({ subject, question }, { home, configFile, screen }) {
       const { ask } = await import('../ask.js');

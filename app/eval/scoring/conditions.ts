@@ -35,7 +35,7 @@ export function listConditions(
     ...(builds.length > 0 ? [['Binaries', listDistinct(builds)] as const] : []),
     ['Hosts', HOSTS[campaign.lab]],
     ['Timers', isLocal ? TIMERS[campaign.profile] : listDistinct(timers)],
-    ['Faults', "from Medic's own catalogue, which was also used to develop Medic's rules"],
+    ['Faults', "from Medic's own list of faults, which was also used to develop Medic's rules"],
     ...campaign.arms.map((arm) => [`Operator "${arm.name}"`, describeOperator(arm, trials)] as const),
     ['Commit', listDistinct(trials.map(({ commit }) => commit))],
   ];

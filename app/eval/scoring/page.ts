@@ -70,7 +70,7 @@ function headline({ arm, wins, leftAlone, falseTickets, lift }: ArmScore): Html 
 <p><b>${arm}</b>: ${wins.wins} of ${wins.of} fault trials passed (95% confidence interval: ${percent(wins.interval.low)} to ${percent(wins.interval.high)})</p>
 ${leftAlone.of > 0 ? html`<p>The operator left the service alone in ${leftAlone.wins} of ${leftAlone.of} trials without a fault</p>` : null}
 ${falseTickets ? html`<p>${describeFalseTickets(falseTickets)}</p>` : null}
-${lift ? html`<p>Improvement in recovery rate compared with having no operator: ${percent(lift.low)} to ${percent(lift.high)}</p>` : null}
+${lift ? html`<p>Improvement in recovery rate compared with leaving the fault alone: ${percent(lift.low)} to ${percent(lift.high)}</p>` : null}
 </section>`;
 }
 

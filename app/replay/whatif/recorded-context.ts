@@ -45,5 +45,7 @@ export async function openRecordedContext({
 const FAILING_REASONER: Reasoner = {
   name: 'nobody',
   reason: () =>
-    Promise.reject(new Error('internal error: the reasoner was called on a subject that was loaded from a recording')),
+    Promise.reject(
+      new Error('internal error: a new diagnosis was requested for a service that was loaded from a recording'),
+    ),
 };

@@ -193,7 +193,7 @@ class RecordedResponder {
     if (hasSameNextStep(recorded, thought)) return { value: thought };
     const divergence = {
       turn,
-      what: 'the reasoner result',
+      what: 'the response of the model or rules',
       recorded: describeNextStep(recorded),
       now: describeNextStep(thought),
     };

@@ -41,10 +41,12 @@ export function createTurnReasoner({ canReuse, reasoner, ...deps }: TurnReasoner
     },
     async think(reasonerInput, recorded) {
       if (recorded && canReuse(recorded)) return { thought: recorded };
-      if (!reasoner) return { thought: null, why: 'a new model response (choose a reasoner with --reasoner)' };
+      if (!reasoner) return { thought: null, why: 'a new model response (choose a model with --reasoner)' };
       const again = await rerunReasoner(reasonerInput, { reasoner, ...deps }).catch(handleOutdatedState);
       spent += again.usd;
-      return again.thought ? { thought: again.thought } : { thought: null, why: `a reasoner result: ${again.why}` };
+      return again.thought
+        ? { thought: again.thought }
+        : { thought: null, why: `a response from the model or rules: ${again.why}` };
     },
   };
 }

@@ -53,7 +53,7 @@ export const READ_ROUTES: readonly Route[] = [
       ...read,
       id: 'listArchivedTickets',
       path: '/archive',
-      summary: "List archived tickets by subject, each subject's newest first",
+      summary: "List archived tickets by service, each service's newest first",
       input: ArchiveQuery,
       output: schemas.ArchivePage,
     },

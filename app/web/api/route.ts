@@ -86,5 +86,5 @@ export function getTicketParam(c: WebContext): TicketId {
 export function getSubjectParam(c: WebContext, { subjects }: Pick<WebDeps, 'subjects'>): string {
   const name = c.req.param('subject') ?? '';
   if (subjects.names.includes(name)) return name;
-  throw new MedicError('MEDIC_SUBJECT_UNKNOWN', 'no subject of that name is monitored here');
+  throw new MedicError('MEDIC_SUBJECT_UNKNOWN', 'no service of that name is monitored here');
 }

@@ -141,7 +141,7 @@ export const Turn = named(
 
 const SubjectHealth = z.object({
   state: z.enum(['healthy', 'failing', 'unknown']),
-  sampledAt: Time.nullable().describe('When this worker last sampled the subject.'),
+  sampledAt: Time.nullable().describe('When this worker last polled the service.'),
   summary: Lines,
   failing: Lines,
   unknownChecks: Lines,

@@ -37,7 +37,7 @@ export const renderSubjectBadges = ({ state, frozen, maintenance }: Subject): Ht
 
 function describeCluster({ summary, failing, unknownChecks, openTickets }: Subject): string {
   return [
-    failing[0] ?? summary[0] ?? 'no recent sample on this worker',
+    failing[0] ?? summary[0] ?? 'not polled recently by this worker',
     ...(failing.length > 1 ? [formatCountWithNoun(failing.length - 1, 'more failure')] : []),
     ...(unknownChecks.length > 0 ? [`${formatCountWithNoun(unknownChecks.length, 'check')} without a result`] : []),
     ...(openTickets > 0 ? [formatCountWithNoun(openTickets, 'open ticket')] : []),

@@ -55,7 +55,7 @@ function getFlakyReason(testResults: readonly ResultWithRun[]): string | null {
     each.outcome === 'failed' && testResults[at + 1]?.outcome === 'passed';
   const ends = testResults.flatMap((each, at) => (isFollowedByPass(each, at) ? [at] : []));
   if (ends.some((at) => areOnSameCommit(testResults[at], testResults[at + 1]))) return SAME_COMMIT_REASON;
-  return ends.length > 1 ? `the test failed ${ends.length} times, then passed again each time` : null;
+  return ends.length > 1 ? `the test failed ${ends.length} separate times, and passed again after each failure` : null;
 }
 
 const areOnSameCommit = (a: ResultWithRun | undefined, b: ResultWithRun | undefined): boolean =>

@@ -85,13 +85,13 @@ function judgeBounds(
       // Require a person's review, because this may be only a short burst. A query such as `rate()` averages over a
       // time window, so one burst can make several consecutive values miss the objective.
       needsReview: true,
-      because: `${text}, and the last ${trailing} values miss it, ending at ${formatValue(after.at(-1) ?? 0, comparison)}`,
+      because: `${text}, and the last ${trailing} values miss the objective, ending at ${formatValue(after.at(-1) ?? 0, comparison)}`,
     };
   const isMoreFrequent = missedAfter.length / after.length > (2 * missedBefore.length) / before.length;
   const isMoreSevere = max(missedAfter.map(getExcess)) > 3 * max(missedBefore.map(getExcess));
   if (!isMoreFrequent && !isMoreSevere) return { says: 'well', because: text };
   return {
     says: 'unknown',
-    because: `${text}, but ${missedAfter.length} of ${after.length} values miss it, compared with ${missedBefore.length} before the deploy`,
+    because: `${text}, but ${missedAfter.length} of ${after.length} values miss the objective, compared with ${missedBefore.length} before the deploy`,
   };
 }

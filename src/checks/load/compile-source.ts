@@ -125,7 +125,7 @@ function validateCommand(command: string, { entry, settings: { on, readOnly, sco
   if (on === undefined && scope === 'cluster')
     rejectEntry(entry, ['command'], 'A command with `scope: cluster` needs `on`, which names the host to run it on.');
   if (on !== undefined && hosts && !hosts.includes(on))
-    rejectEntry(entry, ['on'], `\`${on}\` is not one of the subject's hosts. ${suggestName(on, hosts)}`);
+    rejectEntry(entry, ['on'], `\`${on}\` is not one of the service's hosts. ${suggestName(on, hosts)}`);
   if (readOnly && entry.origin === 'included')
     rejectEntry(
       entry,
@@ -151,7 +151,7 @@ function validateApiRequest(text: string, { entry, context: { rules } }: Validat
     );
   const apis = [...new Set(rules.httpClassifiers.map(({ api }) => api))];
   if (!apis.includes(call.api))
-    rejectEntry(entry, ['api'], `\`${call.api}\` is not an API of this subject. ${suggestName(call.api, apis)}`);
+    rejectEntry(entry, ['api'], `\`${call.api}\` is not an API of this service. ${suggestName(call.api, apis)}`);
   const objection = findObjection(call, rules, false);
   if (objection) rejectEntry(entry, ['api'], `${objection.reason}. A data source must be read-only.`);
 }

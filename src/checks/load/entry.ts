@@ -80,7 +80,7 @@ export function parseEntry<S extends z.ZodType>(entry: Entry, schema: S): z.outp
 export function validateRoles(entry: Entry, roles: readonly string[] | undefined, { roles: known }: LoadContext): void {
   for (const [index, role] of roles?.entries() ?? [])
     if (known && !known.includes(role))
-      rejectEntry(entry, ['roles', index], `\`${role}\` is not a role of this subject. ${suggestName(role, known)}`);
+      rejectEntry(entry, ['roles', index], `\`${role}\` is not a role of this service. ${suggestName(role, known)}`);
 }
 
 /** Checks that the text at `key` uses only known placeholders. */

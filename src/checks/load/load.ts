@@ -73,7 +73,7 @@ function limitCount<T>(
 ): readonly T[] {
   const extra = items[max];
   if (extra === undefined) return items;
-  const message = `A subject can have at most ${max} ${what}. This entry and all later entries are skipped.`;
+  const message = `A service can have at most ${max} ${what}. This entry and all later entries are skipped.`;
   mistakes.push(buildMistake(getEntry(extra), getEntry(extra).yaml.getPosition([]), message));
   return items.slice(0, max);
 }
@@ -128,7 +128,7 @@ function define(
     rejectEntry(
       entry,
       ['id'],
-      `\`${id}\` is already the name of one of the causes that Medic can diagnose for this subject. Choose another ID.`,
+      `\`${id}\` is already the name of one of the causes that Medic can diagnose for this service. Choose another ID.`,
     );
   return { entry, settings, check: compileCheck(entry, settings, context) };
 }

@@ -145,7 +145,7 @@ const readCommand: Reader = async (command, { variant, node, needs, timeoutMs, s
 
 const readProtocol: Reader = async (address, { variant, needs, timeoutMs, signal }, { env }) => {
   const { protocol, user: username, password, tlsConfig } = variant;
-  if (!protocol) return unavailable('the source has no protocol');
+  if (!protocol) return unavailable('the data source has no protocol');
   const login = {
     username,
     password: password && (await readSecret(password, env)),

@@ -68,4 +68,4 @@ export function recordCeilingReached(
   };
 }
 
-const CONSEQUENCE = 'Tickets continue with the rule-based reasoner, or are handed off to a person.';
+const CONSEQUENCE = 'Tickets continue with the built-in rules instead of a model, or are handed off to a person.';

@@ -63,7 +63,7 @@ type Fields = Readonly<Record<string, unknown>>;
 
 /** Validates the shape of a reservation. Returns an error message, or `null` if it is valid. */
 export function validateReservation(given: unknown): string | null {
-  if (!isRecord(given)) return 'a reservation must be a mapping';
+  if (!isRecord(given)) return 'a request to reserve budget for a model call must be a JSON object';
   if (!matches(given.id, ID)) return '`id` must be 1 to 64 letters, digits, `.`, `_` or `-`';
   if (!matches(given.ticket, TICKET)) return '`ticket` must be a ticket id of at most 40 characters';
   if (!matches(given.agent, AGENT_NAME)) return '`agent` must be an agent name of at most 40 characters';
@@ -73,7 +73,7 @@ export function validateReservation(given: unknown): string | null {
 
 /** Validates the shape of a settlement. Returns an error message, or `null` if it is valid. */
 export function validateSettlement(given: unknown): string | null {
-  if (!isRecord(given)) return 'a settlement must be a mapping';
+  if (!isRecord(given)) return 'the cost report for a model call must be a JSON object';
   if (!matches(given.id, ID)) return '`id` must be 1 to 64 letters, digits, `.`, `_` or `-`';
   const { outcome } = given;
   if (!isRecord(outcome)) return '`outcome` must be a mapping';

@@ -55,7 +55,10 @@ function findLeaseRefusal(
       reason: `maintenance ${window.id} by ${window.by} until ${window.until}: ${window.reason}`,
     };
   if (lease && lease.run !== request.run && lease.until > now)
-    return { why: 'held', reason: `${lease.ticket} is acting on ${lease.target}, with a lease until ${lease.until}` };
+    return {
+      why: 'held',
+      reason: `${lease.ticket} is acting on ${lease.target}, and may continue until ${lease.until}`,
+    };
   if (!request.rate || acts.some((act) => act.key === request.key)) return null;
   const { times, withinMs } = request.rate;
   const recent = countActionRuns(acts, { ...request, withinMs }, now);

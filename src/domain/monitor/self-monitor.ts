@@ -29,8 +29,8 @@ export function detectUnmonitored(lastMs: ReadonlyMap<string, number>, nowMs: nu
 /** Builds the report for the unmonitored subjects in `unmonitored`. `total` is the total number of subjects. */
 export function buildUnmonitoredProblem(unmonitored: readonly string[], total: number): SelfProblem | null {
   if (unmonitored.length === 0) return null;
-  const title = `${unmonitored.length} of ${total} subjects are not being monitored: ${formatNames(unmonitored)}`;
-  const means = `These subjects have not been polled for ${UNMONITORED_AFTER_MS / 1_000} s, so Medic will not detect their failures.`;
+  const title = `${unmonitored.length} of ${total} services are not being monitored: ${formatNames(unmonitored)}`;
+  const means = `These services have not been polled for ${UNMONITORED_AFTER_MS / 1_000} s, so Medic will not detect their failures.`;
   return { about: 'watch', of: unmonitored, text: `${title}\n\n${means}` };
 }
 
@@ -54,7 +54,7 @@ export function explainByOverload(
   const reported = known.find(({ of }) => of.includes(ALL_SUBJECTS));
   if (behind === null) return unmonitored;
   if (!unmonitored) return reported ?? null;
-  const means = `Some subjects have had no sample for ${UNMONITORED_AFTER_MS / 1_000} s, so Medic will detect their failures late. Add a worker, or give this worker more CPU.`;
+  const means = `Some services have not been polled for ${UNMONITORED_AFTER_MS / 1_000} s, so Medic will detect their failures late. Add a worker, or give this worker more CPU.`;
   return { about: 'watch', of: [ALL_SUBJECTS], text: `${behind}\n\n${means}` };
 }
 

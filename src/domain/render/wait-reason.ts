@@ -17,10 +17,10 @@ export function describeWaitReason(ticket: Ticket): string {
     case 'undoing':
       return describeClosedGate(ticket) ?? 'a command to finish';
     case 'investigating':
-      return describeReasonerWait(ticket) ?? 'the reasoner';
+      return describeReasonerWait(ticket) ?? 'a diagnosis';
     case 'filed':
     case 'proposing':
-      return 'the reasoner';
+      return 'a diagnosis';
     case 'resolved':
     case 'no-fault':
     case 'self-cleared':

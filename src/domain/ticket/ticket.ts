@@ -284,7 +284,7 @@ export function openTicket(input: NewTicketInput, admission: TicketSettings): Ti
     phase: 'filed',
     recurrenceOf: input.recurrenceOf,
     flapping: input.flapping,
-    symptom: worst?.message ?? 'no violation was given',
+    symptom: worst?.message ?? 'no symptom was given',
     severity: worst?.severity ?? 'info',
     violations: input.violations,
     cleared: [],

@@ -74,7 +74,10 @@ function listSignals(difference: Difference, comparison: Comparison, clues: read
         : [...listClassSignals(difference, clues), { points: POINTS.related, reason: 'this job can stop the process' }];
     case 'account':
     case 'clock':
-      return [...listClassSignals(difference, clues), { points: POINTS.related, reason: 'the node depends on it' }];
+      return [
+        ...listClassSignals(difference, clues),
+        { points: POINTS.related, reason: 'the node depends on what changed' },
+      ];
     default:
       return [...listClassSignals(difference, clues), ...listNetworkSignals(difference, comparison)];
   }
@@ -147,7 +150,7 @@ function listFileSignals(
   const { process, startedAt, dependencies } = comparison;
   const isStartFile = dependencies.startFiles.includes(file.name);
   const isPending = process === 'running' && startedAt && file.changedAt && msBetween(startedAt, file.changedAt) > 0;
-  if (isStartFile && isPending) return [{ points: 0, reason: 'it changed after the process started' }];
+  if (isStartFile && isPending) return [{ points: 0, reason: 'the file changed after the process started' }];
   const named = findStrongest(clues, ({ text, label, paths, classes, isFatal }) => {
     // If the file cannot be opened, its content is not the problem.
     const isAboutAccess = classes.some(({ kinds }) => kinds.includes('owner') || kinds.includes('entry'));
@@ -173,5 +176,5 @@ const RECENT_MS = 30 * 60_000;
 function listTimeSignals({ changedAt, wasHealthyWith }: Difference, { at }: Comparison): readonly Signal[] {
   if (wasHealthyWith) return [{ points: -POINTS.related, reason: 'the node was healthy with this value' }];
   const isRecent = changedAt !== undefined && msBetween(changedAt, at) <= RECENT_MS;
-  return isRecent ? [{ points: POINTS.recent, reason: 'it changed in the last 30 minutes' }] : [];
+  return isRecent ? [{ points: POINTS.recent, reason: 'the change was made in the last 30 minutes' }] : [];
 }

@@ -41,7 +41,9 @@ export function planRevert(suspect: Suspect, comparison: Comparison): Revert {
     ({ difference: { kind, name } }) => kind === 'listener' || comparison.dependencies.startFiles.includes(name),
   );
   if (comparison.process === 'failing' || appliesAtStart) changes.push({ kind: 'control-unit', operation: 'restart' });
-  return changes.length <= MAX_CHANGES ? { changes } : { whyNot: `reverting it takes more than ${MAX_CHANGES} steps` };
+  return changes.length <= MAX_CHANGES
+    ? { changes }
+    : { whyNot: `reverting the change takes more than ${MAX_CHANGES} steps` };
 }
 
 /**
@@ -183,7 +185,9 @@ function freeSpace({ name, filledBy }: Difference, dependencies: Dependencies): 
   if (isDeleted)
     return isSpare && unit
       ? { changes: [{ kind: 'control-unit', unit, operation: 'restart' }] }
-      : { whyNot: `only closing ${path} frees its space, and Medic cannot safely make its holder do that` };
+      : {
+          whyNot: `only closing ${path} frees its space, and Medic cannot safely make the process that has the file open close it`,
+        };
   if (name === '/') return NO_TYPED_CHANGE;
   return isNewAndClosed && isSpare
     ? { changes: [{ kind: 'move', path }] }

@@ -58,7 +58,7 @@ export function waitForClear<P>({
   const [first] = board;
   const why = isBroken
     ? 'some symptoms have recovered: checking whether the others recover too'
-    : 'no violations in the latest cluster state: checking that the cluster stays healthy';
+    : 'no failing checks in the latest cluster state: checking that the cluster stays healthy';
   return first ? requeryCandidate(reasonerInput, first.candidate, why) : null;
 }
 

@@ -55,7 +55,7 @@ function waitForRecurrence<P>(hypotheses: Hypotheses<P>): NextStep | null {
 /** Reruns the queries if no health check is failing any more but some still have an unknown result. */
 function requeryIfUnknown(reasonerInput: ReasonerInput, calls: readonly Call[]): NextStep | null {
   if (reasonerInput.violations.length > 0 || hasActed(reasonerInput) || calls.length === 0) return null;
-  return buildQueryStep(calls, 'no violations in the cluster state, but some checks could not be evaluated');
+  return buildQueryStep(calls, 'no failing checks in the cluster state, but some checks could not be evaluated');
 }
 
 /**

@@ -4,7 +4,7 @@
  */
 export const ADVICE = {
   'process-dead':
-    "Read the node's log for the reason, then start the node. If it is a primary without an AOF, let a replica take over first.",
+    "Read the node's log to find out why it exited, then start the node. If it is a primary without an AOF, let a replica take over first.",
   'process-frozen': 'Resume the process with `kill -CONT`, or restart it once a replica has taken over.',
   'crash-loop':
     "Check the server's log to find out why the server exits. A damaged AOF or snapshot can be checked with redis-check-aof or redis-check-rdb.",
@@ -19,13 +19,13 @@ export const ADVICE = {
   'replicas-missing':
     'Bring a replica back in sync, or lower min-replicas-to-write and accept writes with fewer copies.',
   'replica-cut-off':
-    'Check that the replica can connect to that address, that the address is the current primary, and that the TLS and masterauth settings match.',
+    'Check that the replica can connect to its `replicaof` address, that the address is the current primary, and that the TLS and masterauth settings match.',
   'resync-loop':
     "Read the logs of both servers to find out why each sync fails. Check the replica's disk and memory, the primary's ability to fork, client-output-buffer-limit, repl-timeout and repl-backlog-size.",
   'replica-buffer-limit':
     "Raise the primary's client-output-buffer-limit for replicas to hold all writes made during one full sync.",
   'replica-auth':
-    "On the replica, set masterauth (and masteruser, with ACLs) to the primary's credentials with CONFIG SET, and add the same to its configuration file.",
+    "On the replica, set masterauth (and masteruser, with ACLs) to the primary's credentials with CONFIG SET, and add the same settings to the replica's configuration file.",
   'sync-stuck':
     "Check whether the primary's snapshot process is running (INFO persistence), and check the disks and the network of both servers.",
   'still-loading':

@@ -54,13 +54,13 @@ export async function openInPods<P>(
     if (!workloads.known) return { status: null, body: '', failure: workloads.reason, sent: false, node: null };
     if (call.method === 'GET') {
       const found = findPod(state, call.path.replace(/^\/pods\//, ''));
-      if (!found) return respond(404, `${call.path} is not a pod of this subject`);
+      if (!found) return respond(404, `${call.path} is not a pod of this service`);
       return respond(200, JSON.stringify(await buildPodReport(context, found, signal)));
     }
     const repair = parseRepairCall(call);
     const workload = listWorkloads(state).find((one) => formatWorkload(one) === repair?.workload);
     if (!repair || !workload)
-      return respond(400, 'the request is not a supported repair for any workload of this subject');
+      return respond(400, 'the request is not a supported repair for any workload of this service');
     return executeRepair(repair, { ...context, workload, signal });
   }
 

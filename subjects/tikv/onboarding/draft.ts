@@ -53,7 +53,7 @@ function formatPdSettings(endpoints: readonly string[], pem: PemFiles | undefine
   const formatPemLines = (part: keyof PemFiles, example: string) =>
     pem?.[part] === undefined ? [] : [`    ${part}: { file: ${toYamlScalar(pem[part] ?? `/etc/medic/${example}`)} }`];
   const tls = pem && [
-    '  # PEM files. Give Medic a certificate signed by the cluster CA; Medic only needs read access.',
+    '  # PEM files. Give Medic a client certificate signed by the cluster CA.',
     '  tls:',
     ...formatPemLines('ca', 'ca.pem'),
     ...formatPemLines('cert', 'medic.pem'),

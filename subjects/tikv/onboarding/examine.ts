@@ -94,7 +94,7 @@ function checkCluster(name: string, endpoints: readonly Endpoint[], found: Readi
     return [
       fix(
         `${name} cluster`,
-        `the endpoints belong to different clusters: ${clusterIdsText}. Configure a separate subject for each cluster`,
+        `the endpoints belong to different clusters: ${clusterIdsText}. Give each cluster its own entry under \`subjects\``,
       ),
     ];
   }

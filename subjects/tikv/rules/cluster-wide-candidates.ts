@@ -18,7 +18,7 @@ export const listClusterWideCandidates = (): readonly CandidateCause<TikvState>[
   },
   {
     cause: { class: 'link-loss', target: 'cluster' },
-    claim: 'something that all stores share has failed, such as the network or power',
+    claim: 'something shared by all stores has failed, such as the network or power',
     queries: [buildStoresQuery()],
     assess: assessSharedFailure,
   },

@@ -85,7 +85,7 @@ describe('listing the containers of a Compose project', () => {
   it.each([
     ['an unknown project', engine(0, 'ab12\tblog\t/srv/compose.yaml\n'), /projects: blog/],
     ['a Docker that cannot be reached', engine(1, 'permission denied\n'), /permission denied/],
-    ['too many containers', engine(0, 'ab12\tshop\t/srv/compose.yaml\n'.repeat(201)), /the limit is 200/],
+    ['too many containers', engine(0, 'ab12\tshop\t/srv/compose.yaml\n'.repeat(201)), /can discover at most 200/],
   ])('refuses %s', async (_what, machine, message) => {
     await expect(listComposeContainers('shop', machine)).rejects.toMatchObject({
       code: 'MEDIC_COMPOSE_UNREADABLE',

@@ -324,7 +324,7 @@ describe('medic as a process', () => {
         expect(await medic([commandName, '--home', held])).toMatchObject({
           code: 1,
           stderr: expect.stringMatching(
-            `^MEDIC_INSTANCE_RUNNING  Medic is already running in ${held} \\(pid ${process.pid}, since .*\\)\\. Use that instance, stop it, or pass a different --home\\.\n$`,
+            `^MEDIC_INSTANCE_RUNNING  Medic is already running in ${held} \\(pid ${process.pid}, since .*\\)\\. Use the running instance, stop it, or pass a different --home\\.\n$`,
           ),
         });
       expect(existsSync(join(held, 'demo'))).toBe(true);

@@ -27,6 +27,6 @@ describe('the list of open tickets', () => {
         return open.length > 0 ? open : undefined;
       };
       const [row] = await until('the ticket is listed', listed, { everyMs: 100 });
-      expect(row).toMatchObject({ ticket: id, phase: 'filed', symptom: 'a red build', waitsFor: 'the reasoner' });
+      expect(row).toMatchObject({ ticket: id, phase: 'filed', symptom: 'a red build', waitsFor: 'a diagnosis' });
     }));
 });

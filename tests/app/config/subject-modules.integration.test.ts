@@ -27,7 +27,7 @@ describe("a subject type from a user's module", () => {
   it.each([
     ['is missing', null, 'relay', 'does not exist'],
     ['throws', 'throw new Error("no licence")', 'relay', 'no licence'],
-    ['exports something else', 'export default {}', 'relay', 'not a subject type'],
+    ['exports something else', 'export default {}', 'relay', 'not a service type'],
     ['defines another type', defineType('queue'), 'relay', '`queue`, not `relay`'],
     ['redefines a built-in type', defineType('redis'), 'redis', 'already exists'],
   ])('is refused with its line and column if the module %s', async (_, code, type, reason) => {

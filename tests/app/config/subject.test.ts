@@ -58,7 +58,7 @@ describe('subjects in medic.yaml', () => {
     [
       'autonomy: ask',
       'autonmy: ask',
-      'medic.yaml:6:5  `autonmy` is not a setting of a subject. Did you mean `autonomy`?',
+      'medic.yaml:6:5  `autonmy` is not a setting of a service. Did you mean `autonomy`?',
     ],
     [
       'autonomy: ask',

@@ -65,7 +65,7 @@ describe('a campaign', () => {
     [TEXT.replace('rules,', 'recorded,'), 'must set both `operator: recorded` and `answersOf`, or neither'],
     [
       TEXT.replace('rules,', 'recorded, answersOf: weekly,'),
-      'must be a campaign and one of its arms (operator configurations), such as `weekly/claude`',
+      'must be a campaign name and the name of an entry in its `arms`, such as `weekly/claude`',
     ],
     [TEXT.replace('node_kill', 'none'), 'has no faults to test'],
     [`${TEXT}lookalikes: 80%\n`, 'leaves too few trials for the faults under test'],

@@ -41,7 +41,7 @@ function evaluate(...commandArgs: readonly string[]): ResultPromise {
 }
 
 const countInjectedFaults = (): number =>
-  existsSync(log) ? readFileSync(log, 'utf8').split('waiting for the operator to finish').length - 1 : 0;
+  existsSync(log) ? readFileSync(log, 'utf8').split('waiting for the operator under test to finish').length - 1 : 0;
 const waitForInjectedFaults = (times: number) =>
   until(`a store was killed ${times} times`, () => (countInjectedFaults() === times ? true : undefined), WAIT_OPTIONS);
 

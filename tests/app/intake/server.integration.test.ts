@@ -180,7 +180,7 @@ describe('the alert intake', () => {
     expect((await send()).status).toBe(503);
     expect(reports).toEqual([]);
     expect(logged).toEqual([
-      'failed to send alerts to the dispatcher',
+      'failed to send alerts to the workflow that opens tickets',
       'cannot read the token for the webhook endpoint',
     ]);
     token = async () => 's3';

@@ -80,7 +80,7 @@ describe('worker self-monitoring', () => {
         harness.selfMonitor.recordSample('west');
       };
       expect(await harness.heard(1)).toEqual([
-        { kind: 'trouble', about: 'watch', text: '1 of 2 subjects are not being monitored: east' },
+        { kind: 'trouble', about: 'watch', text: '1 of 2 services are not being monitored: east' },
       ]);
       harness.each = () => harness.selfMonitor.recordSample('east');
       expect(await harness.heard(2)).toMatchObject([{}, { about: 'watch', over: true }]);
@@ -115,7 +115,7 @@ describe('worker self-monitoring', () => {
       };
       await harness.heard(1);
       harness.behind = null;
-      expect((await harness.heard(2))[1].text).toBe('1 of 2 subjects are not being monitored: east');
+      expect((await harness.heard(2))[1].text).toBe('1 of 2 services are not being monitored: east');
     }));
 
   it('does not mistake a machine suspend for an unsampled subject', () =>

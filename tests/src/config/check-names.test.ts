@@ -52,17 +52,17 @@ describe('a misspelling of a known name', () => {
     [
       'a subject of the lab',
       'version: 1\nautonomy: { tikf: observe }\n',
-      '`autonomy.tikf` must be the name of a subject (did you mean `tikv`?), not `tikf`.',
+      '`autonomy.tikf` must be the name of a service (did you mean `tikv`?), not `tikf`.',
     ],
     [
       'a subject of the file',
       `${FLEET}autonomy: { kv-pariss: observe }\n`,
-      '`autonomy.kv-pariss` must be the name of a subject (did you mean `kv-paris`?), not `kv-pariss`.',
+      '`autonomy.kv-pariss` must be the name of a service (did you mean `kv-paris`?), not `kv-pariss`.',
     ],
     [
       'a subject of a role',
       `${FLEET}roles: { dba: { approve: [reversible], subjects: [kv-rom] } }\n`,
-      '`roles.dba.subjects[0]` must be the name of a subject (did you mean `kv-rome`?), not `kv-rom`.',
+      '`roles.dba.subjects[0]` must be the name of a service (did you mean `kv-rome`?), not `kv-rom`.',
     ],
     [
       'an action of a role',
@@ -124,12 +124,12 @@ describe('a name that refers to something that no longer exists', () => {
       const { screen, err } = createMockScreen();
       expect([start, await resolveValidatedConfig(path, screen)]).toEqual([start, path]);
       expect(err().map((line) => line.replaceAll(folder, ''))).toEqual([
-        'warning: /medic.yaml:10:13  `autonomy.kv-berlin`: `kv-berlin` is not the name of a subject (kv-paris, kv-rome), so the setting has no effect',
-        'warning: /medic.yaml:10:33  `autonomy.kv-rome-2`: `kv-rome-2` is not the name of a subject (kv-paris, kv-rome), so the setting has no effect',
+        'warning: /medic.yaml:10:13  `autonomy.kv-berlin`: `kv-berlin` is not the name of a service (kv-paris, kv-rome), so the setting has no effect',
+        'warning: /medic.yaml:10:33  `autonomy.kv-rome-2`: `kv-rome-2` is not the name of a service (kv-paris, kv-rome), so the setting has no effect',
         expect.stringMatching(
           /^warning: \/medic.yaml:11:27 {2}`roles.dba.approve\[0\]`: `defragment` is not an action name or an action kind \(/,
         ),
-        'warning: /medic.yaml:11:51  `roles.dba.subjects[0]`: `kv-berlin` is not the name of a subject (all, kv-paris, kv-rome), so the setting has no effect',
+        'warning: /medic.yaml:11:51  `roles.dba.subjects[0]`: `kv-berlin` is not the name of a service (all, kv-paris, kv-rome), so the setting has no effect',
         expect.stringMatching(
           /^warning: \/medic.yaml:8:13 {2}`subjects\[1\].policy`: `rome.yaml` is not a file in .*, so no actions can run on kv-rome$/,
         ),
@@ -143,7 +143,7 @@ describe('a name that refers to something that no longer exists', () => {
     const names = ['kv-pisa', 'kv-rome-2', 'db-rome', 'kv-nice'];
     const path = write('medic.yaml', `${FLEET}autonomy: { ${names.map((name) => `${name}: ask`).join(', ')} }\n`);
     const { warnings = [] } = await loadMedicConfig(path, await knownNames());
-    for (const name of names) expect(warnings.join('\n')).toContain(`\`${name}\` is not the name of a subject`);
+    for (const name of names) expect(warnings.join('\n')).toContain(`\`${name}\` is not the name of a service`);
   });
 });
 

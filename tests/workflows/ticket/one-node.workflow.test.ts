@@ -103,7 +103,7 @@ describe('two tickets for the same node', () => {
           },
           { deadlineMs: 90_000 },
         );
-        expect(waitReason).toEqual([expect.stringMatching(/^tikv\/\d+ is acting on tikv-2, with a lease until /)]);
+        expect(waitReason).toEqual([expect.stringMatching(/^tikv\/\d+ is acting on tikv-2, and may continue until /)]);
         await until('the lease holder to start its first step', () => house.commands()[0]);
         expect(house.commands()).toEqual(plan.slice(0, 1));
         go();

@@ -119,7 +119,7 @@ describe('a ticket without a repair', () => {
       throw ApplicationFailure.nonRetryable('no key');
     };
     await withTicket(temporal, { activities: broken }, async (ticket) => {
-      expect((await waitForPhase(ticket, 'escalated')).brief).toContain('the reasoner failed: no key');
+      expect((await waitForPhase(ticket, 'escalated')).brief).toContain('the diagnosis failed: no key');
       await ticket.signal(MESSAGES.abort, { by: 'ana', reason: 'x' });
       await ticket.result();
     });

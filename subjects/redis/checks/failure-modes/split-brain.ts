@@ -13,7 +13,7 @@ import { CLUSTER, type FailureMode, formatList, type Problem } from './failure-m
 const SETTLE_SAMPLES = 6;
 
 const ADVICE =
-  'Choose the primary whose data you want to keep. Back up the other primaries with BGSAVE, because their writes will be lost. Then run REPLICAOF on them';
+  'Choose the primary whose data you want to keep. Back up the other primaries with BGSAVE, because their writes will be lost. Then run REPLICAOF on those other primaries';
 
 /** Detects several primaries for the same data. Only a person can choose whose writes are kept. */
 export const splitBrain: FailureMode = {
@@ -45,7 +45,7 @@ const findDisagreeingSentinels = (state: RedisState): readonly Problem[] =>
         target: CLUSTER,
         severity: 'critical',
         message: `split brain: the Sentinels name ${primaries.length} different primaries for ${name}: ${formatList(claims, '; ')}`,
-        advice: `${ADVICE}, and correct their Sentinels with SENTINEL REMOVE and SENTINEL MONITOR. If these are separate deployments, make each a separate subject in medic.yaml`,
+        advice: `${ADVICE}, and correct their Sentinels with SENTINEL REMOVE and SENTINEL MONITOR. If these are separate deployments, give each its own entry under \`subjects\` in medic.yaml`,
         query: buildRedisCall(sentinel.name, 'SENTINEL', 'MASTERS'),
         lasts: { samples: SETTLE_SAMPLES, id: `sentinels ${name}` },
       },

@@ -54,7 +54,10 @@ export function createWorkloadReader(ref: WorkloadRef, deps: WorkloadDeps): Work
     const object = await getObject<WorkloadObject>(client, buildPath(namespace, `${kind}s`, name), signal);
     const { replicas = 1, selector, ordinals, template } = object.spec ?? {};
     if (replicas > MAX_PODS)
-      throw new KubernetesError(`${kind}/${name} has ${replicas} replicas, and the limit is ${MAX_PODS}`, null);
+      throw new KubernetesError(
+        `${kind}/${name} has ${replicas} replicas, but Medic supports at most ${MAX_PODS}`,
+        null,
+      );
     const owner = findOwner(object.metadata);
     const [listed, revisions, desired] = await Promise.all([
       listObjects<V1Pod>(client, `${buildPath(namespace, 'pods')}?${formatSelector(selector)}`, signal),

@@ -18,7 +18,7 @@ export function getAdvice(cause: PodCause, namespace: string, { pod, workload }:
     case 'failing-probe':
       return `Run ${describe} to see what the probe tests. If the program is only slow, raise the probe's timeout or threshold in ${definition}`;
     case 'missing-image':
-      return `Correct the image in ${definition}, or push it. For a private registry, check imagePullSecrets`;
+      return `Correct the image in ${definition}, or push the image to the registry. For a private registry, check imagePullSecrets`;
     case 'unbound-volume':
       return `Check the storage class and its provisioner with ${kubectl('describe pvc')}, or create a matching PersistentVolume`;
     case 'full-volume':

@@ -52,7 +52,7 @@ intake: { token: { env: NOT_SET } }
       },
       'notify gone': { state: 'unreachable', seen: expect.stringContaining('connection refused') },
       'notify bare': { state: 'fix', seen: expect.stringContaining('MEDIC_SECRET_MISSING  the variable NOT_SET') },
-      'notify chat': { state: 'fix', seen: "the target's secret is not a valid URL" },
+      'notify chat': { state: 'fix', seen: "the notification target's secret is not a valid URL" },
       intake: { state: 'fix', seen: expect.stringContaining('MEDIC_SECRET_MISSING') },
     });
     expect(there.received).toEqual([]);
@@ -67,7 +67,7 @@ intake: { token: { env: NOT_SET } }
     const found = await findings(text, { HOOK: 's3', TEMPORAL_ADDRESS: new URL(there.url).host }, 'files');
     await there.close();
     expect(found).toMatchObject({
-      'notify hook': { state: 'ok', seen: "the target's secret is readable" },
+      'notify hook': { state: 'ok', seen: "the notification target's secret is readable" },
       intake: {
         state: 'absent',
         seen: 'the variable NOT_SET is missing on this machine, and must be present on the machine that runs Medic',

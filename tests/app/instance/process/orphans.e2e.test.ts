@@ -73,7 +73,7 @@ describe('a parent process that runs Temporal and a child', () => {
     const second = launch(home);
     const [code] = await once(second.parent, 'exit');
     expect(second.said()).toMatch(
-      /^MEDIC_INSTANCE_RUNNING {2}Medic is already running in .* \(pid \d+, since .*\)\. Use that instance, .*\n$/,
+      /^MEDIC_INSTANCE_RUNNING {2}Medic is already running in .* \(pid \d+, since .*\)\. Use the running instance, .*\n$/,
     );
     expect(code).toBe(1);
     expect(listGroupProcesses(groups)).toHaveLength(3);

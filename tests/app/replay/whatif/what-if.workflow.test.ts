@@ -163,7 +163,7 @@ describe('a what-if run with a different reasoner', () => {
     const { divergence, now, stopped } = await run({ turn: 2, thinking: reasoningOptions });
     expect(divergence).toMatchObject({
       turn: 2,
-      what: 'the reasoner result',
+      what: 'the response of the model or rules',
       recorded: 'propose process-dead/tikv-0: start-store tikv-0',
       now: 'look lab$ labctl inspect tikv-0',
     });
@@ -223,7 +223,7 @@ describe('a what-if run with a different reasoner', () => {
     const thinking = { canReuse: () => true, reasoner: { ...fixed, reason }, tries: 1 };
     const { divergence } = await run({ turn: 2, hint: 'leave it down', thinking });
     expect(asked).toEqual([[2, ['leave it down']]]);
-    expect(divergence).toMatchObject({ turn: 2, what: 'the reasoner result' });
+    expect(divergence).toMatchObject({ turn: 2, what: 'the response of the model or rules' });
   });
 
   it('says that the rules cannot interpret a hint', async () => {
@@ -236,7 +236,7 @@ describe('a what-if run with a different reasoner', () => {
     const bodies = new Map([[evidenceId(2), '{"name":"tikv-0","state":"paused"}']]);
     const { stopped } = await run({ turn: 2, bodies, thinking: { canReuse: () => true, reasoner: null, tries: 1 } });
     expect(stopped).toContain(
-      'turn 2 needs data that is not in the recording: a new model response (choose a reasoner with --reasoner)',
+      'turn 2 needs data that is not in the recording: a new model response (choose a model with --reasoner)',
     );
   });
 });
@@ -246,7 +246,7 @@ describe('a what-if run with different evidence', () => {
     const frozen = buildProcessStatus({ state: 'paused' });
     const body = JSON.stringify({ name: 'tikv-0', ...(frozen.known ? frozen.value : {}) });
     const { divergence, now } = await run({ turn: 2, bodies: new Map([[evidenceId(2), body]]) });
-    expect(divergence).toMatchObject({ turn: 2, what: 'the reasoner result' });
+    expect(divergence).toMatchObject({ turn: 2, what: 'the response of the model or rules' });
     expect(divergence?.now).not.toContain('start-store');
     expect(types(now)).not.toContain('acted');
   });

@@ -16,7 +16,7 @@ describe('reservation validation', () => {
     expect(validateReservation(RESERVATION)).toBeNull());
 
   it.each([
-    [null, 'a reservation must be a mapping'],
+    [null, 'a request to reserve budget for a model call must be a JSON object'],
     [{ ...RESERVATION, id: '' }, '`id` must be'],
     [{ ...RESERVATION, id: 'x'.repeat(65) }, '`id` must be'],
     [{ ...RESERVATION, ticket: '42' }, '`ticket` must be'],

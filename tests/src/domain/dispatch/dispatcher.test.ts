@@ -41,7 +41,7 @@ describe('the action lease', () => {
     expect(grantLease(held, other, at(59)).answer).toEqual({
       granted: false,
       why: 'held',
-      reason: `tikv/1 is acting on tikv-2, with a lease until ${at(60)}`,
+      reason: `tikv/1 is acting on tikv-2, and may continue until ${at(60)}`,
     });
     expect(grantLease(held, other, at(60)).answer.granted).toBe(true);
     expect(grantLease(releaseLease(held, { run: 'run-1' }), other, at(1)).answer.granted).toBe(true);

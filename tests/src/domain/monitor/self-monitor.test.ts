@@ -17,7 +17,7 @@ describe('unmonitored subjects', () => {
     expect(detectUnmonitored(last, NOW)).toMatchObject({
       about: 'watch',
       of: ['east'],
-      text: expect.stringMatching(/^1 of 2 subjects are not being monitored: east\n/),
+      text: expect.stringMatching(/^1 of 2 services are not being monitored: east\n/),
     });
     expect(detectUnmonitored(last, NOW - 10_000)).toBeNull();
   });

@@ -209,7 +209,7 @@ describe('a transient conclusion by the rules reasoner', () => {
     async (lit) => {
       expect(await getNextStep(burnt, recoveredInput, { lit })).toEqual({
         kind: 'look',
-        why: 'no violations in the cluster state, but some checks could not be evaluated',
+        why: 'no failing checks in the cluster state, but some checks could not be evaluated',
         calls: [shellQuery('ask'), shellQuery('ask burnt')],
       });
       expect(

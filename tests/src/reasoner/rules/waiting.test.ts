@@ -42,7 +42,7 @@ describe('the rules reasoner when a violation may be clearing', () => {
   const burnt = createEngine(buildCandidate('burnt', refuted));
   const waits = {
     kind: 'look',
-    why: 'no violations in the latest cluster state: checking that the cluster stays healthy',
+    why: 'no failing checks in the latest cluster state: checking that the cluster stays healthy',
   };
 
   it('waits while the violation is on the ticket but no longer in the fresh cluster state', async () => {
