@@ -40,6 +40,12 @@ describe('Medic installed by npm', () => {
     expect(bundle).not.toContain(process.cwd());
   });
 
+  it('contains every page and image that the README links to', () => {
+    const links = [...readFileSync('README.md', 'utf8').matchAll(/\]\(([^)#:]+)[)#]/g)].map(([, path]) => path);
+    expect(links).toContain('lab/README.md');
+    expect(links.filter((link) => !packed.files.some(({ path }) => path === link))).toEqual([]);
+  });
+
   it('loads every module under plain Node', async () => {
     const folder = join(there.folder, 'project', 'node_modules', 'medic');
     const { stdout } = await execa(process.execPath, ['tests/install/load-modules.mjs', folder], { extendEnv: false });
