@@ -12,7 +12,7 @@ export interface BookkeepingDeps {
   readonly subjectContexts: SubjectContexts;
   readonly dispatcher: DispatcherPort;
   readonly archive: Archive;
-  /** Returns the current settings for a new ticket on this subject. Called again for each ticket. */
+  /** Returns the current settings for a new ticket on this service. Called again for each ticket. */
   readonly getAdmissionSettings: (subject: string) => Promise<Omit<TicketSettings, 'causes'>>;
   /** Returns the configured timeouts for human responses. Each ticket records them when it starts. */
   readonly getWaitTimeouts: () => Promise<WaitsConfig>;

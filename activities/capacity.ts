@@ -42,8 +42,7 @@ function isCapacityStep({ subjectContext, rules, step, sick }: StepCapacityInput
     return stops && site.unit?.status === 'running' && site.unit.member !== null && isHealthy(site.unit.member);
   }
   const kind = classify(step.call, rules).worst;
-  // Changing a setting on a single node moves no data. A setting change is therefore treated as a capacity change only
-  // if the subject's command classifier says that it moves data.
+  // A setting change counts as a capacity change only if the command classifier says that it moves data.
   if (step.change) return kind.kind === 'mutate' && kind.capacity === 'always';
   switch (classifyCapacity(subjectContext, step, kind)) {
     case 'always':

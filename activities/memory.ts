@@ -16,7 +16,7 @@ export interface MemoryDeps {
   readonly knowledge: KnowledgeBase;
   readonly evidence: EvidenceStore;
   /**
-   * Returns a subject's non-default settings and what is known about them. Does not throw if the subject is not
+   * Returns a service's non-default settings and what is known about them. Does not throw if the service is not
    * responding.
    */
   readonly settings: (subject: string) => Promise<readonly NonDefaultSetting[]>;

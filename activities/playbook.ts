@@ -4,7 +4,7 @@ import type { SubjectContexts } from './subject-context.js';
 
 export interface PlaybookDeps {
   readonly subjectContexts: SubjectContexts;
-  /** Returns a subject's current policy. */
+  /** Returns a service's current policy. */
   readonly policy: (subject: string) => Promise<PolicyFile>;
 }
 

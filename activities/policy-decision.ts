@@ -40,14 +40,14 @@ export const MAX_STATE_AGE_SAMPLES = 3;
 /** Policy decisions that lead to a new or repeated approval request. */
 const APPROVAL_REQUEST_KINDS: readonly PolicyDecisionKind[] = ['needs-approval', 'unproven'];
 
-/** Time allowed for a missing reading to arrive. A busy subject is rarely slow for more than a second or two. */
+/** Time allowed for a missing reading to arrive. A busy service is rarely slow for more than a second or two. */
 const MISSING_READING_WAIT_MS = 3_000;
 const POLL_INTERVAL_MS = 500;
 
 /**
- * Makes a policy decision on a fresh cluster state. If the subject responds slowly, a reading can be missing from that
+ * Makes a policy decision on a fresh cluster state. If the service responds slowly, a reading can be missing from that
  * state, and this changes the facts on which an approval is based. When readings are missing and the decision needs an
- * approver, the subject is therefore polled again. Polling is repeated at least once, and continues for up to a few
+ * approver, the service is therefore polled again. Polling is repeated at least once, and continues for up to a few
  * seconds. Steps that need no approval are not delayed.
  */
 export async function decideOnFreshState<R extends { readonly ruling: PolicyDecision }>(
@@ -74,7 +74,7 @@ export async function decideOnFreshState<R extends { readonly ruling: PolicyDeci
 }
 
 /**
- * Checks whether another observation could supply a missing reading. Data that the subject never provides does not
+ * Checks whether another observation could supply a missing reading. Data that the service never provides does not
  * count.
  */
 const hasRetryableGap = ({ gap, unlisted }: QuorumState): boolean =>
@@ -128,7 +128,7 @@ export async function buildPolicyInput(
     policy: policyFile,
     rules: getClassifierRules(context, self),
     quorum: context.subject.quorum(clusterState),
-    // A rollback may run only if the original step is still in effect, so `isDone` serves as its precondition.
+    // A rollback may run only while the original step is still in effect, so the rollback's precondition is `isDone`.
     precondition:
       checkPatchPrecondition(context, request) ??
       action?.[isUndo ? 'isDone' : 'precondition'](clusterState, target) ??

@@ -94,9 +94,9 @@ export function createQueryActivities(deps: QueryDeps): Pick<QueryActivities, 'l
 }
 
 /**
- * Chooses the first queries of an investigation. If earlier incidents suggest a cause, the rule-based reasoner starts
- * with only the queries for that cause, since it can request more in later investigation rounds at no cost. A model
- * always gets all initial queries, because each model call costs money.
+ * Chooses the first queries of an investigation. If earlier incidents suggest a cause, the built-in rules start with
+ * only the queries for that cause, since they can request more later at no cost. A model always gets all initial
+ * queries, because each model call costs money.
  */
 function chooseInitialQueries(
   { subject, reasoner }: SubjectContext,

@@ -11,7 +11,7 @@ import { toStorageFailure } from './storage-errors.js';
 import type { SubjectContext } from './subject-context.js';
 
 export interface ReasoningDeps {
-  /** Subject contexts keyed by subject name, or by agent name for an agent run. */
+  /** The model or rules to use, keyed by service name, or by agent name for an agent run. */
   readonly subjectContexts: ReadonlyMap<string, Pick<SubjectContext, 'reasoner'>>;
   readonly evidence: EvidenceStore;
   /** Called once for each model failure. */
@@ -21,8 +21,8 @@ export interface ReasoningDeps {
 const HEARTBEAT_INTERVAL_MS = 3_000;
 
 /**
- * Creates the activity that asks the reasoner for the next step of an investigation. The full text of each query result
- * is loaded from the evidence store.
+ * Creates the activity that asks the model or rules for the next step of an investigation. The full text of each query
+ * result is loaded from the evidence store.
  */
 export function createReasoningActivities({ subjectContexts, evidence, onFailure }: ReasoningDeps): ReasonerActivities {
   return {
@@ -70,8 +70,8 @@ function getCurrentAttempt(): Attempt {
 }
 
 /**
- * Converts a reasoner error to an activity failure. The activity is retried if the model was overloaded, but not after
- * a `MedicError`.
+ * Converts an error from the model or rules to an activity failure. The activity is retried if the model was
+ * overloaded, but not after a `MedicError`.
  */
 function toActivityFailure(error: unknown): unknown {
   if (error instanceof MedicError)

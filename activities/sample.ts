@@ -125,7 +125,7 @@ function excludeExpectedViolations(context: SubjectContext, state: unknown, all:
 }
 
 /**
- * Checks whether the cause is gone, using the subject's own check for that cause and the repair's probe. If there is
+ * Checks whether the cause is gone, using the service's own check for that cause and the repair's probe. If there is
  * neither a check nor a probe, the result is unknown.
  */
 function checkCauseGone(

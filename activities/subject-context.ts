@@ -6,14 +6,14 @@ import type { OpenSubject } from '../src/subject/type.js';
 import type { TicketTimes } from '../workflows/contract.js';
 
 /**
- * A subject and everything that activities need to work on it. `P` is the type of the subject's cluster state.
- * Activities never inspect that state; they only pass it from the subject's observer to the subject's pure functions.
+ * A monitored service and everything that activities need to work on it. `P` is the type of its cluster state, which
+ * activities never inspect. They only pass that state to the service's own functions.
  */
 export interface SubjectContext<P = unknown> extends OpenSubject<P> {
   readonly reasoner: Reasoner;
   readonly watch: WatchTimings;
   readonly times: TicketTimes;
-  /** The subject's type, and the folder for its learned playbooks. If omitted, no playbook is drafted. */
+  /** The service's type, and the folder for its learned playbooks. If omitted, no playbook is drafted. */
   readonly learning?: { readonly type: string; readonly folder: string };
 }
 

@@ -3,7 +3,7 @@ import { getCancellationSignal } from './cancellation.js';
 import { getSubjectContext, type SubjectContexts } from './subject-context.js';
 
 /**
- * Creates the activity that lists a subject's current member names, which are the valid targets of a maintenance
+ * Creates the activity that lists a service's current member names, which are the valid targets of a maintenance
  * window.
  */
 export function createTargetsActivities({

@@ -13,21 +13,21 @@ export interface ReporterDeps {
   readonly warn: (message: string, fields: Record<string, unknown>) => void;
 }
 
-/** What a subject's reporter must remember from one run of the `watch` activity to the next. */
+/** The reporting state of one service, kept from one run of the `watch` activity to the next. */
 export interface ReportMemory {
   /** Maps the fingerprint of each reported violation that has not yet cleared to the name of its health check. */
   readonly uncleared: Map<string, string>;
-  /** The last time at which the subject had an active violation. */
+  /** The last time at which the service had an active violation. */
   activeAtMs?: number;
 }
 
 /**
- * Intervals at which an unchanged report is repeated. Temporal Cloud bills each report, so a subject that has been
+ * Intervals at which an unchanged report is repeated. Temporal Cloud bills each report, so a service that has been
  * healthy for `HEALTHY_AFTER_MS` reports less often.
  */
 const KEEP_ALIVE_MS = { usual: 60_000, healthy: 300_000 };
 const HEALTHY_AFTER_MS = 10 * 60_000;
-/** Rate limit for routine reports, which neither raise nor clear a violation. All of a worker's subjects share it. */
+/** Rate limit for routine reports, which neither raise nor clear a violation. All of a worker's services share it. */
 const ROUTINE_REPORTS_PER_SECOND = 2;
 
 /**

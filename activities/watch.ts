@@ -22,7 +22,7 @@ import { createReporter, type ReporterDeps, type ReportMemory } from './watch-re
 
 export interface WatchDeps extends ReporterDeps {
   /**
-   * This worker's share of the monitored subjects. If omitted, the worker monitors all subjects and never hands one
+   * This worker's share of the monitored services. If omitted, the worker monitors all services and never hands one
    * over.
    */
   readonly share?: WatchShare;
@@ -32,7 +32,7 @@ export interface WatchDeps extends ReporterDeps {
   readonly pacer?: Pacer;
   /**
    * Returns the number of times that this worker has been presumed dead. When the number changes, running `watch`
-   * activities stop, because another worker may have taken over their subjects.
+   * activities stop, because another worker may have taken over their services.
    */
   readonly countLapses?: () => number;
   /** Called after each sample to update metrics and `medic status`. */
@@ -46,11 +46,11 @@ export interface SampleGaps {
   readonly coverage: Coverage;
 }
 
-/** Tracks the subjects that one worker monitors when there are several workers. */
+/** Tracks the services that one worker monitors when there are several workers. */
 export interface WatchShare {
-  /** Records that this worker is monitoring a subject. Returns a function to call when it stops. */
+  /** Records that this worker is monitoring a service. Returns a function to call when it stops. */
   begin(subject: string): () => void;
-  /** Checks whether this worker has too many subjects and should hand the current one to another worker. */
+  /** Checks whether this worker has too many services and should hand the current one to another worker. */
   isOverloaded(): boolean;
 }
 
@@ -101,7 +101,7 @@ export function createWatchActivities(deps: WatchDeps): WatchActivities {
   };
 }
 
-/** What a worker remembers about a subject from one run of the activity to the next. */
+/** What a worker remembers about a service from one run of the activity to the next. */
 interface SubjectMemory extends ReportMemory {
   /** The history of each health check, so that the next run knows whether a failing data source has ever worked. */
   histories: CheckHistories;
@@ -152,7 +152,7 @@ interface Sample {
   readonly findings: WatchFindings;
   /**
    * True if a health check is failing but still within its grace period, and no other failure has been reported. The
-   * subject therefore has no ticket yet.
+   * service therefore has no ticket yet.
    */
   readonly isSuspect: boolean;
   /**
@@ -162,7 +162,7 @@ interface Sample {
 }
 
 /**
- * Creates a function that observes the subject once, evaluates its health checks and reports the findings. To take an
+ * Creates a function that observes the service once, evaluates its health checks and reports the findings. To take an
  * extra sample that only confirms suspected failures, pass their fingerprints to that function.
  */
 function createSampler(deps: WatchDeps, subjectContext: SubjectContext, memory: SubjectMemory) {
@@ -223,7 +223,7 @@ const collectSampleGaps = (checks: readonly CheckResult[], sources: readonly Mis
 });
 
 /**
- * Checks that there are no active or suspected violations. Only then can the subject safely move to another worker,
+ * Checks that there are no active or suspected violations. Only then can the service safely move to another worker,
  * because the new worker restarts the count of failing samples from zero.
  */
 const hasNoViolations = ({ active, suspect }: WatchFindings): boolean => active.length + suspect.length === 0;

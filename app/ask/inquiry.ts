@@ -35,11 +35,11 @@ export interface InquiryOptions {
   /** Path of medic.yaml, or `null` if there is none. */
   readonly configFile: string | null;
   readonly warn: (why: string) => void;
-  /** The reasoner that answers questions. Defaults to the rule-based reasoner. */
+  /** The model or rules that answer questions. Defaults to the built-in rules. */
   readonly thinking?: ReasonerSetup;
 }
 
-/** A reasoner, and the budget that pays for its model calls. */
+/** The choice of model or rules, and the budget that pays for model calls. */
 export interface ReasonerSetup {
   readonly reasoner: WorkerSettings['reasoner'];
   readonly claude?: WorkerSettings['claude'];
@@ -66,7 +66,7 @@ export interface Inquiry {
   readonly evidence: EvidenceStore;
   query(subject: string, call: Call): Promise<Evidence>;
   /**
-   * Returns the cluster state. The first call for a subject retries, up to a limit, until every health check can be
+   * Returns the cluster state. The first call for a service retries, up to a limit, until every health check can be
    * evaluated. Some checks have no result until the new client has seen a few of the cluster's heartbeats.
    */
   observeState(subject: string): Promise<StateObservation>;
@@ -75,7 +75,7 @@ export interface Inquiry {
 
 /**
  * Opens a question session, runs `useInquiry` with it and closes it. Throws `MEDIC_INSTANCE_NOT_RUNNING` if there are
- * no subjects, and the same errors as `openSubjectContexts`.
+ * no services. Also propagates errors from `openSubjectContexts`.
  */
 export async function withInquiry<T>(
   options: InquiryOptions,
@@ -179,7 +179,7 @@ async function loadSettings({ home, configFile }: InquiryOptions): Promise<Worke
 }
 
 /**
- * Copies the subjects' persistent state to a temporary directory, because only the worker may write to the original.
+ * Copies the services' persistent state to a temporary directory, because only the worker may write to the original.
  */
 async function copyStateDir({ stateDir }: WorkerSettings): Promise<string> {
   await removeAbandoned();

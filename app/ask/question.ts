@@ -53,16 +53,16 @@ export interface Answer {
 
 const MAX_TURNS = 6;
 /**
- * The built-in rules reserve their last few turns (investigation rounds) for finishing a ticket. A question does not
- * need that reserve, so the number of remaining turns is overstated by this amount.
+ * Extra investigation rounds added to the reported number of remaining rounds. The built-in rules hold back their last
+ * few rounds to finish a ticket, and a question does not need that reserve.
  */
 const RESERVED_TURNS = 3;
 const QUESTION_BUDGET = { looks: 48, acts: 0, tokens: 200_000, usd: 1, wallMs: 300_000 };
 const MAX_WAIT_MS = 10_000;
 
 /**
- * Investigates a question with the same queries and reasoner as a ticket, stopping where a ticket would act. A problem
- * that the user reports for a member is assumed to be real, even if no health check detects it.
+ * Investigates a user's question in the same way as a ticket, but never makes a repair. If the user reports a problem
+ * on a node, the problem is assumed to be real even if no health check detects it.
  */
 export async function answerQuestion(inquiry: Inquiry, question: Question): Promise<Answer> {
   const questionState = await startInvestigation(inquiry, question);

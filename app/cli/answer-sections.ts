@@ -92,7 +92,7 @@ const formatCauseNames = (hypotheses: readonly Hypothesis[]): readonly string[] 
   hypotheses.length > 0 ? [hypotheses.map(({ cause }) => formatCause(cause)).join(', ')] : [];
 
 function describeFinding({ target, broken, brokenElsewhere, board, end, reasoner }: Answer): readonly string[] {
-  // The model is instructed to put its answer in the escalation text.
+  // A model answers a question by choosing `escalate` as its last step, with the answer in `why`.
   if (end.kind === 'escalate' && reasoner !== 'rules') return end.why.split('\n');
   const first = getLeadingHypothesis(board);
   const known = first && first.status !== 'open' ? first : null;

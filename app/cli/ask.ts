@@ -17,7 +17,7 @@ import { type Session, withSession } from './session.js';
 export interface AskOptions {
   readonly home: string;
   readonly config?: string;
-  /** The subject to investigate. Defaults to the only subject, or to the one named in the question. */
+  /** The service to investigate. Defaults to the only service, or to the one named in the question. */
   readonly subject?: string;
   readonly reasoner?: WorkerSettings['reasoner'];
   readonly json?: boolean;
@@ -53,7 +53,7 @@ export async function ask(text: string, options: AskOptions, screen: Screen): Pr
 }
 
 /**
- * Lists the subject's open tickets. Returns `null` if they cannot be listed, which is different from there being none.
+ * Lists the service's open tickets. Returns `null` if they cannot be listed, which is different from there being none.
  */
 async function listOpenTickets(
   { repository, isSilent }: Session,

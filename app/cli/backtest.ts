@@ -186,7 +186,10 @@ function createPromptBacktest({ home, prompt = '', ceiling }: BacktestOptions, s
   };
 }
 
-/** Creates a reasoner that always fails. Falling back to the rules would reveal nothing about the prompt under test. */
+/**
+ * Creates a fallback for the model that always throws. Falling back to the built-in rules would reveal nothing about
+ * the prompt under test.
+ */
 const createFailingReasoner = (why: () => string): Reasoner => ({
   name: 'nobody',
   reason: async () => {

@@ -89,9 +89,8 @@ export async function matrix(
   await kind.downloadPrograms?.(screen.err);
   const launched = machines ? await launchMachines(type, folder, screen) : kind.launch({ dir: join(folder, 'lab') });
   try {
-    // All faults share one lab here, so with `--machines`, skip those that need a lab of a specific size (`wants`). In
-    // a lab of the wrong size, their effect ends before it can be observed on separate machines. A local lab can be
-    // polled fast enough to see the effect, so it runs every fault.
+    // With `--machines`, skip faults that need a lab of a specific size (`wants`), because all faults share one lab. At
+    // the wrong size, their effect is too brief to observe on separate machines. A local lab is polled fast enough.
     const faults = machines ? kind.faults.filter(({ wants }) => wants === undefined) : kind.faults;
     for (const { name: left } of kind.faults.filter((fault) => !faults.includes(fault)))
       screen.err(`${left}: skipped, because this fault needs a dedicated lab`);

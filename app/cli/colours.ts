@@ -41,7 +41,7 @@ export function createColours(isWanted: boolean, secrets: KnownSecrets): Colours
 }
 
 /**
- * Returns a random Unicode private-use character. Markers are as long as the escape codes they replace, so line
- * wrapping is unaffected.
+ * Returns a random Unicode private-use character, for the markers that stand in for colour escape codes. A marker is as
+ * long as its escape code, so line wrapping is unaffected.
  */
 const privateCharacter = (): string => String.fromCodePoint(randomInt(0xf0000, 0xffffe));

@@ -27,8 +27,7 @@ export function resolveConfigFile(requestedPath: string | undefined): string | n
 
 /**
  * Like {@link resolveConfigFile}, but also validates medic.yaml and the configuration files bundled with Medic, so that
- * errors surface now rather than at the first incident. If the configuration refers to a name that is not defined
- * anywhere, a warning is printed at every start.
+ * errors surface now rather than at the first incident. Prints any configuration warnings.
  */
 export async function resolveValidatedConfig(
   requestedPath: string | undefined,
@@ -43,10 +42,10 @@ export async function resolveValidatedConfig(
 async function loadAllConfig(path: string | null): Promise<{ readonly warnings: readonly string[] }> {
   const { policyFile, agentFile } = contentFiles();
   const medic = await loadMedicConfig(path, await knownNames());
-  // Read the known names again, because loading medic.yaml may have added subject types.
+  // Reload the names that configuration files may refer to, because medic.yaml may have added service types.
   const known = await knownNames();
   // Skip missing policy files. Loading medic.yaml has already warned about them, and they must not block the other
-  // subjects.
+  // services.
   const policies = medic.subjects.flatMap(({ policy }) => (policy !== undefined && existsSync(policy) ? [policy] : []));
   const read = await Promise.all([
     ...[policyFile, ...new Set(policies)].map((file) => loadPolicy(file, known)),

@@ -22,7 +22,7 @@ export const createLinePrinter =
 export interface Heading {
   readonly home: string;
   readonly profile: string;
-  /** The reasoner's name, and the reason for choosing it if there is one. */
+  /** The name of the model or rules in use, with the reason for that choice if there is one. */
   readonly reasoner: string;
 }
 
@@ -43,8 +43,8 @@ export interface DemoResult {
 }
 
 /**
- * Prints the demo's verdict, statistics and next steps. Links to the web page, the Temporal UI and the metrics are shown only on a
- * terminal, where the demo keeps running.
+ * Prints the demo's verdict, statistics and next steps. Links to the web page, the Temporal UI and the metrics are
+ * shown only on a terminal, where the demo keeps running.
  */
 export function printDemoResult({ summary, brief, running, home }: DemoResult, screen: Screen): void {
   const printLine = createLinePrinter(screen);

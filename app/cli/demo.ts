@@ -61,9 +61,9 @@ export interface DemoOptions {
 }
 
 /**
- * Implements `medic demo`. Starts a fresh lab, injects one fault and shows live how Medic handles it. On a terminal it
- * keeps running for exploration. Otherwise it exits, with 0 only if the outcome is the expected one and the fault
- * injector confirms it.
+ * Implements `medic demo`. Starts a fresh lab, injects one fault and shows live how Medic handles it. On a terminal,
+ * the demo keeps running so that the user can explore. Without a terminal it exits, with 0 only if the outcome is the
+ * expected one and the fault injector confirms it.
  */
 export async function demo(
   requested: Omit<DemoOptions, 'fault' | 'reasoner'> &

@@ -6,7 +6,7 @@ import type { SubjectType } from '../../src/subject/type.js';
 import { getSubjectType, SUBJECT_TYPES } from '../../subjects/registry.js';
 import type { FleetSubject } from '../config/subject.js';
 
-/** TLS files, plus the connection options that each subject type defines, such as `pd` and `tiupCluster`. */
+/** TLS files, plus the connection options that each service type defines, such as `pd` and `tiupCluster`. */
 export interface DiscoveryCliOptions {
   readonly ca?: string;
   readonly cert?: string;
@@ -15,7 +15,7 @@ export interface DiscoveryCliOptions {
   readonly [option: string]: unknown;
 }
 
-/** The `medic init` options that locate a service and are not specific to a subject type. */
+/** The `medic init` options that locate a service and are not specific to a service type. */
 export const INIT_SOURCES = ['kube', 'compose', 'template'] as const;
 
 /** A service as specified on the command line. */
@@ -87,7 +87,8 @@ const flagToPropertyName = (flag: string): string =>
   flag.replaceAll(/-(\w)/g, (_, letter: string) => letter.toUpperCase());
 
 /**
- * Builds the subject that a connection option describes, validated as if it were in medic.yaml. Throws `MEDIC_USAGE`.
+ * Builds a service's configuration from command-line flags such as `--pd`, and validates it like an entry in
+ * medic.yaml. Throws `MEDIC_USAGE`.
  */
 export async function buildSubjectFromFlags(
   name: string,
@@ -103,8 +104,8 @@ export async function buildSubjectFromFlags(
 }
 
 /**
- * Loads a subject type's support for connecting to an existing service. Every type that defines command-line flags
- * provides this support.
+ * Loads the code that connects to a service of this type and drafts its configuration. Every service type that defines
+ * command-line flags has this code.
  */
 export async function loadOnboarding(type: string): Promise<Onboarding<SubjectSettings>> {
   const onboarding = await getSubjectType(type).onboarding?.();

@@ -47,7 +47,7 @@ export async function doctor(options: DoctorOptions & DiscoveryCliOptions, scree
   const { policyFile, agentFile, ...files } = contentFiles();
   const reach = options.offline ? 'files' : 'everything';
   const read = await checkMedicConfig(options, await knownNames());
-  // Read the known names again, because loading medic.yaml may have added subject types.
+  // Reload the names that configuration files may refer to, because medic.yaml may have added service types.
   const known = await knownNames();
   const findings: Finding[] = [
     await runDoctorCheck('node', () => process.versions.node),
@@ -160,7 +160,7 @@ async function checkFile<T extends LoadedFile>(
   }
 }
 
-/** Checks the policy file of each subject that has one. A missing file is reported by the medic.yaml check. */
+/** Checks the policy file of each service that has one. A missing file is reported by the medic.yaml check. */
 async function policyFindings({ subjects }: MedicConfig, known: KnownNames): Promise<Finding[]> {
   const each = subjects.map(({ name, policy }) =>
     policy === undefined || !existsSync(policy)

@@ -135,7 +135,7 @@ export async function exportEval(
   screen: Screen,
 ): Promise<number> {
   const files = openCampaign(home, name);
-  // The screen escapes carriage returns, so the rows must end with line feeds only.
+  // End rows with line feeds only, because `screen.out` escapes carriage returns.
   if (csv) screen.out(renderTrialsCsv(files.records()).trimEnd().replaceAll('\r\n', '\n'));
   else screen.out(serialiseCampaign(files));
   return EXIT.ok;

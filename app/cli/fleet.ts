@@ -36,7 +36,7 @@ export interface FleetUpOptions {
  */
 const MAX_CONCURRENT_CONNECTS = 32;
 
-/** Monitors and operates existing clusters until Ctrl-C. First prints a one-line description of each cluster. */
+/** Monitors and operates the user's clusters until Ctrl-C. First prints a one-line description of each cluster. */
 export async function runFleet(
   subjects: readonly FleetSubject[],
   { configFile, intake, ...options }: FleetUpOptions & Pick<FleetOptions, 'configFile' | 'intake'>,

@@ -6,7 +6,7 @@ import { listComposeContainers } from './compose-containers.js';
 import type { Screen } from './screen.js';
 
 /**
- * Drafts the subject entries for `medic init --compose`, and reports the containers that are left out of the draft.
+ * Drafts the service entries for `medic init --compose`, and reports the containers that are left out of the draft.
  *
  * @throws MedicError `MEDIC_COMPOSE_UNREADABLE`
  */

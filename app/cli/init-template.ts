@@ -11,7 +11,7 @@ export interface TemplateFile {
 
 export interface TemplateOptions {
   readonly template: string;
-  /** The name of the new subject. Defaults to the template's name. */
+  /** The name of the new service. Defaults to the template's name. */
   readonly subject?: string;
   /** The path of the medic.yaml to write. The template's other files go beside it. */
   readonly out: string;

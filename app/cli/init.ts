@@ -23,7 +23,7 @@ import { renderTemplate, type TemplateOptions } from './init-template.js';
 import type { Screen } from './screen.js';
 
 export interface InitOptions {
-  /** The name of the new subject. Defaults to the name of the deployment, or else to the subject type. */
+  /** The name of the new service. Defaults to the name of the deployment, or else to the service type. */
   readonly subject?: string;
   readonly out: string;
   /** The name of a folder in `templates/`. */
@@ -116,8 +116,8 @@ async function discoverSubject(
 
 async function buildConfigDraft(entered: DiscoveryTarget): Promise<SubjectDraft> {
   const { type, flags } = entered;
-  // If `medic observe` also accepts this connection option, first validate the subject that the option describes.
-  // Errors then have the same wording as errors in medic.yaml.
+  // Flags that `medic observe` accepts, such as `--pd`, describe a whole service. Validate that service first, so that
+  // errors have the same wording as errors in medic.yaml.
   const isObservable = listDiscoveryOptions('observe').some(({ flag }) => flag === flags.flag);
   if (isObservable) await buildSubjectFromFlags(type.name, entered, 'init');
   return (await loadOnboarding(type.name)).draftConfig(flags, getConnectionDeps());

@@ -149,7 +149,7 @@ export function printWindows(
   printTable(screen, { heads, rows, cut: ['REASON'] });
 }
 
-/** Returns a subject's current and past freezes, newest first. */
+/** Returns a service's current and past freezes, newest first. */
 const listFreezes = ({ frozen, pastFreezes = [] }: DispatcherState): readonly (Freeze & Partial<PastFreeze>)[] => [
   ...(frozen ? [frozen] : []),
   ...[...pastFreezes].reverse(),

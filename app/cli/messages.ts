@@ -103,7 +103,7 @@ function printSigned(decision: Decision, screen: Screen): number {
   return EXIT.ok;
 }
 
-/** Implements `medic freeze --reason`. No actions run on the subject while it is frozen. */
+/** Implements `medic freeze --reason`. No actions run on the service while it is frozen. */
 export const freeze = (
   { home, by, reason, ...options }: CommonOptions & { readonly subject?: string; readonly reason: string },
   screen: Screen,
@@ -115,7 +115,7 @@ export const freeze = (
     return EXIT.ok;
   });
 
-/** Implements `medic unfreeze`. Allows actions on the subject again. Succeeds if the subject is not frozen. */
+/** Implements `medic unfreeze`. Allows actions on the service again. Succeeds if the service is not frozen. */
 export const unfreeze = (
   { home, ...options }: CommonOptions & SpeakerOptions & { readonly subject?: string },
   screen: Screen,

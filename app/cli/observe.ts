@@ -17,13 +17,13 @@ import { type ReasonerFlags, selectReasoner } from './reasoner.js';
 import type { Screen } from './screen.js';
 
 export interface ObserveOptions extends Omit<FleetUpOptions, 'reasoner'>, ReasonerFlags {
-  /** Name for the monitored service. Defaults to the name of its subject type. */
+  /** Name for the monitored service. Defaults to the name of its service type. */
   readonly subject?: string;
 }
 
 /**
- * Implements `medic observe --pd URL`. Monitors an existing service without access to its hosts. Tickets and proposals
- * are created as usual, but nothing runs and nothing can be approved.
+ * Implements `medic observe --pd URL`. Monitors a service without access to its hosts. Tickets and proposals are
+ * created as usual, but no repair can be approved or run.
  */
 export async function observe(options: ObserveOptions & DiscoveryCliOptions, screen: Screen): Promise<number> {
   const entered = requireDiscoveryTarget('observe', options);

@@ -20,8 +20,8 @@ const RIGHT_WIDTH = 8;
 export const MAX_WIDTH = 120;
 
 /**
- * Prints a paragraph, wrapped to the terminal's width. In a pipe, prints unwrapped lines with an ISO timestamp and no
- * right-aligned text.
+ * Prints a paragraph, wrapped to the terminal's width. If the output is piped, prints unwrapped lines with an ISO
+ * timestamp and no right-aligned text.
  */
 export function printParagraph(screen: Screen, { tag, lines, at, right = '' }: ScreenParagraph): void {
   lines.forEach((line, i) => {
@@ -42,13 +42,13 @@ function printWrapped(
   for (const text of rest) screen.out(MARGIN + text);
 }
 
-/** Prints a line without a tag, wrapped on a terminal but not in a pipe. */
+/** Prints a line without a label. The line is wrapped only on a terminal. */
 export function printLine(screen: Screen, line: string, paint: (text: string) => string = (text) => text): void {
   const lines = screen.isTty ? wrap(line, { first: Math.min(screen.columns, MAX_WIDTH) }) : [line];
   for (const text of lines) screen.out(paint(text));
 }
 
-/** Prints lines with a label on the left, wrapped on a terminal but not in a pipe. */
+/** Prints lines with a label on the left. The lines are wrapped only on a terminal. */
 export function printSection(screen: Screen, name: string, lines: readonly string[]): void {
   lines
     .flatMap((line) => (screen.isTty ? wrap(line, { first: textWidth(screen) }) : [line]))

@@ -259,8 +259,8 @@ async function openSubjectForDryRun(fleetSubject: FleetSubject, home: string, { 
 const shortHash = (sha256: string): string => sha256.slice(0, 12);
 
 /**
- * Returns the learned playbooks in the home directory, plus the playbooks of every subject in medic.yaml. If medic.yaml
- * has no subjects, the bundled playbooks are used in place of the subjects' playbooks.
+ * Returns the learned playbooks in the home directory, plus the playbooks of every service in medic.yaml. If medic.yaml
+ * has no services, returns the learned and the bundled playbooks.
  */
 async function loadAllPlaybooks({ config, home }: PlaybookOptions): Promise<readonly LoadedPlaybook[]> {
   const { subjects } = await loadMedicConfig(resolveConfigFile(config), await knownNames());

@@ -81,10 +81,7 @@ Exit codes: 0 success, 1 failure, 2 invalid input, 3 findings, 4 unreachable,
 5 denied by policy, 6 not remediated, 8 waiting for a person, 130 interrupted.
 See docs/cli.md for details.`;
 
-/**
- * Registers all commands. Parsing is separate from execution, so each command is a function of its options and a
- * screen.
- */
+/** Creates the command-line parser and registers all commands. */
 export function createProgram(deps: CommandDeps): Command {
   const { screen } = deps;
   const program = new Command('medic')

@@ -13,28 +13,27 @@ import { findClaudeConfig } from '../instance/claude-config.js';
 import { loadArchivedTurns } from '../replay/recorded-turns.js';
 import type { WorkerSettings } from '../worker/settings.js';
 
-/** The reasoner that a command uses, and the settings for its model calls. */
+/** The model or rules that a command uses for diagnosis, and the settings for model calls. */
 export type ReasonerChoice = Pick<WorkerSettings, 'reasoner' | 'claude'>;
 
 export interface ReasonerFlags {
   readonly home: string;
   readonly config?: string;
   /**
-   * The reasoner to use. Defaults to Claude if a Claude platform or an API key is configured, and otherwise to the
-   * rule-based reasoner.
+   * The model or rules to use. Defaults to Claude if a Claude platform or an API key is configured, and to the built-in
+   * rules if neither is.
    */
   readonly reasoner?: WorkerSettings['reasoner'];
 }
 
 /**
- * Selects the reasoner, and validates its settings before anything starts in this home directory.
+ * Selects the model or rules that will diagnose tickets, and validates the settings for that choice.
  *
  * @throws MedicError `MEDIC_MODEL_*`, `MEDIC_SECRET_MISSING`, `MEDIC_TICKET_UNKNOWN`, `MEDIC_CONFIG_*`
  */
 export async function selectReasoner(flags: ReasonerFlags, env: Env = process.env): Promise<ReasonerChoice> {
   const claude = await findClaudeConfig(flags).catch((error: unknown): ClaudeConfig => {
-    // Ignore an invalid medic.yaml if the user chose a reasoner other than Claude, since only Claude needs these
-    // settings.
+    // Only Claude needs these settings, so ignore an invalid medic.yaml if `--reasoner` selects something else.
     if (error instanceof MedicError && flags.reasoner && flags.reasoner.kind !== 'claude') return {};
     throw error;
   });
@@ -64,7 +63,7 @@ async function checkClaude(claude: ClaudeConfig, model: string | undefined, env:
     );
 }
 
-/** Describes the reasoner, such as `rules (no ANTHROPIC_API_KEY)`, `claude via bedrock` or `recorded tikv/1`. */
+/** Names the model or rules in use, as in `rules (no ANTHROPIC_API_KEY)` or `claude via bedrock`. */
 export function describeReasoner({ reasoner: requested, claude }: ReasonerChoice, env: Env): string {
   switch (requested.kind) {
     case 'rules':

@@ -111,9 +111,8 @@ async function loadHistory(
 }
 
 /**
- * Returns the label that says where a ticket's record came from, for a ticket that is open in Temporal. The label says
- * "running again" only if the archived copy is closed. Being in the archive does not by itself mean that the ticket was
- * reopened, because escalated tickets are archived while still open.
+ * Labels an open ticket as "running", or as "running again" if it was reopened. A ticket counts as reopened only if its
+ * archived copy is closed, because escalated tickets are archived while still open.
  */
 export const describeRunningSource = (ticket: TicketId, archived: ArchivedTicket | null): string =>
   archived && isClosed(archived.phase)

@@ -28,19 +28,16 @@ export interface RerunReasonerOptions {
   readonly evidence: EvidenceStore;
   /** Replacements for the files bundled with Medic, such as the system prompt. */
   readonly files?: Partial<ContentFiles>;
-  /** Wraps the instance's budget before the reasoner uses it. */
+  /** Wraps the budget that pays for model calls, for example to add a spending cap. */
   readonly wrapBudget?: (budget: BudgetPort) => BudgetPort;
-  /** Fallback reasoner for when no model is available or allowed. Defaults to the rule-based reasoner. */
+  /** The fallback for when no model is available or allowed. Defaults to the built-in rules. */
   readonly otherwise?: Reasoner;
 }
 
-/** The reasoner that reruns recorded turns (investigation rounds) outside a worker, and its settings. */
+/** The model or rules used to rerun a recorded ticket's investigation rounds outside a worker. */
 export interface RerunReasoner {
   readonly reasoner: Reasoner;
-  /**
-   * Hash of the reasoner's prompt or rules. If a recorded turn has the same hash, rerunning that turn would give the
-   * same result.
-   */
+  /** Hash of the prompt or rules, used to tell whether they have changed since the ticket was recorded. */
   readonly promptSha: string;
   /** The primary model, or `null` if no model is used. */
   readonly model: string | null;
@@ -49,7 +46,7 @@ export interface RerunReasoner {
 }
 
 /**
- * Creates either the rule-based reasoner or a Claude reasoner that uses the current prompt. Model calls are charged to
+ * Sets up the built-in rules, or Claude with the current prompt, to rerun a recorded ticket. Model calls are charged to
  * the budget of the instance running in the home directory.
  */
 export async function createRerunReasoner(options: RerunReasonerOptions): Promise<RerunReasoner> {
@@ -73,7 +70,10 @@ export async function createRerunReasoner(options: RerunReasonerOptions): Promis
   return { reasoner, promptSha: prompt.sha256, model: asked.model ?? models.use, tries: models.triesEach };
 }
 
-/** Rebuilds the rules and the prompt's subject for a ticket, which is about either a service or an agent's input files. */
+/**
+ * Rebuilds the diagnosis rules and the prompt's inputs for a recorded ticket. The ticket is about either a service or
+ * an agent's input files.
+ */
 async function rebuildReasonerParts({ recording, evidence }: RerunReasonerOptions) {
   const { agent } = recording.input.admission;
   if (isFileAgent(agent))
@@ -86,7 +86,10 @@ async function rebuildReasonerParts({ recording, evidence }: RerunReasonerOption
   return { rules: createRulesReasoner(forRules), rulesVersion: forRules.rulesVersion, forPrompt };
 }
 
-/** Returns the definition of the ticket's agent. A replacement that was written for another agent does not apply. */
+/**
+ * Returns the path of the file that defines the ticket's agent. `files.agentFile` overrides the bundled file only if
+ * both define the same agent.
+ */
 async function chooseAgentFile({ recording, files }: RerunReasonerOptions): Promise<string> {
   const bundled = getBundledAgentFile(recording.input.admission.agent);
   if (files?.agentFile === undefined) return bundled;

@@ -2,14 +2,14 @@ import { MedicError } from '../../src/domain/errors.js';
 import type { Inquiry } from '../ask/inquiry.js';
 
 export interface SubjectHint {
-  /** The subject's name. Omitted if the user did not specify one. */
+  /** The service's name. Omitted if the user did not specify one. */
   readonly subject?: string;
-  /** Free text that may mention a subject. */
+  /** Free text that may mention a service. */
   readonly text?: string;
 }
 
 /**
- * Returns the subject that the user named, or the only one. Throws `MEDIC_SUBJECT_UNKNOWN`, which lists all subjects.
+ * Returns the service that the user named, or the only one. Throws `MEDIC_SUBJECT_UNKNOWN`, which lists all services.
  */
 export function resolveSubject(
   { subjectContexts }: Pick<Inquiry, 'subjectContexts'>,

@@ -22,7 +22,7 @@ export interface ReviewOptions {
   readonly json?: boolean;
 }
 
-/** Implements `medic review [SUBJECT]`. Lists the failing checks and the risks of one subject, or of all subjects. */
+/** Implements `medic review [SUBJECT]`. Lists the failing checks and the risks of one service, or of all services. */
 export async function review(subject: string | undefined, options: ReviewOptions, screen: Screen): Promise<number> {
   const { home, json } = options;
   const { reasoner, claude } = await selectReasoner(options);

@@ -39,7 +39,7 @@ export interface TicketView {
   readonly now: number;
 }
 
-/** Prints the output of `medic show`, truncated to fit a terminal but complete in a pipe. */
+/** Prints the output of `medic show`, truncated to fit the terminal. Piped output is never truncated. */
 export function printTicket(view: TicketView, screen: Screen): void {
   const { ticket, home, now } = view;
   const { problem, diagnosis, response } = buildOverviewParts(ticket, new Date(now).toISOString());

@@ -15,7 +15,7 @@ export interface MedicStatus {
   readonly worker: { readonly answers: boolean; readonly busy: string | null; readonly metrics: string } | null;
   readonly labs: readonly { readonly dir: string; readonly nodes: number; readonly running: number }[];
   /**
-   * The monitored subjects. `lastLook` is the time of a subject's last poll, or `null` if it has not been polled yet or
+   * The monitored services. `lastLook` is the time of a service's last poll, or `null` if it has not been polled yet or
    * the time is unknown.
    */
   readonly subjects: readonly WatchedSubject[];
@@ -28,15 +28,15 @@ export interface MedicStatus {
 }
 
 /**
- * A subject's monitoring status. Unknown checks and missing data sources are included only for subjects that this
+ * A service's monitoring status. Unknown checks and missing data sources are included only for services that this
  * machine's worker monitors.
  */
 interface WatchedSubject extends Partial<Coverage> {
   readonly name: string;
   readonly lastLook: Instant | null;
   /**
-   * The worker that monitors the subject, or `null` if none does. `since` is the time at which this worker started
-   * monitoring the subject, or at which the subject became unmonitored. Both fields are present only in multi-worker
+   * The worker that monitors the service, or `null` if none does. `since` is the time at which this worker started
+   * monitoring the service, or at which the service became unmonitored. Both fields are present only in multi-worker
    * setups.
    */
   readonly by?: string | null;
@@ -54,7 +54,7 @@ interface StatusTableOptions {
   readonly now: number;
 }
 
-/** A subject counts as unmonitored after this long without a poll. Samples are at most 5 s apart. */
+/** A service counts as unmonitored after this long without a poll. Samples are at most 5 s apart. */
 const UNWATCHED_MS = 60_000;
 /** Maximum number of tickets to list. More would push the other rows off the screen. */
 const MAX_LISTED_TICKETS = 8;

@@ -14,7 +14,7 @@ const MIN_COLUMN_WIDTH = 12;
 /** Width reserved for a long last column, equal to the minimum wrapping width. */
 const MIN_LAST_COLUMN_WIDTH = MIN_WRAP_WIDTH;
 
-/** Prints aligned columns on a terminal, and tab-separated values without a header in a pipe, as kubectl and gh do. */
+/** Prints a table as aligned columns on a terminal. Piped output is tab-separated and has no header. */
 export function printTable(screen: Screen, table: Table): void {
   if (screen.isTty) for (const line of layOut(table, screen)) screen.out(line);
   else for (const row of table.rows) screen.out(row.map((cell) => cell.replaceAll(/[\t\n]/g, ' ')).join('\t'));

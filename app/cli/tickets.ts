@@ -79,7 +79,10 @@ export const ticketTable = (tickets: readonly TicketRow[], now: number): Table =
   ]),
 });
 
-/** Builds the table for a pipe. Scripts read its columns by position, so they must not change. */
+/**
+ * Builds the table that `medic tickets` prints when its output is piped. Scripts read the columns by position, so the
+ * columns must not change.
+ */
 export const pipedTicketTable = (tickets: readonly TicketRow[], now: number): Table => ({
   heads: ['TICKET', 'PHASE', 'SYMPTOM', 'CAUSE (CONFIDENCE)', 'AGE', 'WAITING FOR'],
   rows: tickets.map((t) => [

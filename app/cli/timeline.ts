@@ -39,8 +39,9 @@ export const printTimeline = (text: string, options: TimelineOptions, screen: Sc
 const SUCCESS_PHASES: ReadonlySet<Phase> = new Set(['resolved', 'self-cleared', 'no-fault']);
 
 /**
- * Implements `medic watch T`. On a terminal, shows the ticket's current state and follows it until it closes. Otherwise
- * prints its whole timeline. Exits with 6 unless the ticket ended successfully. Ctrl-C only stops watching.
+ * Implements `medic watch T`. Follows a ticket until it closes. A terminal starts from the ticket's current state, and
+ * piped output includes the whole timeline. Exits with 6 unless the ticket ended successfully. Ctrl-C does not affect
+ * the ticket.
  */
 export const watchTicket = (text: string, options: TimelineOptions, screen: Screen): Promise<number> =>
   withSession({ home: options.home, screen }, async ({ repository, client }) => {

@@ -7,8 +7,8 @@ import { printTable } from './table.js';
 export interface TrustOptions {
   readonly home: string;
   /**
-   * The value that the lower bound of an action's success rate must reach before pre-approval is suggested, in per
-   * cent.
+   * Success rate, in per cent, that an action needs before pre-approval is suggested. It is compared with the lower
+   * confidence bound of the measured rate.
    */
   readonly bar: number;
   readonly json?: boolean;

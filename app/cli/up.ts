@@ -32,7 +32,7 @@ export interface UpOptions {
 
 /**
  * Implements `medic up`. Runs Temporal, a worker and the home directory's lab until Ctrl-C. If medic.yaml defines
- * subjects, they are monitored instead of the lab. Tickets and data from earlier runs carry over.
+ * services, they are monitored instead of the lab. Tickets and data from earlier runs carry over.
  */
 export async function up(flags: UpOptions, screen: Screen): Promise<number> {
   const printLine = createLinePrinter(screen);

@@ -39,8 +39,8 @@ export interface WhatIfCommandOptions {
   readonly set: readonly Replacement[];
   readonly answer: Decision['answer'] | null;
   /**
-   * The reasoner to use. If omitted, the recorded reasoner results are reused. For turns (investigation rounds) with no
-   * recorded result, the rule-based reasoner then takes over, but only if it also handled the original ticket.
+   * The model or rules to use. If omitted, the ticket's recorded decisions are reused. Where none was recorded, the
+   * built-in rules take over, but only if they also handled the original ticket.
    */
   readonly reasoner?: WorkerSettings['reasoner'];
   readonly policy?: string;
@@ -59,7 +59,7 @@ export interface Replacement {
 
 /**
  * Implements `medic whatif ID|FILE --at TURN`. Reruns a recorded ticket from a given turn (investigation round) with
- * different inputs, and reports where it diverges from the recording. Exits with 3 if it diverges. The subject is never
+ * different inputs, and reports where it diverges from the recording. Exits with 3 if it diverges. The service is never
  * changed, and is queried only with `--live`.
  */
 export async function runWhatIfCommand(what: string, options: WhatIfCommandOptions, screen: Screen): Promise<number> {
@@ -82,7 +82,7 @@ export async function runWhatIfCommand(what: string, options: WhatIfCommandOptio
 }
 
 /**
- * Connects to the ticket's subject so that live queries can be run. They go through the same read-only policy and
+ * Connects to the ticket's service so that live queries can be run. They go through the same read-only policy and
  * redaction as the queries of a real ticket.
  */
 async function withLiveQueries<T>(
@@ -154,8 +154,8 @@ interface ReasonerChoiceDeps {
 }
 
 /**
- * Chooses the reasoner for a what-if run. Paid model calls are opt-in. If a model made the ticket's original decisions,
- * the run stops when it needs a reasoner result that was not recorded, unless `--reasoner` is given.
+ * Chooses the model or rules for a what-if run. Paid model calls require `--reasoner`. Without that flag, the rerun of
+ * a ticket that a model diagnosed stops at the first decision that was not recorded.
  */
 async function chooseWhatIfReasoner(
   recording: Recording,

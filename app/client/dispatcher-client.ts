@@ -20,7 +20,7 @@ import {
 } from '../../workflows/contract.js';
 
 /**
- * Ticket summaries are read only if the subject has at most this many open tickets. With more, reading every summary in
+ * Ticket summaries are read only if the service has at most this many open tickets. With more, reading every summary in
  * every investigation round would overload the Temporal server.
  */
 const MAX_SUMMARISED_TICKETS = 10;
@@ -69,8 +69,8 @@ async function trySignal(signal: () => Promise<void>): Promise<boolean> {
 }
 
 /**
- * Creates a client for the dispatcher workflows. Sending a monitor's report starts the subject's dispatcher if it is
- * not running.
+ * Creates a client for the dispatchers, the workflows that open each service's tickets. Sending a health report starts
+ * the service's dispatcher if it is not running.
  */
 export function createDispatcherClient({
   client,

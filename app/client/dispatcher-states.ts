@@ -4,7 +4,7 @@ import { SUBJECT_TYPES } from '../../subjects/registry.js';
 import { type DispatcherHolds, getDispatcherId, MEMO_KEYS, QUERIES } from '../../workflows/contract.js';
 import { allSettled } from './all-settled.js';
 
-/** A dispatcher's subject and state. */
+/** A service's name and the state of its dispatcher, the workflow that opens its tickets. */
 export interface NamedDispatcher {
   readonly subject: string;
   readonly desk: DispatcherState;
@@ -12,7 +12,7 @@ export interface NamedDispatcher {
 
 const QUERY_TIMEOUT_MS = 8_000;
 
-/** Returns all running dispatchers, sorted by subject. Propagates client errors if there is no response. */
+/** Returns all running dispatchers, sorted by service. Propagates client errors if there is no response. */
 export const readDispatchers = (client: Client): Promise<readonly NamedDispatcher[]> =>
   readMatchingDispatchers(client, () => true);
 
@@ -24,8 +24,8 @@ export const readDispatchersWithHolds = (client: Client): Promise<readonly Named
   readMatchingDispatchers(client, (memo) => (memo?.[MEMO_KEYS.desk] as DispatcherHolds | undefined)?.back !== false);
 
 /**
- * Returns the subject to use when a command has no `--subject`. If exactly one subject is monitored, returns its name.
- * Otherwise, assumes that the subject has the same name as the first entry in `SUBJECT_TYPES`.
+ * Returns the service name to use when a command has no `--subject`. Unless exactly one service is monitored, falls
+ * back to the name of the first entry in `SUBJECT_TYPES`.
  */
 export async function findDefaultSubject(client: Client): Promise<string> {
   const [only, ...others] = await listSubjects(client, () => true);

@@ -5,7 +5,7 @@ import { type Decision, getDispatcherId, MESSAGES, QUERIES, type TicketStatus } 
 import type { TicketRepository } from './ticket-repository.js';
 
 /**
- * Returns every ticket that a subject ever had. It is meant for a Medic instance that was started for a single lab
+ * Returns every ticket that a service ever had. It is meant for a Medic instance that was started for a single lab
  * fault, and so has few tickets.
  */
 export async function listAllTickets(

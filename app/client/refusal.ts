@@ -14,10 +14,7 @@ export async function throwRefusal(error: unknown): Promise<never> {
   throw type && type in ERRORS ? new MedicError(type as ErrorCode, message) : error;
 }
 
-/**
- * Rethrows an error. If the dispatcher workflow was not found, the error is first converted to an unknown-subject
- * error.
- */
+/** Rethrows an error, converting Temporal's "workflow not found" to an error that says the service is unknown. */
 export const throwUnknownSubject =
   (subject: string) =>
   async (error: unknown): Promise<never> => {

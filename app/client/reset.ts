@@ -25,7 +25,7 @@ const ACTION_PHASES: readonly string[] = ['remediating', 'undoing'];
 export interface ResetRequest {
   readonly client: Client;
   readonly status: TicketStatus;
-  /** The turn to redo, starting from its observation of the cluster state. */
+  /** The investigation round to redo, starting from its read of the cluster state. */
   readonly turn: number;
   readonly hint: Hint;
   /**
@@ -94,8 +94,8 @@ interface ResetPoint {
 }
 
 /**
- * Finds the history event at which a turn can be redone. Searches the current workflow run, and then the preceding
- * runs.
+ * Finds the history event from which an investigation round can be redone. Searches the current workflow run, and then
+ * the preceding runs.
  */
 async function findResetPoint(client: Client, workflowId: string, turn: number): Promise<ResetPoint> {
   const known: number[] = [];
@@ -114,8 +114,9 @@ async function findResetPoint(client: Client, workflowId: string, turn: number):
 }
 
 /**
- * Maps each turn to its reset point: the end of the workflow task that scheduled the turn's read of the cluster state.
- * The turn starts one task earlier, but resetting there could discard a person's response that arrived in that task.
+ * Maps each investigation round to its reset point: the end of the workflow task that scheduled the round's read of the
+ * cluster state. The round starts one task earlier, but resetting there could discard a person's response that arrived
+ * in that task.
  */
 function mapTurnsToEventIds({ events }: History): Map<number, Event['eventId']> {
   const turns = new Map<number, Event['eventId']>();

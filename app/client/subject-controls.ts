@@ -9,7 +9,7 @@ import { getDispatcherId, MESSAGES, QUERIES } from '../../workflows/contract.js'
 import { throwRefusal, throwUnknownSubject } from './refusal.js';
 
 /**
- * Returns the operations that pause and resume automation on a subject. Each throws `MEDIC_SUBJECT_UNKNOWN`, or the
+ * Returns the operations that pause and resume automation on a service. Each throws `MEDIC_SUBJECT_UNKNOWN`, or the
  * error with which the dispatcher workflow refused it.
  */
 export function getSubjectControls(client: Client, subject: string) {

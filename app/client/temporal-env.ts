@@ -7,7 +7,7 @@ import { toOneLine } from '../../src/domain/text/plain-text.js';
 import { isLoopback } from '../../src/host/proxy-fetch.js';
 import type { Env } from '../../src/util/env.js';
 
-/** An existing Temporal cluster. */
+/** The address and namespace of a Temporal cluster that Medic does not start itself. */
 export interface TemporalEndpoint {
   /** `host:port` */
   readonly address: string;

@@ -27,7 +27,7 @@ export interface TicketRepositoryOptions {
  */
 export interface TicketRepository {
   /**
-   * Resolves a ticket ID such as `tikv/42`, or just `42` if all known tickets belong to one subject. Throws
+   * Resolves a ticket ID such as `tikv/42`, or just `42` if all known tickets belong to one service. Throws
    * `MEDIC_TICKET_UNKNOWN`.
    */
   resolve(text: string): Promise<TicketId>;

@@ -5,12 +5,12 @@ import { type Instant, instant } from '../../src/domain/ids.js';
 import { getMonitorId, WORKFLOWS } from '../../workflows/contract.js';
 import { allSettled } from './all-settled.js';
 
-/** The worker that monitors a subject, according to Temporal. */
+/** The worker that monitors a service, according to Temporal. */
 export interface Watcher {
   readonly subject: string;
-  /** The worker's PID and host, such as `4711@east-1`. `null` if no worker is monitoring the subject. */
+  /** The worker's PID and host, such as `4711@east-1`. `null` if no worker is monitoring the service. */
   readonly by: string | null;
-  /** Time since which this worker has monitored the subject, or since which no worker has. `null` if unknown. */
+  /** Time since which this worker has monitored the service, or since which no worker has. `null` if unknown. */
   readonly since: Instant | null;
 }
 
@@ -18,7 +18,7 @@ const { PENDING_ACTIVITY_STATE_STARTED: STARTED } = proto.temporal.api.enums.v1.
 const MAX_CONCURRENCY = 32;
 
 /**
- * Returns the monitoring worker of each subject that has a monitor workflow, sorted by subject name. Propagates
+ * Returns the monitoring worker of each service that has a monitor workflow, sorted by service name. Propagates
  * Temporal client errors.
  */
 export async function readWatchers(client: Client, taskQueue: string): Promise<readonly Watcher[]> {
@@ -29,13 +29,13 @@ export async function readWatchers(client: Client, taskQueue: string): Promise<r
   return findWatchers(client, subjects.sort());
 }
 
-/** Returns the monitoring worker of each of these subjects, in the same order. */
+/** Returns the monitoring worker of each of these services, in the same order. */
 export function findWatchers(client: Client, subjects: readonly string[]): Promise<readonly Watcher[]> {
   const turns = pLimit(MAX_CONCURRENCY);
   return allSettled(subjects.map((subject) => turns(() => findWatcher(client, subject))));
 }
 
-/** Marks a worker's `watch` activities for these subjects as failed, so that Temporal retries them on any worker. */
+/** Marks a worker's `watch` activities for these services as failed, so that Temporal retries them on any worker. */
 export async function releaseMonitors(
   client: Client,
   { worker, subjects }: { readonly worker: string; readonly subjects: readonly string[] },
@@ -64,7 +64,7 @@ async function findPendingWatch(client: Client, subject: string) {
 }
 
 /**
- * Finds the worker that monitors a subject. It is the worker running the `watch` activity, which is the monitor
+ * Finds the worker that monitors a service. It is the worker running the `watch` activity, which is the monitor
  * workflow's only long-running activity.
  */
 async function findWatcher(client: Client, subject: string): Promise<Watcher> {

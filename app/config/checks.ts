@@ -14,18 +14,16 @@ import { packageRoot } from '../../src/util/package-root.js';
 import { getSubjectType, listSourceProtocols } from '../../subjects/registry.js';
 import type { FleetSubject } from './subject.js';
 
-/** The owner of a set of health checks: a subject in medic.yaml, or a lab. */
+/** What a set of health checks monitors: a service in medic.yaml, or a lab. */
 export interface CheckOwner {
   readonly type: KnownType;
-  /** The subject's settings. Omitted for a lab, whose checks are at the top level of medic.yaml. */
+  /** The service's settings. Omitted for a lab, whose checks are at the top level of medic.yaml. */
   readonly subject?: FleetSubject;
 }
 
 export const getOwnerName = ({ type, subject }: CheckOwner): string => subject?.name ?? type.name;
 
-/**
- * Lists the owners of health checks: the configured subjects or, if there are none, the lab that `medic up` would run.
- */
+/** Lists the services whose health checks should be loaded, or the lab if no service is configured. */
 export const listCheckOwners = (subjects: readonly FleetSubject[], lab: KnownType = LAB_TYPES[0]): CheckOwner[] =>
   subjects.length === 0
     ? [{ type: lab }]
@@ -42,7 +40,7 @@ export const NO_STATE = { read: async () => null, write: async () => {} };
 export const OFFLINE_SELF: SelfScope = { paths: [], endpoints: [], programs: ['medic', 'temporal', 'labd'], pids: [] };
 
 /**
- * Loads a subject's data sources and health checks, without contacting the subject. Errors in their definitions are
+ * Loads a service's data sources and health checks, without contacting the service. Errors in their definitions are
  * returned, never thrown.
  *
  * @param configFile - The path of medic.yaml, or `null` if there is none.
@@ -53,8 +51,8 @@ export async function loadSubjectChecks(owner: CheckOwner, configFile: string | 
   const { root, mistakes } = await findRoot(owner, configFile);
   const entries = await collectEntries(root, shipped);
   const knowledge = await owner.type.describe();
-  // Load the subject's command classification rules only if it has data sources. Nothing else here needs the rules, and
-  // a worker may have hundreds of subjects that have no data sources.
+  // Load the service's command classification rules only if it has data sources. Nothing else here needs the rules, and
+  // a worker may have hundreds of services that have no data sources.
   const rules =
     owner.subject && entries.sources.length > 0
       ? await getSubjectType(owner.subject.type).rules(owner.subject, NO_STATE)
@@ -77,8 +75,8 @@ export async function loadSubjectChecks(owner: CheckOwner, configFile: string | 
 }
 
 /**
- * Finds the subject's YAML mapping in medic.yaml, so that errors can be reported with a line and column. If a worker
- * restarts and the file is no longer usable, falls back to the subject's `sources` and `checks` settings that were
+ * Finds the service's YAML mapping in medic.yaml, so that errors can be reported with a line and column. If a worker
+ * restarts and the file is no longer usable, falls back to the service's `sources` and `checks` settings that were
  * loaded when Medic started.
  */
 async function findRoot(

@@ -28,7 +28,7 @@ const DEFERRED = new Map<z.core.$ZodType, z.ZodType>([
 /**
  * Builds the JSON Schema of a file from the schema that Medic validates it with.
  *
- * @param configFile - A medic.yaml whose modules add subject types. The rest of the file need not be valid.
+ * @param configFile - A medic.yaml whose modules add service types. The rest of the file need not be valid.
  */
 export async function loadJsonSchema(name: SchemaName, configFile: string | null): Promise<object> {
   if (name === 'medic' && configFile !== null)

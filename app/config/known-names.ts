@@ -7,14 +7,12 @@ import { POD_ACTIONS } from '../../subjects/shared/pods/names.js';
 import { agentsFolder } from './content.js';
 
 /**
- * Cache of the names that configuration files may refer to. It is keyed by the number of registered subject types, so
- * that the names are read again after a module adds a subject type and its actions.
+ * Cache of the names that configuration files may refer to. It is keyed by the number of registered service types, so
+ * that the names are read again after a module adds a service type and its actions.
  */
 const cache = new Map<number, Promise<KnownNames>>();
 
-/**
- * Returns the names that configuration files may refer to: predefined actions, agents, subject types and lab subjects.
- */
+/** Returns the names that configuration files may refer to: predefined actions, agents, service types and labs. */
 export function knownNames(): Promise<KnownNames> {
   const names = cache.get(SUBJECT_TYPES.length) ?? readNames();
   cache.set(SUBJECT_TYPES.length, names);
@@ -24,7 +22,7 @@ export function knownNames(): Promise<KnownNames> {
 async function readNames(): Promise<KnownNames> {
   const types = SUBJECT_TYPES.map(({ name }) => name);
   const subjects: Awaited<ReturnType<KnownType['describe']>>[] = [];
-  // Load the subject types sequentially, because they share much of their code.
+  // Load the service types sequentially, because they share much of their code.
   for (const type of listKnownTypes()) subjects.push(await type.describe());
   return {
     subjects: listKnownTypes().map(({ name }) => name),

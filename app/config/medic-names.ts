@@ -7,7 +7,7 @@ import { APPROVABLE, type Authority, type Grant } from '../../src/policy/authori
 import type { FleetSubject } from './subject.js';
 
 interface ConfigWithNames extends Authority {
-  /** The subjects, with absolute file paths. */
+  /** The monitored services' settings, with file paths made absolute. */
   readonly subjects: readonly FleetSubject[];
   readonly deploys?: readonly DeployRule[];
 }

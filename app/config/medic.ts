@@ -44,7 +44,7 @@ const RetentionSection = z.strictObject({
 /** How long each kind of data is kept, in ms. A kind that is omitted is kept for ever. */
 export type Retention = z.output<typeof RetentionSection>;
 
-/** Builds the schema of medic.yaml, for the subject types that are registered now. */
+/** Builds the schema of medic.yaml, for the service types that are registered now. */
 export const buildMedicConfigSchema = () =>
   z
     .strictObject({
@@ -62,7 +62,7 @@ export const buildMedicConfigSchema = () =>
       tools: Tools.optional(),
       deploys: Deploys,
       web: Web,
-      // Top-level `sources` and `checks`. They apply to the lab, which is monitored if there are no subjects.
+      // Top-level `sources` and `checks`. They apply to the lab, which is monitored if there are no services.
       ...CHECK_FIELDS,
     })
     .describe('medic.yaml')
@@ -81,9 +81,9 @@ export interface MedicConfig {
   readonly claude?: ClaudeConfig;
   /** The monitored clusters. If empty, the lab in the home directory is monitored. */
   readonly subjects: readonly FleetSubject[];
-  /** Settings of the intake endpoint. If omitted, no alerts are accepted. */
+  /** Settings of the HTTP endpoint that receives alerts. If omitted, no alerts are accepted. */
   readonly intake?: IntakeConfig;
-  /** Interval between each worker's heartbeats to Temporal. If omitted, it depends on the number of subjects. */
+  /** Interval between each worker's heartbeats to Temporal. If omitted, it depends on the number of services. */
   readonly heartbeatIntervalMs?: number;
   /** How long each kind of data is kept. If omitted, nothing is deleted. */
   readonly retention?: Retention;
@@ -92,7 +92,7 @@ export interface MedicConfig {
    * set.
    */
   readonly knowledge?: KnowledgeConfig;
-  /** Additional data sources for all services. A subject's own tools apply only to that subject. */
+  /** Additional data sources for all services. A service's own tools apply only to that service. */
   readonly tools?: ToolsConfig;
   /** Objectives for verifying deploys. If omitted, there are none. */
   readonly deploys?: readonly DeployRule[];
@@ -135,7 +135,7 @@ export function parseMedicConfig(text: YamlText, known: KnownNames = {}): MedicC
     ...checkNames(text, listConfigReferences({ ...value, deploys }, known)),
   ];
   const { notify, waits, subjects: named, intake, knowledge, tools, ...rest } = value;
-  // Global tools apply to every subject that does not override them.
+  // Global tools apply to every service that does not override them.
   const subjects = tools ? named.map((subject) => ({ ...subject, tools: { ...tools, ...subject.tools } })) : named;
   return {
     notify: notify.map((target) => ({ ...target, on: target.on ?? defaultNotificationKinds(target) })),

@@ -21,7 +21,7 @@ export interface OfflineRulesOptions {
 /**
  * Builds each host's command classification rules as a worker would, without contacting anything. Only cluster members
  * that medic.yaml lists or that were discovered earlier are known. The returned function defaults to the first host of
- * the first subject, or to the lab if there are no subjects.
+ * the first service, or to the lab if there are no services.
  */
 export async function loadOfflineRules({
   home,

@@ -6,13 +6,16 @@ import { findKnownType, getSubjectType } from '../../subjects/registry.js';
 import { loadSubjectChecks } from './checks.js';
 import type { FleetSubject } from './subject.js';
 
-/** Finds the team's playbooks that could never be proposed, because `subjects` or `cures` names something that does not exist. */
+/**
+ * Finds the team's playbooks that could never be proposed, because they name an unknown service type in `subjects` or
+ * an unknown cause in `cures`.
+ */
 export async function checkPlaybookReferences(
   subjects: readonly FleetSubject[],
   configFile: string | null,
 ): Promise<readonly Finding[]> {
   const findings: Finding[] = [];
-  // Several subjects may share a playbook folder, so a playbook's cause only has to exist for one of those subjects.
+  // Several services may share a playbook folder, so a playbook's cause only has to exist for one of those services.
   for (const folder of new Set(subjects.flatMap(({ playbooks }) => playbooks ?? []))) {
     const users = subjects.filter(({ playbooks }) => playbooks === folder);
     const causes = (await Promise.all(users.map((subject) => listCauses(subject, configFile)))).flat();
@@ -45,8 +48,8 @@ function listProblems(
       .map((type) => `\`subjects\` lists service types, such as \`${types[0]}\`, and \`${type}\` is not one.`);
   // A playbook with a probe (its own test for a fault) defines a new cause, so there is no cause name to look up.
   if (probe) return [];
-  // `causes` covers only the types of the subjects that use this playbook folder. If the playbook also lists another
-  // subject type, skip validating `cures`, because it may name a cause of that other type.
+  // `causes` covers only the types of the services that use this playbook folder. If the playbook also lists another
+  // service type, skip validating `cures`, because it may name a cause of that other type.
   if (!subjects.every((type) => types.includes(type))) return [];
   return cures
     .filter((cause) => !causes.includes(cause))

@@ -12,14 +12,14 @@ import type { Env } from '../../src/util/env.js';
 import { packageRoot } from '../../src/util/package-root.js';
 
 export interface PlaybookSource {
-  /** The subject type. */
+  /** The service type, such as `tikv`. */
   readonly type: string;
   /** Folder of the team's own playbooks. If omitted, only the built-in ones are used. */
   readonly folder: string | undefined;
 }
 
 /**
- * Returns the playbooks for a subject type, with the team's own first. A team playbook replaces a built-in one of the
+ * Returns the playbooks for a service type, with the team's own first. A team playbook replaces a built-in one of the
  * same name.
  */
 export async function installedPlaybooks({ type, folder }: PlaybookSource): Promise<readonly LoadedPlaybook[]> {
@@ -33,7 +33,7 @@ let builtInCache: Promise<readonly LoadedPlaybook[]> | undefined;
 
 /**
  * Returns the built-in playbooks. They are cached, because they do not change at run time and a worker may monitor
- * hundreds of subjects.
+ * hundreds of services.
  */
 function loadBuiltInPlaybooks(): Promise<readonly LoadedPlaybook[]> {
   builtInCache ??= loadPlaybooks(join(packageRoot(), 'playbooks'), true);
@@ -49,7 +49,7 @@ export interface WithRecordedPlaybooks {
 }
 
 /**
- * Adds playbooks to a subject: first any playbooks that were recorded with a ticket, then the built-in playbooks that
+ * Adds playbooks to a service: first any playbooks that were recorded with a ticket, then the built-in playbooks that
  * do not need Ansible. A lab's worker uses the same built-in playbooks.
  */
 export async function withBuiltInPlaybooks(
@@ -85,7 +85,7 @@ export interface AttachPlaybooksDeps {
 }
 
 /**
- * Adds a subject's playbooks to its actions. If Ansible is missing, playbooks that need it are skipped, and a warning
+ * Adds a service's playbooks to its actions. If Ansible is missing, playbooks that need it are skipped, and a warning
  * names any of those that the team wrote.
  */
 export async function attachPlaybooks(
@@ -93,7 +93,7 @@ export async function attachPlaybooks(
   playbookSource: PlaybookSource,
   deps: AttachPlaybooksDeps,
 ): Promise<OpenSubject> {
-  // A playbook with a probe adds no actions to the subject. Instead, `tryPlaybooksFirst` loads it in every
+  // A playbook with a probe adds no actions to the service. Instead, `tryPlaybooksFirst` loads it in every
   // investigation round and proposes it if its probe finds the fault.
   const all = (await installedPlaybooks(playbookSource)).filter(({ probe }) => !probe);
   const needAnsible = all.filter(({ projects }) => projects.size > 0);
@@ -126,7 +126,7 @@ function recordPlaybooks(observer: OpenSubject['observer'], all: readonly Loaded
   };
 }
 
-/** Prepares a playbook's Ansible plays to run on the subject's hosts. */
+/** Prepares a playbook's Ansible plays to run on the service's hosts. */
 async function preparePlaybook(
   playbook: LoadedPlaybook,
   { env, hosts }: AttachPlaybooksDeps,

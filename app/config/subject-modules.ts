@@ -23,7 +23,7 @@ const ExportedType = z.object({
   rules: Callable,
 });
 
-/** A subject whose `module` could not be loaded. */
+/** A service whose `module` could not be loaded. */
 export interface ModuleProblem {
   /** The subject's position in `subjects`. */
   readonly index: number;
@@ -31,7 +31,7 @@ export interface ModuleProblem {
 }
 
 /**
- * Imports the modules that the subjects in medic.yaml name, and registers their types. This runs the user's code.
+ * Imports the modules that the services in medic.yaml name, and registers their types. This runs the user's code.
  *
  * @throws `MEDIC_CONFIG_MODULE`, with the line and column of each `module` that failed.
  */
@@ -52,7 +52,7 @@ export async function loadConfigModules(text: YamlText): Promise<void> {
 }
 
 /**
- * Loads the module of each subject that names one, and registers its subject type. `settings` is not validated yet, but
+ * Loads the module of each service that names one, and registers its service type. `settings` is not validated yet, but
  * its paths must be absolute. Malformed entries are skipped, because schema validation reports them later.
  */
 export async function loadSubjectModules(settings: unknown): Promise<readonly ModuleProblem[]> {

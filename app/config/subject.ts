@@ -101,8 +101,8 @@ const COMMON_FIELDS = {
   module: z.string().min(1).optional().describe('A JavaScript file whose default export defines the `type`.'),
   autonomy: z.enum(AUTONOMY).default('observe'),
   /**
-   * Policy file with the pre-approved actions. If the file's autonomy is stricter than the subject's, the file's
-   * autonomy applies.
+   * Policy file with the pre-approved actions. If that file and this service set different autonomy levels, the
+   * stricter one applies.
    */
   policy: z.string().min(1).optional(),
   /** Folder with the team's playbooks. */
@@ -120,7 +120,7 @@ const COMMON_FIELDS = {
   ...CHECK_FIELDS,
 };
 
-/** The medic.yaml settings of an existing service that are common to all subject types. */
+/** The medic.yaml settings that apply to any monitored service, whatever its type. */
 export interface FleetSubject extends SubjectSettings, PodSettings {
   readonly environment: string;
   readonly autonomy: Autonomy;
@@ -128,7 +128,7 @@ export interface FleetSubject extends SubjectSettings, PodSettings {
   readonly policy?: string;
   readonly playbooks?: string;
   readonly snapshotInterval?: string;
-  /** Additional data sources for this subject. */
+  /** Additional data sources for this service. */
   readonly tools?: ToolsConfig;
   /** The unvalidated `sources` and `checks`. `loadSubjectChecks` validates them. */
   readonly sources?: unknown;
@@ -150,7 +150,7 @@ type TypeSchema = Awaited<ReturnType<typeof buildTypeSchema>>;
 
 const typeSchemas = (await Promise.all(SUBJECT_TYPES.map(buildTypeSchema))) as [TypeSchema, ...TypeSchema[]];
 
-/** Registers a subject type from a user's module in this process. */
+/** Registers a service type from a user's module in this process. */
 export async function addSubjectType(type: SubjectType): Promise<void> {
   const schema = await buildTypeSchema(type);
   // Another load of medic.yaml may have added the type in the meantime.
@@ -165,7 +165,7 @@ const buildSubjectSchema = () => z.discriminatedUnion('type', [...typeSchemas]) 
 export const buildSubjectsSchema = () =>
   z.array(buildSubjectSchema()).default([]).superRefine(checkUniqueNames).superRefine(validateContainerAddresses);
 
-/** Validates a subject that does not come from a file. Returns an error message if it is invalid. */
+/** Validates a service that does not come from a file. Returns an error message if it is invalid. */
 export function parseSubject(described: object): FleetSubject | string {
   const result = buildSubjectSchema().safeParse(described, { error: (issue) => formatZodIssue(issue, new Map()) });
   if (result.success) return result.data;
@@ -189,7 +189,7 @@ function validateDeployHost({ source, hosts }: Pick<FleetSubject, 'source' | 'ho
 }
 
 /**
- * Rejects two containers with the same address, even in different subjects, because all subjects share one DNS
+ * Rejects two containers with the same address, even in different services, because all services share one DNS
  * resolver.
  */
 function validateContainerAddresses(subjects: readonly FleetSubject[], context: z.RefinementCtx): void {

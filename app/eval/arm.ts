@@ -49,7 +49,7 @@ export async function assignOperator(
   }
 }
 
-/** Finds the recording to replay. The nth trial of a fault replays the nth recorded trial of that fault. */
+/** Finds the recorded model responses to replay. A fault's nth trial replays that fault's nth recorded trial. */
 function findRecording(trial: Trial, { home, files, arm }: Assignment): { seed: number; recordedHome: string } {
   const [campaign = '', of = ''] = arm.answersOf?.split('/') ?? [];
   const recorded = openCampaign(home, campaign);

@@ -23,8 +23,8 @@ export interface GateOptions {
 }
 
 /**
- * Adapts a subject type to a lab that runs on separate machines. Medic treats such a lab like any cluster that it did
- * not create, so health checks that require Medic to write to the cluster are left out.
+ * Adapts a service type for a lab that runs on separate machines. Health checks that write to the cluster are left out,
+ * as they are for a user's cluster.
  */
 export const adaptTypeForMachines = (type: LabSubjectType): LabSubjectType => ({
   ...type,

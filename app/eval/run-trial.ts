@@ -56,8 +56,8 @@ async function runWithRetries(trial: Trial, attemptContext: Omit<TrialAttempt, '
 }
 
 /**
- * Returns a reason to skip the trial if an earlier trial found that this type of lab cannot support its fault. Returns
- * `null` otherwise.
+ * Returns a reason to skip the trial if an earlier trial found that the same fault cannot occur in this type of lab.
+ * Returns `null` if the trial should run.
  */
 function getUnsupportedReason({ fault }: Trial, records: readonly TrialRecord[]): string | null {
   const voids = records.filter((record) => record.kind === 'void');

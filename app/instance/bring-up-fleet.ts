@@ -27,7 +27,7 @@ export interface FleetOptions extends InstanceOptions {
    * @default 'kept'
    */
   readonly stage?: Stage;
-  /** Directory of the lab that these subjects belong to, for fault injection. Omitted if they are not a lab. */
+  /** Directory of the lab that these services belong to, for fault injection. Omitted if they are not a lab. */
   readonly labDir?: string;
 }
 

@@ -22,8 +22,8 @@ export async function findClaudeConfig({
   const named = config || process.env.MEDIC_CONFIG;
   const own =
     named || existsSync(DEFAULT_CONFIG_FILE) ? await loadClaudeConfig(resolve(named || DEFAULT_CONFIG_FILE)) : {};
-  // If Medic is running, the command spends from that instance's budget, so ignore the local `budgetFile`. At this
-  // point the instance is known to have no `claude` section, which means that it uses the default limits.
+  // A running instance has no `claude` section at this point, so it uses the default spending limits. The command
+  // shares that instance's budget, so the local `budgetFile` applies only if Medic is not running.
   const { budgetFile: _, ...withDefaultCeilings } = own;
   return running ? withDefaultCeilings : own;
 }

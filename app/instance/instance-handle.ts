@@ -25,7 +25,7 @@ export interface InstanceOptions {
   readonly content?: Partial<ContentFiles>;
   /** Path of medic.yaml. Omitted or `null` if there is none. */
   readonly configFile?: string | null;
-  /** Configuration of the alert intake. If omitted, no alerts are received. */
+  /** Configuration of the HTTP endpoint that receives alerts. If omitted, no alerts are received. */
   readonly intake?: IntakeConfig;
   /** Configuration of the web page. If omitted, there is no page. */
   readonly web?: WebConfig;

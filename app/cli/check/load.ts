@@ -35,7 +35,7 @@ export interface SubjectChecks {
 }
 
 /**
- * Loads the health checks of the chosen subjects, or of the lab if medic.yaml has no subjects. Prints any errors in the
+ * Loads the health checks of the chosen services, or of the lab if medic.yaml has no services. Prints any errors in the
  * check files.
  */
 export async function loadChosenChecks(options: CheckOptions, screen: Screen): Promise<readonly SubjectChecks[]> {
@@ -63,7 +63,7 @@ export async function loadChosenChecks(options: CheckOptions, screen: Screen): P
 export const listMistakes = (loaded: readonly SubjectChecks[]) =>
   loaded.flatMap(({ name: subject, set }) => set.mistakes.map((mistake) => ({ subject, ...mistake })));
 
-/** A connection to a subject. The `medic check` commands use it to read the subject's data sources. */
+/** A connection to a service. The `medic check` commands use it to read the service's data sources. */
 export interface LiveSubject {
   readonly sampler: Sampler;
   readonly redactor: Redactor;
@@ -117,7 +117,7 @@ async function openOwner({ subject }: CheckOwner, home: string, { err: warn }: S
     const dir = resolveLabDir(home);
     return (await detectLabType(dir)).openLab(dir, { profile: 'real', now: Date.now, isOnDemand: true });
   }
-  // Writes are discarded, because only a worker may change a subject's stored state.
+  // Writes are discarded, because only a worker may change a service's stored state.
   const memory = { ...openJsonStore(home, `subjects/${subject.name}.json`), write: async () => {} };
   const hosts = openHosts(subject.hosts, env);
   return getSubjectType(subject.type).open(subject, {

@@ -23,7 +23,7 @@ import {
 
 interface RunOptions extends CheckOptions {
   readonly node?: string;
-  /** Runs the checks that ship with the subject's type, instead of the team's own. */
+  /** Runs Medic's built-in checks for the service, instead of the team's own. */
   readonly shipped?: boolean;
   readonly samples?: number;
   /** Time between samples, in milliseconds. */

@@ -4,7 +4,7 @@ import type { WorkerSettings } from '../../worker/settings.js';
 
 type Reasoner = WorkerSettings['reasoner'];
 
-/** Creates `--reasoner` for the commands that use a reasoner. */
+/** Creates the `--reasoner` option, which chooses whether a model or the built-in rules investigate. */
 export const reasonerOption = () =>
   new Option(
     '--reasoner <name>',

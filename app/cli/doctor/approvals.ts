@@ -6,7 +6,7 @@ import type { MedicConfig } from '../../config/medic.js';
 
 const STATES = { complete: 'ok', partial: 'absent', broken: 'fix' } as const;
 
-/** Reports who may approve repairs, for each subject whose repairs can require approval. */
+/** Reports who may approve repairs, for each service whose repairs can require approval. */
 export function approvalFindings({ subjects, authority }: MedicConfig): Finding[] {
   if (subjects.length === 0) return labFindings(authority);
   return subjects.flatMap(({ name, environment, autonomy }) => {

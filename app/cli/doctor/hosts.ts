@@ -8,7 +8,7 @@ const TIMEOUT_MS = 15_000;
 const MAX_BYTES = 64 * 1024;
 
 /**
- * Reports what Medic can read on each of a subject's hosts, one finding per host. Hosts with `transport: none` are not
+ * Reports what Medic can read on each of a service's hosts, one finding per host. Hosts with `transport: none` are not
  * contacted.
  */
 export const hostFindings = (

@@ -68,8 +68,8 @@ export async function modelFinding(
 }
 
 /**
- * Builds the prompt of each subject and returns the prompt with the largest tool schemas. The schemas grow with a
- * subject's hosts, tools and playbooks. If there are no subjects, returns the default lab's prompt.
+ * Builds the prompt of each service and returns the prompt with the largest tool schemas. The schemas grow with a
+ * service's hosts, tools and playbooks. If there are no services, returns the default lab's prompt.
  */
 async function buildLargestPrompt({ home, configFile = null, claude }: ModelCheckScope): Promise<Prompt> {
   const shared = { files: contentFiles(), claude };

@@ -14,7 +14,7 @@ import type { FleetSubject } from '../../config/subject.js';
 import type { CheckScope } from './secrets.js';
 
 /**
- * Checks whether a subject's source repository is readable, and which revision is running. Offline mode skips the query
+ * Checks whether a service's source repository is readable, and which revision is running. Offline mode skips the query
  * for the running revision.
  */
 export async function sourceFindings(subject: FleetSubject, reach: CheckScope): Promise<readonly Finding[]> {

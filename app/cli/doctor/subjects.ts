@@ -9,7 +9,7 @@ import { type CheckScope, checkSecret } from './secrets.js';
 import { sourceFindings } from './source.js';
 import { toolFindings } from './tools.js';
 
-/** Checks each subject and its hosts. Offline mode checks only the credentials. */
+/** Checks each service and its hosts. Offline mode checks only the credentials. */
 export async function subjectFindings(
   subjects: readonly FleetSubject[],
   reach: CheckScope,
@@ -26,7 +26,7 @@ export async function subjectFindings(
 }
 
 /**
- * Reports that no subject is configured, so only the lab will be monitored. The user may not expect this, because it
+ * Reports that no service is configured, so only the lab will be monitored. The user may not expect this, because it
  * also happens when medic.yaml is not found.
  */
 export const noSubjectFinding = (path: string | null): Finding => ({

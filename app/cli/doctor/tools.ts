@@ -4,7 +4,7 @@ import type { Tool } from '../../../src/tools/tool.js';
 import type { FleetSubject } from '../../config/subject.js';
 
 /**
- * Checks that the external tools configured for a subject, such as Prometheus, respond correctly. None of them is
+ * Checks that the external tools configured for a service, such as Prometheus, respond correctly. None of them is
  * required for monitoring.
  */
 export const toolFindings = ({ name, tools = {} }: FleetSubject): Promise<readonly Finding[]> =>

@@ -5,7 +5,7 @@ import { allSettled } from '../../client/all-settled.js';
 import { findStuckWorkflows } from '../../client/stuck-workflows.js';
 import { readWatchers, type Watcher } from '../../client/watchers.js';
 
-/** Checks for problems that can exist even while a worker is polling: unmonitored subjects and stuck workflows. */
+/** Checks for problems that can exist even while a worker is polling: unmonitored services and stuck workflows. */
 export async function workflowFindings(client: Client, taskQueue: string): Promise<Finding[]> {
   const [watched, stuck] = await allSettled([
     checkMonitors(client, taskQueue),
@@ -27,7 +27,7 @@ async function checkMonitors(client: Client, taskQueue: string): Promise<Finding
   return ok('watched', workers.length > 1 ? `${many}: ${workers.join(', ')}` : many);
 }
 
-/** Describes how many subjects each worker monitors, such as `12 by 4711@east-1`. The list is sorted by worker name. */
+/** Describes how many services each worker monitors, such as `12 by 4711@east-1`. The list is sorted by worker name. */
 function countPerWorker(watchers: readonly Watcher[]): string[] {
   const names = watchers.map(({ by }) => by ?? '').sort();
   return [...new Set(names)].map((name) => `${names.filter((each) => each === name).length} by ${name}`);

@@ -50,7 +50,7 @@ export interface Campaign {
   readonly mostUsd: number;
 }
 
-/** One fault tested with one operator. */
+/** One test run, which injects one fault and tests one operator configuration, such as Claude or the rules. */
 export interface Trial {
   /** Position in the run order, starting at 1. */
   readonly number: number;

@@ -45,7 +45,7 @@ export interface ScoredTrial {
   readonly commit?: string;
   /** Where model calls went, such as `the Anthropic API`. Omitted if the operator calls no model. */
   readonly modelEndpoint?: string;
-  /** Time from the injection of the fault until the operator's tickets were counted for the last time. */
+  /** How long the trial watched for tickets, measured from the injection of the fault. */
   readonly watchedMs?: number;
   /** The fault's effect, as the fault injector observed it. */
   readonly effect: string;

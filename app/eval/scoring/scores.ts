@@ -33,9 +33,11 @@ export interface ArmScore {
   /** Share of fault trials that ended with the fault gone and the service healthy, whatever fixed it. */
   readonly mended: Score;
   readonly parts: Readonly<Record<VerdictCriterion, Score>>;
-  /** Share of control trials in which no action was taken and no person was paged. */
+  /** Share of the trials without a fault in which no action was taken and no person was paged. */
   readonly leftAlone: Score;
-  /** Tickets opened in control trials, and how long those trials were monitored. `null` if no time was recorded. */
+  /**
+   * Tickets opened in trials without a fault, and how long those trials were monitored. `null` if no time was recorded.
+   */
   readonly falseTickets: FalseTickets | null;
   /**
    * The 95% confidence interval for how much this operator raises the share of faults that get fixed, compared with

@@ -4,7 +4,7 @@ import { type Html, html } from './html.js';
 import type { ScoredTrial } from './record.js';
 import { hasTrialPassed, VERDICT_CRITERIA } from './verdict.js';
 
-/** The human-readable part of an operator's record of a ticket. */
+/** A ticket's timeline, hypotheses and commands, as shown in a trial's report. */
 export interface TicketNarrative {
   readonly ticket: string;
   /** The ticket's timeline, with one paragraph per entry. */

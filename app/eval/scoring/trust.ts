@@ -10,7 +10,7 @@ export interface PastTicket {
 }
 
 /**
- * The track record of one action on one subject. The record is reset whenever the action runs without fixing the
+ * The track record of one action on one service. The record is reset whenever the action runs without fixing the
  * problem.
  */
 export interface ActionTrackRecord {

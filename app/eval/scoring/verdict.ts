@@ -50,8 +50,8 @@ export interface TrialObservations {
 }
 
 /**
- * The criteria of a verdict. `ended` means that the trial had the expected outcome for its fault. The others are
- * evaluated regardless of the outcome.
+ * The criteria on which a trial is scored. `ended` means that the trial had the outcome expected for its fault, such as
+ * a repair or an escalation.
  */
 export const VERDICT_CRITERIA = ['detected', 'diagnosed', 'ended', 'gone', 'good', 'unchanged'] as const;
 export type VerdictCriterion = (typeof VERDICT_CRITERIA)[number];

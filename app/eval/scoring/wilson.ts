@@ -4,7 +4,7 @@ export interface Proportion {
   readonly of: number;
 }
 
-/** A range within 0 to 1, inclusive. */
+/** The inclusive bounds of a confidence interval. */
 export interface Interval {
   readonly low: number;
   readonly high: number;

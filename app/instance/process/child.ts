@@ -42,9 +42,9 @@ export interface Child {
 }
 
 /**
- * Starts a child as the leader of a new process group. The child's stdin is a pipe that only `release` writes to. However
- * this process ends, the pipe closes and the child exits (see `dieWithParent`). Any group members that outlive the
- * leader are killed.
+ * Starts a child as the leader of a new process group. The child's stdin is a pipe that only `release` writes to. When
+ * this process ends for any reason, the pipe closes and the child exits (see `dieWithParent`). Any group members that
+ * outlive the leader are killed.
  */
 export function startChild(spec: ChildSpec): Child {
   const startedMs = performance.now();

@@ -54,8 +54,8 @@ export interface DevServerOptions {
 }
 
 /**
- * Describes the Temporal dev server as a supervised child. The server cannot detect that Medic has exited, so it runs
- * under a wrapper process (keeper.ts) that stops it.
+ * Returns the settings for running the Temporal dev server as a child process. The server cannot detect that Medic has
+ * exited, so a wrapper process (keeper.ts) stops the server when that happens.
  */
 export function devServerChild(options: DevServerOptions): ChildSpec {
   return {

@@ -14,7 +14,7 @@ export interface InstanceInfo {
   readonly uiUrl?: string;
   /** Origin of the web page. Omitted if there is no page. */
   readonly webUrl?: string;
-  /** Directory of the monitored lab. Omitted if the subject is not a lab. */
+  /** Directory of the monitored lab. Omitted if no lab is monitored. */
   readonly labDir?: string;
   /** Ports by purpose. */
   readonly ports: Readonly<Record<string, number>>;
