@@ -20,7 +20,7 @@ import type { BudgetActivities } from '../workflows/activity-contract.js';
 import { BUDGET_ID } from '../workflows/contract.js';
 
 /*
- * Measures the overhead that budget accounting adds to a paid model call. Runs reservations and settlements against a
+ * Measures the overhead that budget accounting adds to a paid model call. Reserves budget and reports costs on a
  * real Temporal server with a database file, first serially and then from four concurrent clients.
  *
  *     node dist/bench/budget.js [--calls 1000] [--out FILE] [--note TEXT]

@@ -12,7 +12,7 @@ const FAULT_TABLE_HEADER = [
   '|---|---|---|---|---|---|---|---|',
 ];
 
-/** Renders the tables committed in `docs/results.md`, with results per operator and per fault. */
+/** Renders the tables committed in `docs/results.md`, with results for each setup under test and for each fault. */
 export function renderCampaignTables({ campaign, trials }: Pick<ExportedCampaign, 'campaign' | 'trials'>): string {
   const baselineArms = campaign.arms.flatMap(({ name, operator }) => (operator === 'none' ? [name] : []));
   const { arms, faults, voids } = computeScores(trials, baselineArms);

@@ -27,7 +27,7 @@ import { getSubjectType } from '../subjects/registry.js';
  *
  *     node dist/bench/checks.js [--checks 1000] [--nodes 3] [--seconds 120] [--out FILE]
  *
- * The result is the CPU time of the whole process: scraping, parsing, evaluation, the subject's built-in checks, the
+ * The result is the CPU time of the whole process: scraping, parsing, evaluation, the service's built-in checks, the
  * monitor's bookkeeping and garbage collection. The exporter runs in another process. Loading and the first samples are
  * reported separately. As a baseline, the same service is first measured without YAML checks. Exits with 1 if the
  * checks add 2% of a core or more.

@@ -222,7 +222,7 @@ async function waitUntilAllPolled(fleet: WorkerFleet, size: FleetSize) {
 const fetchTotalSamples = async (fleet: WorkerFleet): Promise<number> =>
   (await fetchSampleCounts(fleet)).reduce((sum, { samples }) => sum + samples, 0);
 
-/** Returns the sample counts per subject from all workers. */
+/** Returns the sample counts per cluster from all workers. */
 async function fetchSampleCounts({ metricsUrls }: WorkerFleet) {
   const texts = await Promise.all(metricsUrls.map(async (url) => (await fetch(url)).text()));
   const counts = texts.join('\n').matchAll(/^medic_observations_total\{[^}]*subject="([^"]+)"[^}]*\} (\S+)/gm);

@@ -63,7 +63,7 @@ export async function withManyTickets(
   }
 }
 
-/** Fills the archive with closed tickets for one subject, each with a real ticket's history. */
+/** Fills the archive with closed tickets for one service, each with a real ticket's history. */
 async function fillArchive(home: string, { archived, history, events = 0 }: ManyTickets): Promise<void> {
   const at = '2026-01-02T03:04:05.000Z';
   const newTicket = { id: ticketId('old', 1), subject: 'old', at, violations: [], recurrenceOf: null, flapping: false };

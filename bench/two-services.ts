@@ -104,7 +104,7 @@ interface Services {
   readonly tikv: Awaited<ReturnType<typeof startSyntheticCluster>>;
 }
 
-/** Kills a node in each service and returns the time until its ticket opened, keyed by subject name. */
+/** Kills a node in each service and returns the time until its ticket opened, keyed by service name. */
 async function killNodesAndTimeTickets(
   home: string,
   { lab, tikv }: Services,

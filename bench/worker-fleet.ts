@@ -33,8 +33,7 @@ export interface WorkerFleet {
 }
 
 /**
- * Starts Temporal and the workers. The workers start concurrently, because otherwise the first worker would take every
- * subject and keep them all until the load is rebalanced.
+ * Starts Temporal and the workers. The workers start together, so that the first one does not take on every cluster.
  */
 export async function startWorkerFleet({
   folder,

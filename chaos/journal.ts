@@ -3,7 +3,7 @@ import { dirname, join } from 'node:path';
 import { MedicError } from '../src/domain/errors.js';
 import type { HealResult, Injection } from './protocol.js';
 
-/** An injection and its current state. */
+/** A fault injection and its current state. */
 export interface JournalEntry {
   readonly injection: Injection;
   /**

@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import type { HostControl } from '../src/host/host.js';
 
 /**
- * Describes a local lab's host. On that host, typed changes (structured plan steps, such as a file edit) may touch only
- * the nodes' configuration, log and data folders.
+ * Returns what repairs may change on a local test cluster's host. Structured changes, such as file edits, are limited
+ * to the nodes' configuration, log and data folders.
  */
 export function getLabControl(dir: string): HostControl {
   const roots = [...new Set([dir, realpathSync(dir)])];

@@ -8,10 +8,7 @@ import type { Fault, Symptoms } from './protocol.js';
 /** A service type for which Medic can create labs, which are local test clusters for fault injection. */
 export interface LabSubjectType extends KnownType {
   lab(): Promise<LabType>;
-  /**
-   * Opens a lab as a subject that Medic can monitor and repair. The subject includes a probe client that writes to and
-   * reads from the service.
-   */
+  /** Opens a test cluster so that Medic can monitor and repair it. Monitoring includes test writes and reads. */
   openLab(dir: string, deps: Pick<OpenDeps, 'profile' | 'now' | 'isOnDemand'>): Promise<OpenSubject>;
 }
 
@@ -92,7 +89,7 @@ export interface MachinesType {
   /** Stops the machines of the lab in a folder, whichever process started them. */
   stop(dir: string, how?: { readonly atOnce: boolean }): Promise<'ended' | 'not-running'>;
   /**
-   * Returns the subject definition for a cluster on these machines. It includes only the health checks that can be
+   * Returns the service definition for a cluster on these machines. It includes only the health checks that can be
    * evaluated in every sample.
    */
   getSubject(): Subject<unknown>;

@@ -11,11 +11,11 @@ import { healInjection, injectFault } from './run.js';
 export interface MatrixRow {
   readonly fault: string;
   readonly target: string;
-  /** True if the injector observed the effect. */
+  /** True if the fault injector confirmed that the fault took effect. */
   readonly confirmed: boolean;
   /**
-   * True if the injector reported the fault as present and the cluster's snapshot changed. For the control, which
-   * injects no fault, true if no such effect was seen.
+   * True if the fault was reported as present and the cluster's snapshot changed. For the control case, which injects
+   * no fault, true if the cluster was unaffected.
    */
   readonly effect: boolean;
   /** True if the fault injector reported the fault as gone after removing it. */

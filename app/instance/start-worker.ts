@@ -20,7 +20,7 @@ export const TASK_QUEUE = 'medic';
  */
 const WORKER_START_TIMEOUT_MS = { fast: 45_000, real: 180_000 };
 
-/** Builds a worker's settings, for any Temporal cluster and any subjects. */
+/** Builds a worker's settings. The Temporal cluster and the services to monitor are passed in. */
 export function buildWorkerSettings(
   options: Pick<
     InstanceOptions,
@@ -74,7 +74,7 @@ const MALLOC_SETTINGS = { MALLOC_ARENA_MAX: '2', MALLOC_MMAP_THRESHOLD_: '131072
 
 const getSettingsFile = (stage: string): string => join(stage, 'worker.json');
 
-/** Describes the worker as a supervised child. It can be preloaded before its settings are known. */
+/** Returns the spec with which the supervisor starts the worker. It can be used before the settings file exists. */
 export const workerChild = ({ stage, subjectCount, env }: WorkerChildOptions): ChildSpec => ({
   name: 'worker',
   command: process.execPath,

@@ -1,13 +1,13 @@
 /**
- * Maximum number of subjects for which the worker gets tuned V8 and malloc settings. With more subjects, the worker is
+ * Maximum number of services for which the worker gets tuned V8 and malloc settings. With more services, the worker is
  * busy enough to benefit from the defaults.
  */
 export const MAX_TUNED_SUBJECTS = 10;
 
 /**
- * A worker with few subjects runs a lot of different code in one short burst per sample. V8's optimising compiler and
- * parallel garbage collection then use more CPU than they save, so these flags make V8 optimise later and more cheaply.
- * `--liftoff-only` leaves WebAssembly unoptimised, such as the HTTP parser in `fetch`.
+ * A worker with few services runs a lot of different code in one short burst per health check. V8's optimising compiler
+ * and parallel garbage collection then use more CPU than they save, so these flags make V8 optimise later and more
+ * cheaply. `--liftoff-only` leaves WebAssembly unoptimised, such as the HTTP parser in `fetch`.
  */
 const COMMON_FLAGS = ['--no-turbo-inlining', '--no-parallel-scavenge', '--heap-growing-percent=100', '--liftoff-only'];
 
@@ -21,6 +21,6 @@ const FLAGS_BY_NODE_MAJOR: Readonly<Record<number, readonly string[]>> = {
   24: [...COMMON_FLAGS, '--invocation-count-for-turbofan=6000', '--memory-reducer-gc-count=1'],
 };
 
-/** Returns the V8 flags for a worker that monitors this many subjects. */
+/** Returns the V8 flags for a worker that monitors this many services. */
 export const getWorkerV8Flags = (subjects: number, nodeVersion = process.versions.node): readonly string[] =>
   subjects > MAX_TUNED_SUBJECTS ? [] : (FLAGS_BY_NODE_MAJOR[Number.parseInt(nodeVersion, 10)] ?? []);

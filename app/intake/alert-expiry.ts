@@ -89,7 +89,7 @@ export function createAlertExpiry({ store, expireAfterMs, list, now, log }: Aler
       const listing = await list();
       if (listing.state === 'failed')
         log('stale alerts are not being cleared, because an Alertmanager is not responding', {});
-      // Block incoming webhooks during this step. Otherwise an alert could fire again and then be wrongly cleared here.
+      // Make incoming webhooks wait, so that an alert that fires again during this step is not wrongly cleared.
       await oneByOne(async () => {
         const before = await read();
         const firing = new Map([...before].map(([key, one]) => [key, applyListing(key, one, listing, now())]));
@@ -115,7 +115,7 @@ function toResolvedAlert([key, { labels, since, tracked }]: readonly [string, Fi
   return { ...alert, text: tracked?.fingerprint ?? `alert ${getAlertName(alert)}`, ...(tracked && { tracked }) };
 }
 
-/** Lists the alerts of all the given Alertmanagers. Each is queried only once, even if several subjects share it. */
+/** Lists the alerts of all the given Alertmanagers. Each is queried only once, even if several services share it. */
 export async function listAlerts(alertmanagers: readonly WebTool[], env: Env): Promise<AlertListing> {
   const distinct = new Map(alertmanagers.map((settings) => [JSON.stringify(settings), settings]));
   if (distinct.size === 0) return { keys: new Set(), state: 'none' };

@@ -12,19 +12,16 @@ import { ALERT_PREFIX, type Violation } from '../../src/domain/monitor/violation
 import type { SubjectStateStore } from '../../src/subject/type.js';
 
 export interface AlertTrackerOptions {
-  /** Returns the storage that persists a subject's alert state across restarts. */
+  /** Returns the storage that persists a service's alert state across restarts. */
   readonly getStateStore: (subject: string) => SubjectStateStore;
   /** True if other workers write to the same storage. */
   readonly isShared?: boolean;
   /**
-   * Sends alert changes to the subject's dispatcher (the workflow that opens tickets). Rejects if the dispatcher is
+   * Sends alert changes to the service's dispatcher (the workflow that opens tickets). Rejects if the dispatcher is
    * unreachable.
    */
   readonly report: (subject: string, news: AlertUpdate) => Promise<void>;
-  /**
-   * Stores the full list of firing alerts as evidence. When there are too many alerts to report individually, a single
-   * violation reports their count, and this evidence is attached to that violation.
-   */
+  /** Stores the full list of firing alerts as evidence. Used when there are too many alerts to report individually. */
   readonly storeAlertList: (lines: readonly string[]) => Promise<Violation['kept']>;
 }
 
@@ -84,7 +81,7 @@ function createSubjectTracker(subject: string, options: AlertTrackerOptions): (r
 }
 
 /**
- * Lists a subject's firing alerts. PagerDuty incidents are left out: they never need to expire, because PagerDuty
+ * Lists a service's firing alerts. PagerDuty incidents are left out: they never need to expire, because PagerDuty
  * always reports their resolution.
  */
 export async function listTrackedAlerts(subject: string, store: SubjectStateStore) {

@@ -9,7 +9,7 @@ import type { IntakeMessage } from './intake-message.js';
 /** Where the alerts of a webhook go. */
 export interface AlertReceivers {
   readonly subjects: AlertMatchers;
-  /** Opens tickets for the alerts that belong to no subject. Rejects if a ticket cannot be opened. */
+  /** Opens tickets for the alerts that match no monitored service. Rejects if a ticket cannot be opened. */
   readonly deliverUnmatched: (alerts: readonly Alert[]) => Promise<readonly object[]>;
   /** Forwards a report to the dispatcher (the workflow that opens tickets). Rejects if it is unreachable. */
   readonly report: (report: AlertReport) => Promise<void>;
@@ -27,7 +27,7 @@ export interface AlertReceivers {
 }
 
 /**
- * Passes each alert to its subject's dispatcher (the workflow that opens tickets) or to an agent, and returns a summary
+ * Passes each alert to its service's dispatcher (the workflow that opens tickets) or to an agent, and returns a summary
  * for the sender. Rejects if any recipient is unreachable.
  */
 export async function deliverAlerts(alerts: readonly Alert[], receivers: AlertReceivers): Promise<object> {
@@ -47,10 +47,7 @@ const alertToMessage = (alert: Alert): IntakeMessage => ({
   text: JSON.stringify(alert),
 });
 
-/**
- * Counts alerts as they are reported to the dispatcher (the workflow that opens tickets), deduplicated by name and
- * node.
- */
+/** Counts the firing and resolved alerts in the reports. Alerts with the same name and node count as one. */
 function countAlerts(reports: readonly AlertReport[]): { readonly active: number; readonly cleared: number } {
   const active = new Set(reports.flatMap(({ firing }) => firing.map(({ violation }) => violation.fingerprint)));
   const over = new Set(reports.flatMap((report) => report.over.map(({ fingerprint }) => fingerprint)));

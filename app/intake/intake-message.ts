@@ -1,4 +1,4 @@
-/** A message sent to the intake, other than an alert about a service. */
+/** An incoming webhook or uploaded file. Alerts about monitored services are handled separately. */
 export interface IntakeMessage {
   readonly from: 'github' | 'pagerduty' | 'alertmanager' | 'file';
   /** The GitHub event name, or a file name. */

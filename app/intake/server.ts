@@ -17,7 +17,7 @@ export interface IntakeOptions extends AlertReceivers {
   readonly port: number;
   /** Reads the expected bearer token, once for each request. Rejects with `MEDIC_SECRET_MISSING`. */
   readonly token: () => Promise<string>;
-  /** Values to mask wherever they appear. */
+  /** Secret values to mask wherever they appear. */
   readonly known: readonly string[];
   /** Signing secrets by sender. Endpoints of senders that are not listed are disabled. */
   readonly signers?: Partial<Readonly<Record<Signer, () => Promise<string>>>>;

@@ -9,15 +9,15 @@ import { getActivityResult } from './whatif/recorded-activities.js';
 import { openRecordedContext } from './whatif/recorded-context.js';
 import { getServiceType, listReasonerCalls, type Recording } from './whatif/recording.js';
 
-/** The subject of a recorded ticket, in the form that each reasoner needs. */
+/** The service that a recorded ticket is about, in two forms: one for the rules and one for the model's prompt. */
 export interface RecordedSubject {
   readonly forRules: Subject<unknown>;
   readonly forPrompt: Pick<LiveClaudeDeps, 'subject' | 'hosts'>;
 }
 
 /**
- * Rebuilds a recorded ticket's subject. The definition of the service type comes from the current code. The hosts,
- * tools and playbooks come from the recording.
+ * Rebuilds the service that a recorded ticket is about. The definition of the service type comes from the current code.
+ * The hosts, tools and playbooks come from the recording.
  */
 export async function rebuildSubject(
   recording: Recording,

@@ -9,14 +9,14 @@ import { type History, loadEarlierHistories, parseHistory } from '../client/hist
 
 type ReasoningActivityInput = Parameters<ReasonerActivities['think']>[0];
 
-/** A recorded reasoner result, with its input. */
+/** A recorded decision of the model or the rules, with the input that it was based on. */
 export interface RecordedTurn extends RecordedThought {
   readonly digest: ReasoningActivityInput['digest'];
 }
 
 /**
- * Returns every reasoner result of an archived ticket, for use by the `recorded` reasoner. Throws
- * `MEDIC_TICKET_UNKNOWN`.
+ * Loads every decision that the model or the rules made in an archived ticket, so that the decisions can be replayed.
+ * Throws `MEDIC_TICKET_UNKNOWN`.
  */
 export async function loadArchivedTurns(
   archive: Pick<Archive, 'load' | 'getRunHistory'>,

@@ -43,7 +43,7 @@ export async function replay({ text, source, workflowId, onEvent }: ReplayOption
   }
 }
 
-/** Extracts the useful sentence after the error code from a verbose Temporal Core error. */
+/** Shortens a verbose Temporal error to its nondeterminism message (TMPRL1100), or to its first line if it has none. */
 export function firstSentence(error: unknown): string {
   const message = error instanceof Error ? error.message : String(error);
   return /\[TMPRL1100\][^\n"]*/.exec(message)?.[0] ?? message.split('\n')[0] ?? message;

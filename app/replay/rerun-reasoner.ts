@@ -8,11 +8,11 @@ import type { Attempt, Reasoner } from '../../src/reasoner/reasoner.js';
 
 export interface RerunReasonerDeps {
   readonly reasoner: Reasoner;
-  /** Bodies of the original evidence. */
+  /** Store that holds the evidence collected by the original ticket. */
   readonly evidence: Pick<EvidenceStore, 'get'>;
   /** Maximum number of attempts per investigation round. */
   readonly tries: number;
-  /** Identifies the caller in budget reservations, such as `rethink-<uuid>`. */
+  /** Identifies the caller when it reserves part of the model's spending budget. Example: `rethink-<uuid>`. */
   readonly run: string;
 }
 
@@ -25,8 +25,8 @@ export type RerunResult =
   | { readonly thought: null; readonly usd: number; readonly why: string };
 
 /**
- * Runs the reasoner on one input outside any workflow. Transient failures are retried. Only errors that indicate a bug
- * are thrown.
+ * Runs the model or the rules on one input outside any workflow. Transient failures are retried. Only errors that
+ * indicate a bug are thrown.
  */
 export async function rerunReasoner(
   reasonerInput: ReasonerInput,

@@ -36,7 +36,7 @@ export interface CheckReview {
 type CheckOutcome = Omit<CheckReview, 'passed'>;
 
 /**
- * Evaluates all of a subject's checks on one cluster state. Unlike the monitor, this function also reports checks that
+ * Evaluates all of a service's checks on one cluster state. Unlike the monitor, this function also reports checks that
  * never open tickets, and latent risks that already existed when monitoring began.
  */
 export function reviewChecks<P>({ checks }: Pick<Subject<P>, 'checks'>, state: P): CheckReview {

@@ -4,7 +4,7 @@ import type { Inquiry } from '../ask/inquiry.js';
 import { answerQuestion } from '../ask/question.js';
 import { type CheckReview, reviewChecks } from './findings.js';
 
-/** The result of `medic review` for one subject. */
+/** The result of `medic review` for one service. */
 export interface Review extends CheckReview {
   readonly subject: string;
   /** A one-line summary of the cluster state. */
@@ -13,7 +13,7 @@ export interface Review extends CheckReview {
   readonly missingSources: readonly { readonly name: string; readonly reason: string }[];
   /** A model's assessment of the findings, or `null` if no model gave one. */
   readonly assessment: string | null;
-  /** The reasoner that took part. It is `rules` if no model was asked, or if the model failed. */
+  /** Name of the model backend that wrote the assessment, or `rules` if no model was asked, or if the model failed. */
   readonly reasoner: string;
   readonly usd: number;
 }
@@ -24,7 +24,9 @@ export interface ReviewRequest {
   readonly asksModel: boolean;
 }
 
-/** Reviews one subject with read-only queries. The findings always come from the checks, and a model cannot change them. */
+/**
+ * Reviews one service with read-only queries. The findings always come from the checks, and a model cannot change them.
+ */
 export async function reviewSubject(inquiry: Inquiry, { subject, by, asksModel }: ReviewRequest): Promise<Review> {
   const context = getSubjectContext(inquiry.subjectContexts, subject);
   const { evidence, lines } = await inquiry.observeState(subject);

@@ -74,7 +74,7 @@ async function sendClick({ kind, card, member }: Click, context: AnswerContext):
 
 async function sendHint({ text }: Reply, { ticket, by, client, tickets }: AnswerContext): Promise<string> {
   // Refuse replies while a person has taken over the ticket. Replies are sent as hints, and a hint from that person
-  // hands the ticket back to Medic. A remark such as "still working on it" must not trigger that handover.
+  // returns control to Medic. A remark such as "still working on it" must not return control by accident.
   if (ticket.taken)
     throw new MedicError(
       'MEDIC_DECIDE_NOT_ALLOWED',

@@ -12,7 +12,7 @@ interface MemberAction {
 
 export interface Click extends MemberAction {
   readonly kind: 'approve' | 'deny';
-  /** The ID of the decision card on which the button appeared. See `getCardId`. */
+  /** The ID of the approval request on which the button appeared. See `getCardId`. */
   readonly card: string;
 }
 

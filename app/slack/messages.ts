@@ -36,7 +36,7 @@ export interface TicketMessage {
   readonly short: SlackMessage;
 }
 
-/** A proposal that can be answered now. */
+/** A proposal that can be approved or denied now. */
 export type OpenProposal = PendingProposal & { readonly run: string; readonly expiresAt: string };
 
 export function getOpenProposal({ phase, pending }: Ticket): OpenProposal | null {
@@ -44,9 +44,7 @@ export function getOpenProposal({ phase, pending }: Ticket): OpenProposal | null
   return { ...pending, run: pending.run, expiresAt: pending.expiresAt };
 }
 
-/**
- * Returns an ID for a proposal's decision card, so that a button click can be matched to the card that the user saw.
- */
+/** Returns an ID for an approval request, so that a button click can be matched to the version that the user saw. */
 export const getCardId = ({ run, proposal, basisHash }: OpenProposal): string => `${run} ${proposal.id} ${basisHash}`;
 
 const MAX_SHORT_SECTIONS = 4;
@@ -56,7 +54,7 @@ const MAX_SHORT_SECTIONS = 4;
 const MAX_SHORT_SECTION_CHARACTERS = 600;
 const MAX_NOTIFICATION_CHARACTERS = 2_500;
 
-/** Renders a ticket: the whole decision card while it waits for approval, and otherwise its overview. */
+/** Renders a ticket for Slack. Shows the approval request if one is pending, and the ticket's overview if not. */
 export function buildTicketMessage(ticket: Ticket, url: string | undefined): TicketMessage {
   const open = getOpenProposal(ticket);
   const sections = sanitizeForDisplay(open ? buildCardSections(ticket, open) : buildOverview(ticket));

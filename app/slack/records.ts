@@ -13,9 +13,7 @@ export interface Thread extends MessageRef {
   readonly ticket: TicketId;
   /** The ticket's web page. */
   readonly url?: string;
-  /**
-   * A hash of the thread's first message and the ticket phase that it displayed, as of the message's last known update.
-   */
+  /** What the thread's first message showed when it was last updated: a hash of its content, and the ticket phase. */
   readonly shown?: { readonly digest: string; readonly phase: string };
 }
 

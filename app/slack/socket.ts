@@ -57,8 +57,7 @@ async function runConnection({ getApp, env, onPayload, signal }: SocketOptions):
     autoReconnectEnabled: false,
     logger: SILENT_LOGGER,
     clientOptions: buildClientOptions(app),
-    // Replace the SDK's HTTP dispatcher only if a proxy is set. The default is preferable otherwise, because it lets
-    // the SDK close a hung socket.
+    // Keep the SDK's own HTTP dispatcher unless a proxy is set, because it lets the SDK close a hung socket.
     ...(PROXY_VARIABLES.some((name) => env[name]) && { dispatcher: await getProxyAgent() }),
   });
   socket.on('slack_event', (envelope: Envelope) => {

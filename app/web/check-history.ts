@@ -21,7 +21,7 @@ export type CheckSpans = Readonly<Record<string, readonly CheckSpan[]>>;
 export interface CheckHistory {
   record(subject: string, sample: { at: number; sampleMs: number; results: readonly CheckResult[] }): void;
   read(subject: string): Promise<CheckSpans>;
-  /** Stores the history of subjects on which a check failed recently, so that it outlives this process. */
+  /** Stores the history of services on which a check failed recently, so that it outlives this process. */
   save(): Promise<void>;
 }
 
@@ -31,7 +31,7 @@ const MAX_TARGETS = 50;
 /** Maximum time between two samples, in sample intervals. A longer pause leaves a gap in the history. */
 const MAX_PAUSE_SAMPLES = 3;
 /**
- * How long to keep saving a subject's check history after a failure, so that the saved history includes the recovery.
+ * How long to keep saving a service's check history after a failure, so that the saved history includes the recovery.
  */
 const SAVE_AFTER_FAILURE_MS = 5 * 60_000;
 

@@ -31,7 +31,7 @@ export interface WebDeps {
   readonly history: CheckHistory;
   /** Reads the people and tokens in medic.yaml. Throws `MEDIC_CONFIG_*` while the file is invalid. */
   readonly readAccess: () => Promise<AccessList>;
-  /** Values to mask in everything that is shown. */
+  /** Secret values to mask in everything that is shown. */
   readonly secrets: readonly string[];
   /** The codec that the Temporal UI can call to decrypt payloads. Omitted if no encryption keys are configured. */
   readonly codec?: PayloadCodec;

@@ -66,16 +66,15 @@ export async function readSubjects(deps: WebDeps): Promise<Subject[]> {
 }
 
 /**
- * Reads one subject's status. Its freeze and maintenance windows come directly from the dispatcher workflow, so they
- * are always up to date.
+ * Reads one service's status. Its freeze and maintenance windows come directly from the workflow that stores them, so
+ * they are always up to date.
  */
 export async function readSubject(deps: WebDeps, name: string): Promise<Subject> {
   const { client } = deps;
   const [{ tickets }, dispatcher] = await Promise.all([
     deps.overview.read(),
     client.withDeadline(Date.now() + QUERY_TIMEOUT_MS, getSubjectControls(client, name).read).catch((error) => {
-      // A missing dispatcher is not an error, because the dispatcher starts only when the monitor sends its first
-      // report.
+      // The service's dispatcher workflow may not exist yet. It starts only when the monitor sends its first report.
       if (error instanceof MedicError && error.code === 'MEDIC_SUBJECT_UNKNOWN') return undefined;
       throw error;
     }),

@@ -1,7 +1,7 @@
 import type { TicketRow } from '../../workflows/contract.js';
 import type { NamedDispatcher } from '../client/dispatcher-states.js';
 
-/** The open tickets, and the dispatchers of the subjects that are frozen or under maintenance. */
+/** The open tickets, and the status of each service that is frozen or under maintenance. */
 export interface OverviewLists {
   readonly tickets: readonly TicketRow[];
   readonly dispatchers: readonly NamedDispatcher[];

@@ -22,8 +22,8 @@ export interface WebOptions
 
 export interface RunningWeb {
   /**
-   * Subject contexts that also pass each sample on to the web page. The monitor must use these instead of the
-   * originals.
+   * The service contexts passed to `startWeb`, wrapped so that each health sample also reaches the web page. The
+   * monitor must use these wrappers.
    */
   readonly subjectContexts: SubjectContexts;
   close(): Promise<void>;

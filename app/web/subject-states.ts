@@ -10,14 +10,14 @@ interface Sample {
   readonly summarise: () => readonly string[];
 }
 
-/** The latest sample of each subject that this worker monitors. */
+/** The latest health sample of each service that this worker monitors. */
 export interface SubjectStates {
   readonly names: readonly string[];
   record(subject: string, sample: Sample): void;
   describe(subject: string, now: number): SubjectHealth;
 }
 
-/** Maximum age of a sample, in sample intervals. If the latest sample is older, the subject's state is unknown. */
+/** Maximum age of a sample, in sample intervals. If the latest sample is older, the service's state is unknown. */
 const MAX_AGE_SAMPLES = 12;
 const MAX_LISTED_FAILURES = 20;
 

@@ -24,7 +24,7 @@ import { buildPlot } from './plot.js';
 
 /* One ticket, as both the API and the pages show it. */
 
-/** Reads a ticket. All fields come from one snapshot, so the decision card always matches its `basisHash`. */
+/** Reads a ticket. All fields come from one snapshot, so the approval request always matches its `basisHash`. */
 export async function readTicket(deps: WebDeps, id: TicketId): Promise<TicketDetail> {
   const ticket = await deps.repository.ticket(id);
   const now = deps.now();
@@ -33,7 +33,7 @@ export async function readTicket(deps: WebDeps, id: TicketId): Promise<TicketDet
     ticket,
     response.filter(([name]) => name === '  Verify'),
   );
-  // Drop the overview sections that would repeat the plan on the decision card or the usage in `cost`.
+  // Drop the overview sections that would repeat the plan in the approval request or the usage in `cost`.
   const isRepeated = ([name]: RenderedSection) => name === 'Used' || (card !== null && /^(Plan #| )/.test(name));
   const { usd, tokens, turns, looks, acts } = ticket.spent;
   const detail = {
@@ -59,7 +59,7 @@ export async function readTicket(deps: WebDeps, id: TicketId): Promise<TicketDet
 }
 
 /**
- * Builds the decision card from the same sections that the CLI prints, because those are what the approval's hash
+ * Builds the approval request from the same sections that the CLI prints, because those are what the approval's hash
  * covers. Adds a section on how the repair will be verified.
  */
 function buildCard(ticket: Ticket, verification: readonly RenderedSection[]): Card | null {

@@ -83,7 +83,7 @@ export interface ActivityDeps {
   readonly outbox: Outbox;
   readonly slack: SlackConnector | null;
   readonly subjectContexts: SubjectContexts;
-  /** Reasoners that explain agents' findings, keyed by agent name. */
+  /** The model or rules that explain each agent's findings, keyed by agent name. */
   readonly agents: ReadonlyMap<string, Pick<SubjectContext, 'reasoner'>>;
   readonly evidence: EvidenceStore;
   readonly archive: Archive;

@@ -9,7 +9,7 @@ import type { WorkerSettings } from './settings.js';
 
 type Deps = Omit<LiveClaudeDeps, 'model' | 'subject' | 'hosts' | 'rules'>;
 
-/** Creates a reasoner (Claude or rule-based) for each agent that analyses files. It explains the analysis results. */
+/** For each agent that analyses files, sets up Claude or the rules to explain the agent's results. */
 export async function openAgentReasoners(
   { reasoner }: Pick<WorkerSettings, 'reasoner'>,
   deps: Deps,
@@ -28,7 +28,7 @@ export async function openAgentReasoners(
   return new Map(names.map((name) => [name, { reasoner: claude(name) }]));
 }
 
-/** Returns the subject and hosts for the prompt of an agent that analyses files, and so has no service. */
+/** Returns placeholder service details for the prompt of an agent that analyses files and has no service or hosts. */
 export const describeAgentSubject = (name: string): Pick<LiveClaudeDeps, 'subject' | 'hosts'> => ({
   subject: { name, causes: [], actions: [], promptContext: PROMPT_CONTEXT },
   hosts: [],

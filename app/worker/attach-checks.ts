@@ -11,7 +11,10 @@ export interface AttachChecksDeps extends Pick<ChecksDeps, 'watch' | 'env' | 'no
   readonly settings: WorkerSettings;
 }
 
-/** Loads a subject's YAML health checks and adds them to the subject. Invalid entries are skipped with a warning. */
+/**
+ * Loads a service's YAML health checks and adds them to its built-in checks. Invalid entries are skipped with a
+ * warning.
+ */
 export async function attachChecks(
   open: OpenSubject,
   owner: CheckOwner,

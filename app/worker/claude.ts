@@ -50,7 +50,7 @@ export interface LiveClaudeDeps {
 }
 
 /**
- * Creates a Claude reasoner that reloads the models, prices and agent scope on every call, so a change takes effect on
+ * Creates a Claude client that reloads the models, prices and agent scope on every call, so a change takes effect on
  * the next call. A changed prompt applies from the next ticket, because a conversation keeps its original prompt.
  */
 export function createLiveClaude(deps: LiveClaudeDeps): Reasoner {

@@ -5,24 +5,23 @@ import type { FleetView } from './self-monitor.js';
 
 export interface FleetViewOptions {
   readonly client: Client;
-  /** Names of the managed subjects. There is at least one. */
+  /** Names of the managed services. There is at least one. */
   readonly subjects: readonly string[];
-  /** Checks whether this worker is currently monitoring the subject. */
+  /** Checks whether this worker is currently monitoring the service. */
   readonly isWatchedHere: (subject: string) => boolean;
-  /** Called after each poll with the subjects that no worker is monitoring. */
+  /** Called after each poll with the services that no worker is monitoring. */
   readonly onUnwatched: (subjects: readonly string[]) => void;
   readonly now: () => number;
 }
 
 /**
- * Creates a view of which subjects the workers are monitoring, as reported by Temporal. Normally only one worker checks
- * for unmonitored subjects: the one that monitors the first entry in `subjects`. If that subject is itself unmonitored,
- * every worker runs the check, so that the problem is still reported.
+ * Uses Temporal to detect services that no worker is monitoring. Normally only one worker runs this check: the one that
+ * monitors the first service in `subjects`. If that service is itself unmonitored, every worker runs the check.
  */
 export function createFleetView({ client, subjects, isWatchedHere, onUnwatched, now }: FleetViewOptions): FleetView {
   const [first = ''] = subjects;
   /**
-   * Time at which this worker first saw each subject unmonitored. The monitor's start time would understate the outage,
+   * Time at which this worker first saw each service unmonitored. The monitor's start time would understate the outage,
    * because it is reset every time a failing monitor restarts.
    */
   let unwatchedMs: ReadonlyMap<string, number> = new Map();

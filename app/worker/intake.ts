@@ -80,7 +80,7 @@ export async function openIntake(options: OpenIntakeOptions): Promise<ListeningS
     subjects,
     report,
     ...routing,
-    // An error in an agent's definition must not stop alerts from reaching the subjects that they are about.
+    // An error in an agent's definition must not stop alerts from reaching the services that they are about.
     filterServiceAlerts: (alerts) =>
       loadAgents().then(
         (agents) => filterServiceAlerts(alerts, agents),
@@ -197,7 +197,7 @@ function retargetAlerts(alerts: AlertReport, subjectContexts: SubjectContexts): 
 }
 
 /**
- * Builds the report that tells the dispatcher (the workflow that opens tickets) about a subject's alerts. Alerts count
+ * Builds the report that tells the dispatcher (the workflow that opens tickets) about a service's alerts. Alerts count
  * as a separate source of violations from the monitor.
  */
 export const buildAlertReport = (subject: string, { active, cleared }: AlertUpdate, now: number): Report => ({

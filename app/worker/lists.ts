@@ -11,10 +11,10 @@ import { hasBearerToken } from '../intake/signature.js';
 /** The data that `medic tickets` and `medic status` need from Temporal. */
 export interface WorkerLists {
   readonly running: readonly TicketRow[];
-  /** The dispatchers of subjects that have a freeze or a maintenance window. */
+  /** The status of each service that has a freeze or a maintenance window. */
   readonly desks: readonly NamedDispatcher[];
   /**
-   * The worker that monitors each subject. `null` if there is only one worker, which reports its monitored subjects
+   * The worker that monitors each service. `null` if there is only one worker, which reports its monitored services
    * itself.
    */
   readonly watchers: readonly Watcher[] | null;

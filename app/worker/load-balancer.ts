@@ -2,11 +2,11 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { WatchShare } from '../../activities/watch.js';
 
 export interface LoadBalancerOptions {
-  /** Number of managed subjects across all workers. */
+  /** Number of managed services across all workers. */
   readonly subjects: number;
   /** Returns the number of workers currently accepting monitoring activities. */
   readonly countWorkers: () => Promise<number>;
-  /** Called when this worker starts or stops monitoring a subject. */
+  /** Called when this worker starts or stops monitoring a service. */
   readonly onChange: (subject: string, isWatched: boolean) => void;
   readonly now: () => number;
   /**
@@ -17,11 +17,11 @@ export interface LoadBalancerOptions {
   readonly everyMs?: number;
 }
 
-/** Tracks the subjects that this worker monitors and whether they exceed its fair share. */
+/** Tracks the services that this worker monitors and whether they exceed its fair share. */
 export interface WatchLoadBalancer extends WatchShare {
   has(subject: string): boolean;
   /**
-   * Periodically compares the number of subjects that this worker monitors with its fair share, until the signal is
+   * Periodically compares the number of services that this worker monitors with its fair share, until the signal is
    * aborted.
    */
   run(signal: AbortSignal): Promise<void>;
@@ -29,14 +29,14 @@ export interface WatchLoadBalancer extends WatchShare {
 
 const POLL_INTERVAL_MS = 15_000;
 /**
- * How long a worker waits after taking on a subject before it hands any subjects to other workers. A dead worker can
+ * How long a worker waits after taking on a service before it hands any services to other workers. A dead worker can
  * remain in the worker count for this long, which makes each worker's fair share look too small. Without the wait, the
- * workers that took over the dead worker's subjects would appear overloaded and give them up again.
+ * workers that took over the dead worker's services would appear overloaded and give them up again.
  */
 const REBALANCE_DELAY_MS = 90_000;
 
 /**
- * Balances monitoring across workers. The first worker to start takes every subject, and a worker with more than its
+ * Balances monitoring across workers. The first worker to start takes every service, and a worker with more than its
  * share releases some. Temporal chooses which worker gets them, so balancing may take a few rounds.
  */
 export function createWatchLoadBalancer({
@@ -46,7 +46,7 @@ export function createWatchLoadBalancer({
   now,
   everyMs = POLL_INTERVAL_MS,
 }: LoadBalancerOptions): WatchLoadBalancer {
-  // The number of monitoring attempts running here for each subject. There can be several, because Temporal may assign
+  // The number of monitoring attempts running here for each service. There can be several, because Temporal may assign
   // a retry to this worker while the attempt that timed out is still running.
   const watched = new Map<string, number>();
   const countAttempts = (subject: string, change: 1 | -1) => {

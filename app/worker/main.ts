@@ -258,7 +258,7 @@ const web =
     })
     .catch(failStartup));
 const timeoutMs = getHeartbeatTimeoutMs(subjectContexts.size, (await getConfig()).heartbeatIntervalMs);
-// Send one heartbeat for all of this worker's monitors. With a single subject, that monitor's own heartbeat is enough.
+// Send one heartbeat for all of this worker's monitors. If there is only one monitor, its own heartbeat is enough.
 const heartbeat =
   subjectContexts.size > 1
     ? await registerWorker({

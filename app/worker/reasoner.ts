@@ -13,7 +13,7 @@ export type ReasonerDeps = Omit<LiveClaudeDeps, 'model' | 'subject' | 'rules'> &
 };
 
 /**
- * Creates the reasoner selected in the settings.
+ * Creates what decides a ticket's next step: a model, the rules or a recording, as selected in the settings.
  *
  * @throws `MEDIC_TICKET_UNKNOWN` if the recording is not archived.
  * @throws `MEDIC_MODEL_KEY_MISSING` if a model is selected but has no API key.
@@ -26,7 +26,7 @@ export async function chooseReasoner(
     case 'rules':
       return createRulesReasoner(deps.subject);
     case 'claude': {
-      // Loading Anthropic's SDK takes 0.5 s of CPU time, so a worker that uses the rules reasoner starts without it.
+      // Loading Anthropic's SDK takes 0.5 s of CPU time, so a worker that uses only the rules starts without it.
       const { createLiveClaude } = await import('./claude.js');
       return createLiveClaude({
         ...deps,
@@ -42,7 +42,7 @@ export async function chooseReasoner(
 }
 
 /**
- * Creates a reasoner that replays results from an archive. If no result was recorded, the ticket is handed to a person.
+ * Replays archived decisions instead of asking a model. If no decision was recorded, the ticket is handed to a person.
  */
 const createArchiveReasoner = (archive: Archive): Reasoner => ({
   name: 'recorded',

@@ -39,14 +39,17 @@ export interface RoutingDeps extends KnownSecrets {
   readonly recordBuild: (payload: unknown) => Promise<InputFile | null>;
   /** Loads the rules for measuring deploys. Called again for each incoming message. */
   readonly loadDeployRules: () => Promise<readonly DeployRule[]>;
-  /** Reports an alert to the subject that it belongs to. Returns any alerts that matched no subject or were ignored. */
+  /**
+   * Reports an alert for the service that it is about. Returns any alerts that matched no monitored service or were
+   * ignored.
+   */
   readonly report: (alert: Alert) => Promise<Omit<GroupedAlerts, 'reports'>>;
   readonly now: () => number;
 }
 
 export interface Routing {
   deliver(message: IntakeMessage): Promise<RoutingResult>;
-  /** Opens tickets for firing alerts that belong to no subject, and closes the tickets of resolved ones. */
+  /** Opens tickets for firing alerts that belong to no monitored service, and closes the tickets of resolved ones. */
   deliverUnmatched(alerts: readonly Alert[]): Promise<readonly (RoutingResult & { readonly alert: string })[]>;
 }
 
@@ -117,10 +120,7 @@ async function deliver(deps: Deps, intakeMessage: IntakeMessage): Promise<Routin
   return startOnce(deps, { about, title: event.title, material: inputFiles, agent: isTaken ? name : null, because });
 }
 
-/**
- * Reports an alert to its subject. Returns `null` if a subject accepted the alert, and otherwise says how the alert was
- * handled.
- */
+/** Routes an alert. Returns `null` if it was reported for a monitored service. If not, returns how it was handled. */
 async function deliverAlert(deps: Deps, alert: Alert): Promise<RoutingResult | null> {
   const { unmatched, ignored } = await deps.report(alert);
   const [topic] = groupAlertsByTopic(unmatched);
@@ -140,8 +140,8 @@ async function deliverTopic(deps: Deps, { alerts, isResolved, ...topic }: AlertT
 }
 
 /**
- * Selects the alerts that should be reported to a subject, rather than passed to an agent that analyzes files. Alerts
- * reported to a subject are grouped, so an alert storm becomes one ticket.
+ * Selects the alerts that are about services, leaving out those meant for an agent that analyses files. Service alerts
+ * are later grouped, so that an alert storm becomes one ticket.
  */
 export const filterServiceAlerts = (alerts: readonly Alert[], agents: readonly Agent[]): readonly Alert[] =>
   alerts.filter((alert) => {

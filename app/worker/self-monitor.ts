@@ -21,7 +21,7 @@ export interface SelfMonitorOptions {
   readonly findStuckWorkflows: () => Promise<SelfProblem | null>;
   /** Describes how far polling has fallen behind. Returns `null` if it is on time. */
   readonly describeDelay: () => string | null;
-  /** Shows which subjects are being monitored across all workers. Omitted if this is the only worker. */
+  /** Shows which services are being monitored across all workers. Omitted if this is the only worker. */
   readonly fleet?: FleetView;
   /** Reports problems with the shared store. Omitted if the worker does not use one. */
   readonly store?: Pick<StoreWatch, 'getProblem'>;
@@ -45,13 +45,13 @@ export interface SelfMonitorOptions {
 export interface FleetView {
   /** Checks whether this worker is currently responsible for checking the whole fleet. */
   isFleetMonitor(): Promise<boolean>;
-  /** Returns the subjects that have gone unmonitored for too long. */
+  /** Returns the services that have gone unmonitored for too long. */
   listUnwatched(): Promise<readonly string[]>;
 }
 
 /** Monitors Medic itself. Problems and recoveries are sent to the same notification targets as tickets. */
 export interface SelfMonitor {
-  /** Records that a subject was sampled. */
+  /** Records that a service was sampled. */
   recordSample(subject: string): void;
   /** Records that a budget notification was sent. */
   recordBudgetNotice(): Promise<void>;
@@ -182,7 +182,7 @@ export function createSelfMonitor(options: SelfMonitorOptions): SelfMonitor {
         for (let at = now(), before = at; !signal.aborted; before = at) {
           await waitForNextCheck();
           at = now();
-          // No subject could be sampled while the machine was asleep, so reset the sample times to avoid a false alarm.
+          // No service could be sampled while the machine was asleep, so reset the sample times to avoid a false alarm.
           if (at - before > SLEEP_THRESHOLD_MS) for (const subject of lastMs.keys()) lastMs.set(subject, now());
           if (!signal.aborted) await runChecks();
         }

@@ -6,7 +6,7 @@ import type { SubjectStateStore } from '../../src/subject/type.js';
 
 export interface SettingsTrackerOptions {
   readonly subjectContexts: SubjectContexts;
-  /** Returns the storage for a subject's last seen settings, which persists across restarts. */
+  /** Returns the storage for a service's last seen settings, which persists across restarts. */
   readonly getStateStore: (subject: string) => SubjectStateStore;
   /** Describes who changed a setting, or returns `null` if that is unknown. */
   readonly describeLastChange: (setting: string) => Promise<string | null>;
@@ -16,11 +16,11 @@ export interface SettingsTrackerOptions {
 /** Tracks non-default settings and when they changed, because the services do not record that themselves. */
 export interface SettingsTracker {
   /**
-   * Returns the subject's non-default settings. Returns an empty list instead of throwing if the subject is not
+   * Returns the service's non-default settings. Returns an empty list instead of throwing if the service is not
    * responding.
    */
   listNonDefault(subject: string): Promise<readonly NonDefaultSetting[]>;
-  /** Polls every subject's settings until the signal is aborted, so that the time of a change can be reported. */
+  /** Polls every service's settings until the signal is aborted, so that the time of a change can be reported. */
   run(signal: AbortSignal): Promise<void>;
 }
 

@@ -26,7 +26,7 @@ const buildSettingsSchema = () =>
     address: z.string(),
     namespace: z.string(),
     taskQueue: z.string(),
-    /** Directory of the lab, or `null` if no lab is managed. */
+    /** Directory of the lab (the local test cluster), or `null` if the worker does not manage one. */
     labDir: z.string().nullable(),
     /** Clusters that Medic did not create. Includes the locations of their secrets, never the secrets themselves. */
     subjects: buildSubjectsSchema(),
@@ -43,7 +43,7 @@ const buildSettingsSchema = () =>
       z.strictObject({ kind: z.literal('claude'), model: z.string().optional() }),
       z.strictObject({ kind: z.literal('recorded'), ticket: z.string() }),
       /**
-       * For each ticket, replays the reasoner results recorded for the ticket with the same ID in another home
+       * Replays decisions instead of asking a model. They come from the ticket with the same ID in another home
        * directory.
        */
       z.strictObject({ kind: z.literal('recorded-home'), home: z.string() }),
@@ -69,7 +69,7 @@ const buildSettingsSchema = () =>
 export type WorkerSettings = z.infer<ReturnType<typeof buildSettingsSchema>>;
 
 /**
- * Default wait times. Approvers have 30 minutes to answer. While a freeze blocks actions on a subject, a ticket checks
+ * Default wait times. Approvers have 30 minutes to answer. While a freeze blocks actions on a service, a ticket checks
  * every 2 seconds whether it may act.
  */
 export const DEFAULT_WAITS: WorkerSettings['waits'] = {
@@ -80,8 +80,8 @@ export const DEFAULT_WAITS: WorkerSettings['waits'] = {
 };
 
 /**
- * Reads the settings file and loads the subjects' modules. An invalid file is a bug in the parent process, so the raw
- * schema error is good enough.
+ * Reads the settings file and loads the modules that define custom service types. An invalid file is a bug in the
+ * parent process, so the raw schema error is good enough.
  */
 export async function readWorkerSettings(file: string): Promise<WorkerSettings> {
   const settings: unknown = JSON.parse(readFileSync(file, 'utf8'));

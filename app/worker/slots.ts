@@ -2,11 +2,11 @@ import type { WorkerOptions } from '@temporalio/worker';
 
 type Slots = Pick<WorkerOptions, 'maxConcurrentActivityTaskExecutions' | 'activityTaskPollerBehavior'>;
 
-/** Spare slots for monitoring activities that are still finishing or whose subjects are no longer managed. */
+/** Spare slots for monitoring activities that are still finishing or whose services are no longer managed. */
 const SPARE_SLOTS = 100;
 
 /**
- * Allocates an activity slot per subject, because each subject is monitored by an activity that never ends. Without a
+ * Allocates an activity slot per service, because each service is monitored by an activity that never ends. Without a
  * free slot, an activity is scheduled but silently never starts. The SDK default is 100 slots.
  */
 export const watchSlots = (subjects: number): Slots => ({
@@ -18,13 +18,13 @@ export const watchSlots = (subjects: number): Slots => ({
 });
 
 /**
- * Maximum number of subjects for which the short heartbeat timeout is used. A worker with more subjects is often busy,
+ * Maximum number of services for which the short heartbeat timeout is used. A worker with more services is often busy,
  * so its heartbeats may be late.
  */
 const SMALL_FLEET_SIZE = 10;
 
 /**
- * Returns how long a worker can go without a heartbeat before it is considered lost. With few subjects, the timeout is
+ * Returns how long a worker can go without a heartbeat before it is considered lost. With few services, the timeout is
  * shorter, for faster failover. With either default, another worker takes over within 30 s.
  *
  * @param intervalMs - The heartbeat interval set in medic.yaml. If given, the timeout is derived from it instead.
@@ -46,13 +46,13 @@ export const BACKSTOP_HEARTBEAT_TIMEOUT_MS = 500_000;
 
 /**
  * Returns how long Temporal reserves a workflow task for the worker that has the workflow cached. A short timeout lets
- * another worker take over quickly. A worker with many subjects gets longer, because it is often busy and each timeout
+ * another worker take over quickly. A worker with many services gets longer, because it is often busy and each timeout
  * forces a replay of the workflow's history.
  */
 export const getStickyTimeoutMs = (subjects: number): number => (subjects <= SMALL_FLEET_SIZE ? 1_000 : 10_000);
 
 /**
- * Returns the workflow cache size. It fits three workflows per subject (monitor, dispatcher and ticket), so that a
+ * Returns the workflow cache size. It fits three workflows per service (monitor, dispatcher and ticket), so that a
  * fleet-wide incident does not force a replay at every step. Each workflow takes less than 0.5 MiB.
  */
 export const getWorkflowCacheSize = (subjects: number): number => Math.min(200 + 3 * subjects, 2_000);

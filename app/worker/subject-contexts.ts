@@ -25,7 +25,7 @@ import { openJsonStore } from './json-store.js';
 import { chooseReasoner, type ReasonerDeps } from './reasoner.js';
 import type { WorkerSettings } from './settings.js';
 
-/** A worker's subject contexts, keyed by subject name. */
+/** The context of each service that a worker manages, keyed by service name. */
 export interface OpenSubjectContexts {
   readonly subjectContexts: ReadonlyMap<string, SubjectContext>;
   close(): Promise<void>;
@@ -45,8 +45,8 @@ type Deps = Omit<ReasonerDeps, 'subject' | 'hosts'> & {
 };
 
 /**
- * Opens a subject context for the lab, if there is one, and for each configured subject. Throws the same errors as
- * `chooseReasoner`.
+ * Opens a context for each configured service, and for the local test cluster if there is one. Throws the same errors
+ * as `chooseReasoner`.
  */
 export async function openSubjectContexts(settings: WorkerSettings, deps: Deps): Promise<OpenSubjectContexts> {
   const opened = await Promise.all([
@@ -114,10 +114,10 @@ async function openSubject(fleetSubject: FleetSubject, settings: WorkerSettings,
   };
 }
 
-/** Limits how many background snapshots this process takes at once, across all subjects. */
+/** Limits how many background snapshots this process takes at once, across all services. */
 const limitSnapshots = pLimit(2);
 
-/** Adds the `diff` API to a subject, along with the healthy-node snapshots that the API uses as its baseline. */
+/** Adds the `diff` API to a service, along with the healthy-node snapshots that the API uses as its baseline. */
 function attachDrift(
   open: OpenSubject,
   setting: string | undefined,
@@ -127,7 +127,7 @@ function attachDrift(
   return withDrift(open, { ...deps, interval, objects: openHomeStore(snapshotDir), limit: limitSnapshots });
 }
 
-/** Attaches the subject's source repository, if one is configured. */
+/** Attaches the service's source repository, if one is configured. */
 async function attachSource(
   open: OpenSubject,
   source: SourceSettings | undefined,

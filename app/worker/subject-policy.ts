@@ -6,7 +6,7 @@ import type { FleetSubject } from '../config/subject.js';
 import type { WorkerSettings } from './settings.js';
 
 /**
- * Returns a subject's current policy. A cluster that has been removed from medic.yaml is only observed.
+ * Returns a cluster's current policy. A cluster that has been removed from medic.yaml is only observed.
  *
  * @throws MedicError `MEDIC_CONFIG_*` if the configuration is invalid. No policy decision is made until it is fixed.
  */
@@ -23,7 +23,7 @@ async function reloadSubject(
   started: FleetSubject,
   { configFile }: Pick<WorkerSettings, 'configFile'>,
 ): Promise<FleetSubject> {
-  // If a subject's autonomy was `observe` at start-up, it stays that way until Medic restarts. medic.yaml is not
+  // If a cluster's autonomy was `observe` at start-up, it stays that way until Medic restarts. medic.yaml is not
   // reread, because with `medic observe` the cluster comes from the command line and is not in the file.
   if (started.autonomy === 'observe') return started;
   const { subjects } = await loadMedicConfig(configFile, await knownNames());
@@ -31,7 +31,7 @@ async function reloadSubject(
 }
 
 /**
- * Combines a subject's entry in medic.yaml with its policy file. The stricter autonomy applies. The environment always
+ * Combines a cluster's entry in medic.yaml with its policy file. The stricter autonomy applies. The environment always
  * comes from medic.yaml, because a policy file may say `lab`, which would allow unsigned approvals.
  */
 export async function buildPolicy({ environment, autonomy, policy }: FleetSubject): Promise<PolicyFile> {

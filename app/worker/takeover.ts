@@ -16,8 +16,8 @@ export interface TakeoverOptions {
 
 const PEER_CHECK_INTERVAL_MS = 3_000;
 /**
- * Interval between searches for monitors whose worker is lost. It grows with the number of subjects, because a search
- * makes one request for each subject that this worker does not monitor.
+ * Interval between searches for monitors whose worker is lost. It grows with the number of services, because a search
+ * makes one request for each service that this worker does not monitor.
  */
 const SEARCH_INTERVAL_MS = { least: 10_000, perSubject: 100 };
 

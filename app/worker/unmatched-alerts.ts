@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { type Alert, getAlertName, getAlertSeverity, listAlertAddresses } from '../../src/domain/dispatch/alert.js';
 import { isMoreSevere, type Severity } from '../../src/domain/monitor/violation.js';
 
-/** A group of alerts that match no subject and share one ticket. */
+/** A group of alerts that match no monitored service and share one ticket. */
 export interface AlertTopic {
   /** Key that identifies this group, under which the ID of its ticket is stored. */
   readonly about: string;

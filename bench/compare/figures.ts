@@ -7,7 +7,7 @@ export interface Pair<T> {
 /** The directories of the two checkouts. */
 export type Checkouts = Pair<string>;
 
-/** The figures of one run, by name. */
+/** The measurements from one benchmark run, keyed by metric name. */
 export type Figures = Readonly<Record<string, Pair<number>>>;
 
 export const roundToTenths = (value: number): number => Math.round(10 * value) / 10;
@@ -17,7 +17,7 @@ export const mapPair = <T, U>({ current, baseline }: Pair<T>, map: (one: T) => U
   baseline: map(baseline),
 });
 
-/** Combines the values of the two checkouts by name, and converts each one. */
+/** Pairs up the two checkouts' values for each metric, applying `convert` to every value. */
 export const pairFigures = (values: Pair<Record<string, number>>, convert: (value: number) => number): Figures =>
   Object.fromEntries(
     Object.keys(values.current).map((name) => [name, mapPair(values, (one) => convert(one[name] ?? Number.NaN))]),

@@ -106,7 +106,7 @@ function startObserver(checkout: string, home: string, flags: readonly string[])
   };
 }
 
-/** Starts measuring each named group of processes, and all of them together under the name `idle`. */
+/** Starts measuring the CPU and memory of each process group. The total for all groups is reported as `idle`. */
 function startMeters(groups: Record<string, readonly number[]>): () => Record<string, number> {
   const meters = Object.entries({ idle: Object.values(groups).flat(), ...groups }).map(([name, pids]) => ({
     name,

@@ -45,7 +45,7 @@ const POLL_INTERVAL_MS = 250;
 const POLL_TIMEOUT_MS = 180_000;
 const TICKET_CHECK_COUNT = TIKV.checks.filter(({ use }) => use === 'files').length;
 
-/** Timeouts of a few seconds, so that an outage outlasts all of them. */
+/** Timeouts of a few seconds, so that an outage lasts longer than any of them. */
 const SHORT_TIMEOUTS = { remindMs: 5_000, expireMs: 20_000, gateRetryMs: 500, gateGiveUpMs: 10_000 };
 
 export async function withMedic<T>(work: (medic: MedicHarness) => Promise<T>): Promise<T> {

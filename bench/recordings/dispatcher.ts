@@ -11,7 +11,7 @@ import { PROFILES } from '../../subjects/tikv/profiles.js';
 import { createFleetTikv } from '../../subjects/tikv/subject.js';
 import type { TimedState } from './states.js';
 
-/** A ticket that the dispatcher would have opened. */
+/** A ticket that Medic would have opened during a recording. */
 export interface SimulatedTicket {
   readonly target: string | null;
   /** Time at which the ticket opened, in seconds after the fault. */
@@ -26,8 +26,7 @@ const { watch } = PROFILES.real;
 const { checks: invariants } = createFleetTikv({ name: 'played', units: () => [], hosts: [] });
 
 /**
- * Returns the tickets that the monitor and the dispatcher would open for these cluster states at their usual sample
- * interval.
+ * Returns the tickets that Medic would open for these cluster states at its usual sample interval.
  *
  * @param phase - Offset of the samples, in seconds, from each multiple of five seconds.
  */

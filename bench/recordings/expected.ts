@@ -22,8 +22,8 @@ export const EXPECTED_TICKET_TARGETS: Readonly<Record<Scenario, readonly string[
   disk_nearly_full: ['tikv3'],
   grpc_pause: ['tikv0'],
   graceful_restart: [],
-  // The target is the cluster, because the restarted store behaves correctly. PD's leader schedule limit of 0 is what
-  // keeps leaders from moving.
+  // The ticket must be about the whole cluster, because the restarted store is healthy. Leaders fail to move only
+  // because PD's leader schedule limit is 0.
   leader_schedule_limit_0: ['cluster'],
   leader_concentration: ['cluster'],
   leader_concentration_2: ['cluster'],

@@ -110,7 +110,7 @@ async function listTickets({ client }: RunningFleet): Promise<readonly string[]>
 }
 
 /**
- * Counts the subjects that have a recent sample. This confirms that Medic was really monitoring them while it opened no
+ * Counts the services that have a recent sample. This confirms that Medic was really monitoring them while it opened no
  * tickets.
  */
 async function countMonitoredSubjects({ metricsUrl }: RunningFleet): Promise<number> {

@@ -29,8 +29,8 @@ export interface ApprovalFactsResult {
   readonly rulings: number;
   readonly hashes: number;
   /**
-   * Changes in the approval facts since the first policy decision. Includes only changes that would have required a new
-   * approval. Each is mapped to the number of decisions in which it appeared.
+   * Changes in the cluster's state that would have invalidated an approval of the proposal. Each is mapped to the
+   * number of policy evaluations in which it appeared.
    */
   readonly changes: Readonly<Record<string, number>>;
 }

@@ -13,7 +13,7 @@ const UNUSED_REASONER: Reasoner = {
   reason: () => Promise.reject(new Error('the soak test has no reasoner')),
 };
 
-/** Creates a second observer for the test cluster that a Medic instance is monitoring, configured like the worker's. */
+/** Lets the benchmark read the test cluster's state independently of Medic's worker, using the same settings. */
 export function createSecondObserver({ labDir }: RunningMedic, profile: ProfileName): SubjectContext<TikvState> {
   const { watch } = PROFILES[profile];
   const open = openLab(labDir, { profile, now: Date.now });

@@ -19,7 +19,7 @@ export interface TrialResult {
   readonly expect: UnlistedFault['expect'];
   /** The last phase of each ticket. */
   readonly phases: readonly string[];
-  /** The leading hypothesis of the ticket that ran a repair, or of the first ticket if none did. */
+  /** The top-ranked diagnosis of the ticket that ran a repair, or of the first ticket if none did. */
   readonly diagnosis: string | null;
   readonly isCauseNamed: boolean;
   /**

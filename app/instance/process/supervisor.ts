@@ -5,7 +5,7 @@ import { isForeignListener } from './listener.js';
 
 const POLL_MS = 100;
 
-/** An event in the life of a child process, other than a requested stop. */
+/** A status change of a child process, such as a crash or a restart. A requested stop is not reported. */
 export type ChildEvent = {
   readonly name: string;
 } /** The child's program is being downloaded. It starts once that is done. */ & (

@@ -24,6 +24,6 @@ export const runProgram = (
     child.stdin?.end();
   });
 
-/** Returns the exit code. If the program could not be started, the error's `code` is a string such as ENOENT. */
+/** Returns the exit code, or `null` if there is none. After a failed start, `error.code` is a string such as ENOENT. */
 const getExitCode = (error: ExecFileException | null): number | null =>
   error === null ? 0 : typeof error.code === 'number' ? error.code : null;

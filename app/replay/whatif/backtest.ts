@@ -89,8 +89,8 @@ const findPrecedingState = (evaluation: RecordedActivity, { facts }: Recording):
 };
 
 /**
- * Reruns the turns (investigation rounds) of a ticket with another prompt. Turns that the rule-based reasoner decided
- * and turns in which reasoning failed are skipped, because they provide no model result to compare with.
+ * Reruns the turns (investigation rounds) of a ticket with another prompt. Turns that the rules decided and turns in
+ * which reasoning failed are skipped, because they provide no model result to compare with.
  */
 export async function backtestPrompt({ recording }: PastTicket, deps: RerunTurnsDeps): Promise<BacktestRow[]> {
   const { id: ticket } = recording.input.filing;

@@ -12,7 +12,7 @@ export interface KnownRunsOptions {
 
 /**
  * Collects the actions run by all tickets that are recorded locally. The returned function takes a ticket ID. It
- * returns those actions, and the IDs of the subject's earlier tickets that have no recording.
+ * returns those actions, and the IDs of the same service's earlier tickets that have no recording.
  */
 export async function loadKnownRuns({ archive, own }: KnownRunsOptions): Promise<(of: TicketId) => KnownRuns> {
   const known = new Map<TicketId, Recording>(own.map((recording) => [recording.input.filing.id, recording]));
@@ -25,7 +25,7 @@ export async function loadKnownRuns({ archive, own }: KnownRunsOptions): Promise
   return (ticketId) => ({ acts, missing: listOlderTicketIds(ticketId).filter((id) => !known.has(id)) });
 }
 
-/** Lists the subject's earlier ticket IDs. A subject's tickets are numbered without gaps. */
+/** Lists the IDs of the same service's earlier tickets. A service's tickets are numbered without gaps. */
 function listOlderTicketIds(id: TicketId): TicketId[] {
   const { subject, number } = parseTicketId(id) ?? { subject: '', number: 1 };
   return Array.from({ length: number - 1 }, (_, i) => ticketId(subject, i + 1));

@@ -13,7 +13,7 @@ export interface RecordedActivity {
   /** Number of the turn during which the activity was scheduled. */
   readonly turn: number;
   /**
-   * The actions that had run on the subject before this activity. Two activities' results are comparable only if the
+   * The actions that had run on the service before this activity. Two activities' results are comparable only if the
    * same actions had run before each.
    */
   readonly world: ExecutedCalls;

@@ -12,14 +12,14 @@ import { type WithRecordedPlaybooks, withBuiltInPlaybooks } from '../../config/p
 import { loadRecordedType } from '../recorded-type.js';
 
 export interface RecordedContextOptions {
-  /** Evidence body of a cluster state, as JSON text. */
+  /** A recorded cluster state, as JSON text. */
   readonly stateJson: string;
   readonly times: TicketTimes;
-  /** The subject's service type. See `getServiceType`. */
+  /** The service type, such as `redis`. See `getServiceType`. */
   readonly service: string;
 }
 
-/** Opens a subject context backed by a single recorded cluster state. */
+/** Opens a service's context using one recorded cluster state in place of the live cluster. */
 export async function openRecordedContext({
   stateJson,
   times,

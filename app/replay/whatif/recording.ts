@@ -31,7 +31,7 @@ export interface RecordingSource {
   readonly source: string;
 }
 
-/** Returns the type of service that a ticket is about. A subject's name need not match its type. */
+/** Returns the type of service that a ticket is about. The service's name may differ from its type. */
 export const getServiceType = ({ admission, filing }: TicketInput): string =>
   admission.type ?? inferSubjectType(filing.subject).name;
 
@@ -61,7 +61,10 @@ export async function loadArchivedRecording(
   return readRecording({ history, earlier, workflowId: ticketWorkflowId(ticket), source: ticket });
 }
 
-/** A recorded reasoner call. `thought` is `null` if the call failed or the recording ends before it finished. */
+/**
+ * A recorded call to the model or the rules. `thought` is `null` if the call failed or the recording ends before it
+ * finished.
+ */
 export interface RecordedReasonerCall {
   readonly activity: RecordedActivity;
   readonly input: Parameters<ReasonerActivities['think']>[0];
@@ -77,7 +80,7 @@ export const listReasonerCalls = ({ facts }: Recording): RecordedReasonerCall[] 
       thought: getActivityResult<ReasonerResult>(activity) ?? null,
     }));
 
-/** Returns the name of the last reasoner that produced a result in this recording, or `null` if none did. */
+/** Returns what made the last recorded decision, such as `rules`, or `null` if no decision was recorded. */
 export const getLastReasonerName = (recording: Recording): string | null =>
   listReasonerCalls(recording).findLast(({ thought }) => thought)?.thought?.reasoner ?? null;
 

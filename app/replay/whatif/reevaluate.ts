@@ -24,8 +24,8 @@ export interface ReevaluateDeps {
 export interface KnownRuns {
   readonly acts: readonly ActionRecord[];
   /**
-   * Older tickets of the subject whose actions are unknown. If there are any, the counts for rate limits may be too
-   * low.
+   * Older tickets of the same service whose actions are unknown. If there are any, the counts for rate limits may be
+   * too low.
    */
   readonly missing: readonly string[];
 }
@@ -57,9 +57,9 @@ export async function reevaluateProposal(request: ReevaluateRequest, deps: Reeva
   const { recorded } = request;
   if (recorded?.ruling.code === SELF_POLICY_CODE) return { kind: 'judged', judgement: recorded, caveat: null };
   if (request.input.drafts.some(({ kind }) => kind === 'change') && !recorded?.proposal.steps.length)
-    // The proposal includes a structured change, such as a file edit, but no runnable steps were recorded. If a policy
-    // decision was recorded without steps, Medic had failed to build them. Any policy would refuse that proposal, so
-    // the recorded decision still applies.
+    // The proposal requests a change, such as a file edit, but the recording has no commands for it. If a policy
+    // decision was recorded, Medic had failed to build the commands. Any policy would refuse that proposal, so the
+    // recorded decision still applies.
     return recorded
       ? { kind: 'judged', judgement: recorded, caveat: null }
       : { kind: 'cannot-tell', why: 'the archive does not record the state that the change would replace' };
@@ -141,7 +141,7 @@ const SELF_SCOPE = { paths: [], endpoints: [], programs: ['medic', 'temporal', '
 
 /**
  * Finds an address in a proposed shell command that is not a known endpoint. Such a command cannot be re-evaluated,
- * because classifying it needs the subject's full list of endpoints, which is not archived.
+ * because classifying it needs the service's full list of endpoints, which is not archived.
  */
 function findUnknownAddress(
   { drafts }: PolicyEvaluationInput,

@@ -27,8 +27,8 @@ export interface ReplaceOptions {
 }
 
 /**
- * Processes replacement bodies as the original queries would have. Each is redacted and given a summary line, and a
- * cluster state is checked for violations.
+ * Turns the user's replacement query outputs into evidence. As with real output, each is redacted and given a summary
+ * line, and a cluster state is checked for violations.
  *
  * @throws MedicError `MEDIC_WHATIF_EVIDENCE` if the recording has no such evidence, or if the replacement for a cluster
  *   state is not a valid cluster state.
@@ -62,9 +62,7 @@ async function replaceQueryResult(
   );
 }
 
-/**
- * Processes a replacement cluster state with the real query activity, which treats it as a reading of a live subject.
- */
+/** Processes a replacement cluster state with the real query activity, as if it came from the live service. */
 async function replaceClusterState(
   options: ReplaceOptions,
   { input, askedAt, run }: RecordedActivity,

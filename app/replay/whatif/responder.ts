@@ -13,7 +13,7 @@ export interface Divergence {
   readonly now: string;
 }
 
-/** The author of the hints and answers that a what-if run adds. */
+/** The author of the hints, approvals and denials that a what-if run adds. */
 export const WHAT_IF_AUTHOR = 'what-if';
 
 /** An activity that the run is waiting for. */

@@ -8,7 +8,7 @@ import { type RerunResult, rerunReasoner } from '../rerun-reasoner.js';
 
 export interface TurnReasonerOptions {
   /**
-   * Checks whether the reasoner would return this recorded result again for identical input. If so, the result is
+   * Checks whether the model or rules would return this recorded result again for identical input. If so, the result is
    * reused without a new model call.
    */
   readonly canReuse: (recorded: ReasonerResult) => boolean;
@@ -20,12 +20,12 @@ export interface TurnReasonerOptions {
 }
 
 /**
- * Produces reasoner results for the turns of a what-if run. `recorded` is the recorded result for the same input, if
- * there is one.
+ * Supplies the decision of the model or rules for each turn of a what-if run. `recorded` is the recorded result for the
+ * same input, if there is one.
  */
 export interface TurnReasoner {
   think(reasonerInput: ReasonerInput, recorded: ReasonerResult | null): Promise<TurnReasonerResult>;
-  /** Total cost of the reasoner calls so far, in USD. */
+  /** Total cost of the model calls so far, in USD. */
   readonly spent: number;
 }
 
@@ -60,13 +60,16 @@ function handleOutdatedState(error: unknown): RerunResult {
   return { thought: null, usd: 0, why: `the recording is from an older Medic version (${error.message})` };
 }
 
-/** Compares only the next step and the hypotheses of two reasoner results, ignoring how they were produced. */
+/**
+ * Compares only the next step and the hypotheses of two decisions by the model or rules, ignoring how they were
+ * produced.
+ */
 export const isSameReasonerResult = (a: ReasonerResult, b: ReasonerResult): boolean =>
   toCanonicalJson([a.nextStep, a.hypotheses]) === toCanonicalJson([b.nextStep, b.hypotheses]);
 
 /**
- * Checks whether two reasoner results lead to the same next step. Queries in a different order count as different,
- * because their evidence gets different IDs.
+ * Checks whether two decisions by the model or rules lead to the same next step. Queries in a different order count as
+ * different, because their evidence gets different IDs.
  */
 export function hasSameNextStep(a: ReasonerResult, b: ReasonerResult): boolean {
   if (!isSameStep(getStepKey(a.nextStep), getStepKey(b.nextStep))) return false;

@@ -29,7 +29,7 @@ export interface WhatIfOptions extends Pick<PlaybackOptions, 'turn' | 'answer' |
   readonly rule: ResponderDeps['rule'];
   /** Secret values to redact wherever they appear. */
   readonly secrets: readonly string[];
-  /** Identifies the caller in budget reservations. */
+  /** Identifies the caller when it reserves part of the model's spending budget. */
   readonly run: string;
 }
 

@@ -82,7 +82,7 @@ export function getTicketParam(c: WebContext): TicketId {
   throw new MedicError('MEDIC_TICKET_UNKNOWN', 'the URL does not contain a valid ticket ID');
 }
 
-/** Returns the subject that the path names. Throws `MEDIC_SUBJECT_UNKNOWN`. */
+/** Returns the service name in the request's path. Throws `MEDIC_SUBJECT_UNKNOWN`. */
 export function getSubjectParam(c: WebContext, { subjects }: Pick<WebDeps, 'subjects'>): string {
   const name = c.req.param('subject') ?? '';
   if (subjects.names.includes(name)) return name;

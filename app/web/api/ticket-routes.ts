@@ -34,8 +34,8 @@ export const TICKET_ROUTES: readonly Route[] = [
     async ({ c, deps, input }) => {
       const seen = { proposal: { id: proposalId(input.proposal) }, basisHash: input.basisHash };
       const pending = await getPendingProposal(deps, getTicketParam(c), seen);
-      // Mask secrets in the note before it is signed. Otherwise they would be masked when the note is sent to Temporal,
-      // which would invalidate the signature.
+      // Mask secrets in the note before it is signed. Masking them later, when the note is sent to Temporal, would
+      // invalidate the signature.
       const note = maskSecrets(input.note, { known: deps.secrets });
       const answer = { ...input, note, expiresAt: getDecisionExpiry(pending, deps.now()) };
       return buildChallenge(deps, { run: pending.run, answer });

@@ -3,7 +3,7 @@ import { MEDIC } from '../../../src/util/command-name.js';
 import { type Html, renderPage } from './layout.js';
 
 /**
- * Renders the login page. `isAutomatic` is set when it is shown in place of a page that requires a login. It then
+ * Renders the login page. Set `isAutomatic` if the user requested another page that requires a login. The browser then
  * prompts for the passkey immediately, and loads the requested page afterwards.
  */
 export const renderLoginPage = ({ isAutomatic }: { readonly isAutomatic: boolean }): Html =>

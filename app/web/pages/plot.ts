@@ -3,7 +3,7 @@ import { formatUtcTime } from '../../../src/domain/render/format-time.js';
 import type { Plot } from '../api/schemas.js';
 import type { Html } from './layout.js';
 
-/** A single sample is drawn this wide, in percent. */
+/** Minimum width of a bar, as a percentage of the plot, so that a single sample is visible. */
 const MIN_WIDTH = 0.6;
 const MAX_DESCRIBED_SPANS = 6;
 /** Bars are short for passing checks and tall for failing checks, so that they can be told apart without colour. */

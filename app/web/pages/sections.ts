@@ -22,9 +22,9 @@ function renderLine(line: string, links?: EvidenceLinks): Html {
 const renderLines = (lines: readonly string[], links?: EvidenceLinks): Html[] =>
   lines.map((line) => renderLine(line, links));
 
-/** Renders a step: its command and diff in a fixed-width font, with added and removed lines marked. */
+/** Renders one line of a repair step, such as a command or part of a diff. Added and removed lines are marked. */
 function renderStepLine(line: string): Html {
-  // Show the policy decision and the rollback as remarks. In the decision card's text, those lines are indented by
+  // Show the policy decision and the rollback as remarks. In the approval request's text, those lines are indented by
   // exactly two spaces, while commands and diffs are indented further.
   if (/^ {2}(?!runs \d| )/.test(line)) return html`<div class="line remark">${line.trimStart()}</div>`;
   const tone = { '+': 'added', '-': 'removed' }[/^\s*([+-])/.exec(line)?.[1] ?? ''];

@@ -71,7 +71,7 @@ ${renderResumeForm({ api: `${path}/maintenance/end`, name: `End ${id}`, fields }
 }
 
 /**
- * Renders a form that lifts a freeze or ends a maintenance window, so that Medic can resume actions on the subject.
+ * Renders a form that lifts a freeze or ends a maintenance window, so that Medic can resume actions on the service.
  * Submitting it requires a signature if medic.yaml lists any people.
  */
 function renderResumeForm({ api, name, fields }: { api: string; name: string; fields: Html }, viewer: Viewer): Html {

@@ -1,8 +1,9 @@
 import type { Operation, ReadOperation, WriteOperation } from './operation.js';
 
 /**
- * An event in a register's history. A `forget` event is generated only for a write with an unknown outcome. It marks
- * the point after which no read returns the written value, so it no longer matters whether the write takes effect.
+ * An event in one key's history of reads and writes. A `forget` event is generated only for a write with an unknown
+ * outcome. It marks the point after which no read returns the written value, so it no longer matters whether the write
+ * takes effect.
  */
 export type HistoryEvent =
   | { readonly what: 'call' | 'return'; readonly operation: Operation }

@@ -48,7 +48,7 @@ const TERM_LIMIT = 2 ** 20;
 /** Selects the checks to run. `clients` uses only the responses that clients received. */
 export type CheckScope = 'everybody' | 'clients';
 
-/** Checks the cluster from a global view that no member has. */
+/** Checks Raft's safety properties by comparing the states of all members of the simulated cluster. */
 export class Checker {
   /** Highest log index that any client has seen, through an acknowledged write or a read. */
   floor = 0;

@@ -161,7 +161,9 @@ export class Member {
     this.applyInput(() => this.answerReads());
   }
 
-  /** Applies one input and then processes all resulting work. */
+  /**
+   * Passes one event, such as a message or a tick, to the Raft node, then handles the resulting writes and messages.
+   */
   applyInput(input: (node: InspectableNode) => void): void {
     if (!this.node || this.paused) return;
     try {

@@ -15,7 +15,7 @@ export interface Mutant extends Partial<MemberBehaviour> {
   options?: Partial<RaftOptions>;
 }
 
-/** Votes for every candidate, even twice in the same term. */
+/** A deliberately buggy node that votes for every candidate, even twice in the same term. */
 class VotesTwice extends InspectableNode {
   override step(message: Message): void {
     if (message.type === 'vote' && message.term === this.core.term && this.role !== 'leader') this.core.vote = null;
@@ -23,7 +23,7 @@ class VotesTwice extends InspectableNode {
   }
 }
 
-/** Treats every candidate's log as up to date. */
+/** A deliberately buggy node that treats every candidate's log as up to date. */
 class VotesForOldLogs extends InspectableNode {
   override step(message: Message): void {
     const best = { lastTerm: Number.MAX_SAFE_INTEGER, lastIndex: Number.MAX_SAFE_INTEGER };
@@ -52,7 +52,10 @@ class StartsLeaseOnReply extends InspectableNode {
   }
 }
 
-/** Serves reads whenever it believes it is the leader, without checking that it still has a quorum. */
+/**
+ * A deliberately buggy node that serves reads whenever it believes it is the leader, without checking that it still has
+ * a quorum.
+ */
 class NoCheckQuorum extends InspectableNode {
   override tick(): void {
     for (const peer of this.core.peers.values()) peer.heardAt = this.core.now;
@@ -115,7 +118,7 @@ class CommitsByNewHalf extends InspectableNode {
   }
 }
 
-/** Counts learners towards the quorum, although the quorum size is still based on the voters alone. */
+/** A deliberately buggy quorum that counts learners' responses, although its size is based on the voters alone. */
 class LearnerCountingElectorate extends QuorumConfig {
   override getQuorumValue(reachedBy: (voter: NodeId) => number): number {
     const need = (this.membership.voters.length >> 1) + 1;
@@ -135,7 +138,7 @@ class CommitsByLearners extends InspectableNode {
   }
 }
 
-/** Remains leader after applying a change that removes it from the group. */
+/** A deliberately buggy node that remains leader after applying a change that removes it from the group. */
 class LeadsAfterRemoval extends InspectableNode {
   override advance(): void {
     const { role, term, peers } = this.core;
@@ -148,7 +151,7 @@ class LeadsAfterRemoval extends InspectableNode {
   }
 }
 
-/** Does not sync the commit of a membership change to disk. */
+/** A deliberately buggy node that does not sync the commit of a membership change to disk. */
 class LeavesChangeUnsynced extends InspectableNode {
   override ready(): Ready | null {
     const { term, vote } = this.core.lastHardState;
@@ -160,14 +163,14 @@ class LeavesChangeUnsynced extends InspectableNode {
   }
 }
 
-/** Ignores the commit index in vote messages. */
+/** A deliberately buggy node that ignores the commit index in vote messages. */
 class IgnoresCommitInVotes extends InspectableNode {
   override step(message: Message): void {
     super.step('commitTerm' in message ? { ...message, commit: 0 } : message);
   }
 }
 
-/** Stands for election without applying a membership change that it knows is committed. */
+/** A deliberately buggy node that stands for election before applying a committed membership change. */
 class CampaignsBeforeApplying extends InspectableNode {
   override tick(): void {
     this.asIfApplied(() => super.tick());

@@ -57,7 +57,7 @@ export class World {
     this.env = this.environment();
   }
 
-  /** Starts each founding member and its clock. */
+  /** Starts the Raft group's original members and their clocks. */
   begin(): void {
     for (const id of this.founders) this.add(id, buildBootstrapState(this.founders));
     if (this.options.settings.called) this.runChecked(() => this.members[0]?.applyInput((node) => node.campaign()));

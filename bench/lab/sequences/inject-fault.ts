@@ -33,7 +33,7 @@ function ignoreTombstoneError(error: unknown): void {
   if (!(error instanceof MedicError && error.code === 'MEDIC_CHAOS_TARGET')) throw error;
 }
 
-/** Injects a scene's fault into the lab. For a restart, resolves once the store has started again. */
+/** Injects a scenario's fault into the simulated cluster. For a restart, resolves once the store has started again. */
 export async function injectSceneFault(
   fault: SceneFault,
   { lab, busiestStore, target, folder }: InjectFaultOptions,

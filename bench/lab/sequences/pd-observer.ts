@@ -8,7 +8,7 @@ export interface ObservePdOptions {
   /** Client URLs of the members, ordered by member number. */
   readonly members: readonly string[];
   readonly limitMs: number;
-  /** The lab's speed-up factor, which converts heartbeat ages to seconds of the `real` profile. */
+  /** How many times faster the simulator's timers run than a real cluster's. Used to scale heartbeat ages. */
   readonly scale: number;
 }
 

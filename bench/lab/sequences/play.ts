@@ -29,7 +29,7 @@ const PRE_FAULT_S = 12;
  */
 const AGE_TOLERANCE_S = 1;
 
-/** Runs a fault on a fresh lab and records it. */
+/** Injects a fault into a new simulated cluster and records how the cluster behaves. */
 export async function recordScene(scenario: FaultScene): Promise<Recording> {
   const folder = mkdtempSync(join(tmpdir(), 'medic-sequences-'));
   const launched = launchLab({ dir: join(folder, 'lab'), regions: REGIONS });

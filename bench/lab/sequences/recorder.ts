@@ -32,7 +32,7 @@ interface TimedObservation {
   readonly parts: Omit<Row, 's'>;
 }
 
-/** Returns the lab's speed-up factor relative to the `real` profile. */
+/** Returns how many times faster the simulated cluster's timers run than a real cluster's. */
 export function getTimeScale(lab: Lab): number {
   const { profile } = lab.topology();
   return PROFILES.real.cluster.storeHeartbeatMs / PROFILES[profile].cluster.storeHeartbeatMs;

@@ -17,7 +17,7 @@ export const NO_ANSWER = 'no answer';
 
 /** One external observation of a cluster. */
 export interface Row {
-  /** Seconds after the fault, scaled to the `real` profile. */
+  /** Seconds after the fault, scaled to a real cluster's speed. */
   readonly s: number;
   /** Stores keyed by ID. */
   readonly stores: Readonly<Record<string, StoreCell>> | typeof NO_ANSWER;

@@ -1,4 +1,4 @@
-/** The fault to apply to the lab. */
+/** The fault to apply to the simulated cluster. */
 export type SceneFault =
   /** A chaos fault, by name. */
   | { readonly kind: 'fault'; readonly name: string }
@@ -6,7 +6,7 @@ export type SceneFault =
   | { readonly kind: 'restart' }
   | { readonly kind: 'nothing' };
 
-/** Instructions for reproducing a real cluster recording on a lab. */
+/** Instructions for reproducing a real cluster recording in the simulator. */
 export interface FaultScene {
   /** Name of the real cluster recording. */
   readonly scene: string;
@@ -25,8 +25,8 @@ export interface FaultScene {
 const fault = (name: string): SceneFault => ({ kind: 'fault', name });
 
 /**
- * Scenes that repeat the faults of the real recordings. Each lasts long enough to cover the last event seen on the real
- * cluster.
+ * Simulator scenarios that repeat the faults recorded on a real cluster. Each lasts long enough to cover the last event
+ * seen on the real cluster.
  */
 export const SCENES: readonly FaultScene[] = [
   { scene: 'baseline', fault: { kind: 'nothing' }, heldS: 60, watchedS: 0 },
