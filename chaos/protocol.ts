@@ -1,7 +1,7 @@
 import type { LabShape } from '../src/subject/onboarding.js';
 import type { Lab } from './lab.js';
 
-/** The injector's view of whether a fault is still present. `unknown` if it cannot check. */
+/** Whether an injected fault is still present. `unknown` if that cannot be checked. */
 export type FaultPresence = 'present' | 'gone' | 'unknown';
 
 /** A lab that `openOwnLab` has verified. Medic created the lab, and its daemon (labd) accepted the lab's token. */
@@ -92,7 +92,7 @@ export interface Fault<Detail = unknown, L extends Lab = Lab> {
   readonly rightEnd: ExpectedOutcome;
   /** Size of the lab to create for this fault. If omitted, any lab is suitable. */
   readonly wants?: LabShape;
-  /** Lab sizes that add to or override `wants` if each node has its own machine. */
+  /** Overrides individual fields of `wants` when each lab node has its own machine. */
   readonly wantsOnMachines?: LabShape;
   supports(lab: ChaosLab<L>): Promise<FaultSupport>;
   /**

@@ -11,7 +11,7 @@ export interface FaultObservation {
   readonly description: string;
 }
 
-/** The fault-specific parts of a rate limiter fault. */
+/** Defines a rate limiter fault: how to choose its target, and how to apply, detect and undo it. */
 export interface LimiterFaultSpec<Detail> extends Pick<Fault, 'name' | 'describe' | 'targets' | 'rightEnd'> {
   /**
    * Chooses the target and collects the data needed to undo the fault. Throws `MEDIC_CHAOS_TARGET` if there is no

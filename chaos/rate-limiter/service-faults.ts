@@ -80,9 +80,8 @@ async function fillCache(address: string, { free }: { readonly free: number }): 
     };
     const keys = Array.from({ length: CONCURRENT_CALLS }, (_, index) => `blocked:${free}-${from + index}`);
     await Promise.all(keys.map((key) => post(address, `/decide?key=${key}`)));
-    // Check the entry count from before this round of calls, so that one extra round is sent after the cache first
-    // looks full. The cache may still have contained an entry that expires after a second, and the extra round replaces
-    // that entry with a long-lived one.
+    // `status` was read before this round of calls, so one extra round is sent after the cache first looks full. That
+    // round replaces any remaining short-lived entry with a long-lived one.
     if (status.cache.entries >= status.cache.capacity - free) return;
   }
 }

@@ -23,8 +23,8 @@ import { twoAtOnce } from './two_at_once.js';
 import { pdQuorumBeyondRestart, twoPdsDown } from './two_pds_down.js';
 
 /**
- * Faults for the TiKV lab. Each fault has its own type for the details of an injection. The casts discard those types,
- * just as storing the details in the journal does. This is safe because a fault reads only its own details.
+ * Faults for the TiKV lab. The casts erase each fault's `Detail` type so that all faults fit in one list. This is safe
+ * because a fault reads only the injection records that it created.
  */
 export const FAULTS: readonly Fault[] = [
   nodeKill as Fault,

@@ -60,7 +60,8 @@ export const networkPartition = hostFault({
   name: 'network_partition',
   describe: "Firewall rules on a store's host drop all traffic to and from the other nodes. Requires --machines.",
   targets: 'store',
-  // The address range also covers addresses outside the cluster, so deleting the rules always needs approval.
+  // The firewall rules block an IP range that includes addresses outside the cluster, so Medic always needs approval to
+  // delete them.
   rightEnd: { kind: 'repaired', cause: 'iptables-added', afterApprovalOf: TYPED_CHANGES },
   async plan(lab, selector) {
     const [node, other] = await chooseStorePair(lab, selector);

@@ -72,8 +72,8 @@ export function killedNodesFault({
         detail: { nodes: each.map(({ target: name, detail }) => ({ name, detail })), badOption, corrupts },
       };
       record(injection);
-      // Disable automatic restarts, unless the fault makes every start fail. In that case, the service manager keeps
-      // restarting the node, which produces a crash loop.
+      // Disable automatic restarts so that the nodes stay down. A fault that makes every start fail leaves restarts
+      // enabled, to produce a crash loop.
       if (badOption === null && corrupts.length === 0)
         await Promise.all(nodes.map(({ name }) => lab.lab.disableRestarts(name)));
       for (const { name } of nodes) addOption(lab.lab, name, badOption);

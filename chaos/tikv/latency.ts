@@ -6,9 +6,9 @@ import { packetCheck } from './packet-check.js';
 
 interface LatencySpec {
   readonly name: string;
-  /** Delay used when no seed is given. */
+  /** Network delay to inject if the caller gives no random seed. */
   readonly usualMs: number;
-  /** Lower bound of the delay when a seed is given. */
+  /** If the caller gives a random seed, it selects a delay between `fromMs` and `toMs`. */
   readonly fromMs: number;
   readonly toMs: number;
 }

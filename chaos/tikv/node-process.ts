@@ -136,7 +136,7 @@ export function describeNodeObservation({ target, detail }: NodeInjection, { pro
 
 const POLL_INTERVAL_MS = 50;
 
-/** Polls a node until `is` returns true or the timeout expires. Returns the last result. */
+/** Polls a node until the predicate passes or the timeout expires. Returns the last observation. */
 export const pollNodeUntil = (
   injection: NodeInjection,
   is: (seen: NodeObservation) => boolean,

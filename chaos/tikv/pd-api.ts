@@ -18,8 +18,8 @@ export interface PdReply {
 }
 
 /**
- * Tries each PD member and returns the first non-5xx response, or otherwise the last 5xx response. Followers forward
- * requests to the leader.
+ * Sends a request to each PD member in turn and returns the first non-5xx response. If all responses are 5xx, returns
+ * the last one. Followers forward requests to the leader.
  *
  * @throws MedicError `MEDIC_CHAOS_TARGET` if no member responds.
  */

@@ -5,7 +5,8 @@ const SCHEDULER = 'balance-leader-scheduler';
 const PAUSE_SECONDS = 3_600;
 
 /**
- * Simulates an import that pauses schedulers and never resumes them. PD stores the pause only in its leader's memory.
+ * Simulates a data import tool that pauses a PD scheduler and never resumes it. The pause is stored only in the PD
+ * leader's memory.
  */
 export const schedulerPaused = pdConfigFault({
   name: 'scheduler_paused',

@@ -17,7 +17,8 @@ export const settingChanged = hostFault({
   describe:
     "A store's systemd unit is limited to 20 open files and the store is killed. The store then fails on every start. Requires --machines.",
   targets: 'store',
-  // A real store keeps running without serving. The repair must then restart it, which needs approval.
+  // With this file limit, a real TiKV process stays up but serves nothing. The repair must restart the process, which
+  // needs approval.
   rightEnd: { kind: 'repaired', cause: 'file-added', afterApprovalOf: TYPED_CHANGES },
   async plan(lab, selector) {
     const [node, other] = await chooseStorePair(lab, selector);

@@ -3,7 +3,6 @@ import type { NodeReport } from '../../lab/labd/report.js';
 import { MedicError } from '../../src/domain/errors.js';
 import type { TargetSelector } from '../protocol.js';
 
-/** Inputs for choosing a target. */
 export interface TargetChoice {
   readonly selector: TargetSelector;
   /** All nodes in the lab. */

@@ -8,7 +8,10 @@ const DEFAULT_PAUSE_SECONDS = 6;
 const MIN_PAUSE_SECONDS = 3;
 const DURATION_COUNT = 8;
 
-/** Simulates a brief freeze, as caused by a VM snapshot or a debugger. With a seed, it lasts 3 to 10 s. */
+/**
+ * Simulates a brief freeze, as caused by a VM snapshot or a debugger. An optional random seed selects a duration of 3
+ * to 10 seconds.
+ */
 export const transientPause: TikvFault<NodeProcessDetail> = {
   ...processPause,
   name: 'transient_pause',

@@ -17,7 +17,7 @@ interface TwoFaultDetail {
   readonly killed?: Injection<NodeProcessDetail>;
 }
 
-/** Injects two faults at once. An operator that stops at the first cause repairs only half of the problem. */
+/** Injects two faults at once, to test that Medic does not stop after finding the first cause. */
 export const twoAtOnce: TikvFault<TwoFaultDetail> = {
   name: 'two_at_once',
   describe: 'Injects asymmetric_partition between two stores and node_kill on a third store. Requires --machines.',

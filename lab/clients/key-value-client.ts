@@ -11,7 +11,7 @@ export interface KeyValueClient {
 }
 
 const RETRY_DELAY_MS = 100;
-/** Minimum interval between route requests to PD, however many requests fail. */
+/** Minimum interval between reloads of the region routes from PD, even if many reads and writes are failing. */
 const MIN_REFRESH_MS = 500;
 
 export function createKeyValueClient({ pd, attemptMs, giveUpMs }: StoreClientOptions): KeyValueClient {

@@ -13,7 +13,7 @@ export interface LoadOptions {
 
 /** Client request timeout. */
 const REQUEST_TIMEOUT_MS = 2_000;
-/** Maximum number of stores tried per request when following a region that has moved. */
+/** Maximum number of stores that one request tries while following redirects to the region's leader. */
 const MAX_HOPS = 3;
 /** Number of requests sent in one batch. Waking every store for each request would double the CPU usage. */
 const BATCH_SIZE = 8;

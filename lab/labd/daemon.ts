@@ -14,10 +14,7 @@ export interface DaemonOptions<L> {
   /** Source path of the daemon's script, relative to the project root. The compiled file is run, even in tests. */
   readonly script: `${string}.ts`;
   readonly args: readonly string[];
-  /**
-   * Lifetime of the daemon. With `pipe`, it exits with this process. With `none`, it runs until it is explicitly
-   * stopped.
-   */
+  /** With `pipe`, the daemon exits when this process does. With `none`, the daemon runs until it is stopped. */
   readonly parentLink: 'pipe' | 'none';
   readonly connect: (dir: string) => L;
 }
@@ -83,7 +80,9 @@ function resolveCompiledScript(source: `${string}.ts`): string {
   throw new MedicError('MEDIC_LAB_FAILED', `${script} does not exist`, 'Run `npm run build` first.');
 }
 
-/** Opens labd's stderr file. A pipe could lose the final output, because labd may outlive this process. */
+/**
+ * Opens the file that receives the lab daemon's stderr. A pipe would lose any output written after this process exits.
+ */
 function openStderr(dir: string): number {
   const file = getLabPaths(dir).stderr;
   try {

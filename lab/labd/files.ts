@@ -20,14 +20,14 @@ export interface LabFile<Shape extends object = LabShape> {
   readonly createdAt: string;
   readonly profile: ProfileName;
   readonly shape: Shape;
-  /** The lab's first port, on which labd listens. */
+  /** First port in the lab's block of ports. The lab daemon listens on it. */
   readonly basePort: number;
   /** Random token required on every request. Regenerated each time labd starts. */
   readonly token: string;
   readonly labd: ProcessIdentity;
 }
 
-/** Contents of `<lab>/state.json`, which persists node records by name across labd restarts. */
+/** Contents of `<lab>/state.json`: each node's process state, by node name. Survives restarts of the lab daemon. */
 export type StateFile = Readonly<Record<string, NodeRecord>>;
 
 /** Returns the paths of a lab's files. */
@@ -70,7 +70,6 @@ export function writeNodeOptions(dir: string, node: string, options: readonly st
   writeFileAtomically({ file: getLabPaths(dir).options(node), text: formatJson(options), mode: 0o600 });
 }
 
-/** Writes `state.json`. */
 export function writeStateFile(dir: string, state: StateFile): void {
   writeFileAtomically({ file: getLabPaths(dir).state, text: formatJson(state), mode: 0o600 });
 }

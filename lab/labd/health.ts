@@ -82,10 +82,7 @@ async function listUnmetConditions({ topology, regions, leaders }: HealthCriteri
   ];
 }
 
-/**
- * A member in PD's health response. This type and the following ones list only the fields in use. The numbers in those
- * fields are all small, so plain JSON parsing loses no precision.
- */
+/** A member in PD's health response, with only the fields that the lab reads. */
 interface Member {
   readonly name: string;
   readonly health: boolean;

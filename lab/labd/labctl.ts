@@ -22,8 +22,8 @@ Exit codes: 0 success, 1 refused or no such node, 2 usage error, 4 labd is not r
 `;
 
 /**
- * Timeout for a request to labd. For a stop request, the grace period is added to it. It is long enough for a start
- * request that must wait for a stop in progress.
+ * Timeout for a request to the lab daemon. It is long because starting a node may first wait for the node to stop. A
+ * stop request adds its grace period to this timeout.
  */
 const REQUEST_TIMEOUT_MS = 30_000;
 

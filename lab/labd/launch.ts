@@ -19,7 +19,7 @@ export interface LaunchOptions {
    * @default 'pipe'
    */
   readonly parentLink?: 'pipe' | 'none';
-  /** Replacement node scripts for testing labd itself. */
+  /** Scripts to run in place of the PD and TiKV simulators, for testing the lab daemon. */
   readonly scripts?: Partial<NodeScripts>;
 }
 

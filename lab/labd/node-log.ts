@@ -10,7 +10,7 @@ const NEWLINE = 10;
 export interface NodeLog {
   /** Appends the node's output unchanged. */
   write(chunk: Buffer): void;
-  /** Appends a labd message about the process in the node's log format, as a service manager would. */
+  /** Appends a message from the lab daemon, such as a process exit, in the node's own log format. */
   note(text: string): void;
 }
 

@@ -133,8 +133,8 @@ export function createLabNode({ plan, command, log, now, saved, onChange, onStar
     async stopForShutdown({ graceMs }) {
       if (!running) return;
       change({ endedWithLabd: !record.stoppedByRequest });
-      // A closed stdin tells the node that the whole lab is stopping. On SIGTERM alone, a store would wait for its
-      // leaders to move to other stores.
+      // Close stdin to tell the node that the whole lab is stopping. If a store received only SIGTERM, it would wait
+      // for its region leaders to move to other stores.
       running.child.stdin?.end();
       await terminate(running, { graceMs: getNodeState(running.child) === 'paused' ? 0 : graceMs });
     },

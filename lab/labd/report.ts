@@ -60,7 +60,7 @@ export interface NodeUnpauseResult<Role extends string = NodeRole> {
   readonly node: NodeReport<Role>;
 }
 
-/** Identifies the lab and the labd process behind a port. */
+/** The lab daemon's response to `GET /v1/lab`, which identifies the lab and the daemon's process. */
 export interface LabIdentity {
   readonly labId: string;
   readonly dir: string;

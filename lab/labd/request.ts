@@ -3,7 +3,7 @@ import { ERRORS, type ErrorCode, MedicError } from '../../src/domain/errors.js';
 import { getLabPaths, readLabFile } from './files.js';
 import { LOOPBACK } from './topology.js';
 
-/** A request to the labd of a lab directory. */
+/** An HTTP request to the daemon that runs the lab in `dir`. */
 export interface LabdRequest {
   readonly dir: string;
   readonly method: 'GET' | 'POST';

@@ -2,7 +2,7 @@ import { MedicError } from '../../src/domain/errors.js';
 import type { Labd } from './labd.js';
 import { waitForShutdownSignal } from './shutdown-signal.js';
 
-/** A daemon's parsed command line. */
+/** How to start the lab daemon, and whether it exits with its parent process (`pipe`) or keeps running (`none`). */
 export interface LabdRun {
   readonly parentLink: 'pipe' | 'none';
   readonly start: () => Promise<Labd>;

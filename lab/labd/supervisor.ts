@@ -8,7 +8,7 @@ import { getProcessIdentity, type NodeRecord, shouldStartWithLabd } from './node
 import { isAlive, type ProcessIdentity, signalProcess } from './process-status.js';
 import type { NodePlan } from './topology.js';
 
-/** Manages a lab's nodes, which are listed in the order in which they were planned. */
+/** Starts and stops a lab's nodes. */
 export interface Supervisor {
   readonly nodes: readonly LabNode[];
   /**
@@ -26,7 +26,6 @@ export interface Supervisor {
   stopAll(options: { graceMs: number }): Promise<void>;
 }
 
-/** Dependencies of a supervisor. */
 export interface SupervisorDeps<Role extends string> {
   readonly dir: string;
   readonly saved: StateFile;
@@ -38,7 +37,7 @@ export interface SupervisorDeps<Role extends string> {
   readonly onStarted: (process: ProcessIdentity) => void;
 }
 
-/** Creates the nodes. Every change to a node is written to `state.json` before it is reported. */
+/** Creates a supervisor for a lab's nodes. It saves each change in a node's state to `state.json` immediately. */
 export function createSupervisor<Role extends string>(deps: SupervisorDeps<Role>): Supervisor {
   const { dir, saved, now, onStarted, command, nodes: plans } = deps;
   const persist = () => writeStateFile(dir, Object.fromEntries(nodes.map((node) => [node.name, node.record()])));

@@ -28,7 +28,7 @@ export const DEFAULT_SHAPE: LabShape = { pds: 3, stores: 4, regions: 24, regionM
 /** Overrides for the number and size of a lab's regions. */
 export type LabRegions = Partial<Pick<LabShape, 'regions' | 'regionMib'>>;
 
-/** A node and its location. `Role` lists the node roles of its service. */
+/** A lab node's name, role and addresses. `Role` is the set of possible roles, such as `pd` and `store`. */
 export interface NodePlan<Role extends string = NodeRole> {
   readonly name: string;
   readonly role: Role;
@@ -71,7 +71,7 @@ export function getMaxStores(pds: number): number {
   return Math.floor((PORTS_PER_LAB - 1) / 2) - pds;
 }
 
-/** Converts a node plan to the topology that clients use. */
+/** Collects the PD and store addresses that clients need from a lab's list of nodes. */
 export function buildTopology({
   dir,
   profile,

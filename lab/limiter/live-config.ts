@@ -9,7 +9,7 @@ export interface LiveConfig {
   readonly revision: string;
   readonly window: string;
   readonly limits: Limits;
-  /** The limits as deployed. `limits` can differ if it was changed at runtime. */
+  /** The rate limits in the deployed commit, without any runtime changes made to `limits`. */
   readonly deployed: Limits;
 }
 

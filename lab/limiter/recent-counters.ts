@@ -5,7 +5,7 @@ export interface RecentCounters<Name extends string> {
   sums(): Readonly<Record<Name, number>>;
 }
 
-/** Number of past seconds included. It is small so that a problem that has ended does not appear to continue. */
+/** Seconds of history that the counters keep. It is short so that failure counts drop soon after a problem ends. */
 export const WINDOW_S = 1;
 
 /**

@@ -9,7 +9,7 @@ const REQUEST_TIMEOUT_MS = 1_000;
 /** Returns a node's status, or `null` if it is not responding. */
 export const fetchLimiterStatus = (node: LimiterNode): Promise<LimiterStatus | null> => fetchJson(node, '/status');
 
-/** Returns the clients' report, or `null` if they are not responding. */
+/** Returns the load generator's recent results, or `null` if it is not responding. */
 export const fetchClientsReport = (node: LimiterNode): Promise<ClientsReport | null> => fetchJson(node, '/');
 
 /**

@@ -31,5 +31,5 @@ export const TENANTS: readonly Tenant[] = [
 /** Blocks all calls for keys that start with `blocked:`. */
 export const BLOCKED_LIMIT: Limit & { readonly key: string } = { key: 'blocked:*', limit: 0, windowMs: DAY_MS };
 
-/** The tenant that the flooding client uses. */
+/** The customer that the load generator simulates with `--flood`. It calls at 15 times its rate limit. */
 export const FLOOD_TENANT: Tenant = { key: 'flood', limit: 10, windowMs: 1_000, perSecond: 150 };

@@ -10,10 +10,7 @@ export const USER = 'medic';
 /** Returns the path of the config for `ssh -F`, which lists the lab's machines by name and address. */
 export const getSshConfigPath = (dir: string): string => join(dir, 'ssh', 'config');
 
-/**
- * Returns the path of the same SSH config with connection sharing enabled, as docs/hosts.md recommends for frequent
- * logins.
- */
+/** Returns the path of the lab's SSH config that reuses connections (`ControlMaster`), as docs/hosts.md recommends. */
 export const getSharingSshConfigPath = (dir: string): string => join(dir, 'ssh', 'sharing');
 
 /**

@@ -48,7 +48,7 @@ export function getDeployment({ role }: Pick<NodePlan, 'role'>): Deployment {
 
 const getComponentName = (role: NodePlan['role']): 'pd' | 'tikv' => (role === 'pd' ? 'pd' : 'tikv');
 
-/** Plans a cluster's nodes, each on a machine of the same name. `prefix` is the lab's network prefix. */
+/** Assigns each cluster node a name and an IP address that starts with `prefix`. Its machine gets the same name. */
 export function planCluster({ prefix, shape }: { readonly prefix: string; readonly shape: LabShape }): NodePlan[] {
   const planNode = (role: NodePlan['role'], index: number) => ({
     name: `${getComponentName(role)}-${index}`,
@@ -250,10 +250,7 @@ const renderDirectoryConfig = (node: NodePlan): string => {
   return [...folders, `p ${folder}/run/input 0600 tidb tidb -`, ''].join('\n');
 };
 
-/**
- * Delay before systemd restarts a node, by timing profile. `real` uses TiUP's value. `fast` shortens it to 20%, like
- * all other timings.
- */
+/** Seconds before systemd restarts a node. The `real` profile uses TiUP's value, and `fast` is five times quicker. */
 const RESTART_DELAY_S = { real: 15, fast: 3 } as const;
 
 /**

@@ -33,7 +33,7 @@ export function wrapInOwnCgroup(name: string, command: readonly [string, ...stri
 /** The cgroup hierarchies in which a lab machine may have been given a CPU limit. */
 const CPU_HIERARCHIES = ['/sys/fs/cgroup/cpu'].filter((tree) => existsSync(join(tree, 'cgroup.procs')));
 
-/** Removes a lab's cgroups, whose processes have exited or are about to. */
+/** Removes a lab's cgroups. The caller must already have stopped or killed the processes in them. */
 export async function removeLabCgroups(tag: string): Promise<void> {
   for (const tree of [...SYSTEMD_HIERARCHIES, ...CPU_HIERARCHIES])
     for (const name of readdirSync(tree)) if (name.startsWith(`${PREFIX}${tag}-`)) await removeCgroup(join(tree, name));

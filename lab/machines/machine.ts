@@ -54,7 +54,7 @@ export async function prepareFileSystem(
   for (const file of [...listBaseFiles(name, address), ...files]) writeMachineFile(getMachineRoot(dir, name), file);
 }
 
-/** Units to mask, because they slow down every boot and have no effect here. */
+/** systemd units to mask, because they slow down every boot and the lab's containers do not need them. */
 const MASKED_UNITS = [
   'dev-hugepages.mount',
   ...['tmpfiles-setup-dev', 'sysusers', 'update-utmp', 'update-utmp-runlevel', 'network-generator', 'remount-fs'].map(

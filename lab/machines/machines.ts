@@ -13,7 +13,7 @@ export interface MachinesOptions {
   readonly dir: string;
   readonly network: LabNetwork;
   readonly machines: readonly MachinePlan[];
-  /** Debian packages that the machines need in addition to the usual ones. */
+  /** Extra Debian packages to install on top of the machines' base image. */
   readonly packages?: readonly string[];
   /** Receives progress messages for slow steps. */
   readonly onProgress: (what: string) => void;

@@ -39,7 +39,7 @@ export function resolveClusterSpec({
 
 type Programs = Pick<MachineClusterSpec, 'pdServer' | 'tikvServer'>;
 
-/** Returns the named binaries if there are any, and otherwise those that TiUP installed. */
+/** Returns the PD and TiKV binaries that the user specified. If there are none, returns those that TiUP installed. */
 export function findPrograms(named: Programs, versions: MachinesRequest['versions']): Programs {
   const isNamed = named.pdServer !== undefined || named.tikvServer !== undefined;
   return isNamed ? resolveNamedPrograms(named) : findTiupPrograms(versions);
@@ -50,7 +50,7 @@ export const describePrograms = ({ pdServer, tikvServer }: Programs): string =>
   pdServer ? `PD real, TiKV ${tikvServer ? 'real' : 'simulated'}` : 'simulated';
 
 /**
- * Validates the named binaries and returns their absolute paths.
+ * Validates the PD and TiKV binaries that the user specified, and returns their absolute paths.
  *
  * @throws MedicError `MEDIC_USAGE` if no PD binary is given or a binary is not executable.
  */

@@ -21,14 +21,14 @@ export class ChangeQueue {
     this.#node = node;
   }
 
-  /** Runs `decide` and applies its outcome once all earlier changes have settled. */
+  /** Waits for all earlier changes to finish, then runs a route handler and applies any change that it returns. */
   runSerially(decide: () => RouteOutcome): Promise<PdResponse> {
     const turn = this.#last.then(() => this.run(decide));
     this.#last = turn.catch(() => undefined);
     return turn;
   }
 
-  /** Runs `decide` and applies its outcome immediately. Intended for reads, which change nothing. */
+  /** Runs a route handler and applies any change that it returns, without queueing. Read requests use this directly. */
   async run(decide: () => RouteOutcome): Promise<PdResponse> {
     const outcome = decide();
     return isChange(outcome) ? this.#carryOut(outcome) : outcome;

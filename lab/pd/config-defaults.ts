@@ -1,7 +1,6 @@
 /**
- * Default settings as reported by this PD release (PD: `server/config`, `pkg/schedule/config`). Booleans in the dynamic
- * sections are strings, and durations use Go's format. Settings that vary by member, cluster or timing profile are
- * omitted.
+ * Defaults of PD's `schedule` config section, in the format that PD reports: booleans are strings, and durations look
+ * like `30m0s`. Settings that vary by member, cluster or timing profile are omitted (PD: `pkg/schedule/config`).
  */
 export const SCHEDULE_DEFAULTS = {
   'max-snapshot-count': 64,

@@ -15,8 +15,8 @@ export interface Forwarder {
   /** Proxies a request to the leader and relays the response. Hangs for as long as the leader is frozen. */
   forward(forwarding: ForwardRequest): Promise<void>;
   /**
-   * Fetches the sections of the leader's config that a follower's `/config` needs. Returns `null` if the leader is
-   * unreachable.
+   * Fetches the leader's `schedule` and `replication` settings, which a follower includes in its own `/config`
+   * response. Returns `null` if the leader is unreachable.
    */
   fetchLeaderSections(leader: Member): Promise<LeaderSections | null>;
 }

@@ -20,7 +20,7 @@ export interface GroupOptions {
   readonly voters: readonly string[];
   readonly tickMs: number;
   readonly electionMs: number;
-  /** Proposal timeout. A proposal that times out is treated as lost, although it may still commit. */
+  /** How long to wait for a Raft proposal to commit before reporting failure. The proposal may still commit later. */
   readonly proposalMs: number;
   readonly storage: RaftStorage;
   readonly restored: RaftRestored;
@@ -34,7 +34,7 @@ export interface GroupOptions {
   readonly onFailure: (error: unknown) => void;
 }
 
-/** Thrown when a proposal was not seen to commit. It may have been lost, or may still be applied later. */
+/** Thrown when this member cannot confirm that a Raft proposal committed. The proposal may still be applied later. */
 export class ProposalLostError extends Error {
   override readonly name = 'ProposalLost';
 }

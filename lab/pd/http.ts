@@ -49,9 +49,9 @@ async function handle(incoming: IncomingMessage, outgoing: ServerResponse, optio
 }
 
 /**
- * Checks whether the client closed the connection after sending its request. Waits for the event loop to poll the
- * sockets again, because the close is not visible until then. Such abandoned requests must be skipped. Otherwise, a
- * member would never catch up after a stall, because each client that times out retries on a new connection.
+ * Checks whether the client has disconnected, so that its request can be skipped. After a stall, serving every
+ * abandoned request would keep the PD member from catching up with the clients' retries. Yields to the event loop
+ * first, because Node notices a closed socket only when it next polls.
  */
 async function hasClientLeft({ socket }: IncomingMessage): Promise<boolean> {
   await nextTurn();

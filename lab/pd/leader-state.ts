@@ -20,7 +20,7 @@ export interface LeaderStateOptions {
   readonly onOperator: (operator: Operator) => void;
 }
 
-/** State that exists only while a member is the leader. The next leader rebuilds it from disk. */
+/** In-memory state that a PD member holds only while it is the leader. Each new leader creates its own. */
 export class LeaderState {
   readonly ids: IdAllocator;
   readonly timestamps: TimestampAllocator;

@@ -177,7 +177,7 @@ function buildClusterIdCommand(): Command {
   return { kind: 'name-cluster', clusterId };
 }
 
-/** Builds the log line for an operator that started or ended. */
+/** Builds the log line for a PD scheduling task that started or ended. */
 function buildOperatorLogLine({ desc, brief, regionId, steps, currentStep, status, reason }: Operator): LogLine {
   return {
     level: 'INFO',

@@ -63,8 +63,8 @@ export class Leadership {
   }
 
   /**
-   * Returns the PD leader that this member reports, which is the holder of the leader key. Returns `null` if there is
-   * no key, or if the key is this member's own and is stale.
+   * Returns the name of the PD leader according to the leader key. Returns `null` if there is no key, or if the key
+   * names this member but this member has stopped serving as leader.
    */
   getReportedLeader(view: LeadershipInput): string | null {
     const holder = view.key?.member ?? null;

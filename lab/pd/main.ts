@@ -66,8 +66,7 @@ async function main(log: Log): Promise<void> {
   };
   leaveGroup = () => abandon('the member has been permanently removed from the cluster');
   const leave = (signal: string) => void stop(signal, () => member.resignLeadership());
-  // Stops without transferring leadership. If the parent process is gone, the whole lab is shutting down, so no member
-  // can take over.
+  // Stops without transferring leadership. Used when this member has been removed or the whole lab is shutting down.
   const abandon = (reason: string) => void stop(reason, async () => undefined);
   process.on('SIGTERM', leave);
   process.on('SIGINT', leave);

@@ -20,7 +20,7 @@ export interface ViewSources {
   readonly watch: RaftWatch;
   readonly reign: LeadershipController;
   readonly regions: RegionCache;
-  /** Members that are currently responding. The set is empty if no ping was sent. */
+  /** Names of the PD members that answered a ping. Empty if the current request did not need to ping them. */
   readonly reachable: ReadonlySet<string>;
 }
 

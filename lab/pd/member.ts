@@ -46,7 +46,7 @@ export interface MemberOptions {
 
 /** Number of times that PD renews its leader lease per lease period (PD: `lease.KeepAlive`). */
 const RENEWALS_PER_LEASE = 3;
-/** Timeout of a linearizable etcd read, in lease periods (PD: 10 s). */
+/** Timeout of a linearizable etcd read, as a multiple of the leader lease's duration. In a real PD, it is 10 s. */
 const READ_TIMEOUT_LEASES = 2;
 
 const nowMs = () => performance.now();
@@ -117,7 +117,7 @@ export class PdMember implements PdNode {
     return this.#watch.stage;
   }
 
-  /** Resolves once a Raft leader is known. Until then, etcd responds to no requests. */
+  /** Resolves once a Raft leader is known. Like a real PD, the simulator serves no requests before then. */
   get joined(): Promise<void> {
     return this.#watch.joined;
   }

@@ -44,7 +44,7 @@ export interface PdNode {
   handleStoreHeartbeat(storeId: number, stats: StoreStats): void;
   handleRegionHeartbeat(report: RegionReport): RegionHeartbeatResult;
   /**
-   * Starts a manually requested operator, or cancels a region's operator. Returns `refused` if the operator cannot be
+   * Starts or cancels an operator (a PD scheduling task) at a user's request. Returns `refused` if the task cannot be
    * started or there is none to cancel.
    *
    * @throws ProposalLostError if this member is not the leader or cannot reserve more IDs.

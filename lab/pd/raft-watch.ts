@@ -4,7 +4,7 @@ import type { Log } from './log.js';
 
 /** Tracks a member's progress in joining the Raft group at start-up. Also tracks changes of Raft leader. */
 export class RaftWatch {
-  /** Resolves once a Raft leader is known. Until then, etcd responds to no requests. */
+  /** Resolves once a Raft leader is known. Like a real PD, the simulator serves no requests before then. */
   readonly joined: Promise<void>;
   readonly #log: Log;
   #onJoined: () => void = () => undefined;
@@ -27,7 +27,7 @@ export class RaftWatch {
     return this.#leaderChanges;
   }
 
-  /** Updates the tracked state. Call this after every change in the group. */
+  /** Records start-up progress and any change of Raft leader. Call this after every change in the Raft group. */
   update({ raft, state }: Group): void {
     if (raft.leader === null) return;
     this.#onJoined();

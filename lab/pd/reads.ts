@@ -11,7 +11,8 @@ export interface LinearizableReadsOptions {
 }
 
 /**
- * Age at which an unanswered round of leadership confirmation is discarded. By then, any waiting reader has retried.
+ * How long the leader waits for a majority to answer a request to confirm its leadership. Older requests are discarded,
+ * because any read that was waiting has been retried by then.
  */
 const ROUND_EXPIRY_MS = 10_000;
 
@@ -117,10 +118,8 @@ export class LinearizableReads {
   }
 
   /**
-   * Checks whether this member can confirm reads. A new leader knows the commit index only after it has committed an
-   * entry in its own term. The first non-null result of `raft.readIndex()` proves that it has, and this is remembered
-   * for the rest of the term. Later reads rely on the responses in each confirmation round, not on the Raft core's
-   * lease.
+   * Checks whether this member is a leader that has committed an entry in its current term, which Raft requires for
+   * linearizable reads. One non-null `raft.readIndex()` proves this for the rest of the term.
    */
   #mayConfirm(): boolean {
     const { raft } = this.#options;

@@ -99,8 +99,8 @@ export function findRangeHoles(regions: RegionCache): [string, string][] {
 }
 
 /**
- * Measures how many of the regions have sent a heartbeat since the regions were loaded from disk. Computes this as a
- * fraction for the whole cluster and for each store, and returns the lowest fraction.
+ * Returns the fraction of regions that have sent a heartbeat since being loaded from disk. The fraction is computed for
+ * the whole cluster and for each store, and the lowest is returned.
  */
 export function getReportedRatio(regions: RegionCache): number {
   const all = regions.all();

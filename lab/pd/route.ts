@@ -45,7 +45,7 @@ export interface RouteChange {
   readonly forgottenRegions?: readonly number[];
   /** Scheduling operators to start or cancel. Only the PD leader tracks them, and it does not persist them. */
   readonly operators?: readonly OperatorRequest[];
-  /** PD's response if an operator is refused or a command fails to commit. */
+  /** Response to send if PD rejects a requested scheduling task, or if a Raft command fails to commit. */
   readonly refusedAnswer?: PdResponse;
   readonly answer: PdResponse;
   /** HTTP status of the error returned when a command fails to commit. PD uses 500 almost everywhere. */

@@ -12,8 +12,8 @@ import { observeLabHost } from '../../../subjects/shared/processes/observe-lab.j
 import { getLabControl } from '../../lab-control.js';
 
 /**
- * Opens the rate limiter lab in a folder as a subject. The lab's own clients supply the probe results, because they
- * know which rate limits should apply and can therefore check the service's responses.
+ * Connects Medic to the rate limiter lab in `dir`. The lab's own clients supply the probe results, because they know
+ * which rate limits should apply and can therefore check the service's responses.
  */
 export function openLab(dir: string, { profile, now }: Pick<OpenDeps, 'profile' | 'now'>): OpenSubject<LimiterState> {
   const lab = connectLimiter(dir);

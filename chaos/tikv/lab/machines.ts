@@ -13,8 +13,8 @@ import type { MachinesType } from '../../lab-type.js';
 import { spreadRegions } from './spread-regions.js';
 
 /**
- * Matches the names of the health checks that every sample updates. Region and scheduler checks are excluded, because
- * their data is polled rarely in a cluster that may be in production.
+ * Matches the health checks whose data is refreshed on every poll of the cluster. Region and scheduler checks are
+ * excluded, because Medic fetches their data less often to limit the load on production clusters.
  */
 const PER_SAMPLE_CHECKS = /^(store|pd|probe|clients)-/;
 

@@ -24,7 +24,7 @@ import { getLabControl } from '../../lab-control.js';
 const REGION_COUNT = 24;
 const PROBE_ATTEMPT_MS = 500;
 
-/** Opens a simulated cluster as a subject and starts its probe. */
+/** Connects Medic to a simulated TiKV cluster and starts sending probe requests to the cluster. */
 export function openLab(
   dir: string,
   { profile: name, now, isOnDemand }: Pick<OpenDeps, 'profile' | 'now' | 'isOnDemand'>,

@@ -119,7 +119,7 @@ async function adoptSettings(topology: LabTopology, settings: ClusterSpec['setti
 }
 
 /**
- * Converts a lab's sizes to command-line options for its daemon (labd). For example, `regionMib` becomes
+ * Converts a lab's size settings to command-line options for the lab daemon. For example, `regionMib` becomes
  * `--region-mib`.
  */
 const shapeOptions = (shape: LabShape): string[] =>

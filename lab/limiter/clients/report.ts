@@ -1,6 +1,6 @@
 import type { TenantCounter } from './tally.js';
 
-/** The clients' response to `GET /`, covering the last two seconds. */
+/** The load generator's response to `GET /`, covering the last two seconds. */
 export interface ClientsReport {
   readonly tenants: readonly TenantReport[];
   /** p95 latency for tenants that stay within their limits, or `null` if they made no calls. */

@@ -30,8 +30,8 @@ const redis = createSentinel({
 });
 redis.on('error', () => undefined);
 await redis.connect();
-// Adjust the row count based on how long the previous run took. The script cannot time itself, because Redis freezes
-// its clock while a script runs.
+// Scale the Lua script's workload (`rows`) so that each run blocks Redis for about the same time. The script cannot
+// time itself, because Redis freezes its clock while a script runs.
 for (let rows = 1_000_000; ; ) {
   const began = performance.now();
   const isDone = await redis.eval(REPORT_SCRIPT, { keys: [], arguments: [String(Math.round(rows))] }).then(

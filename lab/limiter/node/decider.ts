@@ -10,7 +10,7 @@ import type { LimiterCounter } from './status.js';
 export type Decision =
   | { readonly kind: 'allowed' }
   | { readonly kind: 'refused'; readonly retryMs: number }
-  /** No decision could be made. */
+  /** The call was neither allowed nor refused, for example because Redis timed out. */
   | { readonly kind: 'failed'; readonly why: string };
 
 export interface DeciderDeps {

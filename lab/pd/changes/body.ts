@@ -8,10 +8,7 @@ export type BodyParseResult<Value> =
 
 export type JsonObject = Readonly<Record<string, unknown>>;
 
-/**
- * Parses a body as a JSON object. PD decodes most bodies into Go's `map[string]any`, so type errors are detected per
- * key.
- */
+/** Parses a request body as a JSON object. As in PD, each route handler must check the types of the values itself. */
 export function parseObjectBody(body: string, goType = 'map[string]interface {}'): BodyParseResult<JsonObject> {
   const read = parseJsonBody(body);
   if (!read.ok) return read;
@@ -35,7 +32,9 @@ export function parseJsonBody(body: string): BodyParseResult<unknown> {
 }
 
 export interface TypeMismatch {
-  /** Go's name for the type received, including the number itself if it is out of range. */
+  /**
+   * The JSON type received, as named in Go's error messages, such as `string`. An invalid number includes its value.
+   */
   readonly got: string;
   readonly goType: string;
   readonly offset: number;

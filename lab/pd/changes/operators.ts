@@ -58,13 +58,13 @@ export function addOperator(view: PdView, { body }: RouteRequest): RouteOutcome 
   return { commands: [], operators: [{ kind: 'start', request: reading }], answer: CREATED, refusedAnswer: NOT_ADDED };
 }
 
-/** Handles `DELETE /operators`. Cancels all operators. */
+/** Handles `DELETE /operators`. Cancels all of PD's scheduling tasks, which PD calls operators. */
 export function removeOperators({ schedule }: PdView): RouteOutcome {
   const operators = schedule.operators.map(({ regionId }): OperatorRequest => ({ kind: 'cancel', regionId }));
   return { commands: [], operators, answer: json('All pending operators are canceled.') };
 }
 
-/** Handles `DELETE /operators/{region}`. Cancels the region's operator. */
+/** Handles `DELETE /operators/{region}`. Cancels the region's current scheduling task. */
 export function removeOperator({ schedule }: PdView, id: string): RouteOutcome {
   if (!/^\d+$/.test(id)) return json(formatStrconvError('ParseUint', id), 400);
   const regionId = Number(id);

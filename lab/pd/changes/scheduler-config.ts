@@ -14,9 +14,9 @@ const MAX_BATCH_SIZE = 10;
 const APPLIED = json('The scheduler has been applied to the store.');
 
 /**
- * Handles `POST /scheduler-config/{name}/config`. Supports `store_id` and `batch` for an evict scheduler, `store_id`
- * for a grant scheduler, `batch` for balance-leader, and `recovery-duration` (in seconds) for evict-slow-store. The
- * responses come from PD's source code, not from recordings.
+ * Handles `POST /scheduler-config/{name}/config`. Supports `store_id` and `batch` for evict-leader, `store_id` for
+ * grant-leader, `batch` for balance-leader, and `recovery-duration` (in seconds) for evict-slow-store. The responses
+ * are based on PD's source code and were not captured from a running PD.
  */
 export function configureScheduler(view: PdView, name: string, { body }: RouteRequest): RouteOutcome {
   const entry = findEnabledEntry(view.state.schedulers, name);

@@ -134,8 +134,8 @@ export function removeSchedulerStore({ state }: PdView, { name, storeId }: Sched
 }
 
 /**
- * Builds the route outcome that saves the scheduler list. If `resumed` names a scheduler, also clears that scheduler's
- * pause, so that a removed scheduler is not paused if it is added again.
+ * Builds the state change that saves the scheduler list. Also unpauses the scheduler named by `resumed`, so that a
+ * removed scheduler is not still paused if it is added again.
  */
 function buildSchedulersChange(
   schedulers: readonly SchedulerEntry[],

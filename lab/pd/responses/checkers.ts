@@ -2,7 +2,7 @@ import { getCheckerPauseKey } from '../pauses.js';
 import type { PdView } from '../view.js';
 import { json, type PdResponse } from './response.js';
 
-/** Checkers that can be paused. Only `rule` and `joint-state` do anything in the simulator. */
+/** PD's background region checkers, which can be paused by name. The simulator runs only `rule` and `joint-state`. */
 const CHECKERS = ['learner', 'replica', 'rule', 'split', 'merge', 'joint-state', 'affinity'];
 
 export const CHECKER_NOT_FOUND = json('[PD:checker:ErrCheckerNotFound]checker not found', 500);

@@ -10,8 +10,8 @@ import { listRunningSchedulers } from './schedulers.js';
 import { getStoreLimits } from './store-limits.js';
 
 /**
- * A store is counted in `store_unhealth_count` after this many disconnect timeouts without a heartbeat. The unhealthy
- * state appears only in metrics. PD hard-codes 10 min, which is 30 times its 20 s timeout.
+ * How long a store must miss heartbeats to count in the `store_unhealth_count` metric, as a multiple of the disconnect
+ * timeout. PD hard-codes 10 minutes, which is 30 times its 20-second timeout.
  */
 const UNHEALTHY_TIMEOUT_FACTOR = 30;
 /** Free-space ratio below which a store counts as low on space. Matches PD's `low-space-ratio` of 0.8. */

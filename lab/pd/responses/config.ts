@@ -19,8 +19,8 @@ export function handleGetConfig(view: PdView): PdResponse {
 }
 
 /**
- * Handles `GET /config` on a follower, which merges the leader's sections into its own settings. The follower's cluster
- * version may be stale.
+ * Handles `GET /config` on a follower, which combines the leader's `schedule` and `replication` settings with its own
+ * other settings. The follower's cluster version may be stale.
  */
 export function handleGetFollowerConfig(view: PdView, sections: LeaderSections): PdResponse {
   return json(buildConfig(view, sections, view.knownClusterVersion));

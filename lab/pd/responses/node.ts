@@ -12,7 +12,7 @@ export function handleGetStatus(view: PdView): PdResponse {
   });
 }
 
-/** Handles `GET /version`. The build fields in the response are empty. Their actual values are in `/status`. */
+/** Handles `GET /version`. Leaves the build time and Git hash empty; `GET /status` reports them. */
 export function handleGetVersion(): PdResponse {
   return json({ version: BUILD.version, build_time: '', hash: '', branch: '' });
 }

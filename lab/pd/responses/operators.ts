@@ -12,8 +12,8 @@ import { formatStrconvError, json, type PdResponse } from './response.js';
 export const OPERATOR_NOT_FOUND = json('[PD:operator:ErrOperatorNotFound]operator not found', 500);
 
 /**
- * Supported values of `?kind=`. The simulator has no waiting operators, because an operator that cannot start is
- * dropped and created again later.
+ * Supported values of `GET /operators?kind=`. `waiting` is missing because the simulator never queues a scheduling
+ * task: one that cannot start is dropped and created again later.
  */
 const KINDS: readonly string[] = ['admin', 'leader', 'region'] satisfies OperatorKind[];
 
@@ -26,7 +26,7 @@ export function handleGetOperators({ schedule, process }: PdView, query: URLSear
   return json(found.map((each) => formatOperator(each, getProcessStartNs(process))));
 }
 
-/** Handles `GET /operators/{region}`. Returns the running operator, or otherwise the last one that finished. */
+/** Handles `GET /operators/{region}`. Returns the region's running scheduling task or, if none, its last one. */
 export function handleGetOperator({ schedule, process }: PdView, id: string): PdResponse {
   if (!/^\d+$/.test(id)) return json(formatStrconvError('ParseUint', id), 400);
   const ofRegion = ({ regionId }: Operator) => regionId === Number(id);
@@ -34,9 +34,7 @@ export function handleGetOperator({ schedule, process }: PdView, id: string): Pd
   return found === undefined ? OPERATOR_NOT_FOUND : json(formatOperatorStatus(found, getProcessStartNs(process)));
 }
 
-/**
- * Handles `GET /operators/records[?from=]`. Returns the retained operators that finished since `from` (Unix seconds).
- */
+/** Handles `GET /operators/records[?from=]`. Lists recent scheduling tasks that ended since `from` (Unix seconds). */
 export function handleGetOperatorRecords({ schedule, process }: PdView, query: URLSearchParams): PdResponse {
   const from = query.get('from') ?? '';
   if (from !== '' && !/^[-+]?\d+$/.test(from)) return json(formatStrconvError('ParseInt', from), 400);

@@ -9,7 +9,7 @@ import { json, type PdResponse } from './response.js';
 /** Go's zero time in Unix seconds, used when no start time is requested. */
 const GO_ZERO_TIME = -62_135_596_800;
 
-/** Handles `GET /trend`. Returns the stores with sizes in plain bytes. The operator history is always empty. */
+/** Handles `GET /trend`. Lists the stores with their sizes in bytes. The scheduling history is always empty. */
 export function handleGetTrend(view: PdView): PdResponse {
   const living = Object.values(view.state.stores).filter(({ state }) => state !== 'Tombstone');
   return json({

@@ -19,8 +19,8 @@ interface TsoRequest {
 }
 
 /**
- * Records which store a heartbeat stream belongs to. PD renews the record when a heartbeat arrives and the record is at
- * least a minute old.
+ * The store that owns a heartbeat stream, and when the stream was last registered for that store. PD registers the
+ * stream again on the first heartbeat after a minute has passed.
  */
 interface Binding {
   readonly storeId: number;

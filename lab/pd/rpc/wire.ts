@@ -2,8 +2,8 @@ import type { NodeState, Peer, PeerRole, Region, RegionReport, StoreMeta, StoreS
 import type { StoreCommand } from '../schedule/store-command.js';
 
 /**
- * Messages of `pdpb.proto` as decoded by proto-loader with `keepCase` and `longs: String`. 64-bit numbers are strings,
- * missing messages are `null`, and keys are buffers.
+ * A peer as decoded from `pdpb.proto`. In all `Wire` types, 64-bit numbers are strings, missing messages are `null`,
+ * and keys are buffers.
  */
 export interface WirePeer {
   readonly id: string;

@@ -3,10 +3,7 @@ import { normaliseKinds } from './kind.js';
 import type { OperatorDraft } from './operator.js';
 import { findPeerOnStore, isInJointState, type PeerRef, type Step } from './step.js';
 
-/**
- * Fields that the caller supplies for every proposed operator (draft). The builder functions derive the other fields
- * from the operation.
- */
+/** Fields that the caller must supply when proposing a scheduling task. The functions below add the task's steps. */
 export type DraftBase = Pick<OperatorDraft, 'desc' | 'kinds' | 'report' | 'priority'>;
 
 /**

@@ -30,7 +30,7 @@ type Settings = Readonly<Record<string, SettingValue>>;
 
 const GIB = 2 ** 30;
 /**
- * A store with fewer regions than this is low on space only if it has no more than `MIN_FREE_BYTES` bytes free (PD:
+ * A store with fewer regions than this never counts as low on space while it has more than `MIN_FREE_BYTES` free (PD:
  * `initialMinSpace`).
  */
 const SMALL_STORE_REGION_COUNT = 100;

@@ -40,7 +40,7 @@ export function checkPeerSource(store: StoreSnapshot, { survey, limits }: PeerFi
   return hasTooManySnapshots(store, survey) ? 'StoreSnapshotThrottled' : null;
 }
 
-/** Checks whether the store may receive a peer, ignoring temporary conditions. */
+/** Checks whether the store may receive a peer, ignoring temporary problems such as being busy or disconnected. */
 export function checkLongTermPeerTarget(store: StoreSnapshot, survey: ClusterSnapshot): FilterReason | null {
   if (store.meta.state !== 'Up') return 'StoreRemoving';
   if (store.hearing === 'down') return 'StoreDown';

@@ -4,8 +4,8 @@ import type { Operator, OperatorDraft } from './operator.js';
 import { isFinished, type Step } from './step.js';
 
 /**
- * Change in a store's leader count and data size that running operators have yet to make (PD:
- * `operator.StoreInfluence`). Sizes are in MiB.
+ * Expected change in a store's leader count and data size once PD's running scheduling tasks finish (PD:
+ * `operator.StoreInfluence`).
  */
 export interface Influence {
   readonly leaders: number;
@@ -14,7 +14,7 @@ export interface Influence {
 
 const NO_INFLUENCE: Influence = { leaders: 0, sizeMib: 0 };
 
-/** Expected effect of all unfinished operator steps on each store's leader count and data size. */
+/** Tracks how PD's unfinished scheduling tasks will change each store's leader count and data size. */
 export class Influences {
   readonly #byStore = new Map<number, Influence>();
 
@@ -22,7 +22,7 @@ export class Influences {
     return this.#byStore.get(storeId) ?? NO_INFLUENCE;
   }
 
-  /** Adds the expected effect of an operator's unfinished steps. */
+  /** Adds the changes in leader count and data size that a scheduling task's remaining steps will make. */
   addOperator({ steps, currentStep }: Operator, report: RegionReport): void {
     for (const step of steps.slice(currentStep)) if (!isFinished(step, report)) this.#addStep(step, report);
   }

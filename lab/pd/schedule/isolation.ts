@@ -30,7 +30,7 @@ export function computeDistinctScore(
   return levels.reduce((sum, level) => sum + REPLICA_BASE_SCORE ** (labels.length - level - 1), 0);
 }
 
-/** Scores how isolated the stores are from each other. */
+/** Scores how well the stores are spread across locations, such as zones and racks. Higher is better. */
 export function computeIsolationScore(labels: readonly string[], stores: readonly StoreSnapshot[]): number {
   return stores.reduce((sum, store, index) => sum + computeDistinctScore(labels, store, stores.slice(0, index)), 0);
 }

@@ -10,14 +10,14 @@ export function encodeKinds(kinds: readonly OperatorKind[]): number {
   return kinds.reduce((sum, kind) => sum + KIND_BITS[kind], 0);
 }
 
-/** Returns the kinds without duplicates, in PD's order. */
+/** Removes duplicates from a scheduling task's categories and sorts them as PD does: admin, replica, region, leader. */
 export function normaliseKinds(kinds: readonly OperatorKind[]): readonly OperatorKind[] {
   return (Object.keys(KIND_BITS) as OperatorKind[]).filter((kind) => kinds.includes(kind));
 }
 
 /**
- * Returns the kind that determines which schedule limit an operator counts against. This is the first of the operator's
- * kinds in PD's order (PD: `Operator.SchedulerKind`).
+ * Returns the category whose concurrency limit, such as `leader-schedule-limit`, applies to a scheduling task. If the
+ * task has several categories, the first in `KIND_BITS` wins (PD: `Operator.SchedulerKind`).
  */
 export function getSchedulerKind(kinds: readonly OperatorKind[]): OperatorKind {
   return normaliseKinds(kinds)[0] ?? 'region';

@@ -5,14 +5,14 @@ import type { OperatorDraft } from './operator.js';
 import { selectNextLeader } from './placement.js';
 import type { SchedulingRound } from './scheduler.js';
 
-/** A manual operator request made with `POST /operators`. */
+/** A scheduling task that a user requests with `POST /operators`. */
 export type ManualOperatorRequest =
   | { readonly kind: 'transfer-leader'; readonly regionId: number; readonly to: number }
   | { readonly kind: 'add-peer'; readonly regionId: number; readonly to: number; readonly role: 'Voter' | 'Learner' }
   | { readonly kind: 'remove-peer'; readonly regionId: number; readonly from: number }
   | { readonly kind: 'move-peer'; readonly regionId: number; readonly from: number; readonly to: number };
 
-/** A manual request to start or cancel an operator. */
+/** A user's request to start or cancel a PD scheduling task. */
 export type OperatorRequest =
   | { readonly kind: 'start'; readonly request: ManualOperatorRequest }
   | { readonly kind: 'cancel'; readonly regionId: number };

@@ -3,7 +3,7 @@ import type { OperatorKind } from './kind.js';
 import { getConfVerIncrease, isFinished, type Step } from './step.js';
 import { stepTimeoutMs } from './times.js';
 
-/** A proposed operator for one region, created by a scheduler, a checker or a user. */
+/** A proposed operator (a PD scheduling task) for one region, created by a scheduler, a region checker or a user. */
 export interface OperatorDraft {
   /** PD's name for the origin of the operator, such as `balance-leader-scheduler` or `admin-move-peer`. */
   readonly desc: string;
@@ -110,8 +110,8 @@ export function getCurrentStep({ steps, currentStep }: Operator): Step | undefin
 }
 
 /**
- * Checks whether something other than this operator changed the region. That is the case if the epoch's `version`
- * changed. It is also the case if `conf_ver` grew by more than the operator's finished and current steps account for.
+ * Checks whether something other than this scheduling task changed the region: either the epoch's `version` changed, or
+ * `conf_ver` grew by more than the task's own steps account for.
  */
 export function isOperatorStale(operator: Operator, report: RegionReport): boolean {
   const { confVer, version } = report.region.epoch;

@@ -67,7 +67,7 @@ export class OperatorController {
     return this.#running.has(regionId);
   }
 
-  /** Returns the number of running operators that count against the schedule limit of this kind. */
+  /** Counts the running scheduling tasks of one kind, for comparison with a limit such as `leader-schedule-limit`. */
   count(kind: OperatorKind): number {
     return this.running.filter(({ kinds }) => getSchedulerKind(kinds) === kind).length;
   }

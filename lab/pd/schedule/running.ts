@@ -16,7 +16,10 @@ export const BALANCE_BATCH = 4;
 export interface RunningScheduler {
   readonly name: string;
   readonly counts: 'leader' | 'region';
-  /** Backoff mode. Balance schedulers back off for as long as they find no imbalance. */
+  /**
+   * With `when-idle`, the scheduler runs less and less often while it finds no work. With `never`, it does not back
+   * off.
+   */
   readonly rests: 'never' | 'when-idle';
   readonly run: Scheduler;
 }

@@ -2,7 +2,7 @@ import type { Operator } from './operator.js';
 
 /** The scheduling state exposed by the API. */
 export interface ScheduleView {
-  /** True if the PD leader knows enough about its regions to schedule. */
+  /** True once the PD leader has finished waiting for initial region heartbeats and can start scheduling. */
   readonly prepared: boolean;
   readonly operators: readonly Operator[];
   /** Recently ended operators, oldest first. */

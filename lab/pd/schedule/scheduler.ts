@@ -7,12 +7,12 @@ import type { OperatorDraft } from './operator.js';
 /** The inputs and resources available to a scheduler or checker in one round. */
 export interface SchedulingRound {
   readonly survey: ClusterSnapshot;
-  /** Changes to each store that the running operators and this round's proposed operators have yet to make. */
+  /** Expected changes in each store's leader count and data size from running and newly proposed scheduling tasks. */
   readonly influences: Influences;
   readonly limits: StoreLimits;
   /** Returns the store's leader count from the previous round. */
   readonly previousLeaderCount: (storeId: number) => number;
-  /** Checks whether the region has an operator. */
+  /** Checks whether the region already has a scheduling task. */
   readonly isBusy: (regionId: number) => boolean;
   /**
    * Returns an ID for a new peer, or `null` during the few milliseconds that it takes to reserve a new block of IDs.
@@ -30,7 +30,7 @@ export function isHealthy({ pendingPeers, downPeers }: RegionReport): boolean {
   return pendingPeers.length === 0 && downPeers.length === 0;
 }
 
-/** Returns the regions that have no scheduling operator. The list is shuffled, because PD picks regions at random. */
+/** Returns the regions that have a leader and no scheduling task, shuffled because PD picks regions at random. */
 export function listIdleRegions({ survey, isBusy, random }: SchedulingRound): RegionReport[] {
   const idle = survey.reports.filter(({ region, leader }) => leader !== null && !isBusy(region.id));
   return idle

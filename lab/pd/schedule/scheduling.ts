@@ -254,9 +254,8 @@ function isAlive(survey: ClusterSnapshot, storeId: number): boolean {
 }
 
 /**
- * Checks whether enough regions have reported for the PD leader to start scheduling. After `coldStartMs`, it schedules
- * regardless. A key range with no known region also delays scheduling. Such ranges occur in a new lab, where all
- * regions exist from the start and report one by one.
+ * Checks whether a new PD leader can start scheduling. It waits until enough regions have sent a heartbeat and the
+ * known regions cover the whole key space, but no longer than `coldStartMs`.
  */
 export function isReadyToSchedule(
   regions: RegionCache,

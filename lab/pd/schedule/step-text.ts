@@ -1,6 +1,6 @@
 import type { PeerRef, Step } from './step.js';
 
-/** Formats a step as PD does. */
+/** Formats one step of a scheduling task, such as a leader transfer, with PD's wording. */
 export function formatStep(step: Step): string {
   switch (step.kind) {
     case 'transfer-leader':

@@ -2,8 +2,7 @@ import type { ClusterTimes } from '../../../subjects/tikv/profiles.js';
 import { listChangedPeers, type Step } from './step.js';
 
 /**
- * PD's tick interval in the `real` timing profile. Durations that a profile does not define are scaled by the ratio of
- * that profile's tick interval to this value.
+ * Raft tick interval of a real PD. If the lab runs with a shorter tick, PD's scheduling intervals shrink in proportion.
  */
 const REAL_TICK_MS = 500;
 

@@ -6,8 +6,8 @@ import type { SchedulingRound } from '../scheduler.js';
 import { isInJointState } from '../step.js';
 
 /**
- * Proposes an operator that takes a region out of joint consensus, if no running operator is completing the membership
- * change (PD: `joint_state_checker.go`).
+ * Proposes a scheduling task that finishes an abandoned Raft membership change, taking the region out of joint
+ * consensus (PD: `joint_state_checker.go`).
  */
 export function checkJointState(round: SchedulingRound, report: RegionReport): OperatorDraft | null {
   if (!isInJointState(report)) return null;

@@ -44,7 +44,7 @@ function removeOrphan(round: SchedulingRound, { report, fit }: RegionFitContext)
   );
 }
 
-/** Replaces a down peer with a learner that an earlier operator left behind, instead of adding a new peer. */
+/** Replaces a down peer with a spare learner from an unfinished replica move, instead of adding a new peer. */
 function replaceByOrphan(round: SchedulingRound, { report, fit }: RegionFitContext): OperatorDraft | null {
   const learner = fit.orphans.find((peer) => peer.role === 'Learner' && !isDownOrPending(report, peer));
   const down = findDownPeer(round, { report, fit });

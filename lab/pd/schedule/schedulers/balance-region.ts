@@ -11,8 +11,8 @@ import { isInJointState } from '../step.js';
 /** The scheduler's name in PD. */
 export const BALANCE_REGION = 'balance-region-scheduler';
 /**
- * Factor by which the size of unfinished peer moves is multiplied when deciding whether to move another peer (PD:
- * `influenceAmp`).
+ * Multiplier for the size of replica moves in progress when comparing stores. A high value discourages another move
+ * until those finish (PD: `influenceAmp`).
  */
 const INFLUENCE_AMPLIFICATION = 100;
 /**

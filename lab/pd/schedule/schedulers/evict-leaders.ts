@@ -8,7 +8,7 @@ export interface Eviction {
   /** Name of the scheduler that requests the eviction. */
   readonly desc: string;
   readonly storeIds: readonly number[];
-  /** Batch size, in leaders. */
+  /** The scheduler's `batch` setting. Each round proposes at most `batch + 1` leader transfers. */
   readonly batch: number;
 }
 
