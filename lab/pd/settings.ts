@@ -14,8 +14,8 @@ const KEYS_PER_MIB = 10_000;
 export type SectionName = 'schedule' | 'replication' | 'pd-server' | 'log';
 
 /**
- * PD's default settings for each section. The timing profile overrides `max-store-down-time`. See {@link
- * getSectionSettings}.
+ * PD's default settings for each section. {@link getSectionSettings} replaces `max-store-down-time` with the simulated
+ * cluster's own timeout.
  */
 export const SECTIONS: Readonly<Record<SectionName, Readonly<Record<string, SettingValue>>>> = {
   schedule: { ...SCHEDULE_DEFAULTS, 'max-store-down-time': '30m0s', 'halt-scheduling': 'false' },
@@ -24,7 +24,7 @@ export const SECTIONS: Readonly<Record<SectionName, Readonly<Record<string, Sett
   log: { level: 'info' },
 };
 
-/** Returns a section as `/config` shows it, merging the defaults, the profile's timings and explicitly set values. */
+/** Returns a section as `/config` shows it: this cluster's defaults, overridden by any explicitly set values. */
 export function getSectionSettings(
   view: Pick<PdView, 'times' | 'state'>,
   section: SectionName,

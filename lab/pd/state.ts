@@ -26,11 +26,11 @@ export interface PdState {
    */
   readonly bootstrappedAtNs: string | null;
   readonly stores: Readonly<Record<string, StoreMeta>>;
-  /** The lowest version among the stores. `0.0.0` until the first PutStore. */
+  /** The lowest version among the stores, or `0.0.0` until the first store registers. */
   readonly clusterVersion: string;
   /** Exclusive upper bound of all allocated timestamps, in Unix milliseconds. */
   readonly tsoEndMs: number;
-  /** Store limits, keyed by store ID. A store with no entry uses PD's defaults. */
+  /** Rate limits for adding and removing replicas, keyed by store ID. A store with no entry uses PD's defaults. */
   readonly limits: Readonly<Record<string, StoreLimit>>;
   readonly weights: Readonly<Record<string, StoreWeight>>;
   /**
@@ -107,7 +107,7 @@ export const EMPTY_STATE: PdState = {
   removedMembers: [],
 };
 
-/** PD's default store limit. */
+/** PD's default limit on the number of replicas added to or removed from one store per minute. */
 export const DEFAULT_LIMIT: StoreLimit = { 'add-peer': 15, 'remove-peer': 15 };
 export const DEFAULT_WEIGHT: StoreWeight = { leader: 1, region: 1 };
 

@@ -32,7 +32,6 @@ export function computeStoreTotals(regions: RegionCache, storeId: number): Store
   };
 }
 
-/** Sums a value over regions. */
 export function sum(reports: readonly RegionReport[], getValue: (report: RegionReport) => number): number {
   return reports.reduce((total, report) => total + getValue(report), 0);
 }

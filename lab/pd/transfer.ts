@@ -13,8 +13,7 @@ export interface TransferOptions {
 
 /**
  * Transfers Raft leadership. PD leadership then moves to the same member. Like etcd, this function checks for
- * completion once per tick. The response therefore takes one tick (0.5 s in the `real` timing profile), even though the
- * transfer is faster.
+ * completion once per Raft tick (0.5 s in a real PD), so even a fast transfer takes one tick to be confirmed.
  */
 export async function transferLeadership({ group, times, to }: TransferOptions): Promise<TransferOutcome> {
   const { raft } = group;

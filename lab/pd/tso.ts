@@ -22,10 +22,7 @@ export interface TimestampAllocatorOptions {
   readonly nowMs: () => number;
 }
 
-/**
- * A PD timestamp, consisting of Unix milliseconds and a logical counter within that millisecond. A batch is represented
- * by its last timestamp.
- */
+/** A PD timestamp: Unix milliseconds plus a counter that orders timestamps within that millisecond. */
 export interface Timestamp {
   readonly physical: number;
   readonly logical: number;

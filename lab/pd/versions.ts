@@ -16,7 +16,7 @@ export function findLowestVersion(versions: readonly string[]): string | undefin
   return sortVersions(versions)[0]?.join('.');
 }
 
-/** Checks whether a store may join. PD requires its major.minor version to be at least that of the cluster. */
+/** Checks whether a store may join. The store's major.minor version must be at least the cluster's. */
 export function isCompatible(store: string, cluster: string): boolean {
   const [storeParts, clusterParts] = [parseVersion(store), parseVersion(cluster)];
   if (storeParts === null || clusterParts === null) return false;

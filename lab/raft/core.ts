@@ -62,9 +62,9 @@ export class Core {
   elapsed = 0;
   timeout = 0;
   /**
-   * Ticks since this member last responded to a leader. While this is below `electionTicks`, the member refuses to vote
-   * in any term, because the leader's lease assumes that no other leader can be elected during that time. The value is
-   * not persisted, so after a restart it counts from start-up.
+   * Ticks since this member last heard from a leader. While this is below `electionTicks`, the member votes only in a
+   * leadership transfer, because the leader's lease assumes that no other leader can be elected. The count is not
+   * persisted, so it starts again after a restart.
    */
   sinceLeader: number;
   /** Votes received in the election or pre-vote that this member is currently running. */
@@ -79,8 +79,8 @@ export class Core {
    */
   readsFrom = 0;
   /**
-   * Log index that must be applied before another membership change is accepted, because the log up to this index may
-   * contain an earlier change. Used only by a leader.
+   * Highest log index that may hold a pending membership change. The leader refuses new membership changes until it has
+   * applied this index.
    */
   changesFrom = 0;
   transfer: Transfer | null = null;

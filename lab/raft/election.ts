@@ -91,10 +91,8 @@ export function onVoteReply(core: Core, { from, granted }: VoteReply): void {
  * Starts the election for a leadership transfer, but only if this member's log still ends where the leader's log ended
  * when the request was sent.
  *
- * This check guards against a request that arrives after the leader has abandoned the transfer. After abandoning a
- * transfer, the leader appends a no-op entry before it trusts its lease again. If this member has received that entry,
- * the check fails and no election starts. Otherwise, this member loses the election, because its log is shorter than
- * the voters' logs.
+ * This check makes a late request harmless. A leader that abandons a transfer commits a no-op entry before it trusts
+ * its lease again. A member with that entry fails the check, and a member without it cannot win the election.
  */
 export function onTimeoutNow(core: Core, { from, lastIndex }: TimeoutNow): void {
   if (core.role !== 'follower' || core.leader !== from || core.log.lastIndex !== lastIndex) return;

@@ -2,8 +2,8 @@ import type { Message } from './messages.js';
 import type { Entry, HardState, IndexedMembership, Membership, MembershipChange, NodeId, Snapshot } from './types.js';
 
 /*
- * Inputs and outputs of the Raft core. The core has no side effects. The code that embeds it, called the adapter, owns
- * the clock, disk, network and state machine.
+ * Inputs and outputs of the Raft algorithm, which has no side effects. The caller provides the clock, disk, network and
+ * state machine.
  */
 
 export interface RaftOptions {
@@ -109,8 +109,8 @@ export interface PeerProgress {
 }
 
 /**
- * Result of a proposal. `leader` is `null` if there is no leader or a transfer is in progress, in which case the caller
- * should retry later.
+ * Result of proposing a log entry. On failure, `leader` names the member to ask instead. If `leader` is `null`, retry
+ * later: no leader is known, or a leadership transfer is in progress.
  */
 export type ProposeResult = { ok: true; index: number; term: number } | { ok: false; leader: NodeId | null };
 

@@ -36,7 +36,7 @@ export function getMemberRole({ voters, outgoing, learners, learnersNext }: Memb
   return learners?.includes(id) ? 'learner' : null;
 }
 
-/** Returns all members that receive the log. */
+/** Returns the IDs of all voters and learners, including voters that are being removed. */
 export function listMembers({ voters, outgoing = [], learners = [] }: Membership): NodeId[] {
   return [...new Set([...voters, ...outgoing, ...learners])];
 }

@@ -20,10 +20,7 @@ export function proposeChange(core: Core, { steps, data }: MembershipChange): Ch
   return { ok: true, index: core.changesFrom, term };
 }
 
-/**
- * Returns the configuration that results from each membership change in `committed`. Throws on a change that no leader
- * could have proposed.
- */
+/** Returns the configuration that results from each membership change in `committed`. Throws if a change is invalid. */
 export function listMembershipChanges(core: Core, committed: readonly Entry[]): IndexedMembership[] {
   const changes: IndexedMembership[] = [];
   let { membership } = core.electorate;

@@ -31,8 +31,8 @@ export function sendAppends(core: Core): void {
 }
 
 /**
- * Commits entries that are durable on a majority of voters. A joint configuration needs a majority of both the old and
- * the new voters. Only entries from the current term are committed by counting replicas (Raft, section 5.4.2).
+ * Commits the log up to the last entry that a majority of voters has on disk, provided that this entry is from the
+ * current term (Raft, section 5.4.2). A joint configuration needs a majority of both the old and the new voters.
  */
 export function advanceCommit(core: Core): void {
   const { durable } = core.log;

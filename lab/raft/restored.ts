@@ -1,10 +1,7 @@
 import type { Ready } from './member.js';
 import type { RaftRestored } from './types.js';
 
-/**
- * The part of a batch of work (`Ready`) that is written to disk. The code that creates a new cluster's initial regions
- * may construct this value directly.
- */
+/** The Raft state changes that must be written to disk. */
 export type Persistable = Pick<Ready, 'hardState' | 'entries' | 'snapshot' | 'compacted'>;
 
 /**

@@ -13,10 +13,7 @@ const MAGIC = Buffer.from('RAFTWAL1');
 const TMPFS = 0x01021994;
 const DEFAULT_COMPACT_AT_BYTES = 4 * 1024 * 1024;
 
-/**
- * One Raft group's part of a batched write. The code that creates a new cluster's initial regions may construct one
- * directly.
- */
+/** One Raft group's part of a batched write to disk. */
 export interface GroupWrite {
   /** The caller's name for the Raft group, such as a region ID. */
   group: string;

@@ -28,9 +28,9 @@ export interface ChangeStep {
 }
 
 /**
- * A membership change. A single step is applied directly. Several steps put the group into a joint configuration, in
- * which both the old and the new voters must agree. That configuration never ends automatically: a further change with
- * no steps ends it. This matches what TiKV proposes (raft-rs: `ConfChangeV2` with an explicit transition).
+ * A request to change a Raft group's members (raft-rs: `ConfChangeV2`). A single step is applied directly. Several
+ * steps start a joint configuration, which needs a majority of both the old and the new voters. To end the joint
+ * configuration, propose a change with no steps.
  */
 export interface MembershipChange {
   steps: ChangeStep[];

@@ -2,10 +2,7 @@ import { crc32 } from 'node:zlib';
 
 const HEADER_BYTES = 8;
 
-/**
- * The complete frames at the start of a file, and the offset at which they end. Anything after that offset was never
- * synced.
- */
+/** The valid records at the start of a log file, and the byte offset at which they end. */
 export interface DecodedFrames {
   payloads: string[];
   validBytes: number;

@@ -119,7 +119,7 @@ function isExecutable(file: string): boolean {
   }
 }
 
-/** Downloads Redis into `folder` using `downloadFromConda`. */
+/** Downloads Redis from conda-forge into `folder`. */
 async function downloadRedis(folder: string): Promise<void> {
   const platform = `${process.platform}-${process.arch}`;
   const archives = ARCHIVES[platform];

@@ -18,8 +18,8 @@ export interface StoreArgs {
   /** Client URLs of all PD members. */
   readonly pd: readonly string[];
   /**
-   * The timing profile, with its peer-down timeout overridden by `--max-peer-down-ms`. That timeout cannot be changed
-   * later (TiKV: `raftstore.max-peer-down-duration`).
+   * The cluster's timeouts and intervals. `--max-peer-down-ms` overrides how long a replica may be unresponsive before
+   * it is reported as down (TiKV: `raftstore.max-peer-down-duration`).
    */
   readonly profile: Profile;
   readonly seeds: readonly SeedStore[];

@@ -25,8 +25,8 @@ export interface Failure {
 }
 
 /**
- * Result of a request, including its failed attempts. `gave-up` does not guarantee that a write was not applied, and a
- * retry may repeat a write that an earlier attempt already made.
+ * Result of a request, including its failed attempts. A write may have been applied even if the result is `gave-up`.
+ * Because of retries, a write may also be applied more than once.
  */
 export type RequestResult<T> =
   /** A successful request. `address` is the store that served it. */

@@ -21,11 +21,11 @@ export interface Contacts {
   silentMs(peerId: number): number;
   /** Returns the milliseconds since the last message from a leader. */
   leaderlessMs(): number;
-  /** Records that this peer is the leader. */
+  /** Resets `leaderlessMs()` to zero. Called while this peer is itself the leader. */
   recordOwnLeadership(): void;
   /**
-   * Store IDs of the peers that this peer has learned of through messages, keyed by peer ID. Some may be absent from
-   * every membership configuration that this peer knows.
+   * Maps peer IDs to store IDs, as learned from messages. May include peers that are not in this peer's copy of the
+   * region's member list.
    */
   readonly places: ReadonlyMap<string, number>;
 }
@@ -57,8 +57,8 @@ export function createContacts(monotonicMs: () => number): Contacts {
 }
 
 /**
- * Checks whether the message is of a type that only a leader sends. A leader sends such messages to a peer only after
- * it has applied a membership configuration that includes that peer.
+ * Checks whether the message is of a type that only a leader sends. Receiving one shows that the leader considers the
+ * receiver a member of the region.
  */
 export function isLeaderMessage({ type }: PeerMessage): boolean {
   return type === 'append' || type === 'heartbeat' || type === 'snapshot';

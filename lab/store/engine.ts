@@ -30,7 +30,7 @@ export interface EngineOptions {
   readonly metrics: StoreMetrics;
   /** Called when a region led by this store may have changes to report to PD. */
   readonly onChange: () => void;
-  /** Called when a region led by this store has a change that PD is waiting for. */
+  /** Called when the membership of a region led by this store changes, so that PD can be notified promptly. */
   readonly onMembershipChange: () => void;
   /** Called when a peer has not heard from a leader for a long time. */
   readonly onLeaderMissing: (region: RegionPeer) => void;

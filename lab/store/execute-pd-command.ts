@@ -21,8 +21,8 @@ export interface ExecutePdCommandOptions {
 }
 
 /**
- * Executes a PD operator step. The step is dropped if this store is not the region's leader or PD's view of the region
- * is stale. PD learns the current state from the next heartbeat.
+ * Executes a scheduling command from PD, such as a leader transfer. Refuses the command if this store is not the
+ * region's leader or PD's view of the region is stale.
  */
 export function executePdCommand({ region, order, isReachable }: ExecutePdCommandOptions): PdCommandResult {
   if (!region?.isInitialized) return refuse('region not found');

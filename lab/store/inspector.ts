@@ -15,7 +15,7 @@ export interface InspectorOptions {
 
 /** Periodically measures the latency of the other stores and whether this process's own timers fire on time. */
 export interface Inspector {
-  /** Returns this store's own slow score, from 1 to 100. */
+  /** Returns this store's own slow score, from 1 (healthy) to 100 (slowest). */
   slowScore(): number;
   /**
    * Returns the slow scores of the other stores, as measured by this store. Healthy scores (1) are omitted, because PD
@@ -30,10 +30,9 @@ export interface Inspector {
 }
 
 /**
- * The store's own slow score is evaluated every ten seconds and recovers from 100 to 1 in five minutes, matching
- * recordings of a real TiKV. These times are not shortened in the `fast` timing profile, because CPU stalls on a busy
- * machine do not get shorter either. With shorter times, such stalls could raise the score to 100, at which PD evicts
- * the store's leaders.
+ * Timing of the store's slow score, which ranges from 1 (healthy) to 100 (PD evicts the store's leaders). As in a real
+ * TiKV, the score is updated every ten seconds and takes five minutes to recover fully. A sped-up lab keeps these
+ * times, so that brief CPU stalls on a busy machine do not trigger an eviction.
  */
 const STORE_ROUND_MS = 10_000;
 const STORE_RECOVERY_MS = 300_000;
@@ -63,8 +62,8 @@ interface Probe {
 }
 
 /**
- * Creates an inspector, which measures slow scores. It has no timer of its own. Instead, its probes are sent together
- * with the Raft heartbeats, so that stores do not have to wake up separately for each probe.
+ * Creates a monitor that scores how slow this store and its connections to other stores are. It has no timer: the
+ * caller sends its probes together with the Raft heartbeats, which saves wake-ups.
  */
 export function createInspector(options: InspectorOptions): Inspector {
   const { metrics, monotonicMs, times } = options;

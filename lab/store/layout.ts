@@ -1,7 +1,4 @@
-/**
- * The location of a replica. IDs come from PD, so they are unique in the cluster, increasing, and far below 2^53 in a
- * lab.
- */
+/** A replica's ID and the store that holds it. IDs in the lab stay far below 2^53, so they fit in a `number`. */
 export interface PeerLocation {
   readonly id: number;
   readonly storeId: number;

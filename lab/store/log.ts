@@ -3,7 +3,7 @@ export type LogFields = Readonly<Record<string, string | number | boolean | null
 
 /** A logger that uses TiKV's format, because people and agents read these logs as they would TiKV's. */
 export interface Log {
-  /** `source` is the file that TiKV would name for such an event, e.g. `raft.rs`. */
+  /** Logs at INFO level. `source` is the TiKV source file to show in the log line, such as `raft.rs`. */
   info(source: string, message: string, fields?: LogFields): void;
   warn(source: string, message: string, fields?: LogFields): void;
   fatal(source: string, message: string, fields?: LogFields): void;

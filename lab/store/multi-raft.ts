@@ -59,7 +59,7 @@ export interface MultiRaft {
    * transfers leadership to the intended peer. The preference is not enforced after that.
    */
   runInitialElections(firstLeaders: ReadonlyMap<number, number>): void;
-  /** Executes one step of a PD operator. A step that cannot be executed is logged and dropped. */
+  /** Executes a scheduling command from PD, such as a leader transfer. A refused command is logged and dropped. */
   executeOperatorStep(order: PdCommand): void;
   /**
    * Destroys this store's peer of the region, provided that the peer's ID is still `peerId`. The region continues
@@ -233,9 +233,8 @@ export function createMultiRaft(options: MultiRaftOptions): MultiRaft {
     reportUnreachable(storeId) {
       for (const region of table.all) {
         const peer = String(region.meta.peers.find((candidate) => candidate.storeId === storeId)?.id);
-        // Report a peer as unreachable only if the leader is streaming entries to it. If the leader is still probing
-        // the peer's log, each report would resend the probe, causing an endless loop. A lost probe is retried after
-        // the next heartbeat response anyway.
+        // Report a peer as unreachable only if the leader is streaming entries to it. While the leader is still finding
+        // out which entries the peer has, each report would trigger another failing message, in an endless loop.
         if (region.node.progress().get(peer)?.state === 'replicate') region.node.reportUnreachable(peer);
       }
     },

@@ -4,14 +4,14 @@ import type { PeerChange } from './region-change.js';
 
 interface PdCommandTarget {
   readonly regionId: number;
-  /** The region epoch as PD last saw it. */
+  /** The version of the region's member list, as PD last saw it. */
   readonly confVer: number;
   readonly version: number;
   /** Peer ID of the leader according to PD. */
   readonly leader: number;
 }
 
-/** One step of a PD operator, as received on the region heartbeat stream. */
+/** A scheduling command from PD, as received on the region heartbeat stream. */
 export type PdCommand =
   /** Transfers leadership to any one of `targets`. */
   | (PdCommandTarget & { readonly kind: 'transfer leader'; readonly targets: readonly PeerLocation[] })

@@ -34,7 +34,7 @@ export interface PdLink {
   call<M extends keyof PdMethods>(method: M, request: RequestWithoutHeader<M>): Promise<PdMethods[M]['response']>;
   /** Opens a new region heartbeat stream to the PD leader. Returns `null` while there is no leader. */
   openStream(): RegionHeartbeatStream | null;
-  /** Reports a leader failure that the caller detected outside a unary call. */
+  /** Reports that the PD leader was lost, for example because the heartbeat stream ended. */
   reportLeaderLost(why: string): void;
   close(): void;
 }

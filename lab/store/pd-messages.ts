@@ -96,7 +96,8 @@ export interface RegionHeartbeatResponse extends WithHeader {
   transfer_leader: { peer: IncomingPeer | null; peers: IncomingPeer[] } | null;
   change_peer: ChangePeerMessage | null;
   /**
-   * Peer changes requested by PD. Unlike an absent field, an empty list means: leave the joint configuration.
+   * Peer changes requested by PD, or `null` for none. An empty list asks the region to complete a multi-peer change by
+   * exiting its joint Raft configuration.
    */
   change_peer_v2: { changes: ChangePeerMessage[] } | null;
   merge: object | null;

@@ -42,7 +42,7 @@ export interface PdSession {
   onLeader(): Promise<void>;
   /** Signals that a region led by this store may have changes to report. */
   notifyChange(): void;
-  /** Signals that a region led by this store has a change that PD is waiting for. */
+  /** Signals a membership change in a region led by this store. PD needs the report to continue scheduling. */
   notifyUrgentChange(): void;
   /** Sends an extra store heartbeat immediately. Returns `false` if PD did not accept it. */
   sendHeartbeatNow(): Promise<boolean>;
@@ -69,8 +69,8 @@ export function startPdSession(options: PdSessionOptions): PdSession {
     const reply = await link.call('StoreHeartbeat', { stats: options.stats() }).catch((error: Error) => {
       const isTombstone = error instanceof PdRefused && error.type === 'STORE_TOMBSTONE';
       log.warn('pd.rs', 'store heartbeat failed', { err: isTombstone ? 'StoreTombstone' : error.message });
-      // A tombstone store must stop its own heartbeats, because PD would otherwise keep accepting its region
-      // heartbeats. The process keeps running, as a real TiKV does.
+      // A store that was removed from the cluster (a tombstone) must stop sending heartbeats, because PD still accepts
+      // its region heartbeats. The process keeps running, as a real TiKV does.
       if (isTombstone) close();
       return null;
     });
@@ -108,7 +108,7 @@ export function startPdSession(options: PdSessionOptions): PdSession {
       // NOT_BOOTSTRAPPED means that the PD member has lost leadership and will read nothing more from this stream.
       if (message.header?.error?.type === 'NOT_BOOTSTRAPPED') ended(message.header.error.message);
     });
-    // Treat the end of the stream as a lost leader regardless of status, because a follower ends it with OK.
+    // Even a stream that ends without an error means the PD leader is lost: a PD follower ends it with status OK.
     fresh.on('error', (error: Error) => ended(error.message));
     fresh.on('end', () => ended('the stream of region heartbeats ended'));
   }

@@ -3,11 +3,12 @@ import type { RegionPeer } from './region-peer.js';
 import type { PeerMessage } from './store-frames.js';
 
 /**
- * Classification of an incoming message by the peer that it is addressed to.
+ * Describes whether the recipient of an incoming Raft message exists on this store.
  *
- * - `stale`: the peer was destroyed or never existed.
- * - `occupied`: the peer is newer than this store's current peer of the region, which must be destroyed first.
- * - `unknown`: a leader is addressing a peer that does not exist yet.
+ * - `known`: the recipient exists.
+ * - `stale`: the recipient was destroyed or never existed.
+ * - `occupied`: this store has an older peer of the same region, which must be destroyed first.
+ * - `unknown`: the recipient does not exist yet, and the sender is the region's leader.
  */
 export type MessageAdmission =
   | { readonly kind: 'known'; readonly region: RegionPeer }

@@ -6,7 +6,7 @@ import { decodePeerRecord } from './peer-record.js';
 export interface StoredPeer {
   readonly regionId: number;
   readonly peerId: number;
-  /** The version (`conf_ver`) of a membership configuration that included the peer. */
+  /** A version (`conf_ver`) of the region's member list that included this peer. Used to detect a later removal. */
   readonly since: number;
   readonly restored: RaftRestored;
 }

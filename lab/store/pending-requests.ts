@@ -5,7 +5,7 @@ export type RegionResult<T> =
   | { readonly ok: true; readonly value: T }
   | { readonly ok: false; readonly error: LocalError };
 
-/** Like {@link RegionError}, but with the leader's peer ID instead of its address, which a region does not know. */
+/** Reason why a region did not serve a request. Unlike {@link RegionError}, it names the leader by peer ID. */
 export type LocalError =
   | Exclude<RegionError, { kind: 'NotLeader' }>
   | { readonly kind: 'NotLeader'; readonly leaderPeer: number | null };

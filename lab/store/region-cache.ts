@@ -36,7 +36,6 @@ interface CacheEntry extends ListedRegion {
   leader: string | null;
 }
 
-/** Creates an empty cache. */
 export function createRegionCache({ directory, minRefreshMs, monotonicMs }: RegionCacheOptions): RegionCache {
   let known: CacheEntry[] = [];
   let readAt = Number.NEGATIVE_INFINITY;

@@ -18,8 +18,8 @@ export interface ChangeRequest {
   /** Peer ID of the leader that received the request. */
   readonly leader: number;
   /**
-   * Changes the region's peers. A single change is applied directly, several enter a joint configuration, and an empty
-   * list exits it.
+   * The requested peer changes. A single change is applied directly. Several changes start a joint Raft configuration,
+   * and an empty list ends that configuration.
    */
   readonly changes: readonly PeerChange[];
 }
@@ -80,10 +80,7 @@ function getRefusalReason({ meta, leader, changes }: ChangeRequest): string | un
   return undefined;
 }
 
-/**
- * Checks whether a change adds or demotes a voter. A joint configuration needs at least one such change, or its old and
- * new voters would be identical. PD never requests a joint configuration in which they are identical.
- */
+/** Checks whether a change adds or demotes a voter. A request with several changes must include one that does. */
 function isVoterChange(meta: RegionMeta, { kind, peer }: PeerChange): boolean {
   const isVoter = findPeer(meta, peer.id)?.role === 'Voter';
   return kind === 'add-voter' ? !isVoter : kind === 'add-learner' && isVoter;

@@ -12,7 +12,7 @@ export interface RegionPeerOptions {
   readonly regionId: number;
   readonly peerId: number;
   readonly storeId: number;
-  /** The version (`conf_ver`) of a membership configuration that included the peer. */
+  /** A version (`conf_ver`) of the region's member list that included this peer. Used to detect a later removal. */
   readonly since: number;
   /** The persisted state, which is blank for a newly created peer. */
   readonly restored: RaftRestored;

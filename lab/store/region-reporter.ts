@@ -27,7 +27,7 @@ export interface RegionReporterOptions {
 export interface RegionReporter {
   /** Signals that a region may have changed. The regions are checked after a short debounce delay. */
   notifyChange(): void;
-  /** Signals a change that PD is waiting for, which is reported without the debounce. */
+  /** Signals an urgent change, such as a new region member, which is reported to PD without the debounce delay. */
   notifyUrgentChange(): void;
   /** Reports every region again. Call this when a new stream to PD is opened. */
   resendAll(): void;
@@ -39,7 +39,7 @@ export interface RegionReporter {
  * heartbeat.
  */
 const DEBOUNCE_MS = 100;
-/** Number of checks for due heartbeats per interval. */
+/** How many times per heartbeat interval to check whether any region's heartbeat is due. */
 const CHECKS_PER_INTERVAL = 24;
 
 interface SentHeartbeat {

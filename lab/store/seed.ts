@@ -35,9 +35,8 @@ export async function resolveSeed({ directory, seeds, regions, retryMs }: Resolv
 }
 
 /**
- * Log index at which a new region starts. TiKV regions start with a log that is already truncated at index 5. A new
- * leader assumes that each follower is at index 0 until the follower responds. That is below the truncated index, so
- * the leader reports those followers as pending (lagging) in the meantime.
+ * Raft log index at which a new region starts, as in TiKV. Because it is above 0, a new leader reports each follower as
+ * lagging until that follower responds.
  */
 const INITIAL_INDEX = 5;
 

@@ -13,9 +13,9 @@ export async function isPeerRemoved(region: RegionPeer, link: Pick<PdLink, 'call
   const reply = await link.call('GetRegionByID', { region_id: regionId }).catch(() => null);
   const known = reply?.region ?? null;
   if (known === null) return false;
-  // PD's peer list proves a removal only if it is newer than a list that included the peer. `since` is the version
-  // (`conf_ver`) of such a list. Do not use the peer's own `conf_ver`, which is unset until the peer has its data: a
-  // new peer that PD does not list yet would then appear to have been removed.
+  // A peer missing from PD's list may have been removed, or may be too new for PD to know. It was removed only if PD's
+  // list is newer than version `since`, which included the peer. The peer's own `conf_ver` cannot be used here, because
+  // it is 0 until the peer has its data.
   const isNewer = Number(known.region_epoch?.conf_ver ?? 0) > since;
   return isNewer && !known.peers.some(({ id }) => Number(id) === peerId);
 }

@@ -27,7 +27,7 @@ import { openStoreFiles, type StoreFiles } from './store-files.js';
 import { buildStoreStats, CAPACITY_BYTES, getAvailableBytes } from './store-stats.js';
 import { getPdTimings, type PdTimings } from './timings.js';
 
-/** Version reported to PD, which is the TiKV version whose behaviour was recorded. */
+/** The TiKV version that this store simulates and reports to PD. */
 const STORE_VERSION = '8.5.8';
 
 /** Builds the store metadata to register with PD. The ID is added when the store joins. */

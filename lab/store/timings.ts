@@ -21,9 +21,8 @@ export interface ProbeTimings {
 }
 
 /**
- * Lower bounds on timeouts, in every timing profile. A faster profile does not shorten the delays on a busy machine.
- * With shorter timeouts, those delays would trigger needless searches for the PD leader, or make a store look slow when
- * it was only waiting for CPU.
+ * Minimum timeouts, however much the lab is sped up. With shorter ones, CPU waits on a busy machine would look like a
+ * lost PD leader or a slow store.
  */
 const MIN_TIMEOUTS = { unaryMs: 2_000, keepAliveTimeoutMs: 1_500, slowProbeMs: 500 } as const;
 
@@ -44,8 +43,8 @@ export function getPdTimings({ storeHeartbeatMs }: ClusterTimes): PdTimings {
 }
 
 /**
- * Returns TiKV's probe timings, scaled to the profile. TiKV probes every second and counts a probe as slow after one
- * second. Its slow score takes ten minutes to return to normal.
+ * Returns the timings of the pings between stores, scaled to the lab's speed. A real TiKV pings every second, counts a
+ * ping as slow after one second, and takes ten minutes to return a slow score to normal.
  */
 export function getProbeTimings({ raftTickMs }: Pick<ClusterTimes, 'raftTickMs'>): ProbeTimings {
   return {

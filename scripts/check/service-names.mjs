@@ -14,8 +14,7 @@ const CORE_PATHS = /^(src|workflows|activities|app)\/|^chaos\/(?!labs\.ts$)[^/]+
  * Finds lines in core code that use a service name as a string (`'tikv'`) or in an identifier (`TIKV`, `TikvPicture`).
  */
 export function findServiceNameUses(root, files) {
-  // The generic subject type `service` is not a specific product, and the shared code uses its name as an ordinary
-  // word.
+  // Skip the `service` folder. Unlike `tikv` or `redis`, its name is an ordinary word that shared code may use.
   const services = listServices(join(root, 'subjects')).filter((name) => name !== 'service');
   if (services.length === 0) return [];
   const own = services.flatMap((name) => [name.toUpperCase(), name[0].toUpperCase() + name.slice(1)]);

@@ -1,8 +1,8 @@
 import { SetupFailure } from './failure.mjs';
 
 /**
- * Node versions that can run the lint and type checks and `require()` an ES module. Must match `engines` in
- * package.json.
+ * The supported Node versions. Others cannot run the lint and type checks or cannot `require()` an ES module. Must
+ * match `engines` in package.json.
  */
 export const NODE_RANGE = '^20.19 || ^22.13 || >=24';
 
@@ -18,10 +18,7 @@ export function requireNode(version) {
   );
 }
 
-/**
- * Checks a version against one part of the range. `^20.19` allows only later Node 20 releases, and `>=24` allows all
- * later versions.
- */
+/** Checks a version against a range such as `^20.19` (20.19 or a later 20.x) or `>=24`. */
 function satisfiesRange(version, part) {
   const floor = part.replace(/^\D+/, '');
   return isVersionAtLeast(version, floor) && (part.startsWith('>=') || parseInt(version, 10) === parseInt(floor, 10));

@@ -38,7 +38,7 @@ function removeSpaces(file, code) {
   return code.replace(needless, (spaces, at) => (isLiteral[at] ? spaces : '')).replace(MAP_REFERENCE, '');
 }
 
-/** Returns a flag for each character, which is set inside strings, templates and regular expressions. */
+/** Marks which characters of `code` are inside a string, a template or a regular expression. */
 function markLiterals(file, code) {
   const source = ts.createSourceFile(file, code, ts.ScriptTarget.Latest);
   const isLiteral = new Uint8Array(code.length);

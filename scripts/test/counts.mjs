@@ -21,7 +21,7 @@ export function formatCounts({ passed, failed, skipped }) {
 
 const MAX_REASON_LENGTH = 300;
 
-/** Returns one line for each failed test, and for each file that failed outside a test. `.ci/run` repeats these lines. */
+/** Returns one summary line for each failed test, and for each file that failed outside a test. */
 export function listFailures(report, root) {
   return (report?.testResults ?? []).flatMap(({ name, status, message, assertionResults }) => {
     const file = relative(root, name);

@@ -1,6 +1,6 @@
 /**
- * Runs Jest on the lanes that the arguments select (see `lanes.mjs`). The last line of output is `N passed, N failed, N skipped`,
- * computed from Jest's JSON report. A run in which no test passed is a failure.
+ * Runs Jest on the groups of tests that the arguments select (see `lanes.mjs`). The last line of output is `N passed, N
+ * failed, N skipped`. A run in which no test passed is a failure.
  */
 import { spawn } from 'node:child_process';
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -46,7 +46,8 @@ function runJest(args) {
     ...moveCertificatesToNpm(process.env),
     NODE_OPTIONS: `${process.env.NODE_OPTIONS ?? ''} ${flags}`.trim(),
   };
-  // On a terminal Jest stays in the foreground process group, where it can read keys and Ctrl-C reaches all of its children.
+  // On a terminal, keep Jest in the foreground process group, so that it can read key presses and Ctrl-C reaches all of
+  // its children.
   const detached = !process.stdin.isTTY;
   const child = spawn(process.execPath, [...V8_FLAGS, getBinaryPath(root, 'jest', 'jest'), ...args], {
     cwd: root,

@@ -6,8 +6,8 @@ import Sequencer from '@jest/test-sequencer';
  */
 const FIRST = [
   'install/install.e2e',
-  // The following files run at the same time as the installation test, which sometimes uses both CPU cores. Most of
-  // them tolerate that load, because they do not start a cluster that has short timeouts.
+  // These files overlap with the CPU-heavy installation test. Most of them start no timing-sensitive cluster, so they
+  // tolerate the load.
   'cli/processes.e2e',
   'e2e/workers.e2e',
   'workflows/obedient-model.e2e',

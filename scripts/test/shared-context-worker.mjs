@@ -4,10 +4,11 @@ let bundle;
 let creator;
 
 /**
- * A Temporal worker that runs its workflows in one V8 context for the whole process. An ordinary worker loads the bundle
- * into a new context, where V8 has to optimize it again. The SDK still gives each workflow its own modules and globals.
+ * A Temporal worker that speeds up tests by sharing one V8 context across the process, so that the workflow bundle is
+ * loaded and optimised only once. Each workflow still gets its own modules and globals.
  *
- * Every instance must use the same bundle and set `debugMode`. This file is outside `tests/`, so it is loaded only once.
+ * Every instance must use the same bundle and set `debugMode`. Keep this file outside `tests/`, because modules there
+ * are reloaded for each test file.
  */
 export class SharedContextWorker extends Worker {
   /** @override */

@@ -1,4 +1,4 @@
-/** Jest's global setup for the workflow lane: starts the in-memory Temporal server that all its test files share. */
+/** Jest's global setup for the workflow tests. Starts the in-memory Temporal server that they all share. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -24,7 +24,7 @@ const DYNAMIC_CONFIG = Object.entries({
   ...LOW_CPU_CONFIG,
   'system.namespaceCacheRefreshInterval': `"${NAMESPACE_REFRESH_MS}ms"`,
 }).flatMap(([key, value]) => ['--dynamic-config-value', `${key}=${value}`]);
-/** Trades memory for CPU time: the server collects garbage less often, and does not shrink stacks that would grow again. */
+/** Go runtime settings that trade memory for CPU time in the Temporal server: less frequent GC, no stack shrinking. */
 const GO_ENV = { GOGC: '300', GODEBUG: 'gcshrinkstackoff=1' };
 
 export default async function startTemporal() {

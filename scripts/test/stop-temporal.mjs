@@ -1,2 +1,2 @@
-/** Jest's global teardown for the workflow lane. Jest passes state from the setup only through `globalThis`. */
+/** Stops the workflow tests' Temporal server. Jest's setup can pass state to its teardown only via `globalThis`. */
 export default () => globalThis.stopSharedTemporal();

@@ -3,8 +3,8 @@ import type { AgentReport } from '../domain/agents/agent-report.js';
 /** What an agent found in the input that it could read. Only {@link concludeReport} turns this into a report. */
 export interface Analysis extends Pick<AgentReport, 'verdict' | 'findings' | 'plan' | 'gaps' | 'notes' | 'remedy'> {
   /**
-   * How reassuring the verdict is. `clear` means that nothing is wrong, and `minor` means that nothing serious is
-   * wrong. `attention` gives neither assurance.
+   * `clear` means that nothing is wrong, and `minor` that nothing serious is wrong. `attention` means that there is a
+   * problem, or that one cannot be ruled out.
    */
   readonly status: 'clear' | 'minor' | 'attention';
   /** The reason for the verdict, in one line. */
@@ -28,8 +28,8 @@ export const inconclusive = (reason: string, { gaps, notes }: Pick<Analysis, 'ga
 });
 
 /**
- * Builds an agent's report. A reassuring verdict needs positive and complete evidence, so it becomes `cannot tell` if
- * nothing was checked or any input is incomplete. A problem that was found is reported even if the input is incomplete.
+ * Builds an agent's report. A verdict that nothing serious is wrong becomes `cannot tell` if nothing was checked or any
+ * input is incomplete. A problem that was found is always reported.
  */
 export function concludeReport({ status, reason, checked, notes = [], ...analysis }: Analysis): AgentReport {
   const gaps = [...new Set(analysis.gaps)];

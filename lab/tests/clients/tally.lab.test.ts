@@ -5,7 +5,7 @@ describe('the client request statistics', () => {
   it('report the current window of a store alongside the median window of the last few minutes', () => {
     let now = 0;
     const tally = createTally(() => now);
-    /** Records one window of 50 requests, 100 ms apart. */
+    /** Records 5 seconds of traffic: 50 requests, each with a latency of `ms`. */
     const serve = (ms: number, failure: string | null = null) => {
       for (let i = 0; i < 50; i += 1, now += 100) tally.add({ store: 'kv-1', region: '2', ms, failure });
     };

@@ -15,7 +15,7 @@ import { launchLimiter } from '../../limiter/launch.js';
 import { fetchClientsReport } from '../../limiter/requests.js';
 import { resolveRedisProgram } from '../../redis/program.js';
 
-/** Each wait takes a few seconds, but much longer on a machine that is busy with other tests. */
+/** A generous deadline. These tests normally wait a few seconds for a condition, but much longer on a busy machine. */
 const WAIT_OPTIONS = { deadlineMs: 90_000 };
 const TEST_TIMEOUT_MS = 300_000;
 

@@ -14,7 +14,7 @@ import { isOnPostgres } from './temporal-plans.js';
 
 const CACHES = [6379, 6380, ...(isOnPostgres ? [6381] : [])];
 
-/** Maximum time from the loss of a worker until other workers monitor its subjects. */
+/** Maximum time for the remaining workers to take over monitoring of a lost worker's Redis servers. */
 const TAKEOVER_TIMEOUT_MS = 30_000;
 
 describeMachines(

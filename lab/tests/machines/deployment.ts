@@ -36,10 +36,10 @@ const SERVICE_LOCATIONS: Readonly<Record<DeploymentComponent, ServiceLocation>> 
 };
 
 export interface DeploymentOptions {
-  /** Absolute path. */
+  /** Absolute path of the directory for the deployment's files. */
   readonly dir: string;
   readonly network: LabNetwork;
-  /** Ports of the Redis servers, which run on one additional machine. Each is a subject, such as `cache-6379`. */
+  /** Ports of the Redis servers, which share one machine. Medic monitors each under a name such as `cache-6379`. */
   readonly caches: readonly number[];
 }
 

@@ -12,7 +12,7 @@ const skipReason =
 
 if (skipReason) process.stderr.write(`NOT RUN: the tests on real machines (${skipReason})\n`);
 
-/** Declares tests that need machines. If machines are unavailable, the tests are skipped and the reason is logged. */
+/** Like `describe`, but skips the tests if the lab's Debian test hosts are unavailable. */
 export const describeMachines = skipReason ? describe.skip : describe;
 
 /** Timeout for starting the lab machines, including the time to build the Debian image. */

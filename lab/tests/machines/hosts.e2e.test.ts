@@ -55,8 +55,8 @@ const FILES: readonly MachineFile[] = [
 ];
 
 /**
- * Creates one user per shell, plus a few others. All log in with the lab's key, and the shell startup files print the
- * banner again.
+ * Creates the test users, including one per login shell. All log in with the lab's SSH key. The bash, zsh and tcsh
+ * startup files are set to print the login banner.
  */
 const CREATE_USERS_SCRIPT = `set -e
 for shell in dash zsh tcsh; do useradd --create-home --shell "$(command -v $shell)" $shell; done
@@ -104,7 +104,7 @@ describeMachines('a host transport', () => {
     'another port and user': () => to(settings({ port: 2222, user: 'ops' })),
     'a jump host': () => to(settings({ address: 'behind', config: config('jump') })),
   };
-  /** Runs `operation` over all transports concurrently. */
+  /** Runs `operation` concurrently, once for each connection setup in `HOST_VARIANTS`. */
   const runOnAllHosts = async <T>(operation: (host: Host) => Promise<T>): Promise<Readonly<Record<string, T>>> =>
     Object.fromEntries(
       await Promise.all(Object.entries(HOST_VARIANTS).map(async ([name, way]) => [name, await operation(way())])),

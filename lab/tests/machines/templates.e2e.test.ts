@@ -31,7 +31,7 @@ describeMachines('the service templates, with the real programs', () => {
       TEMPLATES.map((name) => runCli(folder, {}, ['init', '--template', name, '--out', `${name}.yaml`])),
     );
     const texts = TEMPLATES.map((name) => readFileSync(join(folder, `${name}.yaml`), 'utf8'));
-    // The hosts get exactly the permissions that the templates' comments ask for.
+    // Grant only the sudo and SQL permissions listed in the setup comments of the service templates under test.
     const instructions = texts.flatMap((text) => [...text.matchAll(/^# {3}(.*)$/gm)].map(([, line = '']) => line));
     hosts = await startServiceHosts(join(root, 'lab'), {
       sudoers: instructions.filter((line) => line.includes('NOPASSWD')),

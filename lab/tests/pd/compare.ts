@@ -1,6 +1,11 @@
 /**
- * Matching rule for a value: same `type`, same object `keys`, `near` (within 0.1%), `absent` from the simulator's
- * response, or `free` (not compared).
+ * How a field in the simulator's response is compared with the same field in a real PD's response.
+ *
+ * - `type`: the types must match.
+ * - `keys`: the objects must have the same keys.
+ * - `near`: the numbers must be within 0.1%.
+ * - `absent`: the simulator must omit the field.
+ * - `free`: the field is not compared.
  */
 export type MatchRule = 'type' | 'keys' | 'near' | 'absent' | 'free';
 

@@ -158,7 +158,7 @@ function listContractDifferences({ request, response, scenario, name }: Recordin
   ];
 }
 
-/** Masks an operator's timestamps and the IDs of the peers it adds, which differ between runs. */
+/** Masks the parts of a PD scheduling operation that differ between runs: timestamps and the IDs of new peers. */
 function maskOperatorFields(body: unknown): unknown {
   if (Array.isArray(body)) return body.map(maskOperatorFields);
   if (typeof body !== 'string') return body;
@@ -211,9 +211,8 @@ function buildInitialCluster(scenario: Scenario): RecordedCluster {
 }
 
 /**
- * Checks whether the heartbeat data in recording `other` must be loaded into the simulator before `requested` is
- * replayed. Both recordings come from the same point in a scenario. A replay needs its own recording's data, plus the
- * region data in any `/regions/check/` response.
+ * Checks whether replaying the request in `requested` needs the store and region data in recording `other`. A replay
+ * needs the data in its own recording and in the `/regions/check/` responses recorded alongside it.
  */
 function isInputFor(requested: Recording, other: Recording): boolean {
   return other === requested || other.request.path.startsWith('/pd/api/v1/regions/check/');

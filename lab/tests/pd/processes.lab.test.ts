@@ -415,7 +415,7 @@ async function callRpc(name: PdName, method: string, request: object): ReturnTyp
   return rpc(name).call(method, { header: await fetchHeader(name), ...request });
 }
 
-/** The manual changes made in the tests above. */
+/** The PD settings that the tests above change through the API. */
 const CHANGES = {
   weight: { leader_weight: 2, region_weight: 0.5 },
   limit: { 'add-peer': 3, 'remove-peer': 3 },

@@ -72,7 +72,7 @@ export class PdProcesses {
     return this.#end(name, (child) => child.kill('SIGTERM'));
   }
 
-  /** Closes standard input, as happens when labd dies. */
+  /** Closes the process's standard input, as happens when the lab daemon dies, and returns the exit code. */
   async orphan(name: PdName): Promise<number | null> {
     return this.#end(name, (child) => child.stdin?.end());
   }

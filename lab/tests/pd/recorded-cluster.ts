@@ -68,8 +68,8 @@ export interface MembershipSnapshot {
 }
 
 /**
- * The simulator's state for a recorded scenario. It is fed the recorded store and region reports, and queried at the
- * recorded times.
+ * A simulated PD for replaying a session recorded from a real PD. It receives the recorded store and region reports,
+ * and is queried at the recorded times.
  */
 export class RecordedCluster {
   readonly regions = new RegionCache();
@@ -261,8 +261,8 @@ export class RecordedCluster {
   }
 
   /**
-   * Applies a region heartbeat. Passes the heartbeat to the scheduling code only if the region has a running operator,
-   * so that no other scheduling takes place.
+   * Applies a region heartbeat. The scheduler sees it only if an operation is already running on that region, so that
+   * no new operation starts.
    */
   #hear(report: RegionReport): void {
     const { accepted } = this.regions.accept(report);

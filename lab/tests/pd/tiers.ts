@@ -8,8 +8,8 @@ import type { Recording, Scenario } from './recordings.js';
 export type Tier = 1 | 2 | 3;
 
 /**
- * The scenarios of tier 1. In them, a response depends only on the cluster's own state, so its values are compared as
- * well as its structure.
+ * The recorded scenarios that contain the core PD responses that Medic depends on. These responses depend only on
+ * cluster state, so the simulator must match their values as well as their structure.
  */
 const CORE_SCENARIOS: readonly Scenario[] = [
   'not-bootstrapped',
@@ -34,7 +34,7 @@ const CORE_ROUTES: readonly RegExp[] = [
   /^\/pd\/api\/v2\/ready$/,
 ];
 
-/** Returns the tier of a recorded response. */
+/** Classifies a recorded PD response: 1 if Medic depends on it, 3 if the simulator need not match it, or else 2. */
 export function getTier({ name, scenario, request }: Recording): Tier {
   if (getNotCoveredReason(name) !== undefined) return 3;
   const path = request.path.split('?')[0] ?? '';
@@ -42,7 +42,7 @@ export function getTier({ name, scenario, request }: Recording): Tier {
   return isSpine && CORE_SCENARIOS.includes(scenario) ? 1 : 2;
 }
 
-/** Returns the reason that a response is in tier 3. */
+/** Returns why the simulator need not match a recorded PD response, or `undefined` if it must match. */
 export function getNotCoveredReason(name: string): NotCoveredReason | undefined {
   const reasons = Object.keys(NOT_COVERED) as NotCoveredReason[];
   return reasons.find((reason) => (NOT_COVERED[reason] as readonly string[]).includes(name));

@@ -46,9 +46,8 @@ export interface Cluster {
 export const REGIONS = 24;
 
 /**
- * Timing profile of the stores. With a real PD, the stores use the `real` profile, because a real PD cannot be sped up.
- * Also, stores in the `fast` profile send a keepalive every 2 s, which is so often that a real PD would disconnect
- * them.
+ * Timeouts and intervals of the stores. Against a real PD they run at normal speed, because a real PD cannot be sped up
+ * and disconnects clients that send keepalives too often.
  */
 const PROFILE = PROFILES[PD_KIND === 'real' ? 'real' : 'fast'];
 

@@ -121,7 +121,7 @@ async function readKeys(): Promise<[string, string | null][]> {
   return results.map((result, index) => [KEYS[index]!, result.ok ? result.value : 'gave up']);
 }
 
-/** Lowers `max-store-down-time`, as an impatient operator would. The value stays above the Disconnected threshold. */
+/** Lowers `max-store-down-time` so that PD marks a dead store Down sooner. Returns a function that undoes this. */
 async function lowerDownTime(): Promise<() => Promise<void>> {
   const { 'max-store-down-time': before } = await cluster.get<Record<string, unknown>>('config/schedule');
   const set = async (value: unknown) =>

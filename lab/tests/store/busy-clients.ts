@@ -44,7 +44,7 @@ export function startBusyClients({ pd, clients, keys }: BusyClientsOptions): Bus
   }
 
   const all = Promise.all(Array.from({ length: clients }, (_, number) => work(number)));
-  // Errors are reported to the caller of `stop`, not earlier.
+  // Avoid an unhandled rejection. `stop()` reports the error later.
   all.catch(() => undefined);
   return {
     operations,

@@ -1,6 +1,8 @@
-/** One observation of a killed store from all sources, in a format shared by the recording and the simulator. */
+/**
+ * The state of a killed store at one moment, as seen by PD, clients and other stores in a real or simulated cluster.
+ */
 export interface KillRow {
-  /** Seconds since the store was killed, scaled to the `real` timing profile. */
+  /** Seconds since the store was killed. Times from a sped-up lab are converted to a real cluster's speed. */
   readonly s: number;
   /** Store state according to PD. */
   readonly state: string;

@@ -40,7 +40,7 @@ export interface MiniPd {
   readonly url: string;
   readonly stores: Map<number, ReportedStore>;
   readonly regions: Map<number, ReportedRegion>;
-  /** Every call in order: `StoreHeartbeat 1`, `RegionHeartbeat 1 10`. */
+  /** The calls received, in order, such as `StoreHeartbeat 1` (store ID) or `RegionHeartbeat 1 10` (store, region). */
   readonly calls: string[];
   readonly heartbeats: { storeId: number; at: number; stats: Record<string, unknown> }[];
   readonly bootstraps: number;

@@ -31,10 +31,7 @@ interface WriteProgress {
   acknowledged: number;
 }
 
-/**
- * One chaos run: clients write increasing values, an operator moves peers, and a fault loop kills and partitions
- * stores.
- */
+/** One chaos run: clients write increasing values while the test moves replicas, and kills and partitions stores. */
 class ChaosRun {
   readonly written: WriteProgress[];
   readonly known = new Map<number, RegionMeta>();

@@ -8,7 +8,7 @@ import { expandRecordedRows, extractKillTimes, type KillEvent, type KillRow, ord
 import { createSampler, type Sampler } from './kill-sampler.js';
 
 const TARGET = 'tikv-0';
-/** Speed of the `fast` timing profile relative to the real cluster that was recorded. */
+/** How many times faster the lab runs than the real cluster that this test compares it with. */
 const SCALE = 5;
 /**
  * Maximum time between the store's last heartbeat and the kill. A recent heartbeat ensures that PD still considers the

@@ -43,7 +43,7 @@ const getDiagnostics = () => ({
 });
 const toPollCondition = (condition: () => boolean) => () => condition() || undefined;
 const getStoreId = (node: StoreNode) => [...pd.stores.values()].find(({ address }) => address === node.address)!.id;
-/** Sends one operator step to the region's current leader, as PD does. */
+/** Sends a scheduling command to the region's current leader, as PD does. */
 const sendOperatorStep = (id: number, step: object) => {
   const { raw } = pd.regions.get(id)!;
   pd.push({ region_id: id, region_epoch: raw.region.region_epoch, target_peer: raw.leader, ...step });

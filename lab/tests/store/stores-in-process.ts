@@ -98,7 +98,7 @@ export class StoresInProcess {
     this.#running.set(storeId, { raft, log });
   }
 
-  /** Combines `kill -9` and a power cut: the process and its disk cache are both lost. */
+  /** Simulates a power cut: the store stops at once, and may lose writes that were not synced to disk. */
   crash(storeId: number): void {
     this.#running.get(storeId)?.raft.stop();
     this.#running.delete(storeId);

@@ -96,10 +96,9 @@ function listImplicitPasses(run: TestRun, failedInLogs: ReadonlySet<string>): (r
 }
 
 /**
- * Drops failing tests that have since been removed or renamed, and returns a note for each. A test's absence from the
- * latest run does not prove that it was removed, because two reports may cover different tests. The test is therefore
- * dropped only if the latest run includes most of the tests that used to run with it. A failure to load a class is
- * dropped if the latest run includes tests from that class.
+ * Drops failing tests that have since been removed or renamed, and returns a note for each. A test counts as removed if
+ * the latest run omits it but includes most of the tests that used to run with it. Also drops an old failure to load a
+ * test class, if the latest run includes tests from that class.
  */
 function dropReplacedFailures(histories: Map<string, readonly ResultWithRun[]>, last: TestRun): string[] {
   if (last.source !== 'junit' || last.gaps.length > 0) return [];

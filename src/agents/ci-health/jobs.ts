@@ -24,8 +24,8 @@ const MIN_BUILD_DISTANCE_MS = 60 * 60_000;
 interface ParsedPath {
   readonly run: TestRun;
   /**
-   * The path with `\0` in place of each entry of `numbers`, and without the parts that always identify a build, such as
-   * a commit hash or a date.
+   * The path in a form that can be compared across builds. Build IDs, such as commit hashes and dates, are removed, and
+   * each entry of `numbers` is replaced with `\0`.
    */
   readonly template: string;
   readonly buildId: string;
@@ -106,10 +106,9 @@ function areConcurrentVersions(paths: readonly ParsedPath[], at: number): boolea
 const trimPunctuation = (text: string): string => text.replace(/^[-_. ]+|[-_. ]+$/g, '');
 
 /**
- * Chooses the part of the report paths that identifies the build. If the paths have no explicit build ID, tries
- * grouping the reports by each number that varies between the paths. Reports from one build start at about the same
- * time, so the number that gives the groups with the closest start times is chosen. In a tie, the earliest number in
- * the path is chosen.
+ * Returns a function that tells which build a test report belongs to. If the paths have no distinct build IDs, one of
+ * the numbers in the path is used. Reports from one build start at about the same time, so the number that best groups
+ * the reports by start time is chosen. The leftmost number wins a tie.
  */
 function chooseBuildKey(paths: readonly ParsedPath[]): (path: ParsedPath) => string {
   const varies = (getKey: (path: ParsedPath) => string) => new Set(paths.map(getKey)).size > 1;

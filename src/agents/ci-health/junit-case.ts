@@ -55,7 +55,7 @@ export function buildTestCase(
   return { test, scope, outcome, says: outcome === 'unknown' ? firstLine(`${status ?? ''} ${result ?? ''}`) : '' };
 }
 
-/** Applies an outcome to a test case. `failed` takes precedence, because it means that the test never passed. */
+/** Sets a test case's outcome and message. A case that is already marked `failed` stays failed. */
 export function applyOutcome(open: TestCase, outcome: TestCase['outcome'], message: string): TestCase {
   if (open.outcome !== 'failed') return { ...open, outcome, says: firstLine(message) };
   return open.says === '' ? { ...open, says: firstLine(message) } : open;

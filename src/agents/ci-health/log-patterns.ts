@@ -1,4 +1,7 @@
-/** The lines that one test runner prints. Every pattern is matched against one line without its CI prefix. */
+/**
+ * Patterns for one test runner's output. Each is matched against one log line, after any prefix that the CI system
+ * added, such as a timestamp, is removed.
+ */
 export interface RunnerPatterns {
   /**
    * Patterns for lines that report a failed test. The capture group `test` contains the test's name, and the optional
@@ -80,7 +83,7 @@ export const RUNNERS: Readonly<Record<string, RunnerPatterns>> = {
   maven: {
     failed: [
       /^\[ERROR\] {2,}(?<test>[\w$.]+[.»][\w$]+):\d+ ?(?<says>.*)$/,
-      // With reruns, the test's name is on a line of its own.
+      // When Maven reruns a failed test, it prints the test's name on a line of its own.
       /^\[ERROR\] (?<test>[\w$]+(?:\.[\w$]+)+)$/,
     ],
     started: /^(?:\[INFO\] )?Running [\w$]+(?:\.[\w$]+)+$/,

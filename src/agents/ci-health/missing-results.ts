@@ -8,9 +8,9 @@ import { listFailedTests, type TestRun } from './run.js';
  */
 
 /**
- * Detects a log that looks complete but may have been truncated between the output of two packages. Looks for packages
- * that are missing from this log but appear in the previous log, or in any earlier log that had a failure. Without the
- * second comparison, a failure in a missing package would appear to be fixed.
+ * Detects a log that looks complete but may be truncated, because it stops before packages that an earlier log covered.
+ * The log is compared with the previous log and with every earlier log that had a failure, so that a failing package is
+ * not considered fixed just because its output is missing.
  */
 export function findMissingParts({ name, parts = [] }: TestRun, earlier: readonly TestRun[]): string[] {
   const compared = earlier.filter((run) => run === earlier.at(-1) || listFailedTests(run).length > 0);
@@ -58,8 +58,8 @@ function listBuilds({ job, runs }: Job): string[] {
 const MIN_COMPARED_TESTS = 10;
 
 /**
- * Returns a note if a JUnit report has fewer than half as many tests as the previous report. This is only a note,
- * because a build may deliberately run just the tests that a change affects.
+ * Returns an informational note if a JUnit report has fewer than half as many tests as the previous report. The drop is
+ * not an error, because a build may deliberately run just the tests that a change affects.
  */
 export function findShrunkReport({ name, source, results }: TestRun, previous: TestRun | undefined): string[] {
   const before = previous?.results.size ?? 0;

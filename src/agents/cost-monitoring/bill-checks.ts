@@ -24,9 +24,8 @@ export const checkBill = (
 ];
 
 /**
- * Detects a table that may have been truncated at the end of a row. Consecutive rows for the same day or service form a
- * block. Truncation is suspected if the last block starts with the same entries as the two blocks before it, but has
- * fewer rows.
+ * Detects a bill whose last rows may have been cut off. For example, the last day lists only the first few of the
+ * services that the two previous days listed. A bill that is grouped by service gets the equivalent check.
  */
 function findMissingEnd({ date, service }: BillColumns, { rows, times }: DatedRows): string[] {
   const isOldestFirst = (times[0]?.local ?? 0) < (times.at(-1)?.local ?? 0);

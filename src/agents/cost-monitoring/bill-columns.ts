@@ -125,9 +125,8 @@ export function chooseBillColumns(table: Table, chosen: CostSettings['columns'] 
 }
 
 /**
- * Returns two normalised names for a column header: the text outside the parentheses, and the word inside the trailing
- * parentheses. In a translated Azure export, that word is the column's English name. In a Google export, it is the
- * currency.
+ * Returns two normalised names to match a column header by: the text outside parentheses, and the word inside them.
+ * Translated Azure exports put the English name inside, while Google exports put the name outside.
  */
 const listSpellings = (head: string): readonly string[] =>
   [head.replace(/\(.*\)/, ''), /\((\w+)\)$/.exec(head)?.[1] ?? ''].map((name) =>

@@ -87,9 +87,9 @@ export function readBill(table: Table, settings: CostSettings): Bill {
 }
 
 /**
- * Returns the default order of day and month in a bill's dates: month first for Azure exports, and `undefined` for
- * other formats. Also returns `undefined` if the first number in the dates varies more than the second. That number is
- * then probably the day, because a spreadsheet may have reformatted the dates.
+ * Returns how to read ambiguous dates such as `03/04/2026`, or `undefined` if there is no default. Azure exports put
+ * the month first, but a spreadsheet may have swapped the order. Month-first is therefore assumed only if the header
+ * mentions the month, or the first number varies no more than the second.
  */
 function getDefaultDayOrder({ rows }: Table, { format, date }: BillColumns): DayOrder | undefined {
   if (format !== 'Azure') return undefined;

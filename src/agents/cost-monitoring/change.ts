@@ -114,7 +114,7 @@ export function measureSpike(days: readonly number[], at: number): number {
   return around.length > 1 && isAboveBaseline(value, around) ? value - median(around) : 0;
 }
 
-/** Checks whether the cost spike on day `earlier` was about as high as the spike on day `at`. */
+/** Checks whether day `at` has a cost spike, and day `earlier` had a similar or higher one. */
 const hadSameSpike = (days: readonly number[], at: number, earlier: number): boolean =>
   measureSpike(days, at) > 0 && measureSpike(days, earlier) * (1 + MIN_RELATIVE_RISE) >= measureSpike(days, at);
 
@@ -129,8 +129,8 @@ const recursWeekly = (days: readonly number[], at: number): boolean =>
 const BASELINE_MONTHS = 6;
 
 /**
- * Returns the median cost of the months before the last one in `months`. A month that has no row in the bill counts as
- * 0.
+ * Returns the usual monthly cost: the median of up to `BASELINE_MONTHS` months before the latest one. A month that has
+ * no row in the bill counts as 0.
  */
 export const getUsualMonthlyCost = (costs: CostItem['costs'], months: readonly number[]): number =>
   median(months.slice(-BASELINE_MONTHS - 1, -1).map((month) => costs.get(month) ?? 0));

@@ -13,7 +13,7 @@ export interface CostItem {
 /** The costs of one service on consecutive days. */
 export interface DailyCosts {
   readonly name: string;
-  /** The first day. */
+  /** The date of `days[0]`, as the number of days since 1970-01-01. */
   readonly from: number;
   /** The cost of each day, or `NaN` if the bill has no data for that day. */
   readonly days: readonly number[];

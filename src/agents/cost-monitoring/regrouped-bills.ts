@@ -6,9 +6,8 @@ interface BillFile {
 }
 
 /**
- * Finds files that may contain the same bill broken down in different ways, such as by service in one file and by
- * region in another, or by day and by month. Their rows are not recognised as duplicates, so the costs would be counted
- * twice.
+ * Warns about files that may contain the same bill broken down in different ways, such as by service and by region, or
+ * by day and by month. Their costs would be counted twice.
  */
 export const findRegroupedBills = (bills: readonly BillFile[]): string[] =>
   [...findEqualTotals(bills), ...findMonthsWithDays(bills)]

@@ -44,7 +44,7 @@ export interface AuditReport {
   readonly gaps: readonly string[];
 }
 
-/** Creates an advisory. Whatever the report does not state is unknown. */
+/** Creates a vulnerability record. Fields that the scanner's report omits are set to empty or unknown. */
 export const createAdvisory = (
   stated: Pick<Advisory, 'id' | 'title' | 'package' | 'ecosystem'> & Partial<Advisory>,
 ): Advisory => ({
@@ -98,10 +98,7 @@ export function severityFromScore(score: number): Severity {
   return score >= 4 ? 'moderate' : 'low';
 }
 
-/**
- * Extracts the GHSA ID, or failing that the CVE ID. Reports identify a vulnerability by URL or by ID, and the GHSA ID
- * appears in both.
- */
+/** Extracts a GitHub advisory (GHSA) ID from the given URLs or IDs, or failing that a CVE ID. */
 export const extractAdvisoryId = (...texts: readonly (string | null | undefined)[]): string | null =>
   /GHSA(?:-[a-z0-9]{4}){3}/i.exec(texts.join(' '))?.[0].replace(/^ghsa/i, 'GHSA') ??
   /CVE-\d{4}-\d+/i.exec(texts.join(' '))?.[0].toUpperCase() ??

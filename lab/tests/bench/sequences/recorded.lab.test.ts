@@ -36,7 +36,7 @@ describe('the simulator compared with a real cluster under the same fault', () =
 });
 
 describe('lab/docs/sequences.md', () => {
-  /** `UPDATE_DOCS=1` regenerates the tables. */
+  /** Run with `UPDATE_DOCS=1` to regenerate the documentation tables that this test checks. */
   it('shows both sequences side by side', () => {
     const made = `${renderSequencePage(comparisons)}\n`;
     const page = readFileSync(PAGE, 'utf8');

@@ -27,7 +27,7 @@ function removeScheduler(cluster: ModelCluster, type: string): void {
   });
 }
 
-/** Creates a cluster without balance-region, so that only leaders move. */
+/** Creates a cluster without PD's `balance-region` scheduler, so that PD moves only leaders, not replicas. */
 function createConcentratedCluster(layout = CONCENTRATED): ModelCluster {
   const cluster = new ModelCluster({ layout });
   removeScheduler(cluster, 'balance-region');

@@ -6,7 +6,7 @@ import { createSeededRandom, ModelCluster, type ModelRegion, SEED } from './mode
 
 const SECOND = 200;
 /**
- * Maximum number of steps in a PD operator. The longest operator moves the leader's replica to another store. In these
+ * Number of steps in PD's longest scheduling operation, which moves a leader's replica to another store. In these
  * tests, each step times out within 600 s.
  */
 const MAX_STEPS = 5;
