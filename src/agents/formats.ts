@@ -14,7 +14,7 @@ import type { InputFile } from './input-file.js';
 import { parsePrometheusSeries } from './series/prometheus.js';
 import { parseTable } from './series/table.js';
 
-/** Format detectors, most reliable first. Triggers refer to these format names. */
+/** File format detectors, most reliable first. An agent's triggers use these names to select the files it handles. */
 const FORMATS: readonly (readonly [format: string, (file: InputFile, json: unknown) => boolean])[] = [
   ['junit', ({ text }) => /^\s*</.test(text) && /<(?:\w+:)?test(?:case|suite)s?\b/i.test(text)],
   ['workflow-runs', (file, json) => json !== undefined && readWorkflowRuns(json, file.name) !== null],

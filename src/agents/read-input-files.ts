@@ -8,13 +8,13 @@ const MAX_FILES = 20_000;
 const MAX_MIB = 64;
 const MAX_BYTES = MAX_MIB * 1024 ** 2;
 const OVER_SIZE_LIMIT = `skipped: the total input limit is ${MAX_MIB} MiB`;
-/** Folders and files that are never the intended input. */
+/** Names of files and folders to skip when reading an input folder. */
 const IGNORED_NAMES = /^(?:node_modules|\.git(?:keep|ignore|attributes)?|\.DS_Store|__MACOSX|Thumbs\.db|desktop\.ini)$/;
 const STANDARD_INPUT = '-';
 
 /**
- * Reads files, folders (recursively) and standard input (`-`). Anything that cannot be read, or is beyond 20,000 files
- * or 64 MiB, is returned with `unread` set, so that no verdict can overlook it.
+ * Reads files, folders (recursively) and standard input (`-`). A file that is unreadable, or exceeds the limit of
+ * 20,000 files or 64 MiB, is returned with `unread` set, so that the analysis can report its input as incomplete.
  *
  * @throws MedicError `MEDIC_USAGE` if a path does not exist.
  */

@@ -19,7 +19,7 @@ import { buildPathPart } from './scripts/paths.js';
 import { buildAttributePart, buildModePart, buildOwnerPart, OWNER_ACCESS_PART } from './scripts/permissions.js';
 import { buildLimitPart, buildManagerPart, buildUnitPart } from './scripts/units.js';
 
-/** Everything that a change's commands are derived from. */
+/** The inputs for building the shell commands that inspect, apply and roll back a change on a host. */
 export interface HostChangeInput {
   readonly change: HostChange;
   readonly site: ChangeSite;

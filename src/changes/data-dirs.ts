@@ -32,9 +32,9 @@ export async function discoverDataGuard(
   drafts: readonly StepDraft[],
   signal?: AbortSignal,
 ): Promise<CommandClassifier | null> {
-  // A wrapper such as `ssh` may run the command on another host, so protect that host's data too. Also protect the data
-  // on the host of the step's target, because an address or alias that Medic does not recognise most likely refers to
-  // that host.
+  // List the hosts whose data a destructive command could reach. A wrapper such as `ssh` may run the command on another
+  // host. Include the target node's host too, in case the command uses an address or alias for it that Medic does not
+  // recognise.
   const names = drafts.flatMap((draft) => {
     if (draft.kind !== 'call' || draft.call.kind !== 'shell') return [];
     const destructive = parseCommand(draft.call.command).commands.filter((argv) => findDataDestruction(argv, ['/']));

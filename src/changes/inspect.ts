@@ -5,8 +5,8 @@ import type { ProgramKind } from '../policy/changes/executed-text.js';
 import { buildInspectCall, buildStatusCall, type HostChangeInput } from './commands.js';
 
 /**
- * What a host reports about a change before the change is made. If the host's output ends early, the remaining fields
- * are missing.
+ * The host's state before a change, as printed by the inspection script. Fields that the script did not print are
+ * omitted.
  */
 export interface Inspection {
   readonly journal?: string;

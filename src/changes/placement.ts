@@ -8,7 +8,7 @@ export interface Placement {
   readonly host: Host;
   /** The node's unit, container or lab process. Omitted if it is not known. */
   readonly unit?: string;
-  /** The data directories that the subject declares for the node. */
+  /** The node's data directories, as declared by the service's adapter. */
   readonly dataDirs: readonly string[];
 }
 

@@ -71,9 +71,8 @@ export async function prepareHostChange(request: HostChangeRequest, signal?: Abo
   const site = completeSite(draft, inspection, request);
   const refusal = checkHostChange(change, site, limits);
   if (refusal) return refusal;
-  // Now that the host has resolved symbolic links and unit aliases, this step may turn out to depend on an earlier
-  // step. If so, inspect the host again, but only resolve paths and names: the state that this step starts from will
-  // not exist until the earlier step has run.
+  // Resolving symbolic links and unit aliases may reveal that this step depends on an earlier one. The step's starting
+  // state then does not exist yet, so repeat the inspection without reading that state.
   if (follows(site) && !follows(draft)) inspection = await inspect(true);
 
   const input = { change, site, before: follows(site) || follows(draft) ? null : (inspection.state ?? '') };
@@ -84,8 +83,8 @@ export async function prepareHostChange(request: HostChangeRequest, signal?: Abo
 }
 
 /**
- * Compares a change with the node's healthy state. This is done only where it affects the policy decision: for a change
- * that could disturb the host's traffic, or that adds text that will be executed.
+ * Checks whether a risky change restores the node's healthy state, which the policy takes into account. A change is
+ * risky if it could disrupt the host's network traffic, or adds code or commands to a file.
  */
 async function compareWithHealthy(
   { change, site, before }: HostChangeInput,

@@ -27,7 +27,7 @@ export interface PrepareOptions {
   readonly open: Pick<OpenSubject, 'subject' | 'observer' | 'hosts'>;
   /** The plan's ID. The folders that the plan's steps create on the hosts are named after this ID. */
   readonly planId: string;
-  /** The journal directory for hosts that have none of their own. */
+  /** Default directory on a host for command records and rollback data. A host's own setting overrides it. */
   readonly journalDir: string;
   /** The plan's changes that have already run. Set if only the remaining steps of the plan are being prepared. */
   readonly applied?: readonly PreparedChange[];

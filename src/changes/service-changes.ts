@@ -7,7 +7,7 @@ import type { OpenSubject } from '../subject/type.js';
 
 const TIMEOUT_MS = 15_000;
 
-/** The node that a change through the service's API applies to, with its subject and the current cluster state. */
+/** The node to change through the service's API, with the service's adapter and the current cluster state. */
 export interface ServiceTarget extends Pick<OpenSubject, 'subject' | 'observer'> {
   readonly state: unknown;
   readonly target: Target;
@@ -91,7 +91,7 @@ export function buildServiceStep(change: ServiceChange, before: string | null, a
 const SIZE_PREFIXES = 'kmgtp';
 const DURATIONS_MS: Readonly<Record<string, number>> = { ms: 1, s: 1e3, m: 6e4, h: 36e5, d: 864e5 };
 
-/** Checks whether two texts can mean the same value. A service may report `1gb` as `1073741824`, or `1h` as `1h0m0s`. */
+/** Checks whether two setting values may be equivalent, such as `1gb` and `1073741824`, or `1h` and `1h0m0s`. */
 export const isSameValue = (a: string, b: string): boolean =>
   listMeanings(a).some((meaning) => listMeanings(b).includes(meaning));
 

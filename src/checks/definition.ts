@@ -8,9 +8,9 @@ import type { Expression, Term } from './expression/scope.js';
 import type { ParameterValue } from './expression/translation.js';
 import type { SOURCE_KINDS, SourceEntry } from './schema.js';
 
-/** The roles, placeholders and data sources that a subject type provides for health checks defined in YAML. */
+/** The node roles, placeholders and data sources that YAML health checks can use for a service such as TiKV. */
 export interface CheckSupport {
-  /** The roles that the subject's nodes can have. If omitted, any role is accepted. */
+  /** The roles that the service's nodes can have. If omitted, any role is accepted. */
   readonly roles?: readonly string[];
   /**
    * The names of each node's `parameters`, which checks can use as placeholders.
@@ -23,13 +23,13 @@ export interface CheckSupport {
    */
   readonly sources?: Readonly<Record<string, readonly SourceVariant[]>>;
   /**
-   * The subject's health checks that are implemented in code rather than YAML. Set this if the list of checks depends
-   * on the subject's settings. Defaults to the checks from the subject type's `describe()`.
+   * The health checks that are implemented in code rather than YAML. Set this if the list depends on the service's
+   * settings. Defaults to the checks that the adapter's `describe()` returns.
    */
   readonly codedChecks?: readonly Pick<HealthCheck<unknown>, 'name' | 'title' | 'use'>[];
   /**
-   * Absolute paths of the files or folders with the subject type's built-in YAML checks. The default is `checks/TYPE`
-   * in Medic's package.
+   * Absolute paths of the files or folders with the service's built-in YAML checks. The default is `checks/TYPE` in
+   * Medic's package, such as `checks/tikv`.
    */
   readonly files?: readonly string[];
   /** The names of built-in check files whose checks are disabled unless a team enables them. */
@@ -37,8 +37,8 @@ export interface CheckSupport {
 }
 
 /**
- * An additional kind of data source that a subject type provides. In a check file, a source of this kind is given as a
- * host and a port.
+ * A service-specific network protocol that health checks can read data over. A check file gives the host and port to
+ * connect to.
  */
 export interface SourceProtocol {
   /** The YAML key that selects this kind in a source's definition. */
@@ -160,7 +160,7 @@ export interface Mistake {
   readonly message: string;
 }
 
-/** The data sources, checks and overrides defined in a subject's check files, and any errors in those files. */
+/** The data sources, checks and overrides defined in a service's check files, and any errors in those files. */
 export interface CheckSet {
   readonly sources: ReadonlyMap<string, Source>;
   /** The valid checks, including those that are disabled. */
@@ -173,7 +173,7 @@ export interface CheckSet {
 export const formatMistake = ({ file, line, column, message }: Mistake): string =>
   `${file}:${line}:${column}  ${message}`;
 
-/** Checks whether a check comes with the subject type, instead of from the team's own files. */
+/** Returns true if a check is built in, rather than defined in the user's own files. */
 export const isShipped = ({ origin }: Pick<Check, 'origin'>): boolean => origin === 'shipped';
 
 export const listEnabledChecks = ({ checks }: CheckSet): readonly Check[] => checks.filter(({ enabled }) => enabled);

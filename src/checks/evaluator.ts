@@ -203,8 +203,8 @@ class CheckRound implements TermContext {
   }
 
   /**
-   * A condition may be false only because some data is missing: a node could not be read, or a time window is not yet
-   * full. Returns that reason as an `Unknown`, or `undefined` if the check really passes.
+   * Checks whether a health check only appears to pass because data is missing: a node could not be read, or a time
+   * window is not yet full. Returns the reason as an `Unknown`, or `undefined` if the check really passes.
    */
   private findReasonToDoubt(node: SubjectNode | null): Unknown | undefined {
     const { when } = this.check;

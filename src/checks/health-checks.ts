@@ -73,7 +73,10 @@ function toCheckResult(state: unknown, invariant: string): CheckResult {
   };
 }
 
-/** Builds the cause class of a YAML check. The cause is gone when the check's condition is false. */
+/**
+ * Defines the root cause that a ticket can name when this YAML check fails. The cause counts as fixed once the check's
+ * failure condition is false.
+ */
 export const buildCause = (check: RecordedCheck): CauseClass<unknown> => ({
   class: check.id,
   title: getGenericTitle(check),

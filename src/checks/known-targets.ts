@@ -6,9 +6,9 @@ import type { Evaluation } from './evaluator.js';
 import { type PassedTargets, recordPasses } from './passed-targets.js';
 
 /**
- * Remembers the targets on which each check has ever had a result. This distinguishes data that has gone missing from a
- * coverage gap, where the data was never available. The record survives restarts of Medic, so that an open ticket is
- * not cleared just because a source is down after a restart.
+ * Remembers the targets on which each check has ever had a result, to distinguish data that has gone missing from data
+ * that was never available. The record is persisted, so that an open ticket is not cleared just because a data source
+ * is down after Medic restarts.
  *
  * A check for a latent risk (a weakness that does no harm yet, such as too few replicas) opens a ticket only for a
  * target on which it used to pass, so the record also lists those targets.

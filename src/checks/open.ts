@@ -56,12 +56,12 @@ export async function openChecks(open: OpenSubject, set: CheckSet, deps: ChecksD
 const QUERY_WAIT_MS = 10_000;
 const MAX_REMEMBERED_VERIFICATIONS = 100;
 /**
- * Largest cluster, in nodes, in which all nodes may be read on demand. While a cluster-wide check is failing in such a
- * cluster, each sample taken for a ticket reads every node instead of waiting for the next scheduled poll.
+ * Maximum cluster size at which a cluster-wide check may read every node on demand. In a larger cluster, the check
+ * waits for the scheduled polls.
  */
 const MAX_NODES_READ_AT_ONCE = 50;
 
-/** Reads the sources and evaluates the checks alongside the subject's own observer. */
+/** Adds YAML checks to a service's monitoring, by reading their data sources and evaluating them in each sample. */
 class CheckMonitor {
   private readonly checks: readonly Check[];
   private readonly sampler: Sampler;
@@ -92,8 +92,8 @@ class CheckMonitor {
   }
 
   /**
-   * Takes a sample and adds the results of the YAML checks. A routine sample never waits for a data source. A sample
-   * taken for a ticket waits briefly for the sources while the subject's own observer runs.
+   * Reads the cluster state and adds the results of the YAML checks. Routine monitoring never waits for a check's data
+   * sources, but a sample taken for a ticket waits briefly.
    */
   async observe(...[tier, signal, cause]: Parameters<SubjectObserver<unknown>['observe']>): Promise<unknown> {
     const { now, watch, isOnDemand } = this.deps;

@@ -12,12 +12,12 @@ export interface CheckOutcome {
   readonly verdict: OutcomeVerdict;
 }
 
-/** The results of a subject's YAML checks in one sample. The cluster state stores them under the key `checks`. */
+/** The results of a service's YAML checks in one sample. The cluster state stores them under the key `checks`. */
 export interface ChecksState {
   /** The role of each node that was checked, by node name. */
   readonly nodes: Readonly<Record<Target, string>>;
   readonly results: readonly RecordedCheck[];
-  /** The overrides of the subject's built-in checks, which are written in code rather than YAML. */
+  /** The user's overrides for health checks that are written in code rather than YAML. */
   readonly tuned?: readonly RecordedTuning[];
   /** The configuration errors that caused checks or sources to be skipped. */
   readonly mistakes?: readonly string[];
@@ -93,7 +93,7 @@ export interface RecordedUnknown {
   /**
    * The reason that the verdict is unknown:
    * - `waiting`: a read is in progress, or a time window has too few samples.
-   * - `explained`: one of the subject's checks in code (not YAML) already fails on the node that the data comes from.
+   * - `explained`: a check written in code rather than YAML already fails on the node that the data comes from.
    * - `missing`: any other reason.
    */
   readonly kind: 'waiting' | 'explained' | 'missing';
@@ -113,7 +113,7 @@ export interface RecordedTuning {
   readonly sinceStart?: true;
 }
 
-/** Returns the results of the YAML checks in a cluster state, or `undefined` if the subject has no such checks. */
+/** Returns the results of the YAML checks in a cluster state, or `undefined` if the service has no YAML checks. */
 export const getChecksState = (state: unknown): ChecksState | undefined =>
   (state as { readonly checks?: ChecksState } | null | undefined)?.checks;
 

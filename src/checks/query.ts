@@ -3,7 +3,7 @@ import type { Target } from '../domain/ids.js';
 import { type HttpClassifier, READ } from '../policy/classifier.js';
 import type { Evaluation } from './evaluator.js';
 
-/** Name of the API that a ticket queries to re-evaluate a check. The caller can choose only the check and the node. */
+/** Name of the internal API that re-evaluates a check during an investigation. It accepts only a check and a node. */
 export const CHECKS_API = 'checks';
 
 export const buildCheckQuery = (id: string, target: Target): HttpCall => ({

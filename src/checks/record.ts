@@ -20,7 +20,7 @@ export interface RecordContext {
   readonly repairable: ReadonlySet<string>;
   wasEverKnown(check: Check, evaluation: Evaluation): boolean;
   hasPassed(check: Check, evaluation: Evaluation): boolean;
-  /** Returns the targets on which one of the subject's checks in code (not YAML) fails. */
+  /** Returns the targets that fail a health check that is written in code rather than YAML. */
   getFailingTargets(): ReadonlySet<Target | null>;
 }
 

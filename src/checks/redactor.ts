@@ -5,7 +5,7 @@ import { listEnvSecrets } from '../evidence/own-secrets.js';
 import type { Env } from '../util/env.js';
 import type { Source } from './definition.js';
 
-/** Masks secrets in what sources return, including the sources' own credentials. */
+/** Masks secrets in the responses of data sources, including the credentials used to read them. */
 export interface Redactor {
   redact(text: string): string;
   /**

@@ -3,8 +3,8 @@ import type { Round } from './evaluator.js';
 import type { RecordedCheck } from './outcome.js';
 
 /**
- * A built-in check is evaluated in every sample if it covers at most this many nodes, counted across all subjects that
- * the process monitors. With twice as many nodes, it is evaluated in every second sample, and so on.
+ * Limits the CPU cost of a built-in check. Up to this many nodes, the check runs in every monitor sample. With twice as
+ * many, it runs in every second sample, and so on. The node count is multiplied by the number of monitored services.
  */
 const NODES_PER_SAMPLE = 30;
 /**
@@ -33,7 +33,7 @@ export interface Rotation {
 
 export interface RotationOptions {
   readonly sampleMs: number;
-  /** The number of subjects that the process monitors. @default 1 */
+  /** The number of services that the process monitors. @default 1 */
   readonly watched?: number;
 }
 

@@ -10,8 +10,8 @@ import { buildCheckQuery, isFailingResponse } from './query.js';
 type Candidate = CandidateCause<unknown>;
 
 /**
- * Adds failing YAML checks as candidate causes to each of a subject's diagnosis rules. Also appends a fallback rule
- * that matches violations of YAML checks.
+ * Extends a service's diagnosis rules so that they consider failing YAML checks as possible causes. Also appends a
+ * fallback rule for tickets about a failing YAML check.
  */
 export function withCheckRules(
   subject: Pick<Subject<unknown>, 'name' | 'rules' | 'checks'>,
@@ -29,8 +29,8 @@ export function withCheckRules(
         violations.find(({ invariant, target }) => ids.has(invariant) && target !== null)?.target ?? null,
       candidates(target, state, violations = []) {
         const failing = listFailingChecks(state, { target, violations });
-        // If no check is failing, use the checks whose condition is true but has not yet lasted for the `for` duration.
-        // That timer starts again on a worker that started after the ticket was opened.
+        // If no check is failing, use the checks that are still waiting out their `for` duration. A worker restart
+        // resets that timer, so the check that opened the ticket may be pending again.
         const checks = failing.length > 0 ? failing : listFailingChecks(state, { target, violations }, 'pending');
         const own = isExclusive(violations) ? [] : listOwnCandidates(subject, { target, violations }, state);
         return addCheckCandidates(own, checks);
@@ -40,9 +40,8 @@ export function withCheckRules(
 }
 
 /**
- * Lists the candidate causes that the subject's own diagnosis rules suggest for the checks that are currently failing
- * on `target`. The checks are evaluated on the current state, because a built-in check may be failing before its
- * violation has been added to the ticket.
+ * Lists the possible causes that the service's built-in diagnosis rules suggest for `target`. Runs the health checks on
+ * the current state, because a new failure may not be recorded on the ticket yet.
  */
 function listOwnCandidates(
   { name, rules, checks }: Pick<Subject<unknown>, 'name' | 'rules' | 'checks'>,
@@ -60,7 +59,7 @@ function listOwnCandidates(
   return match?.rule.candidates(match.target, state) ?? [];
 }
 
-/** The target that a rule investigates, and the violations of the ticket. */
+/** The node or cluster under investigation, and the health check failures recorded on its ticket. */
 interface Investigation {
   readonly target: Target;
   readonly violations?: readonly Violation[];
@@ -123,8 +122,8 @@ function addCheckCandidates(own: readonly Candidate[], failing: readonly Failing
 }
 
 /**
- * Confidence that the highest-ranked failing check is the cause. Used when the check has failed again on fresh values
- * and none of the subject's own causes explains the failure.
+ * Confidence that the highest-ranked failing check is the cause. Used if the check fails again on fresh data and the
+ * built-in diagnosis rules find no deeper cause.
  */
 const LEADING_CONFIDENCE = 0.85;
 const FURTHER_CONFIDENCE = 0.3;
@@ -139,8 +138,8 @@ function getFreshResult({ check, failure }: FailingCheck, { getResponse }: Facts
 }
 
 /**
- * Checks whether a candidate cause from the subject's own diagnosis rules either explains the problem or has not yet
- * been confirmed or ruled out. Such a cause takes precedence over a failing YAML check.
+ * Checks whether a cause from the built-in diagnosis rules outranks a failing YAML check. It does if the evidence
+ * supports it, or if more time or evidence is needed to decide.
  */
 function takesPrecedence({ status, tooEarly, returnsWithinMs, decidedBy }: Assessment): boolean {
   const isUndecided = tooEarly === true || returnsWithinMs !== undefined || decidedBy !== undefined;

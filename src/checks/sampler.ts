@@ -12,7 +12,7 @@ import { failed, type SourceReading, type SourceResult, unavailable } from './so
 
 export interface SamplerDeps extends ReadDeps {
   readonly watch: Pick<WatchTimings, 'sampleMs'>;
-  /** The number of subjects that this process monitors. @default 1 */
+  /** The number of services that this process monitors. @default 1 */
   readonly watched?: number;
   readonly pacer?: Pacer;
 }
@@ -33,10 +33,7 @@ export interface ReadOptions {
   readonly nodes?: readonly SubjectNode[];
 }
 
-/**
- * Combines a subject's cluster state with the latest readings of its sources, to form the input for one evaluation of
- * the checks (a `Round`).
- */
+/** Collects the input for evaluating the checks: the cluster state and the latest reading of each data source. */
 export interface Sampler {
   /** Sets the cluster state that the nodes are taken from. */
   setState(state: unknown): void;

@@ -50,7 +50,7 @@ export type SourceEntry = z.infer<typeof SourceSchema>;
 
 type Protocols = readonly { readonly name: string; readonly description: string }[];
 
-/** Builds the schema of a data source. Each protocol that the subject type provides adds another kind of source. */
+/** Builds the schema of a data source, with an extra key for each service-specific protocol. */
 export const buildSourceSchema = (protocols: Protocols): z.ZodType<SourceEntry> =>
   SourceSchema.extend(Object.fromEntries(protocols.map(({ name, description }) => [name, text(description)]))).describe(
     'a source',

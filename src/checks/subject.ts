@@ -8,7 +8,7 @@ import { buildCheckQuery, CHECK_CLASSIFIERS, CHECKS_API, isCheckQuery } from './
 import { listFailingChecks, withCheckRules } from './rules.js';
 import { tuneChecks } from './tuning.js';
 
-/** Version of the diagnosis rules for YAML checks. It is appended to the version of the subject's own rules. */
+/** Version of the diagnosis rules for YAML checks. It is appended to the version of the service's built-in rules. */
 const RULES_VERSION = 'checks-2';
 
 const PROMPT_CONTEXT = `Some checks are defined in YAML. If you find no deeper cause, you may use a failing check's ID as the cause class. That cause counts as
@@ -16,8 +16,8 @@ repaired once the check passes. \`GET /ID\` on the API \`${CHECKS_API}\` evaluat
 query's \`node\` field to choose the node.`;
 
 /**
- * Extends a subject with YAML checks. Every method remains a pure function of the cluster state, so a recorded state is
- * enough to rebuild the subject.
+ * Adds YAML checks to a service's adapter. The added methods depend only on the cluster state, so they also work on a
+ * recorded state, without the check files.
  */
 export function withChecks(
   inner: Subject<unknown>,

@@ -106,9 +106,8 @@ const UNREAD_KINDS: readonly Unknown['kind'][] = ['failed', 'waiting'];
 const TOTALS: readonly Term['kind'][] = ['increase', 'delta', 'changes'];
 
 /**
- * Returns the factor by which the result of a function over a time window could grow if Medic had samples for the whole
- * window. For example, the factor is 2 for a total over a window that is only half full. It is above 1 for a while
- * after Medic starts, and after a repair restarts the window.
+ * Returns the factor that extrapolates a result from a partly filled time window to the whole window, such as 2 for a
+ * total over a half-full window. Windows are partly filled just after Medic starts and after a repair.
  */
 export function getProjectionFactor({ kind, windowMs }: Term, state: TermState): number {
   const { firstAtMs, sampledAtMs, startsAtMs, trueSinceMs } = state;

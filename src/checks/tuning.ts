@@ -3,7 +3,7 @@ import type { HealthCheck } from '../subject/health-check.js';
 import type { Tuning } from './definition.js';
 import { getChecksState, type RecordedTuning } from './outcome.js';
 
-/** Applies the user's overrides to a subject's built-in checks. */
+/** Applies the user's overrides to a service's built-in health checks. */
 export function tuneChecks(
   checks: readonly HealthCheck<unknown>[],
   tunings: readonly RecordedTuning[],

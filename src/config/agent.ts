@@ -55,10 +55,7 @@ const FrontMatter = z
   })
   .describe('an agent');
 
-/**
- * An agent loaded from its file. `warnings` has one line per unknown name in the front matter, and is omitted if there
- * are none.
- */
+/** An agent loaded from its file. `warnings` lists any references in its front matter to names that do not exist. */
 export type LoadedAgent = Agent & { readonly warnings?: readonly string[] };
 
 const RUNBOOK = 'runbook.md';

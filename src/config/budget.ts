@@ -29,7 +29,7 @@ const Budget = z
 export interface LoadedBudget {
   readonly ceilings: Ceilings;
   readonly sha256: string;
-  /** One warning per unknown name in the file. */
+  /** One warning for each agent that the budget file names but that does not exist. */
   readonly warnings: readonly string[];
 }
 

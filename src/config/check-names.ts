@@ -7,9 +7,9 @@ import { formatYamlPath, parseYamlSource, type YamlPath, type YamlText } from '.
  * checked.
  */
 export interface KnownNames {
-  /** Subjects that are monitored if medic.yaml lists none. */
+  /** Names of the services that are monitored by default, if medic.yaml lists none. */
   readonly subjects?: readonly string[];
-  /** Subject types. */
+  /** The supported service types, such as `tikv` and `redis`. */
   readonly types?: readonly string[];
   readonly actions?: readonly string[];
   readonly agents?: readonly string[];

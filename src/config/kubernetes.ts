@@ -57,7 +57,7 @@ const Workload = z.string().regex(/^(statefulset|deployment|tidbcluster)\/[a-z0-
   error: 'must be `statefulset/NAME`, `deployment/NAME` or `tidbcluster/NAME`',
 });
 
-/** The `kubernetes` setting of a subject whose nodes run in pods. */
+/** The `kubernetes` setting of a service whose nodes run in pods. */
 export const SubjectKubernetes = z
   .strictObject({
     ...ACCESS_FIELDS,
@@ -68,7 +68,7 @@ export const SubjectKubernetes = z
 
 export type SubjectKubernetesConfig = z.infer<typeof SubjectKubernetes>;
 
-/** The setting that a subject type adds if it can run in pods. */
+/** The extra setting for services that can run in Kubernetes pods. */
 export interface PodSettings {
   readonly kubernetes?: SubjectKubernetesConfig;
 }

@@ -6,7 +6,7 @@ interface ToolsLookupConfig {
   readonly subjects: readonly { readonly name: string; readonly tools?: ToolsConfig }[];
 }
 
-/** Returns the Prometheus for a subject: its own, or else the global one. */
+/** Returns the Prometheus server configured for a service, falling back to the global one. */
 export const getSubjectPrometheus = (
   { tools, subjects }: ToolsLookupConfig,
   subject: string | undefined,

@@ -70,10 +70,7 @@ export const toAuthority = ({ people, roles, anonymous, autonomy }: ParsedAuthor
   autonomy,
 });
 
-/**
- * Rejects duplicate names, keys, passkeys and Slack members. Two people who share a key would be indistinguishable, so one could approve for
- * both.
- */
+/** Rejects duplicate names, keys, passkeys and Slack members, which would let one person approve as another. */
 export function checkPeople({ people }: Pick<ParsedAuthority, 'people'>, context: z.RefinementCtx): void {
   for (const [index, person] of people.entries()) {
     const before = people.slice(0, index);

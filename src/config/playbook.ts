@@ -16,8 +16,8 @@ const MAX_STEPS = 8;
 const Parameter = z
   .strictObject({
     /**
-     * The property of the target that supplies the parameter's value, such as `host` or `unit`. The subject defines
-     * these properties. If omitted, `default` is used.
+     * The property of the target node that supplies the parameter's value, such as `host` or `unit`. The available
+     * properties depend on the service. If omitted, `default` is used.
      */
     from: ShortName.optional(),
     type: z.enum(['name', 'path', 'integer', 'text']).default('name'),
@@ -48,7 +48,7 @@ const STEP_KIND_ERROR = 'must have exactly one of `check`, `run`, `play`, `actio
 
 const Step = z
   .strictObject({
-    /** A query that must exit with 0, or the plan stops. */
+    /** A read-only command. The plan stops unless it exits with 0. */
     check: Text.optional(),
     /** A command on a host. */
     run: Text.optional(),
@@ -56,7 +56,7 @@ const Step = z
     play: Text.optional(),
     /** The name of a built-in action. */
     action: ShortName.optional(),
-    /** A typed change to the target, which records its own rollback. */
+    /** A structured change, such as a file edit, for which Medic generates the rollback. */
     change: ChangeSchema.optional(),
     /** The host to run on. Defaults to the target's host. */
     on: Text.optional(),
@@ -90,7 +90,7 @@ const MAX_QUERY_LENGTH = 2_200;
 const MAX_VALUE_LENGTH = 8_192;
 const FactValue = z.string().max(MAX_VALUE_LENGTH).nullable();
 
-/** A read-only query, and a condition on its result that is true while the playbook's cause exists. */
+/** Detects the problem that a playbook repairs, with a read-only query and a condition on the query's result. */
 const Probe = z
   .strictObject({
     /** `HOST$ COMMAND` or `API [NODE] GET /PATH`. */
@@ -102,8 +102,8 @@ const Probe = z
       z.strictObject({ result: z.enum(['succeeds', 'fails']) }),
     ]),
     /**
-     * For a query to the `diff` API, the healthy and current values that `medic diff` must report for the queried fact.
-     * `null` means that the file, setting or other item does not exist.
+     * For a query to the `diff` API, the healthy and current values that `medic diff` must report for a file, setting
+     * or other item. `null` means that the item does not exist.
      */
     difference: z.strictObject({ healthy: FactValue, current: FactValue }).optional(),
   })

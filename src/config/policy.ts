@@ -39,7 +39,7 @@ const Policy = z
 export interface LoadedPolicy {
   readonly policy: PolicyFile;
   readonly sha256: string;
-  /** One warning per unknown name in the file. */
+  /** One warning for each action or agent that the policy names but that does not exist. */
   readonly warnings: readonly string[];
 }
 

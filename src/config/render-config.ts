@@ -8,7 +8,7 @@ export interface DraftedSubject {
 }
 
 /**
- * Generates a medic.yaml, with explanatory comments, that monitors the given subjects in observe mode. All other
+ * Generates a medic.yaml, with explanatory comments, that monitors the given services without changing them. All other
  * settings are commented out.
  */
 export function renderMedicConfig(...subjects: readonly DraftedSubject[]): string {

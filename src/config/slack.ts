@@ -4,7 +4,7 @@ import { SecretSource } from './secret-source.js';
 
 const SLACK_API_URL = 'https://slack.com/api/';
 
-/** The Slack app that posts to the `slack-app` notification targets and receives answers from them. */
+/** The Slack app that posts notifications to `slack-app` channels and receives people's approvals and other replies. */
 export const SlackApp = z
   .strictObject({
     botToken: SecretSource,

@@ -19,7 +19,7 @@ const Deploy = Command.refine((text) => /^[\w@%+=:,./{} -]+$/.test(text) && text
   error: DEPLOY_COMMAND_ERROR,
 });
 
-/** A subject's `source`: where its code is, and how a revision is deployed. */
+/** A service's `source` setting, which says where its code is and how to deploy a revision. */
 export const Source = z
   .strictObject({
     repository: z.string().min(1),

@@ -9,7 +9,7 @@ export interface TlsSources {
   readonly key?: SecretSource;
 }
 
-/** Validated PEM texts. */
+/** The CA certificate, client certificate and private key in PEM format, after validation. */
 export type TlsTexts = Readonly<Partial<Record<keyof TlsSources, string>>>;
 
 const CERTIFICATE = /-----BEGIN (?:TRUSTED |X509 )?CERTIFICATE-----[^-]+-----END [^-]+-----/;

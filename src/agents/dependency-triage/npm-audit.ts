@@ -184,8 +184,8 @@ function parseV1Report({ actions, advisories }: AuditReportV1, json: unknown): A
       advice: own[0] ? parseV1Fix(own[0].action) : null,
     });
   });
-  // Recognise a pnpm report by its dependency paths, which start with `.` (the project itself). A pnpm project has no
-  // `package-lock.json`, so the report gets the kind `scan`, which means that it lists the installed versions itself.
+  // pnpm's dependency paths start with `.`, the project itself. A pnpm project has no `package-lock.json`, so use the
+  // kind `scan`, which makes Medic take the installed versions from the report.
   const isPnpm = entries.some(({ findings }) => findings.some(({ paths }) => /^\. ?>/.test(paths[0] ?? '')));
   // The totals in this format count dependency paths, so they cannot be compared with the number of advisories. Only
   // check for a non-zero total in a report from which no advisory was parsed.
@@ -196,7 +196,7 @@ function parseV1Report({ actions, advisories }: AuditReportV1, json: unknown): A
   };
 }
 
-/** Converts an action to a suggested fix. Returns `null` for `review`, which means that there is no automatic fix. */
+/** Converts an entry of npm's `actions` list to a fix. Returns `null` for `review`, which has no automatic fix. */
 function parseV1Fix({ action, module, target, isMajor }: AuditReportV1['actions'][number]): SuggestedFix | null {
   if (action === 'install' && target) return { kind: 'install', what: `${module}@${target}`, isBreaking: isMajor };
   return action === 'update' ? { kind: 'update' } : null;

@@ -85,9 +85,8 @@ export function readProjects(inputFiles: readonly InputFile[]) {
 const covers = (report: AuditReport, ecosystem: string): boolean => report.ecosystems?.includes(ecosystem) ?? true;
 
 /**
- * Prevents a lock file from being used to dismiss findings when several `audit` reports are paired with it, because the
- * reports may come from different projects. The reports' kind is changed to `scan`, which means that a report lists the
- * installed versions itself.
+ * Stops Medic from dismissing vulnerabilities based on a lock file that may belong to another project. If several
+ * `audit` reports share one lock file, their kind becomes `scan`, so their versions are not checked against it.
  */
 const distrustSharedLock = (reports: readonly NamedReport[]): readonly NamedReport[] =>
   reports.filter(({ kind }) => kind === 'audit').length > 1

@@ -31,8 +31,8 @@ function readDocuments(values: readonly unknown[]): AuditReport | null {
   const [first] = reports;
   if (!first || values.length === 1) return first ?? null;
   return {
-    // Concatenated audit reports come from different projects. Give them the kind `scan`, so that one project's lock
-    // file is not used to dismiss another project's findings.
+    // Concatenated reports may come from different projects, so no single lock file applies to them. The kind `scan`
+    // makes Medic take the installed versions from the reports instead.
     kind: reports.every(({ kind }) => kind === 'records') ? 'records' : 'scan',
     ecosystems: reports.every(({ ecosystems }) => ecosystems)
       ? reports.flatMap(({ ecosystems = [] }) => ecosystems)

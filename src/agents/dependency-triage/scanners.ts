@@ -42,7 +42,7 @@ const EndOfLifeScan = z.object({ Metadata: z.object({ OS: z.object({ EOSL: z.lit
  */
 const TRIVY_DETAIL_KEY = /^(?:Target|Class|Type|Packages|Vulnerabilities|MisconfSummary|Licenses|CustomResources)$/;
 
-/** The types of Trivy result, for the ecosystems whose manifests Medic knows. */
+/** Maps each package ecosystem to the `Type` values that Trivy uses for it. */
 const TRIVY_TYPES: Readonly<Record<string, readonly string[]>> = {
   npm: ['npm', 'yarn', 'pnpm', 'bun', 'node-pkg'],
   'crates.io': ['cargo', 'rustbinary'],

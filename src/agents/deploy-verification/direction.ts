@@ -8,14 +8,14 @@ const GOOD_WORD = /^(?:success\w*|succeeded|avail\w*|up|uptime|throughput|ready|
 const REVERSING_WORD =
   /^(?:no|non|not|without|free|budget|remaining|left|since|last|until|between|timestamp|limit|capacity|processed|consumers|workers|false|unknown)$/;
 /**
- * Words that suggest that higher is worse even though the metric's name contains a positive word, as in
- * `time_to_ready_seconds` or `throttle_hits`.
+ * Words that suggest that higher is worse, even next to a word such as `ready` or `hits`, as in `time_to_ready_seconds`
+ * or `throttle_hits`.
  */
 const DOUBTFUL_WORD =
   /^(?:time|seconds|ms|milliseconds|age|wait\w*|throttl\w*|block\w*|ratelimit\w*|quota|scale|backed|queue)$/;
 /**
- * Words that suggest that a metric is a success rate even though its name contains a negative word, as in `latency_sli`
- * or `requests_under_500_ms`.
+ * Words that suggest a success rate, even in a name that seems to be about latency or errors, as in `latency_sli` or
+ * `requests_under_500_ms`.
  */
 const COMPLIANCE_WORD = /^(?:sl[aio]|compliance|compliant|within|under|below|good|ok|met|headroom|score|margin)$/;
 /** Matches the labels that say which outcome a series counts, such as `status` or `code`. */

@@ -78,7 +78,7 @@ const simplifyName = (name: string): string => name.toLowerCase().replaceAll(/[\
 
 const getFileStem = (name: string): string => posix.parse(name).name;
 
-/** Evaluates a measured objective. An objective that could not be measured counts as unknown, not healthy. */
+/** Checks the queried metrics against their objective. Missing data counts as unknown, not healthy. */
 function evaluateMeasurement(
   { objective, series, gap, seenAt }: ParsedMeasurement,
   { at }: Deploy,

@@ -20,7 +20,10 @@ interface Change {
   readonly isLasting: boolean;
 }
 
-/** Judges a series that has no objective, by looking for any change in its level, its total or its extremes. */
+/**
+ * Decides whether a deploy made a series worse without using a fixed threshold, by comparing its median, total and
+ * extremes before and after the deploy.
+ */
 export function judgeChange(comparison: Comparison): Judgement {
   if (!comparison.before.every(Number.isFinite))
     return {

@@ -2,7 +2,7 @@ import * as z from 'zod';
 import { toOneLine } from '../../domain/text/plain-text.js';
 import type { ParsedEvent } from './parsed-event.js';
 
-/** What Medic reads from the payload of one type of event, apart from the repository. */
+/** The data extracted from a GitHub webhook. `quiet` is the reason to ignore a webhook that needs no action. */
 type Details =
   | { readonly quiet: string }
   | {

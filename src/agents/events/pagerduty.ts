@@ -29,8 +29,8 @@ const MEDIC_DEDUP_KEY = /^medic\//;
 const OPENED = ['incident.triggered', 'incident.reopened', 'incident.unacknowledged'];
 
 /**
- * Interprets a PagerDuty webhook, both as an event and as an alert. A resolved incident yields no event, only a
- * resolved alert.
+ * Converts a PagerDuty webhook to an event that can trigger an agent, and to a firing or resolved alert. A resolved
+ * incident yields only the alert.
  *
  * @returns `null` if the JSON is not a PagerDuty webhook.
  */

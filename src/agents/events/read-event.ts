@@ -28,7 +28,7 @@ function readAlerts(text: string, json: unknown): readonly ParsedEvent[] | null 
   if (!Alerts.safeParse(json).success) return null;
   const read = parseAlertmanagerWebhook(text, { known: [] });
   if (!read.ok) return [{ quiet: read.why }];
-  // Resolved alerts are included, because they matter to the agent responsible for the service.
+  // Include resolved alerts, because the agent that handles a service's alerts needs to know when they stop firing.
   return read.alerts.map((alert) =>
     isOwnAlert(alert.text) ? { quiet: OWN_ALERT_REASON } : { event: alertToEvent(alert), about: alert.key },
   );

@@ -81,7 +81,7 @@ function parseDay(text: string, order: DayOrder): number | null {
   return isReal && fullYear >= 1970 && fullYear < 2200 ? at : null;
 }
 
-/** Returns the year, month and day, or an empty list. A month without a day stands for its first day. */
+/** Parses a date into `[year, month, day]`, or `[]` if it is not recognised. A missing day defaults to 1. */
 function splitDay(text: string, order: DayOrder): readonly (string | number | undefined)[] {
   const iso = YEAR_FIRST.exec(text);
   // Reject `2026.5`, which is a decimal number rather than a year and month.

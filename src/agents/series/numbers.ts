@@ -1,6 +1,5 @@
 import type { Unit } from './series.js';
 
-/** The decimal separator. */
 export type DecimalSeparator = '.' | ',';
 
 /** A number as a spreadsheet or dashboard shows it. */

@@ -85,10 +85,10 @@ undo() { rmdir "$name"; }
 `,
 });
 
-/*
- * The script part that moves a file. If the change gives a destination, it must be on the same file system, so that the
- * move is an atomic rename. Otherwise, the file is set aside in Medic's folder. That folder may be on another file
- * system, so that the move can free space on a full volume.
+/**
+ * The script part that moves a file. A destination must be on the same file system, so that the move is atomic. If no
+ * destination is given, the file is moved to Medic's folder, which may be on another file system. This can free space
+ * on a full volume.
  */
 export const MOVE_PART: ScriptPart = {
   variables: {},

@@ -8,7 +8,7 @@ import { quote } from '../../host/quote.js';
  * - `save` (optional) stores in `$dir` whatever `undo` needs besides the prior state, which is in `$dir/before`.
  */
 export interface ScriptPart {
-  /** Values reach the script only as quoted variables. */
+  /** Bash variables to define at the top of the script. Their values are quoted, to prevent shell injection. */
   readonly variables: Readonly<Record<string, string | readonly string[]>>;
   readonly functions: string;
 }

@@ -10,7 +10,7 @@ type Evaluate = (scope: Scope) => unknown;
  * the code fails type checking.
  */
 export function buildEvaluator(code: string, translation: Translation): Evaluate {
-  // Compile the whole expression anyway, to check the types of all operands.
+  // Compile the whole expression only to type-check its operands. The compiled program is discarded.
   if (translation.logic.has(code)) buildProgram(code, translation.operations);
   return buildOperand(code, translation);
 }

@@ -35,8 +35,7 @@ export interface SourceUse {
 
 /**
  * A call to a function that works over time or across nodes, such as `rate()` or `peers()`. These calls are evaluated
- * in every sample, before the expression that contains them. Otherwise, short-circuiting in `&&` and `||` would skip
- * them and leave gaps in their history.
+ * first in every sample, so that short-circuiting in `&&` and `||` cannot leave gaps in their history.
  */
 export interface Term {
   readonly kind: TermKind;

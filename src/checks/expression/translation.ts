@@ -53,7 +53,10 @@ export interface Translation {
   readonly terms: Term[];
   /** The variables of the enclosing loops. */
   readonly variables: string[];
-  /** Variables of loops outside this expression. The expression is not allowed to use them. */
+  /**
+   * If this expression is the argument of a call such as `rate()`, the variables of the loops around that call. The
+   * argument is evaluated before the loops run, so it cannot use them.
+   */
   readonly outerVariables: readonly string[];
   isPerNode: boolean;
   translate(node: ASTNode): string;

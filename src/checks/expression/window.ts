@@ -32,7 +32,7 @@ export interface WindowSample {
   readonly intervalMs: number;
 }
 
-/** The number of series that a subject's checks may still add to their histories. */
+/** Limits memory use by counting how many more time series a service's checks may keep history for. */
 export interface HistoryBudget {
   seriesLeft: number;
 }

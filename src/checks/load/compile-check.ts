@@ -22,7 +22,7 @@ export const getSourceTraits = ({ scope, everyMs, variants }: Source): SourceTra
   hasMetrics: variants.some((variant) => getFormat(variant) === 'prometheus'),
 });
 
-/** A cache of compiled built-in checks, shared by all subjects. Compiling one check takes 3 ms and 30 KiB of memory. */
+/** A cache of compiled built-in checks, shared by all services. Compiling one check takes 3 ms and 30 KiB of memory. */
 const shippedChecks = new Map<string, Check>();
 
 /** Validates a check and compiles its expressions. Throws `InvalidEntry`. */
@@ -35,7 +35,7 @@ export function compileCheck(entry: Entry, settings: CheckSettings, context: Che
   const key = JSON.stringify([entry.file, settings, context.disabledFiles, sourceRoles]);
   const check = shippedChecks.get(key) ?? buildCheck(entry, settings, context);
   shippedChecks.set(key, check);
-  // Return a copy for each subject, because other modules use the check object as a map key for per-subject state.
+  // Return a copy, because other modules use the check object as a map key for each service's own state.
   return { ...check };
 }
 

@@ -12,19 +12,17 @@ import { isMapping } from '../expression/value.js';
 export interface Entry {
   readonly file: string;
   readonly yaml: YamlSource;
-  /**
-   * Indicates whether the file is medic.yaml, a file that medic.yaml lists, or a file that ships with the subject type.
-   */
+  /** Whether the file is medic.yaml, a file that medic.yaml lists, or a built-in check file. */
   readonly origin: 'config' | 'included' | 'shipped';
 }
 
-/** The facts about a subject that the check loader knows without contacting the subject. */
+/** What the check loader knows about a service without connecting to it. */
 export interface LoadContext extends CheckSupport {
   readonly placeholders: readonly string[];
   readonly codedChecks: CheckSet['codedChecks'];
   readonly causes: readonly string[];
   readonly rules: ClassificationRules;
-  /** The names of the subject's hosts. Omitted for a lab. */
+  /** The names of the service's hosts. Omitted for a local test cluster. */
   readonly hosts?: readonly string[];
   readonly hasPrometheus: boolean;
   readonly protocols: readonly SourceProtocol[];

@@ -11,7 +11,7 @@ import { isMapping } from '../expression/value.js';
 import { CHECK_FIELDS } from '../schema.js';
 import { buildMistake, type Entry, selectEntry, toMistake } from './entry.js';
 
-/** The source and check definitions from all of a subject's check files, before they are validated. */
+/** The source and check definitions from all of a service's check files, before they are validated. */
 export interface Entries {
   readonly sources: { readonly name: string; readonly entry: Entry }[];
   readonly checks: Entry[];
@@ -76,7 +76,7 @@ export async function listFiles(path: string, isWanted = (name: string) => !isTe
   return names.sort().map((name) => join(path, name));
 }
 
-/** Caches the built-in check files, which never change at run time and may be loaded for hundreds of subjects. */
+/** Caches the built-in check files, which never change at run time and may be loaded for hundreds of services. */
 const shippedFiles = new Map<string, Promise<YamlSource>>();
 
 const readYaml = async (file: string) => parseYamlSource({ path: file, text: (await readConfigText(file)).text });

@@ -19,10 +19,7 @@ const MAX_SOURCES = 200;
 const MAX_CHECKS = 10_000;
 const TUNABLE_KEYS = ['id', 'enabled', 'severity', 'for', 'params'];
 
-/**
- * Validates and compiles a subject's source and check definitions. Invalid definitions are skipped, and the others are
- * kept.
- */
+/** Validates and compiles a service's data sources and checks, skipping any invalid definitions. */
 export function compileCheckSet(allEntries: Entries, fullContext: LoadContext): CheckSet {
   const [entries, loadContext] = dropReplacedSources(allEntries, fullContext);
   const mistakes = [...entries.mistakes];

@@ -12,8 +12,8 @@ export interface PollerOptions {
   readonly read: (request: ReadRequest) => Promise<SourceResult>;
   readonly sampleMs: number;
   /**
-   * The number of subjects that this process monitors. With many subjects, each one gets a smaller share of the limits
-   * on bandwidth and reads per second. @default 1
+   * The number of services that this process monitors. They share the limits on bandwidth and reads per second.
+   * @default 1
    */
   readonly watched?: number;
   /** Delays scheduled reads while the process is overloaded. If omitted, each read starts when it is due. */
@@ -75,9 +75,8 @@ const DEFAULT_SAMPLES: Partial<Record<RequestVariant['kind'], number>> = { comma
 const BYTES_PER_SECOND = 256 * 1024;
 const MAX_DEFAULT_INTERVAL_MS = 300_000;
 /**
- * Maximum number of subjects that each get the full limits on bandwidth and reads per second. If a process monitors
- * more subjects than this, they share the same total evenly. For example, each of 8 subjects gets half of the normal
- * limits.
+ * Maximum number of monitored services that each get the full limits on bandwidth and reads per second. With more
+ * services, the limits shrink in proportion: each of 8 services gets half.
  */
 const FULL_SHARES = 4;
 /**

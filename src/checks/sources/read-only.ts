@@ -12,8 +12,8 @@ export interface Objection {
 }
 
 /**
- * Checks that a source's command or request is read-only, using the same classifier as for a model's queries. A
- * source's `readOnly: true` affects only this function, so it never widens what a model may run.
+ * Checks that a data source's command or request is read-only, by the same rules as for the language model's commands.
+ * Setting `readOnly: true` on a source relaxes only this check, and never lets the model run more.
  *
  * @returns `null` if the call is allowed.
  */

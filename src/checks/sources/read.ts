@@ -30,7 +30,7 @@ import { readScrapedMetrics } from './scraped-metrics.js';
 
 export interface ReadDeps {
   readonly open: OpenSubject;
-  /** The subject's `tools.prometheus`. */
+  /** The Prometheus server that is configured in `tools.prometheus`. */
   readonly prometheus?: WebTool;
   readonly self: SelfScope;
   readonly env: Env;

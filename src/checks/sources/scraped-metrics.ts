@@ -65,8 +65,8 @@ function buildQuery(instance: string, fields: ReadonlySet<string>): string {
   const names = [...fields].filter((name) => /^[a-zA-Z_:][\w:]*$/.test(name)).join('|');
   const target = `instance=${JSON.stringify(instance)}`;
   const scrapedAt = `label_replace(timestamp(${ANCHOR}{${target}}), "__name__", "${SCRAPED_AT}", "", "")`;
-  // Give the scrape time series an extra label that no other series has. PromQL's `or` drops a series from its right
-  // operand if a series in its left operand has the same labels, even if the metric names differ.
+  // Add a unique label to the series that contains the last scrape's timestamp. PromQL's `or` drops a right-hand series
+  // whose labels match a left-hand one, even if the metric names differ.
   return `{__name__=~"${names}",${target}} or label_replace(${scrapedAt}, "${SCRAPED_AT}", "1", "", "")`;
 }
 

@@ -8,11 +8,11 @@ export interface Agent {
   readonly version: number;
   /** Hash of the whole file, recorded in policy decisions and archives. */
   readonly sha256: string;
-  /** The subject type that the agent handles. If omitted, the agent only examines supplied input. */
+  /** The type of service that the agent handles, such as `tikv`. If omitted, the agent only analyses input files. */
   readonly subject?: string;
   /** The events routed to the agent. If omitted, it only runs manually. */
   readonly triggers?: readonly Trigger[];
-  /** The subject's actions that the agent may propose. */
+  /** The names of the repair actions that the agent may propose. */
   readonly actions: readonly string[];
   readonly looks: AllowedQueries;
   readonly limits: Limits;
@@ -22,7 +22,7 @@ export interface Agent {
 
 /**
  * What an agent may query. `apis` lists service APIs by name, such as `pd` or `redis`. `programs` lists the programs
- * that the agent may run on hosts, in addition to those that the subject already lists.
+ * that the agent may run on hosts, in addition to the defaults for the service.
  */
 export interface AllowedQueries {
   readonly apis: readonly string[];

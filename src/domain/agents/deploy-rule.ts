@@ -8,7 +8,7 @@ export interface DeployRule {
   /** Length of the measurement window, both before and after the deploy. */
   readonly afterMs: number;
   readonly objectives: readonly Objective[];
-  /** The medic.yaml subject being deployed, if any. Its playbooks may roll back a deploy. */
+  /** The name of the deployed service in medic.yaml, if any. That service's playbooks may roll back a deploy. */
   readonly subject?: string;
 }
 

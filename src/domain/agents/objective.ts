@@ -16,7 +16,7 @@ export interface DeployCriteria {
   readonly from: Instant;
   readonly until: Instant;
   readonly objectives: readonly Objective[];
-  /** The medic.yaml subject that was deployed, if one was named. */
+  /** The name of the deployed service in medic.yaml, if one was given. */
   readonly subject?: string;
 }
 

@@ -10,8 +10,8 @@ export interface UserMessage {
   /** Time until which the message may be acted on. Always present in a signed message. */
   readonly expiresAt?: Instant;
   /**
-   * Signature of `buildTextToSign`, in one of the forms of `SignatureKind`. If omitted, the message is anonymous
-   * regardless of `by`.
+   * Signature over the text from `buildTextToSign`, made with a key file, a passkey or the Slack connector's key. If
+   * omitted, the message is anonymous regardless of `by`.
    */
   readonly signature?: string;
 }

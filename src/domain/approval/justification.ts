@@ -17,8 +17,8 @@ export interface ProposalEvidence {
 }
 
 /**
- * Lists what a proposal lacks before policy may evaluate it, as messages for the model or the rules. The list is empty
- * if the proposal is justified.
+ * Checks that a repair proposal is backed by evidence, before the policy evaluates it. Returns one message for each
+ * thing that is missing, or an empty list if the proposal is justified.
  */
 export function listMissingJustification(draft: ProposalDraft, proposalEvidence: ProposalEvidence): string[] {
   const hypothesis = proposalEvidence.board.find((h) => formatCause(h.cause) === formatCause(draft.cause)) ?? null;
@@ -38,8 +38,8 @@ export function listMissingJustification(draft: ProposalDraft, proposalEvidence:
 }
 
 /**
- * Requires a way to verify that the cause is gone. For a cause class that the subject knows, the subject's own check is
- * used. Any other class needs a probe, which is a query that shows whether the cause exists.
+ * Requires a way to verify that the repair removed the cause. If Medic has no built-in check for this kind of cause,
+ * the proposal needs a probe, which is a query that shows whether the cause exists.
  */
 function checkVerifiable({ cause, probe }: ProposalDraft, causes: readonly string[]): string[] {
   if (cause.class === 'other')

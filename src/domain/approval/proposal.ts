@@ -24,10 +24,7 @@ export interface ProposalDraft {
   readonly alternative?: AlternativeCause;
   readonly effect: string;
   readonly risk: string;
-  /**
-   * A read-only query that shows whether the cause exists. It is required if the subject has no check of its own for
-   * the cause.
-   */
+  /** A read-only query that shows whether the cause exists. Required if Medic has no built-in check for the cause. */
   readonly probe?: Probe;
   /** The name of the playbook that the probe and the steps come from, if any. */
   readonly playbook?: string;
@@ -131,7 +128,7 @@ export interface Proposal {
  * how the fact may change:
  * - `margin`: a number that may rise but not fall.
  * - `fewer`: a list of problems (`none` if empty) that may shrink but not grow.
- * - `shown`: a record of what the approver saw. It is not about the subject and is never compared.
+ * - `shown`: a record of what the approver saw. It is never compared with the current state.
  * - `equal`: a value that must not change.
  */
 export interface ApprovalFact {
@@ -203,9 +200,8 @@ function isFactStillValid(fact: ApprovalFact, value: string | number | undefined
 const parseNameList = (list: string | number): string[] => (list === 'none' ? [] : String(list).split(', '));
 
 /**
- * Returns the text that is hashed to produce `basisHash`, the hash that an approval refers to. The text contains the
- * facts that must not change (`equal`) and the decision card, which is the screen that shows all other facts to the
- * approver. Records from Medic 0.1 do not include the card.
+ * Serialises the facts that an approval is tied to, for hashing into `basisHash`. These are the values that must not
+ * change (`equal`) and a record of what the approver saw (`shown`). Data from Medic 0.1 lacks that record.
  */
 export const serializeApprovalFacts = (approvalFacts: ApprovalFacts): string =>
   toCanonicalJson(
@@ -214,10 +210,7 @@ export const serializeApprovalFacts = (approvalFacts: ApprovalFacts): string =>
       .sort((a, b) => a.fact.localeCompare(b.fact)),
   );
 
-/**
- * Checks whether the approval facts include the decision card, so that an approval covers everything that the approver
- * saw.
- */
+/** Checks whether the approval facts include a record of the screen that the approver saw. */
 export const hasCardFact = (approvalFacts: ApprovalFacts): boolean =>
   approvalFacts.some(({ compare }) => compare === 'shown');
 

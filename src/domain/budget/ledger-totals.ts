@@ -80,8 +80,8 @@ const RETENTION_MONTHS = 12;
  */
 export const MAX_AGENTS = 16;
 /**
- * Maximum number of ticket accounts in the ledger. It must exceed the maximum number of unsettled reservations, because
- * an account with an unsettled reservation cannot be removed to make room.
+ * Maximum number of ticket accounts in the ledger. It must exceed the number of model calls that can be awaiting their
+ * final cost, because the accounts of those calls cannot be evicted.
  */
 export const MAX_TICKETS = 100;
 
@@ -198,7 +198,8 @@ export function addToAccounts(
 
 /**
  * Prunes old entries from the ledger. If there are too many ticket accounts, evicts the least recently active ones,
- * except those with unsettled calls (`pinned`). An evicted ticket starts a new account on its next request.
+ * except those still awaiting a model call's final cost (`pinned`). An evicted ticket starts a new account on its next
+ * request.
  */
 export function pruneLedgerTotals(
   totals: LedgerTotals,

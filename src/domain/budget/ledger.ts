@@ -25,8 +25,8 @@ import { formatUsd, type Micros } from './money.js';
 import type { Reservation, ReserveResult, Settlement } from './reservation.js';
 
 /**
- * Time after which an unsettled reservation is considered abandoned. A paid call takes minutes at most (the models'
- * `callTimeout`).
+ * Time after which a budget reservation expires if the model call's cost has not been reported. A call takes minutes at
+ * most, as limited by `callTimeout`.
  */
 export const EXPIRY_MS = 20 * 60_000;
 
@@ -41,9 +41,9 @@ const MAX_ENTRIES = { open: 64, unknown: 32, done: 240, refused: 32 } as const;
  * Grants a reservation if its worst-case cost, added to what is already spent and reserved, stays within the month's,
  * agent's and ticket's ceilings.
  *
- * Repeating a request with the same ID returns the original response, even after settlement. If the ID has since been
- * dropped from the ledger, the request is treated as new. A call may therefore be counted twice, but is never left
- * uncounted.
+ * Repeating a request with the same ID returns the original response, even after the call's cost is recorded. If the ID
+ * has since been dropped from the ledger, the request is treated as new. A call may therefore be counted twice, but is
+ * never left uncounted.
  */
 export function reserveBudget(
   ledger: Ledger,
@@ -89,7 +89,7 @@ export function settleReservation(ledger: Ledger, settlement: Settlement, now: I
   return { ledger: trimLedger(done, now), notices: [...expired.notices, ...settled.notices, ...notices] };
 }
 
-/** Charges the worst-case cost for all calls that were not settled in time. */
+/** Charges the worst-case cost for each model call whose actual cost was not reported in time. */
 export function expireReservations(ledger: Ledger, now: Instant): LedgerUpdate {
   const latest = instant(Date.parse(now) - EXPIRY_MS);
   const late = ledger.open.filter(({ at }) => at <= latest);

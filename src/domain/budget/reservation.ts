@@ -48,10 +48,7 @@ export interface BudgetPort {
   settle(settlement: Settlement): Promise<void>;
 }
 
-/**
- * Pattern for reservation IDs. IDs and names have length limits because they are stored in the ledger, whose size is
- * bounded. The model name is not stored.
- */
+/** Pattern for reservation IDs. Their length is limited to keep the budget ledger small. */
 const ID = /^[\w.-]{1,64}$/;
 const TICKET = /^(?=.{1,40}$)[a-z][a-z0-9-]*\/[1-9][0-9]*$/;
 export const AGENT_NAME = /^(?=.{1,40}$)[a-z][a-z0-9-]*$/;
@@ -71,7 +68,7 @@ export function validateReservation(given: unknown): string | null {
   return isMoney(given.micros) ? null : '`micros` must be a non-negative integer, in millionths of a dollar';
 }
 
-/** Validates the shape of a settlement. Returns an error message, or `null` if it is valid. */
+/** Validates a report of a model call's actual cost. Returns an error message, or `null` if it is valid. */
 export function validateSettlement(given: unknown): string | null {
   if (!isRecord(given)) return 'the cost report for a model call must be a JSON object';
   if (!matches(given.id, ID)) return '`id` must be 1 to 64 letters, digits, `.`, `_` or `-`';

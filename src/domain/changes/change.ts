@@ -23,7 +23,7 @@ export type Change =
   | { readonly kind: 'grant-owner-access'; readonly path: string }
   /** Sets or clears the immutable (`i`) or append-only (`a`) attribute. */
   | { readonly kind: 'set-attribute'; readonly path: string; readonly attribute: 'i' | 'a'; readonly on: boolean }
-  /** Controls a unit. If `unit` is omitted, it is the target's own unit, container or lab process. */
+  /** Controls a systemd unit, container or test process. `unit` defaults to the one that runs the target node. */
   | { readonly kind: 'control-unit'; readonly unit?: string; readonly operation: UnitOperation }
   /** Changes a limit of the target's running process. `resource` is a `prlimit` name, and `value` is `SOFT:HARD`. */
   | { readonly kind: 'set-process-limit'; readonly resource: string; readonly value: string }
@@ -53,7 +53,7 @@ export type Change =
     }
   /** Changes a runtime setting through the service's API. `name` is the service's own dotted name for it. */
   | { readonly kind: 'set-service-setting'; readonly name: string; readonly value: string }
-  /** Makes one of the routine administrative API calls that the subject defines. */
+  /** Makes one of the routine administrative API calls that Medic predefines for the service. */
   | { readonly kind: 'admin-call'; readonly name: string };
 
 /**

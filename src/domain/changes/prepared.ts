@@ -36,7 +36,7 @@ export interface ChangeSite {
   readonly dataDirs: readonly string[];
   /** True if the data directory of some node on the host is not known. */
   readonly hasUnknownData: boolean;
-  /** The absolute path of Medic's journal on the host. */
+  /** The absolute path of the directory on the host in which Medic records the commands that it runs. */
   readonly journal?: string;
   readonly unit?: ChangedUnit;
   /**
@@ -66,7 +66,7 @@ export interface ChangeSite {
   readonly restoresHealthy?: true;
 }
 
-/** The unit, container or lab process that a change acts on. */
+/** The systemd unit, container or test process that a change acts on. */
 export interface ChangedUnit {
   readonly name: string;
   readonly manager: ServiceManager;

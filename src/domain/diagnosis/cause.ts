@@ -1,22 +1,19 @@
 import type { Target } from '../ids.js';
 
 /**
- * A failure class and its target. `class` is either from the subject's list of causes or a name that the model or the
- * rules made up. For a made-up class, the repair is verified with a probe, which is a query that shows whether the
- * cause exists. The class `other` means that the cause is unknown.
+ * A root cause and the node or other target that it affects. `class` is a predefined name such as `process-dead`, a new
+ * name chosen during diagnosis, or `other` if the cause is unknown. With a new name, the repair plan must include a
+ * query that shows whether the cause still exists.
  */
 export interface Cause {
   readonly class: string;
   readonly target: Target;
 }
 
-/** Maximum length of a cause class name that is not in the subject's list of causes. */
+/** Maximum length of the name of a root cause that is not predefined. */
 export const MAX_CAUSE_CLASS_LENGTH = 48;
 
-/**
- * Checks whether a name is valid for a cause class that is not in the subject's list of causes. It must be short and in
- * kebab-case.
- */
+/** Validates the name of a root cause that is not predefined. The name must be short and in kebab-case. */
 export const isCauseClassName = (name: string): boolean =>
   name.length <= MAX_CAUSE_CLASS_LENGTH && /^[a-z][a-z0-9]*(-[a-z0-9]+)*$/.test(name);
 

@@ -7,7 +7,7 @@ import type { OtherTicket } from './reasoner-input.js';
 
 type ConcludeStep = Extract<NextStep, { kind: 'conclude' }>;
 
-/** The facts that a conclusion is validated against. None of them come from the model or the rules. */
+/** The facts that Medic uses to check a claim, by the model or the rules, that a ticket needs no repair. */
 export interface ConclusionContext {
   readonly ticket: TicketId;
   /** The ticket's target, or `null` if none was declared. */
@@ -23,7 +23,7 @@ export interface ConclusionContext {
    * state.
    */
   readonly expected: readonly Expectation[];
-  /** The other open tickets of the subject. */
+  /** The service's other open tickets. */
   readonly others: readonly OtherTicket[];
   /** The targets of the causes that the ticket's evidence supports. */
   readonly causeTargets?: readonly Target[];

@@ -10,7 +10,7 @@ export interface KnowledgeHit {
   readonly at: Instant | null;
   /** Age at the time of the lookup, such as `4 days ago`. */
   readonly age: string;
-  /** The outcome as written, or empty if none was recorded. */
+  /** The incident's outcome according to the document, or empty if it gives none. */
   readonly outcome: string;
   /** The cause, such as `process-dead/tikv-2` or free text. Empty if none is named. */
   readonly cause: string;

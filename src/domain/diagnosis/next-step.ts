@@ -35,12 +35,12 @@ export type NextStep =
     }
   | { readonly kind: 'escalate'; readonly why: string };
 
-/** The result that the reasoner (the model or the rules) returns for one input. */
+/** The result of one investigation round, from the language model or the built-in diagnosis rules. */
 export interface ReasonerResult {
   readonly nextStep: NextStep;
   readonly hypotheses: readonly HypothesisUpdate[];
   readonly reasoner: string;
-  /** `null` if the reasoner is not a model. */
+  /** The language model's name, or `null` if no model produced this result. */
   readonly model: string | null;
   readonly requestId: string | null;
   /** Hash of the prompt or rule set that produced this result. */

@@ -6,10 +6,7 @@ export interface Objection {
   readonly words: string;
 }
 
-/**
- * Maximum number of stored objections. Older ones are dropped, because a long list most likely stems from one
- * underlying problem, which the newest objections are enough to show.
- */
+/** Maximum number of rejection messages kept as feedback for the model or the rules. The oldest are dropped first. */
 const MAX_OBJECTIONS = 20;
 
 /** Appends new objections, skipping duplicates. */
@@ -22,10 +19,8 @@ export function addObjections(openObjections: readonly Objection[], added: reado
 }
 
 /**
- * Returns the objections (messages that explain what was rejected) that still apply after the model or the rules return
- * a new result. The new hypotheses and the new step are validated afresh, so this drops earlier objections to
- * hypotheses, and to steps of the same kind as the new step. A warning about repeated steps is kept until the
- * investigation makes progress.
+ * Drops rejection messages that are outdated once the model or the rules choose a new step: those about hypotheses and
+ * about earlier steps of the same kind. A new proposal also clears messages about a rejected conclusion.
  */
 export const filterActiveObjections = (openObjections: readonly Objection[], answer: NextStep): readonly Objection[] =>
   openObjections.filter(({ about }) => isStillActive(about, answer));
