@@ -1,7 +1,7 @@
 declare const brand: unique symbol;
 type Branded<Name extends string> = string & { readonly [brand]: Name };
 
-/** A subject and number, as users type them, such as `tikv/42`. The workflow ID is `ticket/tikv/42`. */
+/** A service name and ticket number, as users type them, such as `tikv/42`. The workflow ID is `ticket/tikv/42`. */
 export type TicketId = Branded<'TicketId'>;
 /** ID of one observation in a ticket, such as `e12`. The workflow assigns it. */
 export type EvidenceId = Branded<'EvidenceId'>;
@@ -13,7 +13,7 @@ export type HypothesisId = Branded<'HypothesisId'>;
  */
 export type ProposalId = Branded<'ProposalId'>;
 /**
- * Name of a subject's member, one of its parts, or the whole subject, such as `tikv-2`, `pd-0`, `region-14`, `pd` or
+ * Name of a node, another part of a service, or the whole service, such as `tikv-2`, `pd-0`, `region-14`, `pd` or
  * `cluster`.
  */
 export type Target = string;
@@ -30,10 +30,10 @@ export const instant = (epochMs: number): Instant => new Date(epochMs).toISOStri
 /** Milliseconds from `from` to `to`; negative when `to` is earlier. */
 export const msBetween = (from: Instant, to: Instant): number => Date.parse(to) - Date.parse(from);
 
-/** Returns a ticket's subject, such as `tikv` for `tikv/42`. */
+/** Returns the service name in a ticket ID, such as `tikv` for `tikv/42`. */
 export const getTicketSubject = (ticket: TicketId): string => ticket.slice(0, ticket.lastIndexOf('/'));
 
-/** Returns the subject that an action applies to, which may differ from the ticket's own. */
+/** Returns the service that an action applies to, which may differ from the ticket's service. */
 export const getActionSubject = ({
   ticket,
   subject,
@@ -42,7 +42,6 @@ export const getActionSubject = ({
   readonly subject?: string;
 }): string => subject ?? getTicketSubject(ticket);
 
-/** The workflow id of a ticket. */
 export const ticketWorkflowId = (ticket: TicketId): string => `ticket/${ticket}`;
 
 /** Splits an ID such as `tikv/42`. Returns `null` if the text has another form. */

@@ -1,7 +1,7 @@
-/** A subject's timing profile: `real` for a service's defaults, or `fast` for a simulator with shorter thresholds. */
+/** A timing profile: `real` for a service's defaults, or `fast` for a simulator with shorter thresholds. */
 export type ProfileName = 'real' | 'fast';
 
-/** Timings for monitoring a subject. Values are in ms unless the name says otherwise. */
+/** Timings for monitoring a service. Values are in ms unless the name says otherwise. */
 export interface WatchTimings {
   /** Interval between samples. */
   readonly sampleMs: number;

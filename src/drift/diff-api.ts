@@ -49,8 +49,8 @@ export function parseDiffPath(path: string): ({ readonly node: Target } & Partia
 export const isDiffCall = (call: Call): boolean => call.kind === 'http' && call.api === DIFF_API;
 
 /**
- * Adds the parts of the `diff` API that need no I/O to a subject: the policy classifiers, a ticket's initial query and
- * the rendering of responses.
+ * Adds support for the `diff` API to a service's definition: the policy rules for its calls, a ticket's initial query
+ * and the formatting of responses. None of these does any I/O.
  */
 export function withDiffApi(subject: Subject<unknown>): Subject<unknown> {
   const render = (body: string, format: (comparison: Comparison) => string) => {

@@ -23,7 +23,10 @@ export interface DriftDeps extends Pick<KeeperDeps, 'limit' | 'now' | 'warn'> {
 }
 
 const DEFAULT_INTERVAL_MS = 5 * 60_000;
-/** Minimum average time between a subject's routine snapshots. It lengthens the default interval in a large cluster. */
+/**
+ * Minimum average time between routine snapshots across a service's nodes. It lengthens the default interval in a large
+ * cluster.
+ */
 const MIN_SPACING_MS = 6_000;
 /**
  * The number of samples within which a fault is expected to make a health check fail. This is two minutes at the usual
@@ -39,7 +42,10 @@ const MAX_STATE_AGE_SAMPLES = 3;
  */
 const NO_BASELINES: BaselineStore = { read: async () => null, write: async () => {} };
 
-/** Adds the `diff` API to a subject with host access, and keeps snapshots while the monitor samples the subject. */
+/**
+ * Adds the `diff` API to a service whose hosts Medic can access, and takes snapshots of its healthy nodes during
+ * monitoring.
+ */
 export function withDrift(open: OpenSubject, deps: DriftDeps): OpenSubject {
   const { subject, observer, hosts } = open;
   if (!subject.describeNodes || hosts.size === 0) return open;
@@ -113,7 +119,7 @@ export function withDrift(open: OpenSubject, deps: DriftDeps): OpenSubject {
 }
 
 /**
- * Lists the subject's nodes. Each node's addresses include its status address as well as its addresses from the cluster
+ * Lists the service's nodes. Each node's addresses include its status address as well as its addresses from the cluster
  * state.
  */
 const listNodes = ({ subject, getStatusAddress }: OpenSubject, state: unknown): readonly NodeDescription[] =>

@@ -67,14 +67,14 @@ export interface Archive {
   getRunHistory(id: TicketId, run: string): Promise<string | null>;
   /** Returns the IDs of all archived tickets in the same order as `list`, without reading the records. */
   ids(): Promise<TicketId[]>;
-  /** Lists all archived tickets, sorted by subject and then by number. Throws `MEDIC_ARCHIVE_UNREADABLE`. */
+  /** Lists all archived tickets, sorted by service and then by number. Throws `MEDIC_ARCHIVE_UNREADABLE`. */
   list(): Promise<ArchivedSummary[]>;
   /**
    * Lists the tickets that were open when they were archived, in the same order as `list`, excluding those in `known`.
    * A closed ticket is not read again until another run of it is archived.
    */
   listOpen(known?: Promise<ReadonlySet<TicketId>>): Promise<ArchivedSummary[]>;
-  /** Returns the subject's highest archived ticket number plus one, or 1 if there is none. */
+  /** Returns the service's highest archived ticket number plus one, or 1 if there is none. */
   nextNumber(subject: string): Promise<number>;
 }
 
@@ -134,8 +134,8 @@ export function createArchive({ home }: { readonly home: string }): Archive {
   const ids = async () => sortTicketIds(await allIds());
 
   return {
-    // Run saves one at a time, because each save reads the existing record and relies on it not changing. Otherwise,
-    // saves could overlap if a ticket ends while its handoff is still being saved.
+    // Run saves one at a time, because each save reads the existing record and relies on it not changing. Two saves can
+    // be requested at once if a ticket ends while its handoff is still being saved.
     save: (archived) => oneByOne(() => save(archived)),
 
     async saveEarlierRun(archived) {
@@ -264,14 +264,14 @@ const indexLatestEarlierRuns = (earlier: readonly string[]): ReadonlyMap<string,
   );
 
 /**
- * Parses a ticket ID from a file name. The number follows the last hyphen, because subject names may contain hyphens.
+ * Parses a ticket ID from a file name. The number follows the last hyphen, because service names may contain hyphens.
  */
 function parseIdFromFileName(name: string): TicketId[] {
   const match = /^([a-z][a-z0-9-]*)-([1-9][0-9]*)\.json$/.exec(name);
   return match?.[1] && match[2] ? [ticketId(match[1], Number(match[2]))] : [];
 }
 
-/** Sorts by subject and then by number. Each ID is parsed only once, since there may be ten thousand. */
+/** Sorts by service and then by number. Each ID is parsed only once, since there may be ten thousand. */
 function sortTicketIds(ids: readonly TicketId[]): TicketId[] {
   const parts = ids.map((id) => ({ id, ...(parseTicketId(id) ?? { subject: '', number: 0 }) }));
   return parts

@@ -83,7 +83,10 @@ async function parseBundleFile(bytes: Uint8Array, source: string): Promise<z.inf
 
 const MAX_BYTES = 256 * 1024 ** 2;
 
-/** Also accepts uncompressed input, because browsers and mail clients may decompress a `.gz` file in transit. */
+/**
+ * Decompresses a bundle. Also accepts uncompressed input, because browsers and mail clients may decompress a `.gz` file
+ * in transit.
+ */
 async function decompress(bytes: Uint8Array): Promise<string> {
   const isPacked = bytes[0] === 0x1f && bytes[1] === 0x8b;
   const plain = isPacked ? await promisify(gunzip)(bytes, { maxOutputLength: MAX_BYTES }) : bytes;

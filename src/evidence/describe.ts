@@ -19,12 +19,12 @@ export interface Observation {
   readonly durationMs: number;
   readonly body: string;
   /**
-   * A one-line summary of a successful response, written by the subject's code. Defaults to the first line of the
+   * A one-line summary of a successful response, written by service-specific code. Defaults to the first line of the
    * response.
    */
   readonly says?: string;
   /**
-   * The relevant part of a long response, selected by the subject's code. Defaults to the start and end of the
+   * The relevant part of a long response, selected by service-specific code. Defaults to the start and end of the
    * response.
    */
   readonly excerpt?: string;

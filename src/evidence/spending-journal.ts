@@ -9,13 +9,13 @@ import { getSharedStoreLocation, openHomeStore } from './home.js';
 import type { ObjectStore } from './object-store.js';
 import { withDiskFullError } from './write-atomically.js';
 
-/** One journal entry: a granted reservation or its settlement. */
+/** One journal entry: either the budget reserved before a model call, or the final charge for that call. */
 export type SpendingEntry =
   | { readonly at: Instant; readonly reserved: Reservation }
   | { readonly at: Instant; readonly settled: Settlement };
 
 /**
- * Records the cost of paid model calls on disk, outside Temporal. Otherwise, the amount spent would be reset whenever
+ * Records the cost of paid model calls on disk, outside Temporal. A total kept only in Temporal would be reset whenever
  * Medic starts with an empty Temporal database, as the demo does.
  */
 export interface SpendingJournal {
@@ -53,10 +53,7 @@ function createObjectJournal(objects: ObjectStore): SpendingJournal {
 
 const MAX_CONCURRENT_READS = 32;
 
-/**
- * Stores entries in `<home>/spending/2026-11.jsonl`. If a crash truncated the last line, that line is ignored, because
- * the model call that it describes was never sent.
- */
+/** Stores entries in `<home>/spending/2026-11.jsonl`. If a crash truncated the last line, that line is ignored. */
 function createJsonlJournal(home: string): SpendingJournal {
   const folder = join(home, 'spending');
   const getMonthFile = (month: string) => join(folder, `${month}.jsonl`);

@@ -14,7 +14,7 @@ export interface HttpReply {
   readonly sent?: false;
 }
 
-/** The journal's record for a key. */
+/** The recorded state of one HTTP call in a repair plan. */
 export type HttpEntry =
   /** The call was not sent. */
   | { readonly state: 'none' }
@@ -29,7 +29,7 @@ export type HttpEntry =
 
 export type SendOnceResult =
   | { readonly kind: 'ran'; readonly reply: HttpReply }
-  /** The key was already used, so nothing was sent this time. */
+  /** This call's idempotency key was already used, so nothing was sent this time. */
   | { readonly kind: 'already'; readonly entry: HttpEntry }
   /** The call was definitely not sent. */
   | { readonly kind: 'not-run'; readonly reason: string };
@@ -94,7 +94,7 @@ export function createHttpJournal({
 }
 
 /**
- * Maximum delay between claiming a journal key and sending the request. A worker that stalls for longer does not send
+ * Maximum delay between recording a request as started and sending it. A worker that stalls for longer does not send
  * the request, because the ticket may have moved on without that worker.
  */
 const MAX_SENDER_STALL_MS = 10_000;
@@ -105,7 +105,7 @@ const STALLED_REPLY: HttpReply = {
   sent: false,
 };
 
-/** Marker stored in place of a call when an unused key is closed, so that no call can be sent under it. */
+/** Stored under an unused idempotency key to prevent any worker from sending that call later. */
 const CLOSED_MARKER = { closed: true };
 
 const getEntryFolder = (key: JournalKey): string => `journal/${formatJournalKey(key)}`;

@@ -39,9 +39,9 @@ export const buildReaderScript = (input: { entry: string; headBytes: number; tai
   ].join('\n');
 
 /**
- * Like `buildReaderScript`, but first marks the journal entry as closed if its command has not started. A worker that
- * stalled or was disconnected before claiming the entry then cannot run the command. If the journal is unwritable,
- * failing to write the marker is safe, because no worker can write a claim either.
+ * Builds the script that prevents a command from ever starting, unless it already has, and then prints its journal
+ * entry. This stops a stalled or disconnected worker from running the command later. An unwritable journal is safe,
+ * because no command can start without writing to it.
  */
 export const buildCloserScript = (input: Parameters<typeof buildReaderScript>[0]): string => {
   const preamble = [`entry=${quote(input.entry)}`, CLOCK_SCRIPT, SHARED_FUNCTIONS, CLOSER].join('\n');

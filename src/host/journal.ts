@@ -32,7 +32,7 @@ export interface JournalLimits {
   readonly tailBytes?: number;
 }
 
-/** The host journal's record for a key. */
+/** The state of one command, as recorded on its host. */
 export type JournalEntry =
   /** The command was not started and left no trace. */
   | { readonly state: 'none' }
@@ -52,7 +52,7 @@ type Output = Pick<CommandOutcome, 'head' | 'tail' | 'bytes'>;
 
 export type RunOnceResult =
   | { readonly kind: 'ran'; readonly outcome: CommandOutcome }
-  /** The key was already used, so nothing was run this time. */
+  /** This command's idempotency key was already used, so nothing was run this time. */
   | { readonly kind: 'already'; readonly entry: JournalEntry }
   /** The command definitely did not run. */
   | { readonly kind: 'not-run'; readonly reason: string }

@@ -107,8 +107,8 @@ export function trackFailedProposal(
 }
 
 /**
- * Records that a conclusion was rejected. Submitting the same conclusion again does not count as progress,
- * even if the accompanying text differs because the cluster state has changed.
+ * Records that an investigation's conclusion was rejected. Submitting the same conclusion again does not count as
+ * progress, even if the accompanying text differs because the cluster state has changed.
  */
 export function trackRejectedConclusion(progress: Progress, step: Extract<NextStep, { kind: 'conclude' }>): Progress {
   const claim = [step.conclusion, step.expectation, step.of].filter((part) => part !== undefined).join(' ');

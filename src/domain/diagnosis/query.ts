@@ -1,6 +1,6 @@
 import { toCanonicalJson } from '../canonical.js';
 
-/** A shell command on a host, through its transport. */
+/** A shell command to run on a host. */
 export interface ShellCall {
   readonly kind: 'shell';
   readonly host: string;
@@ -12,7 +12,7 @@ export interface ShellCall {
  */
 export interface HttpCall {
   readonly kind: 'http';
-  /** An API in the subject's inventory, such as `pd` or `tikv-status`. */
+  /** An API in the service's inventory, such as `pd` or `tikv-status`. */
   readonly api: string;
   /** The member to call. If omitted, any responding member of the API is used. */
   readonly node?: string;
@@ -23,8 +23,8 @@ export interface HttpCall {
 }
 
 /**
- * The call made by a query or a step. Both use one type, so that they are parsed, evaluated and recorded in the same
- * way.
+ * The shell command or HTTP request behind a read-only query or a repair step. Both use one type, so that they are
+ * parsed, evaluated and recorded in the same way.
  */
 export type Call = ShellCall | HttpCall;
 

@@ -9,8 +9,8 @@ import type { RecalledKnowledge } from './memory.js';
 import type { Probe } from './probe.js';
 
 /**
- * The reasoner's whole input for one investigation round. Evidence bodies are not included, and are fetched by ID and
- * hash.
+ * Everything that the model or rules receive for one investigation round. Evidence bodies are not included, and are
+ * fetched by ID and hash.
  */
 export interface ReasonerInput {
   readonly ticket: TicketId;
@@ -45,7 +45,7 @@ export interface ReasonerInput {
    * state.
    */
   readonly expected: readonly Expectation[];
-  /** The other open tickets of the subject. */
+  /** The other open tickets for the same service. */
   readonly others: readonly OtherTicket[];
   /**
    * Information from earlier incidents and runbooks. It is user-supplied data and not evidence. Omitted if nothing was
@@ -58,13 +58,13 @@ export interface ReasonerInput {
   readonly evidence: readonly Evidence[];
   readonly proposals: readonly PastProposal[];
   /**
-   * The reasons that the reasoner's earlier steps on this ticket were not carried out, newest last. Only reasons that
-   * still apply are listed.
+   * The reasons why Medic refused earlier steps that the model or rules chose for this ticket, newest last. Only
+   * reasons that still apply are listed.
    */
   readonly refusals: readonly string[];
   /**
-   * Number of the reasoner's results that were recently rejected, including those since corrected. Inputs from version
-   * 0.1 lack this field, and the length of `refusals` is used instead.
+   * Number of responses from the model or rules that were recently rejected, including those since corrected. Inputs
+   * from version 0.1 lack this field, and the length of `refusals` is used instead.
    */
   readonly sentBack?: number;
   readonly hints: readonly { readonly by: string; readonly text: string; readonly at: Instant }[];
@@ -75,7 +75,7 @@ export interface ReasonerInput {
   readonly transcript: string | null;
 }
 
-/** An open ticket of the same subject. */
+/** An open ticket for the same service. */
 export interface OtherTicket {
   readonly ticket: TicketId;
   /** The target that the ticket's violations name, or `null` if none of them names one yet. */
@@ -85,13 +85,13 @@ export interface OtherTicket {
 }
 
 /**
- * An earlier proposal and its outcome. `returned` means that the proposal was sent back to the reasoner because its
- * steps were not sufficiently justified. `amended` means that a user replaced its steps.
+ * An earlier proposal and its outcome. `returned` means that the proposal was sent back to the model or rules because
+ * its steps were not sufficiently justified. `amended` means that a user replaced its steps.
  */
 export interface PastProposal {
   readonly number: number;
   readonly title: string;
-  /** The user who wrote the proposal. Omitted if the reasoner did. */
+  /** The user who wrote the proposal. Omitted if the model or rules wrote it. */
   readonly by?: string;
   /** Set if the user in `by` submitted their own plan for an escalated ticket, instead of amending a proposal. */
   readonly isOwnPlan?: true;
@@ -106,7 +106,7 @@ export interface PastProposal {
   /** The name of the playbook that the probe and the steps come from, if any. */
   readonly playbook?: string;
   /**
-   * The steps as the reasoner wrote them. Stored only if the proposal has a probe and every step is of the kind
+   * The steps as the model or rules wrote them. Stored only if the proposal has a probe and every step is of the kind
    * `change`.
    */
   readonly changes?: readonly Extract<StepDraft, { kind: 'change' }>[];

@@ -14,7 +14,7 @@ export interface FiringAlert extends Pick<Alert, 'labels' | 'since'> {
   readonly wasListed?: boolean;
   /** Time since which the alert has been continuously missing from Alertmanager's list. */
   readonly missingSinceMs?: number;
-  /** The alert's subject and fingerprint. Set for alerts received before version 0.2, whose labels were not stored. */
+  /** The alert's service and fingerprint. Set for alerts received before version 0.2, whose labels were not stored. */
   readonly tracked?: TrackedAlert;
 }
 

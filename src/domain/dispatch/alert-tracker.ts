@@ -11,7 +11,7 @@ export interface FiringGroup {
 }
 
 /**
- * All firing alerts of one subject, keyed by fingerprint, oldest first. An alert storm can bring thousands of alerts,
+ * All firing alerts of one service, keyed by fingerprint, oldest first. An alert storm can bring thousands of alerts,
  * more than the dispatcher (the workflow that opens tickets) or a ticket can store. The dispatcher therefore receives
  * only the oldest alerts and a count of the rest.
  */

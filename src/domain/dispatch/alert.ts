@@ -23,7 +23,7 @@ export interface AlertReport {
 export interface GroupedAlerts {
   readonly reports: readonly AlertReport[];
   /**
-   * Firing alerts that match no subject and so get their own tickets, plus resolved alerts, which may close those
+   * Firing alerts that match no service and so get their own tickets, plus resolved alerts, which may close those
    * tickets.
    */
   readonly unmatched: readonly Alert[];
@@ -31,7 +31,7 @@ export interface GroupedAlerts {
   readonly ignored: readonly { readonly alert: string; readonly why: string }[];
 }
 
-/** The rules by which alerts are matched to one subject. */
+/** The rules by which alerts are matched to one service. */
 export interface AlertMatcher {
   /** Returns the node at an address, or `null` if no node or several nodes match. */
   readonly findNodeAt?: (address: string) => Target | null;
@@ -39,7 +39,7 @@ export interface AlertMatcher {
   readonly alertNames?: RegExp;
 }
 
-/** The alert matcher of each of a worker's subjects, by subject name. */
+/** The alert matcher for each service that a worker monitors, keyed by service name. */
 export type AlertMatchers = ReadonlyMap<string, AlertMatcher>;
 
 /** Labels that may identify a node. The first match is used. */
@@ -59,7 +59,7 @@ const SEVERITIES: Readonly<Record<string, Severity>> = {
 };
 
 /**
- * Converts alerts to violations, fingerprinted by subject, alert name and node. The monitoring system's own
+ * Converts alerts to violations, fingerprinted by service, alert name and node. The monitoring system's own
  * fingerprints are not used, because they change whenever a label is added.
  */
 export function groupAlertsBySubject(alerts: readonly Alert[], subjects: AlertMatchers): GroupedAlerts {
@@ -73,11 +73,11 @@ export function groupAlertsBySubject(alerts: readonly Alert[], subjects: AlertMa
       continue;
     }
     const matched = findSubject(alert, subjects);
-    // Add a resolved alert to `unmatched` even if it matches a subject. The alert may have opened its own ticket before
-    // that subject was configured, and that ticket must learn that the alert has resolved.
+    // Add a resolved alert to `unmatched` even if it matches a service. The alert may have opened its own ticket before
+    // that service was configured, and that ticket must learn that the alert has resolved.
     if (matched === null || alert.status === 'resolved') unmatched.push(alert);
-    // If only one subject was configured, version 0.1 assigned every alert to it. After an upgrade, an unmatched alert
-    // may therefore still be active on that subject, so the subject is also told when the alert resolves.
+    // If only one service was configured, version 0.1 assigned every alert to it. After an upgrade, an unmatched alert
+    // may therefore still be active on that service, so its resolution is reported there too.
     const subject = matched ?? (alert.status === 'resolved' ? getOnly([...subjects.keys()]) : null);
     if (subject === null) continue;
     const group = groups.get(subject) ?? { firing: new Map(), over: new Map() };
@@ -95,14 +95,14 @@ export function groupAlertsBySubject(alerts: readonly Alert[], subjects: AlertMa
 }
 
 /**
- * Returns the subject named in an alert's labels. If the labels name no subject, matches by the alert's node or name
- * instead, and returns `null` unless exactly one subject matches.
+ * Returns the service named in an alert's labels. If the labels name no service, matches by the alert's node or name
+ * instead, and returns `null` unless exactly one service matches.
  */
 function findSubject(alert: Alert, subjects: AlertMatchers): string | null {
   const { labels } = alert;
   const named = SUBJECT_LABELS.map((label) => labels[label]).find((name) => name !== undefined && subjects.has(name));
   if (named !== undefined) return named;
-  // A `medic_subject` label that matches none of these subjects refers to another cluster.
+  // A `medic_subject` label that matches none of the configured services refers to another cluster.
   if (labels.medic_subject !== undefined) return null;
   const alertName = getAlertName(alert);
   const byNode = [...subjects].flatMap(([name, matcher]) => (findNode(alert, matcher) === null ? [] : [name]));

@@ -58,7 +58,7 @@ export function liftFreeze(
 
 /**
  * Returns the ID that is signed in an `unfreeze` request, so that the signature cannot be reused for another freeze on
- * this or any other subject.
+ * this or any other service.
  */
 export const getFreezeId = (subject: string, { at }: Freeze): string => `${subject} frozen ${at}`;
 
@@ -123,7 +123,7 @@ export interface DispatcherState {
   /** Times at which tickets were opened, by target, for rate limiting. */
   readonly filed: readonly { readonly target: Target | null; readonly at: Instant }[];
   readonly lastReport: LastReport | null;
-  /** The subject's maintenance windows. Missing in dispatcher state stored by Medic 0.1. */
+  /** The service's maintenance windows. Missing in dispatcher state stored by Medic 0.1. */
   readonly maintenance?: MaintenanceState;
 }
 

@@ -7,7 +7,7 @@ import { findActiveWindow } from './maintenance.js';
 export interface LeaseRequest {
   readonly run: string;
   readonly ticket: TicketId;
-  /** The subject whose dispatcher workflow receives the request. Defaults to the ticket's subject. */
+  /** The service for which the lease is requested. Defaults to the ticket's service. */
   readonly subject?: string;
   readonly target: Target;
   readonly action: string;

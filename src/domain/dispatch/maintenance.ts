@@ -10,7 +10,7 @@ import { addMs } from '../ticket/waits.js';
 export interface MaintenanceWindow {
   /** The ID that users type, such as `m3`. */
   readonly id: string;
-  /** The target under maintenance, or `null` for the whole subject. */
+  /** The target under maintenance, or `null` for the whole service. */
   readonly target: Target | null;
   readonly from: Instant;
   readonly until: Instant;
@@ -32,7 +32,7 @@ export interface RecordedViolation {
   readonly isActive: boolean;
 }
 
-/** A subject's maintenance windows. They are bounded in number and part of the dispatcher workflow's state. */
+/** A service's maintenance windows. They are bounded in number and part of the dispatcher workflow's state. */
 export interface MaintenanceState {
   readonly nextNumber: number;
   readonly open: readonly MaintenanceWindow[];
@@ -62,7 +62,7 @@ export interface EndMaintenanceRequest extends UserMessage {
 }
 
 /**
- * Returns the ID that is signed in a request to end a maintenance window. The ID is unique across subjects, so the
+ * Returns the ID that is signed in a request to end a maintenance window. The ID is unique across services, so the
  * signature cannot be reused for another window.
  */
 export const getWindowSigningId = (subject: string, { id, from }: MaintenanceWindow): string =>
@@ -123,9 +123,8 @@ export interface SuppressionResult {
  * Moves the violations that a maintenance window covers out of a report and records them in the window. Violations
  * already on a ticket (`known` fingerprints) stay in the report.
  *
- * A window for one target also covers violations without a target, but only while its own target has a violation.
- * Critical violations without a target are never covered by such a window, because they indicate a fault beyond the
- * planned work.
+ * While a target under maintenance has a violation, its window also covers violations that name no target, unless they
+ * are critical. A critical violation indicates a fault beyond the planned work.
  */
 export function suppressViolations(
   maintenance: MaintenanceState,

@@ -44,10 +44,13 @@ export type FactKind =
   | 'clock'
   | 'setting';
 
-/** The kinds of fact that say whether a path exists. */
+/** The kinds of snapshot entry that record whether a path exists. */
 export const EXISTENCE_KINDS: readonly FactKind[] = ['file', 'program', 'entry'];
 
-/** A fact whose value is not the healthy one. `null` means that the thing does not exist, never that it is unknown. */
+/**
+ * A property of a node, such as a file's mode, that differs from its healthy value. A `null` value means that the item
+ * does not exist, never that its value is unknown.
+ */
 export interface Difference {
   readonly kind: FactKind;
   readonly name: string;
@@ -211,8 +214,8 @@ export interface Comparison {
 export const DIFF_API = 'diff';
 
 /**
- * Maximum size of the excerpt of a comparison. It is larger than for other evidence, so that a model can decide without
- * fetching the full text.
+ * Maximum size of the excerpt that the model sees of a node's comparison with its healthy state. The limit is higher
+ * than for other evidence, so that the model can decide without fetching the full text.
  */
 export const MAX_COMPARISON_EXCERPT_BYTES = 6 * 1024;
 

@@ -87,8 +87,8 @@ export interface SampleContext {
  */
 const MAX_SAMPLES_FOR_CAUSE = 18;
 /**
- * Number of samples by which a cause may be detected later than the violation that it causes. A passing check rules out
- * the cause only if the check's data was read at least this long after the violation began.
+ * How long, in samples, the detection of a cause may lag behind its symptom. A passing check rules out the cause only
+ * if the check's data was read at least this long after the symptom began.
  */
 const CAUSE_LAG_SAMPLES = 2;
 

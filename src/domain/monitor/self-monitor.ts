@@ -1,32 +1,32 @@
 /** A problem with Medic itself. */
 export interface SelfProblem {
   /**
-   * The kind of problem. `watch` means that subjects are monitored late or not at all, `workflows` that some workflows
+   * The kind of problem. `watch` means that services are monitored late or not at all, `workflows` that some workflows
    * are stuck, and `store` that the workers' shared storage is not writable.
    */
   readonly about: 'watch' | 'workflows' | 'store';
-  /** Names of the affected subjects, workflows or storage locations, or `*` for all subjects. Never empty. */
+  /** Names of the affected services, workflows or storage locations, or `*` for all services. Never empty. */
   readonly of: readonly string[];
   /** Description of the problem and its impact. The first line is the title. */
   readonly text: string;
 }
 
-/** A subject counts as unmonitored after this long without a sample. */
+/** A service counts as unmonitored after this long without a sample. */
 export const UNMONITORED_AFTER_MS = 40_000;
 /** Maximum number of names to list. The rest are only counted. */
 const MAX_LISTED_NAMES = 20;
 
 /**
- * Reports subjects that have had no sample for too long, or returns `null` if all are monitored.
+ * Reports services that have had no sample for too long, or returns `null` if all are monitored.
  *
- * @param lastMs - Time of each subject's last sample, or the time that sampling should have started if there is none.
+ * @param lastMs - Time of each service's last sample, or the time that sampling should have started if there is none.
  */
 export function detectUnmonitored(lastMs: ReadonlyMap<string, number>, nowMs: number): SelfProblem | null {
   const unmonitored = [...lastMs].filter(([, at]) => nowMs - at > UNMONITORED_AFTER_MS).map(([subject]) => subject);
   return buildUnmonitoredProblem(unmonitored, lastMs.size);
 }
 
-/** Builds the report for the unmonitored subjects in `unmonitored`. `total` is the total number of subjects. */
+/** Builds a report that lists the unmonitored services, out of `total` services. Returns `null` if there are none. */
 export function buildUnmonitoredProblem(unmonitored: readonly string[], total: number): SelfProblem | null {
   if (unmonitored.length === 0) return null;
   const title = `${unmonitored.length} of ${total} services are not being monitored: ${formatNames(unmonitored)}`;
@@ -34,12 +34,12 @@ export function buildUnmonitoredProblem(unmonitored: readonly string[], total: n
   return { about: 'watch', of: unmonitored, text: `${title}\n\n${means}` };
 }
 
-/** Placeholder for all the subjects of an overloaded worker. `*` is not a valid subject name. */
+/** Placeholder for all the services that an overloaded worker monitors. `*` is not a valid service name. */
 const ALL_SUBJECTS = '*';
 
 /**
- * While polling is behind schedule, reports that the worker is overloaded instead of listing the unmonitored subjects.
- * An overloaded worker samples its subjects in turn, so that list would keep changing, and each new name would cause a
+ * While polling is behind schedule, reports that the worker is overloaded instead of listing the unmonitored services.
+ * An overloaded worker samples its services in turn, so that list would keep changing, and each new name would cause a
  * notification.
  *
  * @param behind - How far polling has fallen behind, or `null` if it is on time.
@@ -78,7 +78,7 @@ export function formatNames(names: readonly string[]): string {
 /** Changes in Medic's own problems that need a notification. */
 export interface SelfProblemChanges {
   /**
-   * Problems that affect at least one subject, workflow or storage location for which no notification has been sent
+   * Problems that affect at least one service, workflow or storage location for which no notification has been sent
    * yet.
    */
   readonly begun: readonly SelfProblem[];

@@ -9,7 +9,7 @@ export interface CheckDefinition {
   readonly explainsUnknown?: true;
 }
 
-/** The checks and sources that had no data in a subject's last sample. */
+/** The checks and sources that had no data in a service's last sample. */
 export interface Coverage {
   /**
    * Health checks that found no violation but had no result for at least one target, although Medic has access to their
@@ -100,9 +100,9 @@ function nextOutage(history: CheckHistory, defined: DefinedCheck, input: Unknown
   const { outage } = history;
   if (isFullyEvaluated(defined.check) || isCoverageGap(history, defined)) return null;
   const isReported = outage !== null && outage.samples >= getGraceSamples(defined.definition);
-  // Leave the count of unknown samples unchanged if the outage is already reported, or if the response was late because
-  // Medic's own machine was overloaded. An overload says nothing about the source's health, and is reported separately
-  // by `medic status`.
+  // Leave the count of unknown samples unchanged if a violation already reports the missing data, or if the response
+  // was late because Medic's own machine was overloaded. An overload says nothing about the source's health, and is
+  // reported separately by `medic status`.
   if (isReported || defined.check.late) return outage;
   if (isExplained(defined.check, input)) return null;
   return { since: outage?.since ?? input.at, samples: (outage?.samples ?? 0) + 1 };

@@ -108,7 +108,7 @@ export interface CheckFailure {
 /** A health check that kept failing throughout its grace period. */
 export interface Violation extends CheckFailure {
   readonly invariant: string;
-  /** Stable identifier for the combination of subject, health check and target. */
+  /** Stable identifier for the combination of service, health check and target. */
   readonly fingerprint: string;
   /** Time of the first failing sample. */
   readonly since: Instant;

@@ -14,7 +14,7 @@ import { describeJustification, describeRollback, formatAuthor, formatPolicyDeci
  * An approval refers to the hash, so it covers everything on the card.
  */
 
-/** One section of the card, such as `risk`, with its lines. */
+/** One labelled section of an approval request or a ticket overview, such as `risk`, with its lines. */
 export type Section = readonly [name: string, lines: readonly string[]];
 
 /** The rationale for a proposal, which is known before policy evaluates it. */
@@ -27,7 +27,7 @@ export interface ProposalRationale {
   readonly evidence: readonly Evidence[];
 }
 
-/** Builds the rationale sections. The first is the ticket's header line. */
+/** Builds the sections that explain to the approver why a repair is proposed. The first is the ticket's header line. */
 export const buildRationaleSections = (rationale: ProposalRationale): readonly [Section, Section, ...Section[]] => [
   ['ticket', [`${rationale.id}  severity ${rationale.severity}`]],
   ['symptom', [rationale.symptom]],
@@ -53,7 +53,7 @@ export const buildPlanSections = ({ proposal, steps, basis, margin }: EvaluatedP
   ...(proposal.steps.some(({ inverse }) => inverse.kind === 'restore') ? [ROLLBACK_SECTION] : []),
 ];
 
-/** Formats the decision card's title, such as `PROPOSAL #2 start the store tikv-0 (by ana)`. */
+/** Formats the title of an approval request, such as `PROPOSAL #2 start the store tikv-0 (by ana)`. */
 export const formatCardTitle = ({ number, title, by, signed }: Omit<Proposal, 'steps'>): string =>
   `PROPOSAL #${number}  ${title}${by === undefined ? '' : ` (by ${formatAuthor({ by, signed })})`}`;
 
@@ -113,6 +113,6 @@ export const toDisplayName = (fact: string): string => fact.replace('gaps in the
 
 const stripStepPrefix = (text: string): string => text.replace(/^step \d+: /, '');
 
-/** Checks whether to display a fact. Commands and rollbacks are already shown with their step. */
+/** Checks whether to list a fact in the approval request. Commands and rollbacks are already shown with their step. */
 const isDisplayed = ({ fact, compare }: ApprovalFact): boolean =>
   compare !== 'shown' && !/(^|: )(command|undo)$/.test(fact);

@@ -49,7 +49,7 @@ export function formatConfidenceHistory({ confidence }: Hypothesis): string {
 /** Checks whether a hypothesis is open and has no evidence for or against it. */
 const isUntested = (h: Hypothesis): boolean => h.status === 'open' && h.for.length + h.against.length === 0;
 
-/** Formats the hypotheses of one turn. Untested ones share a line, because they have no details yet. */
+/** Formats the hypotheses of one investigation round. Untested ones share a line, because they have no details yet. */
 export function formatTurnHypotheses(hypotheses: readonly Hypothesis[]): string[] {
   const untested = hypotheses.filter(isUntested).map((h) => formatCause(h.cause));
   return [

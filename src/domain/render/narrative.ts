@@ -189,7 +189,7 @@ function describeEventData(event: TimelineEventData): PartialParagraph {
 }
 
 /**
- * Formats the reasoner's name with its model and prompts, such as `claude (claude-sonnet-5-5, system@1
+ * Names what made the diagnosis, including any model and prompt versions, such as `claude (claude-sonnet-5-5, system@1
  * on-call-triage@2)` or `rules`.
  */
 function formatReasoner({ reasoner, model, prompt }: Extract<TimelineEventData, { type: 'thought' }>): string {

@@ -139,9 +139,7 @@ function formatRefutedCauses({ board }: Ticket): readonly string[] {
   return listCauses(refuted, board, ({ against }) => against.join(' '));
 }
 
-/**
- * Lists the causes, other than the most likely one, that have no evidence for or against them, each with the reason.
- */
+/** Lists the possible causes that have no evidence for or against them, and why. Omits the most likely cause. */
 function formatUncheckedCauses({ board }: Ticket): readonly string[] {
   const leading = getLeadingHypothesis(board);
   const unchecked = board.filter((h) => h !== leading && isUnchecked(h));

@@ -10,7 +10,7 @@ export const formatAuthor = ({ by, signed }: { readonly by?: string; readonly si
  * Describes a proposal's justification, with one line for each of these parts that the proposal has:
  * - the query that tested the cause;
  * - the alternative cause that was considered;
- * - the probe's result;
+ * - the result of the probe, a query that shows whether the cause is present;
  * - the probe result that verification requires.
  */
 export function describeJustification({

@@ -7,7 +7,7 @@ import { formatUtcTime } from './format-time.js';
 /** Maximum number of symptom lines. Any further lines are replaced by a count. */
 const MAX_LINES = 3;
 
-/** Facts younger than this are shown as current. */
+/** An observation more recent than this is shown without its age. */
 const CURRENT_FOR_MS = 30_000;
 
 /**
@@ -23,7 +23,7 @@ function describeAge(observedAt: Instant, now?: Instant): string | null {
   return ageMs < 7_200_000 ? `as of ${Math.floor(ageMs / 60_000)} min ago` : `as of ${formatUtcTime(observedAt, now)}`;
 }
 
-/** Appends the age of a fact, unless it is current. */
+/** Appends an observation's age to a line, unless the observation is recent. */
 export function withAge(line: string, observedAt: Instant, now?: Instant): string {
   const age = describeAge(observedAt, now);
   return age === null ? line : `${line} (${age})`;

@@ -38,7 +38,7 @@ const secretKeyCache = new Map<string, boolean>();
 /** Maximum size of the key cache. Keys come from external labels as well as from code. */
 const MAX_CACHED_KEYS = 1_000;
 
-/** Checks whether a key names a secret, by testing whether the text rules would mask `"key":"value"`. */
+/** Checks whether a key names a secret, by testing whether the redaction patterns would mask `"key":"value"`. */
 function isSecretKey(key: string): boolean {
   const known = secretKeyCache.get(key);
   if (known !== undefined) return known;

@@ -24,8 +24,8 @@ export interface Redacted {
  * First masks the `known` values, including their base64, URL-encoded and JSON-escaped forms. Values shorter than
  * `MIN_SECRET_LENGTH` are ignored. Then masks anything that looks like a secret.
  *
- * The function is pure and idempotent, because it repeats until nothing more is found. Text that never converges is
- * masked entirely.
+ * The function is pure and idempotent, because it repeats until nothing more is found. If secrets are still being found
+ * after `MAX_ROUNDS` passes, the whole text is masked.
  */
 export function redact(text: string, { known }: { readonly known: readonly string[] }): Redacted {
   const values = listAllEncodings(known);

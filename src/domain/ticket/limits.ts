@@ -32,9 +32,9 @@ export function getRemainingLimits(limits: Limits, spent: TicketUsage): Limits {
 }
 
 /**
- * Describes the limit that prevents another turn, or returns `null`. The action limit is ignored, because a ticket can
- * still query and explain. The cost and token limits are ignored too, because the built-in diagnosis rules are free and
- * use no tokens.
+ * Describes the limit that prevents another investigation round, or returns `null`. The action limit is ignored,
+ * because a ticket can still query and explain. The cost and token limits are ignored too, because the built-in
+ * diagnosis rules are free and use no tokens.
  */
 export function describeReachedLimit(limits: Limits, spent: TicketUsage): string | null {
   const reached = (['turns', 'looks', 'wallMs'] as const).find((name) => spent[name] >= limits[name]);

@@ -21,7 +21,7 @@ export function getManualWork({ manualWork, lastActAt, taken }: Ticket, now: Ins
   return taken || msBetween(manualWork.at, now) <= MAX_RECOVERY_DELAY_MS ? manualWork : null;
 }
 
-/** Records a person's work. Without a new note, the same person's earlier note is kept. */
+/** Records that a person worked on the fault by hand. Without a new note, the same person's earlier note is kept. */
 export const recordManualWork = (ticket: Ticket, work: ManualWork): Partial<Ticket> => {
   const earlier = getManualWork(ticket, work.at);
   return {

@@ -3,14 +3,11 @@ import type { PreparedChange } from '../changes/prepared.js';
 import type { ProposalId } from '../ids.js';
 import type { PendingProposal, Ticket } from './ticket.js';
 
-/**
- * Prefixes each of a step's facts with the step number, so that they can be included in the approval facts of the whole
- * plan.
- */
+/** Adds a step's number to each fact that policy checked for it, so that all steps' facts can share one list. */
 export const prefixStepFacts = (number: number, approvalFacts: ApprovalFacts): ApprovalFacts =>
   approvalFacts.map((fact) => ({ ...fact, fact: `step ${number}: ${fact.fact}` }));
 
-/** Extracts one step's facts from the whole plan's approval facts. */
+/** Extracts the facts that policy checked for one step from the list for the whole plan. */
 export function getStepApprovalFacts(approvalFacts: ApprovalFacts, number: number): ApprovalFacts {
   const prefix = `step ${number}: `;
   return approvalFacts
@@ -40,7 +37,7 @@ export function getRemainingPlan(
   };
 }
 
-/** Lists the typed changes of plan `number` that have run and are still in effect. */
+/** Lists the changes, such as file edits, that plan `number` has made and that are still in effect. */
 export function listAppliedChanges(
   { applied, permits = [] }: Pick<Ticket, 'applied' | 'permits'>,
   number: number,

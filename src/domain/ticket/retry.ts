@@ -44,7 +44,7 @@ export function getRetryRefusal(
 }
 
 /**
- * Checks whether a retry is waiting and the current phase may be abandoned for it. A rollback always finishes. A plan
+ * Checks whether a pending `medic retry` can interrupt the ticket's current phase. A rollback always finishes. A plan
  * that was still running when the retry arrived is verified first, so that it can be rolled back if it did harm.
  */
 export function isRetryDue({ retryRequest, phase }: Ticket): boolean {

@@ -6,8 +6,8 @@ import { listAllViolations, type Ticket } from './ticket.js';
 /** Defines which violations belong to one ticket. Any other violation gets its own ticket. */
 export interface TicketScope {
   /**
-   * The targets that the ticket's violations declare, plus the target of the cause that Medic tried to repair. If the
-   * list is empty, every violation is in scope.
+   * The targets that the ticket's violations name, plus the target of the cause that Medic tried to repair. If the list
+   * is empty, every violation is in scope.
    */
   readonly targets: readonly Target[];
   /** Names of the health checks whose violations are on this ticket. Omitted by workflows of version 0.1. */
@@ -49,7 +49,7 @@ export function getCheckScope(
 export const isPossibleSideEffect = ({ before }: TicketScope, { fingerprint }: Violation): boolean =>
   !before.includes(fingerprint);
 
-/** Returns the declared targets of all of a ticket's violations, including cleared ones. */
+/** Returns the targets named by a ticket's violations, including cleared ones. */
 export const listTicketTargets = (ticket: Pick<Ticket, 'violations' | 'cleared'>): readonly Target[] => [
   ...new Set(listAllViolations(ticket).flatMap(({ target }) => target ?? [])),
 ];

@@ -44,8 +44,8 @@ export interface Ticket {
   readonly violations: readonly Violation[];
   readonly cleared: readonly { readonly violation: Violation; readonly at: Instant }[];
   /**
-   * The record of which symptoms have been handled. Omitted until the ticket's first turn or the first change in its
-   * symptoms.
+   * The record of which symptoms have been handled. Omitted until the ticket's first investigation round or the first
+   * change in its symptoms.
    */
   readonly symptomLog?: SymptomLog;
   /**
@@ -62,7 +62,7 @@ export interface Ticket {
   readonly pending: PendingProposal | null;
   /** The last ten messages that told the model or the rules why a result was rejected, newest last. */
   readonly refusals: readonly string[];
-  /** The objections to earlier hypotheses and steps that still apply. Missing in tickets stored by Medic 0.1. */
+  /** Medic's unresolved reasons for rejecting earlier hypotheses and steps. Missing in tickets stored by Medic 0.1. */
   readonly objections?: readonly Objection[];
   readonly hints: readonly { readonly by: string; readonly text: string; readonly at: Instant }[];
   /** Tracks whether the investigation rounds are still making progress. */
@@ -150,7 +150,7 @@ export interface AgentRun {
   /** The reason that the input went to a person instead of an agent. Omitted if an agent examines it. */
   readonly unrouted?: string;
   /**
-   * The subject on which Medic carries out a step of the agent's plan, and the rule for verifying that step. Omitted
+   * The service on which Medic carries out a step of the agent's plan, and the rule for verifying that step. Omitted
    * until there is such a step.
    */
   readonly actsOn?: { readonly subject: string; readonly proof: VerificationRule };
@@ -233,14 +233,14 @@ export interface NewTicketInput {
   readonly at: Instant;
   readonly violations: readonly Violation[];
   readonly recurrenceOf: TicketId | null;
-  /** True if this target had too many tickets in the last hour. The ticket is escalated, and no repair is retried. */
+  /** True if this target had too many tickets in the last hour. The ticket is escalated with no attempt at a repair. */
   readonly flapping: boolean;
 }
 
 /** The settings that govern a ticket. They are read once at its start and recorded. */
 export interface TicketSettings {
   /**
-   * The service type, such as `redis`. Missing in tickets from older versions, in which the subject's name was its
+   * The service type, such as `redis`. Missing in tickets from older versions, which used the service's name as its
    * type.
    */
   readonly type?: string;

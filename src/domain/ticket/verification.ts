@@ -12,7 +12,7 @@ export interface VerificationSample {
   readonly healthy: Verdict;
   /** Fingerprints of the violations in this sample. */
   readonly broken: readonly string[];
-  /** Whether the named cause is gone. It is `unknown` for the cause `other`. */
+  /** Whether the diagnosed cause is gone. It is `unknown` for the cause `other`. */
   readonly causeGone: Verdict;
   /** The reason for a negative or unknown result, in one line. */
   readonly reason: string;

@@ -24,7 +24,7 @@ import { isLossReported, listLostDataFiles } from './data-files.js';
 import { type CompareInput, findHealthyValue, type HealthyValue, isSameValue } from './healthy-value.js';
 import { buildHunks, isInert } from './hunks.js';
 
-/** The input to a comparison, plus observations from the host that are not stored as facts. */
+/** The snapshots to compare, plus observations from the host that snapshots do not store. */
 export interface CompareContext extends CompareInput {
   readonly isFailing: boolean;
   /** Directories that exist only while the process runs. */

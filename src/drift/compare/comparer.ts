@@ -34,8 +34,8 @@ export interface NodeInCluster {
 export interface FactRequest {
   readonly fact: FactId;
   /**
-   * Narrows the check to part of a fact. For a file, this is the start of an added or removed line. For a mount, it is
-   * a mount option.
+   * Narrows the check to part of a file or mount. For a file, this is the start of an added or removed line. For a
+   * mount, it is a mount option.
    */
   readonly line?: string;
   /** True if this node is being read only as a healthy peer, for comparison with the node under repair. */
@@ -114,8 +114,8 @@ export class NodeComparer {
     const { current, baseline, isHealthy } = context;
     const verdict = compareFact(fact, context);
     const key = getDifferenceKey(fact);
-    // For a healthy peer that is read as a reference, the answer is also `same` if the fact has no known healthy value,
-    // if the peer does not use the path, or if the peer is running normally despite the difference.
+    // A healthy peer that is read for comparison gets a more lenient check. It counts as `same` even if no healthy
+    // value is known, if it does not use the path, or if it is running normally with a different value.
     const isReference = isHealthy && isPeerCheck;
     const entry = PATH_KINDS.includes(fact.kind) ? getFact(current, { kind: 'entry', name: fact.name }) : undefined;
     if (verdict === 'same') return { answer: 'same' };

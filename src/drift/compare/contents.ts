@@ -7,8 +7,8 @@ const MAX_INCLUDED_LINES = 40;
 const MAX_INCLUDED_LINE_CHARS = 200;
 
 /**
- * Returns a fact as `getFact` does, but also finds its value if a text file has become binary or a program has become a
- * text file.
+ * Looks up a value in a snapshot. Unlike `getFact`, it also finds a text file that has become binary, or a binary that
+ * has become a text file.
  */
 export function getContentFact(snapshot: Snapshot, { kind, name }: FactId): FactValue {
   const value = getFact(snapshot, { kind, name });

@@ -45,8 +45,8 @@ export function findHealthyValue(fact: FactId, value: string | null, input: Comp
   if (!own || !input.baseline) return shared ?? inferUsualValue(fact, input);
   if (!shared) return own;
   if (appliesAtStart(fact) && isChangedSinceStart(input.baseline.atStart, fact.name)) return shared;
-  // The node already had its current value when it was healthy. Use the peers' value as the reference only if the node
-  // is now failing, because a long-standing difference from the peers does not matter otherwise.
+  // The node already had its current value when it was healthy. A long-standing difference from the peers matters only
+  // when the node is failing, so only then is the peers' value used as the reference.
   return input.isHealthy ? own : { ...shared, wasHealthyWith: true };
 }
 
@@ -72,8 +72,9 @@ function findOwnValue(
 }
 
 /**
- * Selects the peer snapshot whose value for a fact is known to work. For something that is read only at startup and is
- * outside the data directory, this is the first snapshot after the peer started. Otherwise, it is the latest snapshot.
+ * Selects the snapshot that shows the value that a peer is actually running with. This is normally the latest snapshot.
+ * For something outside the data directory that is read only at startup, it is the first snapshot after the peer
+ * started.
  */
 const selectProof = (fact: FactId, peer: Baseline): Snapshot =>
   appliesAtStart(fact) && !isInDataDir(peer.latest, fact.name) ? peer.atStart : peer.latest;
@@ -96,7 +97,7 @@ function isSharedByPeers(fact: FactId, value: string | null, { peers }: CompareI
   );
 }
 
-/** Returns the value on which the peers agree. A fact on which they disagree is specific to each node. */
+/** Returns the value on which the healthy peers agree. Values that vary between peers are treated as node-specific. */
 function findPeerValue(fact: FactId, value: string | null, { peers, current }: CompareInput): HealthyValue | null {
   const sources = peers.map((peer) => selectProof(fact, peer)).filter((one) => getFact(one, fact) !== undefined);
   const [first, ...others] = sources.map((source) => getFact(source, fact));

@@ -9,7 +9,7 @@ const union = <T>(...lists: readonly (readonly T[] | undefined)[]): T[] => [
 ];
 
 /**
- * Lists what the collector must read in order to compare a node with a baseline.
+ * Lists what Medic must read on a host to compare a node with a healthy snapshot.
  *
  * @param options.isOwn - False for a peer's baseline, whose inode numbers mean nothing on this host.
  * @param options.fact - A fact to read even if the baseline does not have it.

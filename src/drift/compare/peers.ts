@@ -21,9 +21,9 @@ export function translatePeers(
     const isCommon = (label: string) => peers.every((peer) => peer.latest.identity[label] === latest.identity[label]);
     const replaceAll = createReplacer(latest.identity, identity, labels);
     const replaceCommon = createReplacer(latest.identity, identity, labels.filter(isCommon));
-    // Text that is identical on all peers, such as a member list, is left unchanged if this node has it too. Otherwise,
-    // the text may contain a value that the peers share but this node does not, such as a port. Replace only those
-    // shared values with this node's, and leave the peers' names and addresses in the text unchanged.
+    // Rewrites one string from a peer's snapshot for this node. A string that all peers have, such as a member list,
+    // must keep each peer's name and address, so only values common to all peers, such as a port, are replaced in it.
+    // If this node has that exact string too, nothing is replaced.
     const translate = (text: string) => {
       if (!texts.every((set) => set.has(text))) return replaceAll(text);
       return ownTexts.has(text) ? text : replaceCommon(text);

@@ -2,7 +2,7 @@ import type { Comparison } from '../../domain/drift/comparison.js';
 import { classifyError, type ErrorClass } from './error-classes.js';
 import { listNamedPaths } from './mentions.js';
 
-/** An error message or symptom, prepared for matching with differences. */
+/** An error message or symptom, parsed so that it can be matched with the changes found on a node. */
 export interface Clue {
   readonly text: string;
   /** How to refer to the clue, such as `the fatal error`. */
@@ -64,8 +64,8 @@ export function listClues(
 }
 
 /**
- * Returns a list containing the highest-scoring signal from any of the clues, or an empty list if there is no signal.
- * Points are halved for a non-fatal clue if the node has also reported a fatal error.
+ * Scores each error or symptom with `read`, and returns the best match as a list of at most one item. Points are halved
+ * for a non-fatal message if the node has also reported a fatal error.
  */
 export function findStrongest(clues: readonly Clue[], read: (clue: Clue) => Signal | null): readonly Signal[] {
   return clues
@@ -80,8 +80,8 @@ export function findStrongest(clues: readonly Clue[], read: (clue: Clue) => Sign
 export const sumPoints = (signals: readonly Signal[]): number => signals.reduce((sum, { points }) => sum + points, 0);
 
 /**
- * The points awarded for a link between a difference and the failure, by the strength of the link. Fractions only break
- * ties. An error that quotes the changed text scores higher than one that cites its line number, because parsers often
- * cite a nearby line instead of the faulty one.
+ * The points awarded for a link between a change on a node and its failure, by the strength of the link. Fractions only
+ * break ties. An error that quotes the changed text scores higher than one that cites its line number, because parsers
+ * often cite a nearby line instead of the faulty one.
  */
 export const POINTS = { quoted: 4.25, named: 4, related: 2, weak: 1, recent: 0.5 } as const;

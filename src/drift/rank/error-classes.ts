@@ -174,8 +174,9 @@ export const classifyError = (message: string): readonly ErrorClass[] =>
 const HOME_DIRECTORY = /^\/(home|root|run\/user)(\/|$)/;
 
 /**
- * Returns the first class in `error.classes` that the setting can cause on this node. Omit `error` if the failure left
- * no error message. All classes are then searched except systemd's setup errors, which always leave a message.
+ * Finds a class of error, such as a lack of memory, that matches `error` and that the setting can cause on this node.
+ * Omit `error` if the failure left no error message. All classes are then searched except systemd's setup errors, which
+ * always leave a message.
  */
 export function findCausedClass(
   setting: string,

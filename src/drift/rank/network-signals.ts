@@ -43,7 +43,10 @@ function measureReach(difference: Difference, comparison: Comparison): number {
 const BROAD_MATCH =
   /-m (comment|tcp(?! --tcp-flags)|statistic|length|connlimit|owner|(conntrack|state) \S+ \S*(NEW|ESTABLISHED))|meta (l4proto|length)|meta(?= skuid)|comment "[^"]*"/g;
 
-/** Checks whether an entry is limited to an interface, a user or other traffic that may not be the node's. */
+/**
+ * Checks whether a firewall or routing rule has a condition, such as an interface or a user, that may exclude the
+ * node's traffic.
+ */
 function hasNarrowMatch(entry: string, { uid, devices = [] }: Dependencies): boolean {
   const rest = entry
     .replace(BROAD_MATCH, '')
@@ -63,8 +66,8 @@ const isDenial = ({ kind, name, current }: Difference): boolean =>
   /\b(blackhole|unreachable|prohibit)\b|^local /.test(name);
 
 /**
- * Checks whether adding or removing the entry can block traffic. For a firewall, that means adding a deny rule or
- * removing an accept rule.
+ * Checks whether adding or removing a network entry, such as a route, can block traffic. For a firewall, that means
+ * adding a deny rule or removing an accept rule.
  */
 function canBlock({ kind, name, current }: Difference): boolean {
   if (kind !== 'iptables' && kind !== 'nftables') return true;
@@ -76,8 +79,8 @@ function canBlock({ kind, name, current }: Difference): boolean {
 const getDestination = (route: string): string => route.replace(/\b(via|src) \S+/g, '');
 
 /**
- * Checks whether the addresses, networks and address ranges in an entry include the address of a cluster member. Returns
- * `null` if the entry specifies none.
+ * Checks whether the addresses in a route or firewall rule cover any cluster member. Returns `null` if it specifies no
+ * addresses or uses negation.
  */
 function matchesAddresses(entry: string, hosts: readonly string[]): boolean | null {
   if (/(^|\s)!/.test(entry)) return null;

@@ -11,7 +11,7 @@ export function isNeededPath(path: string, { startFiles, dataDirs, paths, workin
   return needed.some((one) => isWithin(one, path)) || dataDirs.some((directory) => isWithin(path, directory));
 }
 
-/** Lists the links between the failure and a difference in a path's existence, permissions, mount or content. */
+/** Lists the reasons to blame the failure on a change to a path's existence, permissions, mount or content. */
 export function listPathSignals(
   difference: Difference,
   comparison: Comparison,
@@ -55,7 +55,7 @@ export const OWNER_BITS = 0o700;
 export const getRemovedBits = ({ healthy, current }: Pick<Difference, 'healthy' | 'current'>): number =>
   Number.parseInt(healthy ?? '', 8) & ~Number.parseInt(current ?? '', 8);
 
-/** Returns the points for how likely the change is to stop the node from using the path. */
+/** Scores how likely the change is to stop the node from using the path. */
 export function measureHarm(
   { kind, name, healthy, current, isAccessLost }: Difference,
   { user, dataDirs }: Dependencies,

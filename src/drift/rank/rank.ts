@@ -19,12 +19,12 @@ export interface RankedDifference {
 }
 
 /**
- * The score at which a difference can explain the failure by itself. Reaching this score requires an error that names
- * the difference, or two independent signals. A recent change time alone is never enough.
+ * The score at which a change on a node is enough to explain its failure. Reaching this score requires an error that
+ * names the change, or two independent pieces of evidence. Being recent is never enough.
  */
 export const EXPLAINS_FAILURE = 4;
 
-/** Orders a node's differences by how well each explains its errors and symptoms, best first. */
+/** Orders the changes found on a node by how well each explains its errors and symptoms, best first. */
 export function rankDifferences(comparison: Comparison, symptoms: readonly string[] = []): readonly RankedDifference[] {
   const clues = listClues(comparison, symptoms);
   return comparison.differences

@@ -3,7 +3,7 @@ import { type Clue, findStrongest, POINTS, type Signal } from './clues.js';
 import { findCausedClass, RESOURCE_LIMIT } from './error-classes.js';
 import { isRaised, listDistinctiveTerms, listSizeTerms, listWords, measureMention, parseAmount } from './mentions.js';
 
-/** Lists the links between the failure and a changed unit property, limit, kernel parameter or runtime setting. */
+/** Lists the reasons to blame the failure on a changed unit property, limit, kernel parameter or runtime setting. */
 export function listSettingSignals(
   difference: Difference,
   { process, dependencies }: Comparison,

@@ -4,8 +4,8 @@ import { containsTerm, DATA_DAMAGE, listSizeTerms, parseAmount, REJECTED_CONFIGU
 import type { Assignment } from './setting-names.js';
 
 /**
- * Links the values that an edit sets to a fatal error. An error from a parser or a library often describes a value
- * without naming the setting that it came from.
+ * Looks for a fatal error that refers to one of the values set by an edit. An error from a parser or a library often
+ * describes a value without naming the setting that it came from.
  */
 export function listValueSignals(assignments: readonly Assignment[], clues: readonly Clue[]): readonly Signal[] {
   return findStrongest(clues, (clue) => {

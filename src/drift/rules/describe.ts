@@ -23,8 +23,8 @@ export function describeSuspect([first, ...others]: Suspect): string {
 }
 
 /**
- * Describes the additional differences that belong to a suspected change. {@link describeSuspect} describes only the
- * main difference, and counts the others.
+ * Describes what else was changed by the command or edit that is suspected of causing the failure. {@link
+ * describeSuspect} describes only the main change, and counts the others.
  */
 export const describeRelated = ([, ...others]: Suspect): readonly string[] =>
   others.slice(0, MAX_RELATED).map((one) => `related: ${describeDifference(one)}`);

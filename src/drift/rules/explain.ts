@@ -102,9 +102,8 @@ export function listSilentExitSuspects(comparison: Comparison): readonly Suspect
     .filter(({ difference, lines }) => lines.length > 0 || difference.hunks === undefined)
     .flatMap((one) => splitByLine([{ ...one, reasons: [SILENT_EXIT_REASON] }]));
   const unchecked = suspects.filter(([{ difference }]) => !difference.passesCheck);
-  // If the process exited with status 0, suspect only the files that have not passed the service's configuration check.
-  // After any other exit, also suspect the files that passed, because a valid file can still cause a crash. If every
-  // file passed, suspect none.
+  // Narrow the suspects using the service's configuration check. If every changed file passed, suspect none. If only
+  // some passed, rule those out only after exit status 0, because a valid file can still cause a crash.
   const isCleanExit = comparison.errors.some(({ text }) => text === 'exited with status 0');
   return isCleanExit || unchecked.length === 0 ? unchecked : suspects;
 }
@@ -121,8 +120,8 @@ const SILENT_EXIT_REASON =
 const SET_IN_FILES: readonly FactKind[] = ['unit', 'limit', 'setting'];
 
 /**
- * Traces a changed property back to the file edit that set it, and blames that edit instead. Reverting only the
- * property would not be a lasting fix.
+ * Traces a changed unit property, limit or setting back to the file edit that set it, and blames that edit instead.
+ * Reverting only the running value would not be a lasting fix.
  */
 function traceToFile(
   effect: RankedDifference,

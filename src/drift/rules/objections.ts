@@ -32,8 +32,9 @@ const listComments = ({ difference: { name, current }, lines }: RankedDifference
     : [name, ...lines.flatMap(({ hunk }) => [hunk.current.filter(isInert).join(' '), ...hunk.current])];
 
 /**
- * Checks whether a notice found on the host applies to a difference. A comment in a system file applies only to what
- * that file configures. Any other notice applies to the whole host.
+ * Checks whether a disk error or an operator's "do not change" note is relevant to a change that Medic would revert. A
+ * disk error is relevant only to mounts. A note in an fstab, sysctl, cron or systemd file covers only what that file
+ * configures. A note anywhere else covers the whole host.
  */
 function isAbout({ kind: noticeKind, source }: Notice, { kind, name, current }: Difference): boolean {
   if (noticeKind === 'disk-error' || source.startsWith('/etc/fstab')) return kind === 'mount';

@@ -4,9 +4,7 @@ import type { Dependencies, Difference } from '../../domain/drift/comparison.js'
 import { isWithin } from '../../policy/classifiers/paths.js';
 import { getRemovedBits, OWNER_BITS } from '../rank/path-signals.js';
 
-/**
- * A recursive change of owner or mode, and the differences that it reverts. Those differences need no separate steps.
- */
+/** One recursive `chown` or `chmod`, and the per-path changes that it reverts without separate steps. */
 export interface TreeRevert {
   readonly change: Change;
   readonly covers: readonly Difference[];

@@ -47,9 +47,9 @@ export function planRevert(suspect: Suspect, comparison: Comparison): Revert {
 }
 
 /**
- * Puts a suspected change's differences in the order in which to revert them. A difference is dropped if reverting
- * another difference also fixes it. Additions are removed first, because they may block a restore, and a directory is
- * restored before its contents.
+ * Sorts related changes into the order in which to revert them. A change is dropped if reverting another one also
+ * undoes it. Additions are removed first, because they may block a restore, and a directory is restored before its
+ * contents.
  */
 function orderMembers(suspect: Suspect): readonly RankedDifference[] {
   if (suspect[0].difference.filledBy) return [suspect[0]];

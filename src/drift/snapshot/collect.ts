@@ -61,7 +61,7 @@ export interface Collection {
 
 const MAX_OUTPUT_BYTES = 4 * 1024 * 1024;
 
-/** Reads a node's facts with one command on its host and one query to the service. Never throws. */
+/** Reads a node's current state with one command on its host and one query to the service. Never throws. */
 export async function collect(node: NodeDescription, options: CollectOptions, deps: CollectDeps): Promise<Collection> {
   const { readsSettings = true, signal } = options;
   const [{ records, clock, failure }, response] = await Promise.all([

@@ -17,9 +17,7 @@ export function parseSysctls(records: Records): readonly Fact[] {
   });
 }
 
-/**
- * Returns facts on what is mounted at each of the paths, and on whether the data and log file systems have free space.
- */
+/** Returns what is mounted at each of the paths, and whether the data and log file systems have free space. */
 export function parseMounts(records: Records, paths: readonly string[]): readonly Fact[] {
   if (records.output('mount') === undefined) return [];
   const mounts = new Map(

@@ -9,9 +9,9 @@ export interface KeeperDeps {
   readonly store: BaselineStore;
   /** Returns `null` if the host could not be read or the process is not running. */
   readonly takeSnapshot: (node: NodeDescription) => Promise<Snapshot | null>;
-  /** Limits the number of snapshots being taken at the same time, across all subjects. */
+  /** Limits the number of snapshots being taken at the same time, across all services. */
   readonly limit: (task: () => Promise<void>) => Promise<void>;
-  /** Returns the time between two snapshots of a node, for a subject with this many nodes. */
+  /** Returns the time between two snapshots of a node, for a service with this many nodes. */
   readonly getIntervalMs: (nodes: number) => number;
   /** How long a node must stay healthy after a snapshot before that snapshot replaces the previous one. */
   readonly settleMs: number;
@@ -19,7 +19,7 @@ export interface KeeperDeps {
   readonly warn: (why: string) => void;
 }
 
-/** What this process has seen of a node's health. */
+/** When this Medic process last saw a node healthy, and when the node last recovered. */
 export type HealthHistory = Pick<NodeProgress, 'lastHealthyAtMs' | 'recovery'>;
 
 interface NodeProgress {
@@ -70,7 +70,9 @@ export class SnapshotKeeper {
     this.#deps = deps;
   }
 
-  /** Records one sample of the monitor, and starts any work that is due. */
+  /**
+   * Records each node's health from one monitoring sample, and starts any snapshots or baseline updates that are due.
+   */
   onSample(nodes: readonly NodeDescription[], failing: ReadonlySet<Target | null>): void {
     const nowMs = this.#deps.now();
     this.#nodes = new Map(nodes.map((node) => [node.name, this.#nodes.get(node.name) ?? createProgress(node)]));
@@ -111,7 +113,7 @@ export class SnapshotKeeper {
     if (progress) progress.settlesAtMs = this.#deps.now() + this.#deps.settleMs;
   }
 
-  /** Waits for the work that has been started. */
+  /** Waits for the background snapshot tasks to finish. */
   async waitUntilIdle(): Promise<void> {
     await Promise.all(this.#tasks);
   }

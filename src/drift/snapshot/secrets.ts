@@ -20,8 +20,8 @@ const SECRET_VALUES = [
 ];
 
 /**
- * A redacted text is followed by this character and 16 bits of a hash of the original. That is enough to notice a
- * change, and too little to identify the secret.
+ * Separates redacted text from a 16-bit hash of the original. The hash is long enough to reveal a change, but too short
+ * to identify the secret.
  */
 const DIGEST_SEPARATOR = '\0';
 

@@ -29,14 +29,14 @@ const MAX_STORED_BYTES = 16 * 1024 * 1024;
 const getFolder = (subject: string): string => `snapshots/${subject}`;
 
 /**
- * Lists the nodes of a subject that have a healthy snapshot. `objects` is the object store for Medic's state directory.
+ * Lists the nodes of a service that have a healthy snapshot. `objects` is the object store for Medic's state directory.
  */
 export const listNodesWithSnapshots = async (objects: ObjectStore, subject: string): Promise<readonly Target[]> =>
   (await objects.list(getFolder(subject)))
     .filter((name) => name.endsWith(SUFFIX))
     .map((name) => decodeURIComponent(name.slice(0, -SUFFIX.length)));
 
-/** Deletes a subject's node snapshots that were last written before the given time. Returns the number deleted. */
+/** Deletes a service's node snapshots that were last written before the given time. Returns the number deleted. */
 export const removeOldSnapshots = (objects: ObjectStore, subject: string, beforeMs: number): Promise<number> =>
   objects.removeOlder(getFolder(subject), beforeMs, (name) => !name.endsWith(SUFFIX));
 
