@@ -11,7 +11,7 @@ const subjectTypes: [SubjectType, ...SubjectType[]] = [
   SERVICE_TYPE as SubjectType,
 ];
 
-/** Subject types that medic.yaml can name. A type from a user's module is added when the module is loaded. */
+/** Service types that medic.yaml can name. A type from a user's module is added when the module is loaded. */
 export const SUBJECT_TYPES: readonly [SubjectType, ...SubjectType[]] = subjectTypes;
 
 export function registerSubjectType(type: SubjectType): void {
@@ -24,19 +24,19 @@ export const listKnownTypes = (): readonly KnownType[] => [...SUBJECT_TYPES, RAT
 export const findKnownType = (name: string): KnownType | undefined =>
   listKnownTypes().find((type) => type.name === name);
 
-/** Returns the type of a subject in medic.yaml. Throws for an unknown name, which a valid file cannot contain. */
+/** Returns the type of a service in medic.yaml. Throws for an unknown name, which a valid file cannot contain. */
 export function getSubjectType(name: string): SubjectType {
   const found = SUBJECT_TYPES.find((type) => type.name === name);
   if (!found) throw new Error(`unknown service type: ${name}`);
   return found;
 }
 
-/** Returns the type of a subject for which only a name is known, as in an old ticket's record. Falls back to TiKV. */
+/** Guesses a service's type from its name, for records such as old tickets that have no type. Defaults to TiKV. */
 export const inferSubjectType = (subject: string): KnownType => findKnownType(subject) ?? SUBJECT_TYPES[0];
 
 /**
- * Lists the kinds of data source that subject types provide for YAML health checks. A check can use any of them,
- * whatever its own subject's type.
+ * Lists the service-specific protocols, such as Redis's, through which YAML health checks can read data. A check on any
+ * type of service can use all of them.
  */
 export const listSourceProtocols = (): readonly SourceProtocol[] =>
   SUBJECT_TYPES.flatMap(({ sourceProtocol }) => sourceProtocol ?? []);

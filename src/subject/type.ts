@@ -19,7 +19,7 @@ import type { SettingsProblem, SourceSettings, SubjectSettings } from './setting
  * lazily, which keeps `./medic --help` fast.
  */
 export interface KnownType {
-  /** The `type` value in medic.yaml, such as `tikv`. Also the default name of a subject. */
+  /** The `type` value in medic.yaml, such as `tikv`. Also the default name of a service of this type. */
   readonly name: string;
   /** Display name, such as `TiKV`. */
   readonly title: string;
@@ -32,25 +32,28 @@ export interface KnownType {
   /**
    * Returns the node roles, placeholders and data sources that YAML health checks can use with this type.
    *
-   * @param settings - The subject's entry in medic.yaml. It is omitted for a lab.
+   * @param settings - The service's entry in medic.yaml. Omitted for a service in a test lab.
    */
   checkSupport?(settings?: SubjectSettings): Promise<CheckSupport>;
   /** A kind of data source for YAML health checks that is read through this service's own protocol. */
   readonly sourceProtocol?: SourceProtocol;
   /**
-   * Creates a subject from one recorded cluster state, so that `medic whatif` can rerun a past ticket. `state` is the
-   * value that the subject's observer returned.
+   * Opens a recorded cluster state as if it were a live service, so that `medic whatif` can rerun a past ticket.
+   * `state` is the value that the service's observer returned.
    */
   openRecorded(state: unknown): Promise<OpenSubject>;
 }
 
-/** A service type that also runs outside the lab, such as `type: tikv` in medic.yaml. */
+/** A service type that also runs outside Medic's test lab, such as `type: tikv` in medic.yaml. */
 export interface SubjectType<Settings extends SubjectSettings = SubjectSettings> extends KnownType {
-  /** Returns the schema of this type's own subject settings in medic.yaml, in addition to the common ones. */
+  /** Returns the schema of the medic.yaml settings that are specific to this service type. */
   settings?(): Promise<z.ZodRawShape>;
   /** Lists mistakes that involve several settings, such as a reference to a host that is not defined. */
   validate?(settings: Settings): readonly SettingsProblem[];
-  /** Mutually exclusive options that `observe` and `init` can start from, such as `--pd URLS` or `--tiup FILE`. */
+  /**
+   * Options that tell `medic observe` and `medic init` where to find the service, such as `--pd URLS` or `--tiup FILE`.
+   * Only one can be given.
+   */
   readonly discoveryOptions?: readonly DiscoveryOption[];
   onboarding?(): Promise<Onboarding<Settings>>;
   /**
@@ -69,7 +72,7 @@ export interface SubjectRules extends Pick<Subject<unknown>, 'commandClassifiers
 
 export interface OpenDeps {
   readonly profile: ProfileName;
-  /** The subject's hosts that medic.yaml gives access to, by name. */
+  /** The service's hosts that medic.yaml gives access to, by name. */
   readonly hosts: ReadonlyMap<string, Host>;
   /**
    * Environment variables. The settings contain only references to secrets, whose values are read from these variables
@@ -79,7 +82,7 @@ export interface OpenDeps {
   /** Storage that persists across restarts. */
   readonly memory: SubjectStateStore;
   /**
-   * Persistent storage for information about the subject's pods. If omitted, that information is lost when this process
+   * Persistent storage for information about the service's pods. If omitted, that information is lost when this process
    * exits.
    */
   readonly podMemory?: SubjectStateStore;
@@ -87,7 +90,7 @@ export interface OpenDeps {
   /** Returns the current time in epoch milliseconds. */
   readonly now: () => number;
   /**
-   * Number of subjects that this process monitors.
+   * Number of services that this process monitors.
    *
    * @default 1
    */
@@ -99,19 +102,19 @@ export interface OpenDeps {
   readonly isOnDemand?: true;
 }
 
-/** Persistent storage for one JSON value per subject. */
+/** Persistent storage for one JSON value per monitored service. */
 export interface SubjectStateStore {
   /** Returns `null` if nothing is stored or the value cannot be read. */
   read(): Promise<unknown>;
   write(value: unknown): Promise<void>;
 }
 
-/** A subject together with its observer, hosts and endpoints. */
+/** A service's definition, together with its observer, hosts and endpoints. */
 export interface OpenSubject<P = unknown> {
   readonly subject: Subject<P>;
   /** The observer. Its `close` releases everything that was opened. */
   readonly observer: SubjectObserver<P>;
-  /** Hosts by the name that shell calls use. */
+  /** The hosts on which shell commands can run, by name. */
   readonly hosts: ReadonlyMap<string, Host>;
   /**
    * Explains why a host that is not in `hosts` cannot be queried. If omitted, Medic reports that the host does not

@@ -49,8 +49,8 @@ export interface MetricsOptions {
 export interface Metrics {
   readonly registry: Registry;
   /**
-   * Registers the subjects to be monitored. A registered subject always gets its own label value rather than `other`.
-   * Its "time since last sample" gauge rises from now on, even if the subject is never sampled.
+   * Registers the services to be monitored. Each gets its own `subject` label value, however many there are. Its "time
+   * since last sample" gauge rises from now on, even if the service is never sampled.
    */
   registerSubjects(subjects: Iterable<string>): void;
   /**
@@ -75,16 +75,16 @@ export interface Metrics {
     readonly what: 'detect' | 'repair' | 'prove';
     readonly ms: number;
   }): void;
-  /** Records a sample of the subject. A timestamp older than the latest one is ignored. */
+  /** Records a sample of the service. A timestamp older than the latest one is ignored. */
   recordSample(sample: { readonly subject: string; readonly at: Instant; readonly unknown?: readonly string[] }): void;
   /**
-   * Returns the time of the subject's last sample, or of its registration if it was never sampled. Returns `null` for
-   * an unknown subject.
+   * Returns the time of the service's last sample, or of its registration if it was never sampled. Returns `null` for
+   * an unknown service.
    */
   lastObserved(subject: string): Instant | null;
-  /** Records that this worker started or stopped monitoring the subject. */
+  /** Records that this worker started or stopped monitoring the service. */
   setWatched(subject: string, isWatched: boolean): void;
-  /** Sets the subjects that no worker is monitoring, as far as this worker knows. */
+  /** Sets the services that no worker is monitoring, as far as this worker knows. */
   setUnwatched(subjects: readonly string[]): void;
   /** Counts one health report that the monitor sent to the dispatcher, the workflow that opens tickets. */
   recordReport(): void;
@@ -94,7 +94,10 @@ export type ActionResultLabel = 'ok' | 'failed' | 'refused' | 'unknown';
 
 const FAILURE_LABELS = { final: 'refused', retry: 'failed', refusal: 'declined' } as const;
 
-/** Maximum number of unregistered subjects with their own label value. The rest are counted as `other`. */
+/**
+ * Maximum number of services that get their own label value without a call to `registerSubjects`. The rest are counted
+ * as `other`.
+ */
 const MAX_SUBJECTS = 50;
 /** Maximum number of models with their own label value. */
 const MAX_MODELS = 20;
@@ -229,7 +232,7 @@ export function createMetrics({
 }
 
 /**
- * Registers the gauge for the time since each subject's last sample. It is computed at scrape time, so it keeps rising
+ * Registers the gauge for the time since each service's last sample. It is computed at scrape time, so it keeps rising
  * when a monitor is stuck.
  */
 function registerObservationAge({ clock, registry }: { clock: MetricsOptions['clock']; registry: Registry }) {

@@ -5,7 +5,7 @@ import type { Instant } from '../domain/ids.js';
 import type { Coverage } from '../domain/monitor/unknown-checks.js';
 import { type ListeningServer, listen } from './listen.js';
 
-/** Health of this process, not of a subject. `failing` includes a human-readable reason. */
+/** Health of this process, not of a monitored service. `failing` includes a human-readable reason. */
 export type Health = HealthyWorker | { readonly status: 'failing'; readonly reason: string };
 
 export interface HealthyWorker {
@@ -14,9 +14,9 @@ export interface HealthyWorker {
   readonly busy?: string;
   /** Says how late polling is. Set only while the worker has more to poll than it can handle. */
   readonly behind?: string;
-  /** Time of each subject's last observation, or `null` if there has been none. */
+  /** Time of each service's last observation, or `null` if there has been none. */
   readonly watched?: Readonly<Record<string, Instant | null>>;
-  /** The readings missing from the last sample, for each subject that this worker monitors. */
+  /** The readings missing from the last sample, for each service that this worker monitors. */
   readonly coverage?: Readonly<Record<string, Coverage>>;
 }
 

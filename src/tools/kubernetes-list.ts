@@ -10,10 +10,10 @@ const MAX_PAGES = 20;
 const MAX_PAGE_BYTES = 4 * 1024 ** 2;
 
 /**
- * Reads all pages of a list within the time limit of one request. If a limit is reached or a later page fails, the
- * table has the rows that were read, and `next` is set.
+ * Reads all pages of a Kubernetes resource list into one table. If time runs out, `MAX_PAGES` is reached or a later
+ * page fails, the table has the rows read so far, and its `next` token is set.
  *
- * @returns The response to the first request, and no table if that response is an error.
+ * @returns The response to the first request, and the table, which is `null` if that request failed.
  */
 export async function readTable(
   { pathname, searchParams }: URL,

@@ -8,8 +8,8 @@ import { createPrometheus } from './prometheus.js';
 import type { Tool } from './tool.js';
 
 /**
- * Returns a subject's tools. If the subject runs in pods, its `kubernetes` tool reuses the subject's Kubernetes
- * connection settings.
+ * Returns the settings of the external tools for a service. A service that runs in pods also gets a `kubernetes` tool,
+ * which reuses the service's Kubernetes connection settings.
  */
 export function getSubjectTools({
   tools = {},
@@ -21,7 +21,7 @@ export function getSubjectTools({
   return { ...tools, kubernetes: { ...access, operator: hasOperator ? ['tidbclusters'] : [] } };
 }
 
-/** Creates the tools that medic.yaml configures for a subject. No requests are sent yet. */
+/** Creates the tools that medic.yaml configures for a service. No requests are sent yet. */
 export const openTools = (
   { prometheus, alertmanager, loki, kubernetes, mcp = [] }: ToolsConfig,
   env: NodeJS.ProcessEnv,

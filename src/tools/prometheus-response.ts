@@ -61,7 +61,7 @@ export function formatPromSeries(body: string): readonly string[] | null {
   });
 }
 
-/** Returns the values in a response to an instant query, or `null` if there is no data or it is not such a response. */
+/** Returns the values from an instant query, or `null` if the body has no data or is not an instant query result. */
 export function parsePromValues(body: string): readonly number[] | null {
   const data = parseResponseData(body);
   const texts = data?.resultType === 'vector' ? data.result.flatMap(({ value }) => (value ? [value[1]] : [])) : [];

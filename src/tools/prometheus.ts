@@ -79,7 +79,7 @@ const splitPathAndQuery = (path: string): readonly string[] => {
   return at < 0 ? [path] : [path.slice(0, at), path.slice(at + 1)];
 };
 
-/** Returns a link to a graph of the same expression. */
+/** Returns a link to a graph of the query's PromQL expression. */
 function buildGraphUrl({ url, see = url }: WebTool, { path }: HttpCall): string | null {
   const [route = '', query = ''] = splitPathAndQuery(path);
   const searchParams = new URLSearchParams(query);

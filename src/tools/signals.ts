@@ -14,8 +14,9 @@ type TargetParameters = Readonly<Record<string, string>>;
 export type AvailableTools = ReadonlySet<string>;
 
 /**
- * Extends a subject's rules so that Prometheus metrics and Alertmanager alerts can support or refute candidate causes
- * that are still undecided. Direct evidence from the service and its hosts takes precedence over these signals.
+ * Extends a service's diagnosis rules so that Prometheus metrics and Alertmanager alerts can support or refute
+ * candidate causes that are still undecided. Direct evidence from the service and its hosts takes precedence over these
+ * signals.
  */
 export function withSignals<P>(
   { rules, signals = [], getParameters }: Pick<Subject<P>, 'rules' | 'signals' | 'getParameters'>,
@@ -44,7 +45,7 @@ interface SignalQuery {
   interpret(answer: QueryResponse): { readonly isPresent: boolean; readonly description: string } | null;
 }
 
-/** Builds the queries for a signal. Returns none if the target's address is unknown. */
+/** Builds the metric and alert queries that can indicate a cause. Returns none if the target's address is unknown. */
 function buildSignalQueries(
   { query, above, alerts, label, refutes }: MetricSignal,
   { address }: TargetParameters,

@@ -7,10 +7,10 @@ import type { OpenSubject } from '../subject/type.js';
 import { withSignals } from './signals.js';
 import type { Tool } from './tool.js';
 
-/** Version of the rules that use monitoring signals, appended to the version of the subject's own rules. */
+/** Version of the diagnosis rules that use metrics and alerts. It is appended to the service's own rules version. */
 const RULES_VERSION = 'signs-1';
 
-/** Extends a subject so that these tools can be queried as if they were its own APIs. */
+/** Makes external tools, such as Prometheus, available to queries as if they were the service's own APIs. */
 export function withTools(open: OpenSubject, tools: readonly Tool[]): OpenSubject {
   if (tools.length === 0) return open;
   const named = new Map(tools.map((tool) => [tool.name, tool]));
@@ -70,7 +70,7 @@ function extendSubject(subject: Subject<unknown>, { tools, findTool }: ToolLooku
  */
 const MAX_INITIAL_QUERIES = MAX_CALLS_PER_QUERY / 2;
 
-/** Returns the template values for the first violation that has a target. */
+/** Returns the values for placeholders such as `{{target}}`, taken from the first failed check that has a target. */
 function getTemplateValues(
   { name, getParameters }: Subject<unknown>,
   violations: readonly Violation[],

@@ -97,7 +97,7 @@ function checkNodeServing(state: LimiterState, target: Target): CheckVerdict {
     : no(`${message}, but the node is not responding`);
 }
 
-/** The complete list of cause classes. */
+/** Every kind of root cause that Medic can diagnose for the rate limiter. */
 export const CAUSES: readonly Cause[] = [
   cacheBroken,
   limitsChanged,

@@ -87,7 +87,7 @@ function getIdentityFacts(state: LimiterState, target: Target): readonly Approva
 
 const buildEqualityFact = (fact: string, value: string): ApprovalFact => ({ fact, value, compare: 'equal' });
 
-/** Lists planned stops as expected conditions, such as a spare that is not running. */
+/** Lists the conditions that are intended and are not faults, such as a node that was stopped on purpose. */
 function listExpectations(state: LimiterState): readonly Expectation[] {
   const own = state.nodes.flatMap(({ name, witness }) =>
     witness.known && witness.value.state === 'exited' && witness.value.stoppedByRequest

@@ -2,7 +2,7 @@ import type { KnownType } from '../../src/subject/type.js';
 import { WATCH_TIMINGS } from './profiles.js';
 import type { LimiterState } from './state.js';
 
-/** The subject type for the rate limiter in `lab/limiter`. */
+/** The service type for the rate limiter in `lab/limiter`. */
 export const RATE_LIMITER_TYPE: KnownType = {
   name: 'rate-limiter',
   title: 'Rate limiter',

@@ -62,7 +62,7 @@ const defineCause = (name: CauseName, title: string, isGone: RedisCause['isGone'
   isGone,
 });
 
-/** The complete list of cause classes. */
+/** Every kind of root cause that Medic can diagnose for Redis. */
 export const CAUSES: readonly RedisCause[] = [
   defineCause('process-dead', 'a server process exited unexpectedly', checkServing),
   defineCause('process-frozen', 'the process is frozen', checkServing),

@@ -4,7 +4,7 @@ import type { RedisState } from './state.js';
 
 /**
  * The node roles and built-in data sources that health checks defined in YAML can use on Redis. Requests use the
- * subject's own connections and credentials.
+ * monitored service's own connections and credentials.
  */
 export const REDIS_CHECK_SUPPORT: CheckSupport = {
   roles: ['primary', 'replica', 'sentinel'],

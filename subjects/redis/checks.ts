@@ -8,8 +8,7 @@ import { slotsCoveredCheck } from './checks/slots.js';
 import type { RedisState } from './state.js';
 
 /**
- * Health checks of the Redis servers themselves. Other subject types that include a Redis deployment reuse these
- * checks.
+ * Health checks of the Redis servers themselves. Services that depend on Redis, such as the rate limiter, reuse them.
  */
 export const SERVER_HEALTH_CHECKS: readonly HealthCheck<RedisState>[] = [
   respondsCheck,

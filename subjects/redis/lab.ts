@@ -1,5 +1,5 @@
 import { LABCTL } from '../shared/processes/labctl.js';
 import { createRedisSubject } from './subject.js';
 
-/** The Redis subject as configured for the lab, where `labctl` runs the servers. */
+/** The Redis service definition for Medic's test lab, where the `labctl` command runs the servers. */
 export const REDIS = createRedisSubject('redis', LABCTL);

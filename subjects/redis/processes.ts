@@ -19,7 +19,7 @@ export const getProcessCommands = (state: RedisState, node: Target): ProcessComm
 export const getProcessManager = ({ units }: RedisState): ProcessManager =>
   units ? createServicesManager(() => units) : LABCTL;
 
-/** Creates the process manager for a Redis deployment that Medic did not create. */
+/** Creates the process manager for Redis nodes that run outside the test lab, for example as systemd units. */
 export const createServicesManager = (services: () => readonly Service[]): ProcessManager =>
   combineManagers([
     createSystemdManager({

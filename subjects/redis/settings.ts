@@ -25,7 +25,7 @@ const RedisSchema = z
     endpoints: endpoints.map(getEndpointAddress),
   }));
 
-/** The medic.yaml settings specific to subjects of type `redis`. */
+/** The medic.yaml settings specific to `type: redis`. */
 export const REDIS_SETTINGS = { redis: RedisSchema, kubernetes: SubjectKubernetes.optional() };
 
 export interface RedisSettings extends SubjectSettings {

@@ -82,7 +82,7 @@ export interface Server {
    * responding.
    */
   readonly settings: Reading<Settings>;
-  /** Settings that changed while Medic was monitoring, with the latest change of each. */
+  /** Settings that changed while Medic was monitoring, each with its original and current value. */
   readonly changes: readonly SettingChange[];
   readonly witness: Reading<ProcessStatus>;
   /** The name of the server that this one replicates from. Omitted if it is not known to be a replica. */
@@ -212,10 +212,7 @@ export interface RecentCounters extends Omit<Counts, 'fullSyncs'> {
   readonly streamBytes?: number;
 }
 
-/**
- * Settings that a repair may have to restore or that determine which data survives a restart, as returned by `CONFIG
- * GET`.
- */
+/** Values from `CONFIG GET` for the settings that health checks read or that a repair may have to restore. */
 export type Settings = Readonly<Partial<Record<SettingName | ContextSettingName, string>>>;
 
 /**

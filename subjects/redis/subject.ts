@@ -28,14 +28,16 @@ export interface FleetOptions {
 }
 
 /**
- * Builds the subject for a Redis deployment that Medic did not create. Each of its hosts either runs Redis under the
- * host's own service manager or is not accessible to Medic.
+ * Creates the service definition for a Redis deployment in medic.yaml. Medic can control only the processes in `units`.
  */
 export function createFleetRedis({ name, units }: FleetOptions): Subject<RedisState> {
   return createRedisSubject(name, createServicesManager(units));
 }
 
-/** Creates the subject for Redis and Valkey. Supports a single server, replicas, Sentinels and Redis Cluster. */
+/**
+ * Assembles the checks, diagnosis rules and repairs for Redis and Valkey. Supports a single server, replicas, Sentinels
+ * and Redis Cluster.
+ */
 export function createRedisSubject(name: string, manager: ProcessManager): Subject<RedisState> {
   return {
     name,

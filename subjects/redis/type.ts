@@ -4,7 +4,7 @@ import { PROFILES } from './profiles.js';
 import type { RedisSettings } from './settings.js';
 import type { RedisState } from './state.js';
 
-/** The subject type for Redis and Valkey. */
+/** The service type for Redis and Valkey. */
 export const REDIS_TYPE: SubjectType<RedisSettings> = {
   name: 'redis',
   title: 'Redis',

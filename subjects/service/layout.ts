@@ -5,8 +5,8 @@ import type { NodeSettings, ServiceSettings } from './settings.js';
 import type { NodeLayout, ServiceLayout } from './state.js';
 
 /**
- * Lists the nodes with the subject's defaults applied. A node that sets its own `unit` or `container` inherits neither
- * of those two settings.
+ * Lists the nodes with the service-wide defaults applied. A node that sets its own `unit` or `container` inherits
+ * neither of those two settings.
  */
 export function listNodeSettings(settings: ServiceSettings): readonly NodeSettings[] {
   const { hosts, unit, container, port, logFiles, configFiles, dataDirs } = settings;

@@ -33,7 +33,7 @@ export function openService(settings: ServiceSettings, deps: OpenDeps, pods?: Po
   };
 }
 
-/** Creates a service subject from one recorded cluster state. */
+/** Opens a recorded cluster state as if it were a live service, for `medic whatif`. */
 export function openRecorded(state: ServiceState): OpenSubject<ServiceState> {
   const refusal = { status: null, body: '', failure: 'live queries are disabled in a what-if run', node: null };
   return {

@@ -21,7 +21,7 @@ const ReadableFile = HostPath.refine((path) => isReadable(literal(path)), {
   error: 'must be a file that Medic may read; policy treats this path as a secret',
 });
 
-/** Subject-level settings that serve as defaults for all nodes. Each node can override them. */
+/** Service-wide settings that serve as defaults for all nodes. Each node can override them. */
 const NODE_DEFAULTS = {
   unit: processName('must be a systemd unit name, such as `nginx`')
     .transform((name) => name.replace(/\.service$/, ''))
@@ -54,7 +54,7 @@ const Node = z
   .describe('a node')
   .transform((node) => ({ ...node, name: node.name ?? node.host }));
 
-/** The medic.yaml settings specific to subjects of type `service`. */
+/** The medic.yaml settings specific to `type: service`. */
 export const SERVICE_SETTINGS = {
   ...NODE_DEFAULTS,
   kubernetes: SubjectKubernetes.optional(),

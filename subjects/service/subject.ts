@@ -14,7 +14,10 @@ import { buildQuorumState, getIdentityFacts } from './state/quorum-state.js';
 import { listMissingServiceSources, summarizeServiceState } from './state/summary.js';
 import type { ServiceLayout, ServiceState } from './state.js';
 
-/** Creates the subject for a service. `getState` returns the latest cluster state, if there is one. */
+/**
+ * Assembles the checks, diagnosis rules and repairs for a generic service. `getState` returns the latest cluster state,
+ * if there is one.
+ */
 export function createServiceSubject(
   layout: ServiceLayout,
   getState: () => ServiceState | null = () => null,

@@ -5,7 +5,7 @@ import type { ServiceSettings } from './settings.js';
 import type { ServiceState } from './state.js';
 import { validateService } from './validate.js';
 
-/** The subject type for any service that medic.yaml describes. */
+/** The generic service type, `type: service`, for software that Medic has no built-in knowledge of. */
 export const SERVICE_TYPE: SubjectType<ServiceSettings> = {
   name: 'service',
   title: 'Service',

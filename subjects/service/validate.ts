@@ -49,7 +49,7 @@ interface NodeInList {
 
 /**
  * Returns the first problem in a node's settings. The problem's `path` points to where the user wrote the setting,
- * which may be in the subject's defaults.
+ * which may be in the service-wide defaults.
  */
 function checkNode(settings: ServiceSettings, { node, index, earlier }: NodeInList): SettingsProblem | null {
   const written = settings.nodes?.[index];

@@ -19,7 +19,7 @@ export interface ComposeContainer {
 }
 
 export interface ComposeDraftOptions {
-  /** The name of the first subject. It is also the prefix of the other subjects' names. */
+  /** The name of the first service in the drafted medic.yaml, and the prefix of the other services' names. */
   readonly name: string;
   /** Whether Medic needs `sudo` to enter a container. */
   readonly sudo: boolean;
@@ -53,7 +53,7 @@ interface ComposeNode extends ComposeContainer {
   readonly host: HostDraft & { readonly name: string };
 }
 
-/** Drafts one subject for TiKV, one for Redis, and one for each other service that keeps running. */
+/** Drafts medic.yaml entries: one for TiKV, one for Redis, and one for each other long-running Compose service. */
 export function draftFromCompose(containers: readonly ComposeContainer[], options: ComposeDraftOptions): ComposeDraft {
   const nodes = containers.map((container) => describeNode(container, containers, options));
   const kept = nodes.filter((node) => explainSkip(node) === null);

@@ -1,19 +1,19 @@
 import type { V1Container, V1StatefulSet } from '@kubernetes/client-node';
 import { formatCountWithNoun } from '../../src/domain/render/format-values.js';
 
-/** The fields of TiDB Operator's `TidbCluster` resource that are needed to draft a subject for medic.yaml. */
+/** The fields of TiDB Operator's `TidbCluster` resource that are needed to draft a medic.yaml entry. */
 export interface TidbCluster {
   readonly metadata?: { readonly name?: string };
   readonly spec?: { readonly tlsCluster?: { readonly enabled?: boolean } };
 }
 
-/** Workloads that together form one subject. */
+/** Workloads that together form one monitored service. */
 export interface KubernetesDraft {
   readonly name: string;
   readonly type: 'tikv' | 'redis' | 'service';
   /** The workloads in the format that medic.yaml uses, such as `statefulset/redis`. */
   readonly workloads: readonly string[];
-  /** The settings specific to the subject type, as unindented YAML lines. */
+  /** The settings specific to the service type, as unindented YAML lines. */
   readonly lines: readonly string[];
   readonly summary: string;
 }
@@ -41,7 +41,10 @@ const PROGRAMS = [
   { role: 'store', type: 'tikv', port: 20160, command: /\btikv-server\b/, image: /^tikv$/ },
 ] as const;
 
-/** Maximum number of endpoints in a drafted subject. A few are enough, because Medic discovers the other members. */
+/**
+ * Maximum number of endpoints in a drafted medic.yaml entry. A few are enough, because Medic discovers the other
+ * members.
+ */
 const MAX_ENDPOINTS = 3;
 
 interface Member {
@@ -52,8 +55,8 @@ interface Member {
 }
 
 /**
- * Groups a namespace's workloads into subjects. StatefulSets of the same kind of service belong together, unless their
- * `app.kubernetes.io/instance` labels differ.
+ * Groups a namespace's workloads into services to monitor. StatefulSets of the same kind of service belong together,
+ * unless their `app.kubernetes.io/instance` labels differ.
  */
 export function draftKubernetesSubjects(
   namespace: string,

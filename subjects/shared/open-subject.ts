@@ -4,8 +4,8 @@ import type { OpenDeps, OpenSubject } from '../../src/subject/type.js';
 import type { PodDirectory } from './pods/observe/directory.js';
 
 /**
- * Opens a subject whose nodes run either on hosts or in Kubernetes pods. The Kubernetes code is loaded only if the
- * subject has a `kubernetes` section in medic.yaml.
+ * Opens a service whose nodes run either on hosts or in Kubernetes pods. The Kubernetes code is loaded only if the
+ * service has a `kubernetes` section in medic.yaml.
  */
 export async function openSubject<Settings extends SubjectSettings & PodSettings, P>(
   settings: Settings,

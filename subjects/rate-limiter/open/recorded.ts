@@ -2,7 +2,7 @@ import type { OpenSubject } from '../../../src/subject/type.js';
 import type { LimiterState } from '../state.js';
 import { RATE_LIMITER } from '../subject.js';
 
-/** Opens a rate limiter subject backed by a single recorded cluster state. */
+/** Opens a recorded rate limiter state as if it were a live service, for `medic whatif`. */
 export function openRecorded(state: LimiterState): OpenSubject<LimiterState> {
   const silent = { status: null, body: '', failure: 'live queries are disabled in a what-if run', node: null };
   const { nodes, redis } = state;

@@ -122,8 +122,8 @@ function buildClockSkewCandidate(state: LimiterState): LimiterCandidate {
 }
 
 /**
- * Builds the candidate cause that there are too few nodes. This is the obvious explanation for a slow service, but it
- * is considered only if nothing else is delaying the nodes.
+ * Builds the candidate cause that there are too few nodes. It is ruled out if a node's cache is full or if no client
+ * calls are failing.
  */
 function buildTooFewNodesCandidate(state: LimiterState): LimiterCandidate {
   const queries = buildNodeQueries(state);

@@ -26,8 +26,8 @@ export const describeLimitChanges = (changes: readonly LimitChange[]): string =>
   changes.map(({ key, was, now }) => `the limit for ${key} changed from ${was} to ${now}`).join('; ');
 
 /**
- * Fill ratio at which a cache counts as full. It is below 1 because an entry sometimes expires before another replaces
- * it.
+ * Fill ratio at which a cache counts as full. The ratio is below 1 because expiring entries briefly leave gaps even in
+ * a full cache.
  */
 const CACHE_FULL_RATIO = 0.95;
 

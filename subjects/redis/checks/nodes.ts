@@ -96,8 +96,8 @@ function checkPrimary(state: RedisState, set: Target): Finding {
   if (failover.kind === 'none' || isSetWithoutSlots(state, set)) return PASSED;
   const [first, ...others] = listServersInSet(state, set);
   if (first && [first, ...others].every(({ reach }) => !reach.known)) return unknownWithout(first.reach);
-  // A server that has never responded to Medic could still be a working primary. It counts as lost only if no replica
-  // is connected to it.
+  // A server that has never responded to Medic could still be a working primary. Count that server as lost only if it
+  // has no connected replica.
   const isLost = (server: Server) =>
     isUnresponsive(server) && (getLastInfo(server) !== null || !listFollowers(state, server).some(isLinkUp));
   const isUnsure =

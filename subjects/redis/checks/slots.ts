@@ -51,7 +51,7 @@ function checkSlots(state: RedisState, cluster: ClusterState): Finding {
 
 /**
  * Checks whether a failed server was only just replaced by a new primary. The other nodes of a cluster learn of the
- * promotion by gossip, so their slot maps lag behind it.
+ * promotion by gossip, so their slot maps are briefly out of date.
  */
 function wasJustReplaced(state: RedisState, { set, reach }: Server): boolean {
   if (!reach.known || reach.value.kind !== 'silent') return false;

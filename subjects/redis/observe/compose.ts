@@ -69,8 +69,8 @@ export function mergeNodeObservations(
     ]),
   );
   const isHearsay = ({ kind, address }: NodeObservation) => kind === null && !given.includes(address);
-  // A Sentinel keeps listing a dead node until it is reset. If Medic has never seen such a node alive, it does not
-  // treat the node as a member. The `sentinel-quorum` check still counts a dead Sentinel when it computes the majority.
+  // A Sentinel keeps listing dead nodes until `SENTINEL RESET`. Leave out a dead Sentinel or long-dead replica that
+  // Medic has never seen alive. The `sentinel-quorum` check still counts dead Sentinels when it computes the majority.
   const isLeftover = (one: NodeObservation) =>
     isHearsay(one) && one.reach.kind === 'silent' && down.has(one.address) && stale.has(one.address);
   // Also deduplicate by name. A pod can be observed at both its DNS name and its IP address, and the two observations
@@ -101,7 +101,7 @@ const getUpstreamAddress = (
 ): string | undefined =>
   info.known ? info.value.primary?.address : (getReportedPrimary(address) ?? before?.primary?.address);
 
-/** Builds the input for {@link createReplicaSetGrouper}. */
+/** Lists the servers with the replication details that {@link createReplicaSetGrouper} needs to group them. */
 export const listReplicationMembers = ({
   nodes,
   getNameByAddress,

@@ -28,7 +28,7 @@ import {
 } from './sentinels.js';
 import { watchSettings } from './settings-watch.js';
 
-/** The current and remembered data for one address. */
+/** The result of polling one server or Sentinel address, including values kept from earlier polls. */
 export interface NodeObservation {
   readonly address: string;
   /** Whether the node is a server or a Sentinel, or `null` if the node has never reported this. */

@@ -42,9 +42,9 @@ export interface RedisObserverOptions {
   readonly saveNodes?: (kept: readonly StoredNode[]) => Promise<void>;
   /** Returns milliseconds since the epoch. */
   readonly clock: () => number;
-  /** Tracks how busy this machine is, and is closed with the observer. If omitted, a new measurement is started. */
+  /** Tracks how busy this machine is, and is closed with the observer. If omitted, the observer creates its own. */
   readonly slowdown?: SlowdownWatch;
-  /** Set for a one-off command. See `History.isOnDemand`. */
+  /** Set for a one-off command such as `medic review`, which reports a problem however briefly it was seen. */
   readonly isOnDemand?: true;
 }
 

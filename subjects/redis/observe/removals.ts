@@ -18,7 +18,7 @@ export interface RemovalOptions {
  * - It has been unresponsive for a day.
  */
 export function createRemovalTracker({ given, clock }: RemovalOptions) {
-  /** The nodes that last listed each address as a member. */
+  /** For each address, the Sentinels or cluster nodes that most recently had it in their member lists. */
   const listers = new Map<string, readonly string[]>();
   /** The replication offset of each detached server at the time when it was first seen to be detached. */
   const detached = new Map<string, number | undefined>();

@@ -6,7 +6,10 @@ import type { PodDirectory } from '../../shared/pods/observe/directory.js';
 import type { StoredNode } from '../observe/node.js';
 import type { RedisState } from '../state.js';
 
-/** Names a node after its pod or its host in medic.yaml, such as `cache-1:6379`, or otherwise by its address. */
+/**
+ * Names a node after its pod or its host in medic.yaml, such as `cache-1:6379`. If neither is known, uses the node's
+ * address.
+ */
 export const createNodeNamer =
   (hosts: readonly HostSettings[], pods?: PodDirectory) =>
   (address: string): Target => {

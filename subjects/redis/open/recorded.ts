@@ -4,7 +4,7 @@ import type { RedisState } from '../state.js';
 import { createFleetRedis } from '../subject.js';
 import { buildEndpointMap, listNodeAddresses } from './names.js';
 
-/** Opens a Redis subject backed by a single recorded cluster state. */
+/** Opens a recorded Redis state as if it were a live deployment, for `medic whatif`. */
 export function openRecorded(state: RedisState): OpenSubject<RedisState> {
   const { units } = state;
   const silent = { status: null, body: '', failure: 'live queries are disabled in a what-if run', node: null };

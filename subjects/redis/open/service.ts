@@ -16,8 +16,8 @@ import { mapNodesToUnits } from './units.js';
 const HOST_QUERY_TIMEOUT_MS = 8_000;
 
 /**
- * Opens a Redis deployment that Medic did not create. Medic observes it through Redis commands, and by querying any
- * hosts to which medic.yaml gives access.
+ * Opens a Redis deployment that is configured in medic.yaml. Medic observes it through Redis commands, and by querying
+ * any hosts to which medic.yaml gives access.
  */
 export async function openRedis(
   settings: RedisSettings,

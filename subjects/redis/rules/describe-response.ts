@@ -2,7 +2,7 @@ import type { Call } from '../../../src/domain/diagnosis/query.js';
 import { describeProcessResponse } from '../../shared/processes/describe-response.js';
 import type { ProcessManager } from '../../shared/processes/manager.js';
 
-/** Implements `Subject.describeResponse` for responses from hosts and Sentinels. Other responses need no summary. */
+/** Creates a function that summarises the output of a host query or of `SENTINEL MASTERS`. */
 export const createResponseDescriber =
   (manager: ProcessManager) =>
   (call: Call, body: string): string | null => {

@@ -34,7 +34,7 @@ function maskCommand([command = '', first = '', ...others]: readonly string[]): 
   return [name, `(${others.length + (first === '' ? 0 : 1)} arguments)`];
 }
 
-/** Matches an entry as `redis-cli` prints it to a pipe, with one line per field and no separator between entries. */
+/** Matches a slow log entry in piped `redis-cli` output, which has one line per field and no entry separator. */
 const SLOW_LOG_ENTRY = /(\d+)\n(\d{10})\n(\d+)\n([\s\S]*?)\n((?:[\d.]+|\[[\da-f:]+\]|\/\S+):\d+)\n(.*)(?:\n|$)/y;
 
 function maskLines(body: string): string | null {

@@ -69,8 +69,9 @@ export function listNodeCandidates(node: Target, state: RedisState): readonly Re
 }
 
 /**
- * Defers a diagnosis while a failover is in progress, because acting would interfere with it. Lowers the confidence if
- * starting the server would destroy data that only its replicas hold.
+ * Adjusts the diagnosis of an unresponsive server. Defers the diagnosis while an automatic failover is expected, so
+ * that no repair disrupts the failover. Lowers the confidence if starting the server would destroy data that only its
+ * replicas hold.
  */
 function adjustForFailover({ state }: RedisFacts, node: Target, assessed: Assessment): Assessment {
   const server = findServer(state, node);
@@ -182,12 +183,12 @@ function assessBusy({ state, stateId }: RedisFacts, node: Target): Assessment {
 const getBusyError = (reach: Reachability): string | null =>
   reach.kind === 'refuses' && reach.why.startsWith('BUSY ') ? reach.why : null;
 
-/** Causes that are possible only while a process is listening. */
+/** Causes that are possible only while a process is listening on the node's port. */
 const CAUSES_WHILE_LISTENING: readonly CauseName[] = ['process-frozen', 'cut-off'];
 
 /**
- * Assesses a cause when the host is not accessible. A refused connection rules out some causes, and a person has to
- * check the rest.
+ * Assesses a possible cause of a node's outage when Medic cannot access the node's host. A refused connection rules out
+ * some causes, and a person has to check the rest.
  */
 function assessWithoutHost(
   { state, stateId }: RedisFacts,

@@ -46,8 +46,8 @@ const DEFAULT_HARD_BYTES = 256 * 1024 ** 2;
 const MAX_HOST_SHARE = 0.75;
 
 /**
- * Returns a higher limit: four times the current one, and at least Redis's default. Returns `null` if there is no limit
- * to raise or the host does not have that much memory.
+ * Returns a higher output buffer limit for replicas: four times the current one, and at least Redis's default. Returns
+ * `null` if there is no limit to raise or the host has too little memory for the new limit.
  */
 export function getRaisedBufferLimit(server: Server): ReplicaBufferLimit | null {
   const [limit, info] = [getReplicaBufferLimit(server), getLastInfo(server)];

@@ -6,7 +6,8 @@ import { findServer, getLastInfo, getProcessStatus } from './lookup.js';
 
 /**
  * Returns the facts about a server that must stay the same for a repair's approval to remain valid, including its role
- * and its process. The process is identified by the status that the host reports, or otherwise by the server's run ID.
+ * and its process. The process is identified by the status that the host reports, or by the server's run ID if that
+ * status is unknown.
  */
 export function getIdentityFacts(state: RedisState, target: Target): readonly ApprovalFact[] {
   const name = getTargetServer(target);

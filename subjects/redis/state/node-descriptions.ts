@@ -8,7 +8,7 @@ import { getLastInfo } from './lookup.js';
 /** Settings that every failover changes. */
 const REPLICATION_TARGET = /^(replicaof|slaveof)$/;
 
-/** Describes the servers and Sentinels that run as known services on accessible hosts. */
+/** Describes the servers and Sentinels that have a known systemd unit or container on a host that Medic can access. */
 export function describeRedisNodes({ servers, sentinels, units = [] }: RedisState): readonly NodeDescription[] {
   const describe = (
     { name, address, reach }: Server | Sentinel,

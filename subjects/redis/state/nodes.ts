@@ -3,7 +3,10 @@ import type { SubjectNode } from '../../../src/subject/capabilities/nodes.js';
 import type { RedisState, Server } from '../state.js';
 import { getLastInfo } from './lookup.js';
 
-/** Lists the servers and the Sentinels. A server that is not responding keeps its last role, or else has the role `unknown`. */
+/**
+ * Lists the servers and the Sentinels. A server that is not responding keeps its last known role. If it has never
+ * responded, its role is `unknown`.
+ */
 export function listRedisNodes({ servers, sentinels, units = [] }: RedisState): readonly SubjectNode[] {
   const toNode = ({ name, address }: Pick<Server, 'name' | 'address'>, role: string): SubjectNode => {
     const unit = units.find(({ node }) => node === name);

@@ -21,13 +21,13 @@ const MAX_ONLINE_LAG_S = 3;
 /** Checks whether a replica has finished its full sync and keeps acknowledging the replication stream. */
 export const isOnline = ({ state, lagS }: ReplicaLink): boolean => state === 'online' && lagS <= MAX_ONLINE_LAG_S;
 
-/** Returns a numeric setting, or Redis's default if the setting cannot be read. */
+/** Returns a numeric setting, or `fallback` if the setting cannot be read. */
 export const getNumericSetting = ({ settings }: Server, name: keyof Settings, fallback: number): number =>
   Number((settings.known ? settings.value[name] : undefined) ?? fallback);
 
 /**
  * Checks whether a replica is really in a full sync. Valkey also reports a sync in progress while the handshake keeps
- * failing, so the primary has to confirm it.
+ * failing, so the primary has to confirm the sync.
  */
 export function isInFullSync(state: RedisState, replica: Server): boolean {
   const info = getLastInfo(replica);

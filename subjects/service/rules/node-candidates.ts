@@ -82,8 +82,8 @@ function getNodeFacts(facts: Facts<ServiceState>, { name, connection }: ServiceN
 }
 
 /**
- * Assesses a cause when the process status is not available. A refused connection rules out a frozen process, whose
- * port would stay open. A person has to check the other causes.
+ * Assesses a possible cause of a node's outage when the process status is not available. A refused connection rules out
+ * a frozen process, whose port would stay open. A person has to check the other causes.
  */
 function assessWithoutProcess(name: CauseName, { stateId }: Facts<ServiceState>, node: ServiceNode): Assessment {
   if (name === 'process-frozen' && node.connection.known && node.connection.value.kind === 'refused')

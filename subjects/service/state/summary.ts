@@ -35,7 +35,7 @@ function describeNode({ name, role, port, process, connection }: ServiceNode, { 
 
 /**
  * Lists the data sources that gave no data. If Medic has access to no host at all, the list is empty, because
- * `listMissingSources` reports that case for every subject type.
+ * `listMissingSources` reports that case for every type of service.
  */
 export const listMissingServiceSources = ({ nodes }: ServiceState): readonly MissingSource[] =>
   nodes.some(({ hasHostAccess }) => hasHostAccess)

@@ -17,15 +17,15 @@ export interface MeasureOptions {
   readonly readAgain: (host: string) => Promise<NetworkReading | null>;
 }
 
-/** Maximum number of connections evaluated. Covers a cluster of about 60 stores. */
+/** Maximum number of connections evaluated. Covers a cluster of about 60 TiKV stores. */
 const MAX_CONNECTIONS = 4_000;
 /** Number of connection attempts needed to detect a rule that drops 25% of packets, with 99% probability. */
 const ATTEMPTS_FOR_RANDOM_LOSS = 16;
 
 /**
  * Measures the effect of each host's firewall and traffic shapers on connections between members. Only connections that
- * a firewall rule may stop are tested. Only hosts with such a rule or with a shaper have their packet counters read a
- * second time, which saves a login on the other hosts.
+ * a firewall rule may stop are tested. To save logins, packet counters are read a second time only on hosts with a
+ * suspect rule or a shaper.
  */
 export async function measureTraffic(options: MeasureOptions): Promise<ReadonlyMap<string, HostTraffic>> {
   const { members, connections, readings } = options;

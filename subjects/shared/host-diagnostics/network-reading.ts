@@ -14,8 +14,8 @@ export const isComplete = (output: string): boolean => output.trimEnd().endsWith
 
 /**
  * Matches the rules that redirect a container's DNS queries to Docker's DNS server. These rules are ignored because
- * they never affect traffic between members. If they were evaluated, they would appear to match traffic to a stopped
- * container, because its name does not resolve and its address is therefore unknown.
+ * they never affect traffic between members. A stopped container has no known address, so they would wrongly appear to
+ * match its traffic.
  */
 const DOCKER_DNS_RULE = /^\S+ -A DOCKER_(OUTPUT|POSTROUTING) -[sd] 127\.0\.0\.11\/32 .*\n/gm;
 

@@ -65,7 +65,7 @@ export const buildHostStateQuery = (
 export const buildIptablesSaveCommand = ({ sudo }: Pick<Service, 'sudo'>): string =>
   `${sudo ? 'sudo -n ' : ''}iptables-save -c && echo COMMIT`;
 
-/** Builds the query for rules that `iptables-save` does not show, on a host that has `nft`. */
+/** Builds the query for firewall rules that `iptables-save` does not show, on a host that has `nft`. */
 export const buildNftQuery = ({ host, sudo }: Pick<Service, 'host' | 'sudo'>): ShellCall => ({
   kind: 'shell',
   host,

@@ -55,7 +55,7 @@ export interface RuleFinding {
   readonly removal: Removal | null;
 }
 
-/** A traffic shaper, or a rule that hands packets to a program, on the route to other members. */
+/** A traffic shaper, or an `NFQUEUE` firewall rule, on the route to other cluster members. */
 export interface QueueFinding {
   readonly name: string;
   /** The effect of the shaper or rule on packets during the measurement, or `null` if it let them pass. */
@@ -63,7 +63,10 @@ export interface QueueFinding {
   readonly removal: Removal | null;
 }
 
-/** Measurements of one host's effect on traffic between members. Stored as part of the cluster state. */
+/**
+ * How one host's firewall and traffic shapers affect traffic between cluster members. Stored as part of the cluster
+ * state.
+ */
 export interface HostTraffic {
   readonly rules: readonly RuleFinding[];
   /** The reason `rules` may be incomplete, or `null` if every rule was evaluated for every connection. */

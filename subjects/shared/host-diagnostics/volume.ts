@@ -1,4 +1,4 @@
-/** A host file system that holds service data. Sizes are in bytes. */
+/** A file system on a host. Sizes are in bytes. */
 export interface Volume {
   readonly mount: string;
   readonly size: number;
@@ -53,7 +53,7 @@ const DATA_FILE_PATTERN =
 /** Matches paths that are safe to put into a command unquoted. */
 const SAFE_PATH = /^(\/[\w@+][\w@+.-]*)+$/;
 
-/** Checks whether a file can safely be treated as something other than service data. */
+/** Checks that a file is safe to move: it is not service data, and its path needs no shell quoting. */
 export const isStrayFile = (path: string, data: readonly string[]): boolean =>
   SAFE_PATH.test(path) && !DATA_FILE_PATTERN.test(path) && !data.some((folder) => isInsideFolder(path, folder));
 

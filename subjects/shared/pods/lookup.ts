@@ -16,7 +16,9 @@ export const listPods = (state: WithPods): readonly PodInWorkload[] =>
 export const findPod = (state: WithPods, target: Target): PodInWorkload | undefined =>
   listPods(state).find(({ pod }) => pod.name === target || pod.nodes.includes(target));
 
-/** Finds the workload of a target. If a Deployment has already replaced the pod, it is matched by name prefix. */
+/**
+ * Finds the workload of a pod or service node. A pod that a Deployment has already replaced is matched by name prefix.
+ */
 export const findWorkload = (state: WithPods, target: Target): Workload | undefined =>
   findPod(state, target)?.workload ??
   listWorkloads(state)
@@ -43,7 +45,10 @@ export const describePod = ({ name, health }: Pick<Pod, 'name' | 'health'>): str
 /** Returns the number at the end of the name of a StatefulSet's pod. */
 export const getOrdinal = ({ name }: Pick<Pod, 'name'>): number => Number(name.slice(name.lastIndexOf('-') + 1));
 
-/** Warns that a tool may revert a change to an object. Returns an empty list if no tool manages the object. */
+/**
+ * Warns that a tool such as Helm may revert a change to a Kubernetes object. Returns an empty list if no tool manages
+ * the object.
+ */
 export const listRevertWarning = (object: string, managedBy: string | undefined): readonly string[] =>
   managedBy
     ? [`${managedBy} manages ${object}, so this change may be reverted unless you also make it in ${managedBy}`]

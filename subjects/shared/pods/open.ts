@@ -20,11 +20,11 @@ import { parseRepairCall } from './repair/requests.js';
 import type { WithPods, Workload } from './state.js';
 import { withPods } from './subject.js';
 
-/** The timeout for each request of a sample. An API server that hangs must not stop the service from being monitored. */
+/** Timeout for each Kubernetes request during a sample, so that a hung API server cannot stall monitoring. */
 const SAMPLE_REQUEST_MS = 3_000;
 
 /**
- * Opens a subject whose nodes run in pods. Each sample queries Kubernetes first, so that the nodes' current addresses
+ * Opens a service whose nodes run in pods. Each sample queries Kubernetes first, so that the nodes' current addresses
  * are known when the service itself is queried.
  */
 export async function openInPods<P>(

@@ -1,7 +1,7 @@
 import type { Instant, Target } from '../../../src/domain/ids.js';
 import type { Reading } from '../../../src/domain/monitor/reading.js';
 
-/** The cluster state of a subject that runs in pods. It never contains the value of an environment variable. */
+/** The cluster state of a service that runs in pods. It never contains the value of an environment variable. */
 export interface WithPods {
   readonly kubernetes: KubernetesState;
 }
@@ -132,7 +132,7 @@ export interface PodProblem {
   readonly isStale?: true;
 }
 
-/** The response to `GET /pods/NAME`. */
+/** A pod's status, events and volume claims, as returned by `GET /pods/NAME` on Medic's internal API for pods. */
 export interface PodReport {
   readonly at: Instant;
   readonly pod: Pod;

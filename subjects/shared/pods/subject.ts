@@ -17,7 +17,7 @@ import { parseReport, summarizeReport } from './rules/queries.js';
 import { withPodRules } from './rules/rules.js';
 import type { WithPods } from './state.js';
 
-/** Version of the diagnosis rules for pods, appended to the version of the subject's own rules. */
+/** Version of the diagnosis rules for pods, appended to the version of the service's own rules. */
 const RULES_VERSION = 'pods-1';
 
 const PROMPT_CONTEXT = `The nodes run in Kubernetes pods, so there are no shell commands for them. \`GET /pods/NAME\` on the API \`${WORKLOADS_API}\` returns a pod's
@@ -27,7 +27,7 @@ restore-configmap and raise-memory-limit, whose target is the node. The last thr
 volume claims cannot be deleted.`;
 
 /**
- * Adds Kubernetes support to a subject whose nodes run in pods.
+ * Adds Kubernetes support to a service whose nodes run in pods.
  *
  * @param getState - Returns the latest cluster state that was read for a ticket, if there is one.
  */

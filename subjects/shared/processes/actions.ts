@@ -8,7 +8,7 @@ import { describeRepeatedExit } from './crash-loop.js';
 import type { ProcessCommands } from './manager.js';
 import { describeProcessStatus, type ProcessStatus } from './status.js';
 
-/** Finds a node's process status and commands in a subject's cluster state. */
+/** Finds a node's process status and commands in a service's cluster state. */
 export interface ProcessLookup<P> {
   getStatus(state: P, node: Target): Reading<ProcessStatus>;
   getCommands(state: P, node: Target): ProcessCommands;
@@ -76,8 +76,8 @@ export const buildResumeAction = <P>({ getStatus, getCommands }: ProcessLookup<P
 });
 
 /**
- * Returns a `planned-stop` entry, which marks a node's downtime as expected, if the host reports that the node was
- * stopped on purpose. Returns an empty list otherwise.
+ * Marks a node's downtime as expected if its host reports that it was stopped on purpose. Returns one `planned-stop`
+ * entry, or none if there was no deliberate stop.
  */
 export const listPlannedStop = (node: Target, status: Reading<ProcessStatus>): readonly Expectation[] =>
   status.known && status.value.state === 'exited' && status.value.stoppedByRequest

@@ -3,7 +3,7 @@ import { getMachineName } from '../../../src/host/container/machine.js';
 import type { HostSettings } from '../../../src/subject/settings.js';
 import type { Service } from './manager.js';
 
-/** Builds the service description for a node's process, using the name that medic.yaml gives it on its host. */
+/** Describes the systemd unit or container that runs a node. `name` is the unit or container name from medic.yaml. */
 export function buildService(
   settings: HostSettings,
   { node, name }: { readonly node: Target; readonly name: string },

@@ -20,13 +20,14 @@ const CRASH_SIGNALS = ['SIGABRT', 'SIGBUS', 'SIGILL', 'SIGSEGV'];
 
 /**
  * Describes a crash loop, in which a process was started at least twice and crashed soon after the last start. Returns
- * `null` otherwise. A single exit proves nothing, because it may have been a one-off.
+ * `null` if there is no crash loop. A single exit proves nothing, because it may have been a one-off.
  */
 export const describeCrashLoop = (status: ProcessStatus, starts = status.starts ?? 1): string | null =>
   hasExitedByItself(status) ? describeRepeatedExit(status, starts) : null;
 
 /**
- * Like `describeCrashLoop`, but for any exit that was not requested.
+ * Describes a process that exited again soon after a restart, or returns `null` if it did not. Unlike
+ * `describeCrashLoop`, this also counts external kills, such as by the OOM killer. Deliberate stops never count.
  *
  * @param starts - Number of times that the process is known to have started. The caller supplies it because the service
  *   manager's own count may be incomplete.

@@ -11,8 +11,8 @@ const HOST = 'lab';
 const buildLabHostCall = (command: string): ShellCall => ({ kind: 'shell', host: HOST, command });
 
 /**
- * Process manager for labs that Medic created. For each node, `labctl` reports whether its data exists and whether its
- * exit was requested.
+ * Process manager for Medic's test labs. For each node, `labctl` reports whether its data exists and whether its exit
+ * was requested.
  */
 export const LABCTL: ProcessManager = {
   commands: (node) => ({
@@ -40,7 +40,10 @@ function parseOutput({ command }: ShellCall, output: string): ProcessQueryResult
   return found ? { kind: 'status', node: found[0], status: found[1] } : null;
 }
 
-/** Parses the output of `labctl ps --json` into statuses by node name. Returns `null` if it is not such a list. */
+/**
+ * Parses the output of `labctl ps --json` into statuses by node name. Returns `null` if the output is not a list of
+ * nodes.
+ */
 export function parseNodeStatuses(listed: unknown): ReadonlyMap<Target, ProcessStatus> | null {
   if (!Array.isArray(listed)) return null;
   const nodes = listed.flatMap((node: unknown) => {

@@ -13,7 +13,7 @@ import type { RedisState } from '../../state.js';
 export const CLUSTER: Target = 'cluster';
 
 /**
- * A kind of failure for which detecting it also identifies its cause. Both its health check and its diagnosis rule are
+ * A kind of failure whose cause is known as soon as it is detected. Both its health check and its diagnosis rule are
  * built from its `find` method.
  */
 export interface FailureMode {

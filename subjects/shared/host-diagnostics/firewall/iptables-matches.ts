@@ -81,8 +81,8 @@ const OPTIONS: Readonly<Record<string, (value: string, second: string) => Match>
 const MODULES = new Set(Object.keys(OPTIONS).map((key) => key.split(' ')[0]));
 
 /**
- * Matches an `addrtype` test such as `LOCAL`. `localWhen` says whether the tested address is this host's own address
- * for incoming packets (`in`) or for outgoing packets (`out`).
+ * Matches an `addrtype` test such as `LOCAL`. `localWhen` is the packet direction in which the tested address belongs
+ * to this host: `in` for a destination address, `out` for a source address.
  */
 function matchAddressType(type: string, localWhen: 'in' | 'out'): Match {
   if (type === 'MULTICAST' || type === 'BROADCAST') return NEVER;

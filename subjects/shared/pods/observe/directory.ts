@@ -10,7 +10,7 @@ import type { Pod, Workload } from '../state.js';
 import type { WorkloadRef } from './objects.js';
 import { createWorkloadReader, type WorkloadDeps } from './workload.js';
 
-/** Looks up the pods that run a subject's nodes, using the latest reading from Kubernetes. */
+/** Looks up the pods that run a service's nodes, using the latest reading from Kubernetes. */
 export interface PodDirectory {
   /** Returns the workloads as they were last read successfully. */
   listWorkloads(): readonly Workload[];
@@ -22,8 +22,8 @@ export interface PodDirectory {
    */
   relocate(address: string): string;
   /**
-   * Returns the status of the container that exposes a service node's port, or else of the pod's main container. The
-   * pod is found by `address`, or else by the name in `node`.
+   * Returns the status of a service node's container. Looks up the pod by `address` first, then by the name in `node`.
+   * Uses the container that exposes the node's port, or the pod's main container if none does.
    */
   getProcessStatus(node: Target, address?: string): Reading<ProcessStatus>;
 }

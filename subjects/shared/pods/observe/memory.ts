@@ -8,7 +8,7 @@ export interface ConfigMapContent {
   readonly binaryData: Readonly<Record<string, string>>;
 }
 
-/** What Medic remembers about a subject's workloads across restarts. */
+/** What Medic remembers about a service's workloads across restarts. */
 export interface PodMemory {
   /** The last healthy revision, by the UID of its workload. */
   readonly revisions: Readonly<Record<string, string>>;

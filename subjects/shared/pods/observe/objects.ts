@@ -3,7 +3,7 @@ import type { SubjectKubernetesConfig } from '../../../../src/config/kubernetes.
 import type { KubernetesClient } from '../../../../src/kubernetes/client.js';
 import type { Owner, UpdateStrategy, Workload } from '../state.js';
 
-/** The client for one subject's namespace. */
+/** A Kubernetes client, and the namespace in which the monitored service runs. */
 export interface Namespace {
   readonly client: KubernetesClient;
   readonly namespace: string;
@@ -54,7 +54,10 @@ export function formatSelector({ matchLabels = {} }: V1LabelSelector = {}): stri
   return `labelSelector=${encodeURIComponent(labels.join(','))}`;
 }
 
-/** Names the tool that applied an object, from the labels and annotations that each tool sets. */
+/**
+ * Names the deployment tool, such as Argo CD, that applied an object, from the labels and annotations that each tool
+ * sets.
+ */
 export function findManagingTool({ labels = {}, annotations = {}, managedFields = [] }: V1ObjectMeta = {}) {
   const argo = annotations['argocd.argoproj.io/tracking-id']?.split(':')[0] ?? labels['argocd.argoproj.io/instance'];
   if (argo) return `Argo CD application ${argo}`;

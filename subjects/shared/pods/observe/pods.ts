@@ -41,7 +41,7 @@ function listContainers(pod: V1Pod): readonly Container[] {
 
 type Shape = Pick<Workload, 'kind' | 'name' | 'replicas' | 'strategy'> & { readonly firstOrdinal: number };
 
-/** Creates a function that adds an entry for each pod that a workload should have but does not. */
+/** Creates a function that adds a placeholder to a workload's pod list for each pod that should exist but does not. */
 export function createMissingPodTracker() {
   let missingSince = new Map<string, number>();
   return (workload: Shape, pods: readonly Pod[], { nowMs, startMs }: PodClock): readonly Pod[] => {

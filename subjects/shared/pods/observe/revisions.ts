@@ -81,7 +81,7 @@ export function diffTemplates(before: V1PodTemplateSpec, after: V1PodTemplateSpe
     });
 }
 
-/** Lists the values in an object by path. The entries of a list are identified by their names, if they have any. */
+/** Flattens an object into `[path, value]` pairs. A list entry is keyed by its mount path, name or index. */
 function flatten(value: unknown, path: string): readonly (readonly [string, string])[] {
   if (value === null || value === undefined) return [];
   if (typeof value !== 'object') return [[path, String(value)]];

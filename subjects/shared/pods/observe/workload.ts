@@ -30,8 +30,8 @@ export interface WorkloadDeps extends Namespace {
 }
 
 /**
- * Reads a workload. Its ConfigMaps are always read while Medic works on an incident (`isForTicket`), and otherwise only
- * periodically.
+ * Reads a workload. Its ConfigMaps are read every time during an incident (`isForTicket`), but only periodically during
+ * routine monitoring.
  */
 export type WorkloadReader = (isForTicket: boolean, signal?: AbortSignal) => Promise<Workload>;
 
@@ -105,7 +105,7 @@ function isMember({ kind, name }: WorkloadRef, { metadata = {}, status }: V1Pod)
 
 /**
  * Reads a workload's memory limits and the tool that manages it. They come from the object that a repair would change:
- * the `TidbCluster` if there is one, and otherwise the workload itself.
+ * the workload's `TidbCluster`, or the workload itself if it has none.
  */
 async function readDesiredState(
   { client, namespace }: Namespace,

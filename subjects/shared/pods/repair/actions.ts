@@ -73,7 +73,7 @@ function checkLimitRaised({ raisedLimit = '', memoryLimits }: Workload, state: W
     : yes(`the memory limit of container ${container} is ${limit}`);
 }
 
-/** Lists the warnings about tools that may revert a repair. */
+/** Lists the warnings about tools, such as Helm, that may revert a repair. */
 export function listRepairWarnings(repair: Repair, workload: Workload): readonly string[] {
   if (repair.action === 'restart-pod') return [];
   if (repair.action !== 'restore-configmap') return listRevertWarning(describeDefinition(workload), workload.managedBy);

@@ -78,8 +78,8 @@ function classifyRepair(call: HttpCall, latest: ReturnType<LatestFacts>): Comman
 
 /**
  * Explains why evicting a pod that runs several service nodes, such as a Redis server and a Sentinel, would break a
- * quorum. Returns `null` if it would not. The policy's own quorum check sees only the pod's first node, because the
- * policy would refuse any request that lists several nodes as going out of service.
+ * quorum. Returns `null` if it would not. This extra check is needed because the safety policy allows only one node to
+ * go down per request, so it is told only about the pod's first node.
  */
 function explainSharedPod(pod: Pod, quorum: QuorumState): string | null {
   const why = pod.nodes.length > 1 ? explainQuorumLoss(quorum, pod.nodes) : null;

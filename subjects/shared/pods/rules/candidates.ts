@@ -24,7 +24,7 @@ import {
 } from './symptoms.js';
 
 interface Definition {
-  /** The statement of the hypothesis, as a phrase that follows the pod's name. */
+  /** Describes the suspected cause. The pod's name is put in front of this phrase to form a sentence. */
   readonly claim: string;
   readonly assess: (facts: PodFacts, nodeProblem: string) => Assessment;
   readonly action?: PodActionName;

@@ -10,7 +10,7 @@ import { listPodCandidates } from './candidates.js';
 
 type Rule = DiagnosisRule<WithPods>;
 
-/** Extends a subject's own diagnosis rules with the causes that can be diagnosed from Kubernetes data. */
+/** Extends a service's own diagnosis rules with the causes that can be diagnosed from Kubernetes data. */
 export function withPodRules(own: readonly Rule[], getQuorum: (state: WithPods) => QuorumState): readonly Rule[] {
   const extend =
     (listOwn: Rule['candidates']): Rule['candidates'] =>
