@@ -17,9 +17,9 @@ const CONFIG_EVERY_SAMPLES = 12;
  * store's configuration is therefore read less often than once a minute.
  */
 const CONFIG_READS_PER_SECOND = 0.3;
-/** Number of samples between reads of a store's metrics, which gives Prometheus's usual interval of 15 s. */
+/** Number of monitoring cycles between reads of a store's metrics. This gives Prometheus's usual 15 s interval. */
 const STORE_METRICS_EVERY_SAMPLES = 3;
-/** Number of samples between reads of a PD member's metrics. These reads count towards the limit on requests to PD. */
+/** Number of monitoring cycles between reads of a PD member's metrics. The reads count towards the PD request limit. */
 const PD_METRICS_EVERY_SAMPLES = 12;
 
 /**

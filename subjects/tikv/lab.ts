@@ -1,5 +1,5 @@
 import { LABCTL } from '../shared/processes/labctl.js';
 import { createTikvSubject } from './subject.js';
 
-/** The TiKV subject as configured for the lab, where `labctl` runs the nodes and Medic may send probes. */
+/** Medic's TiKV support as set up for the lab, where `labctl` runs the nodes and Medic may write test keys. */
 export const TIKV = createTikvSubject({ name: 'tikv', manager: LABCTL, clientData: 'probes' });

@@ -26,7 +26,7 @@ export function getProcessManager(state: TikvState): ProcessManager {
   return units ? createServicesManager(() => units.map((unit) => withLogFile(state, unit))) : LABCTL;
 }
 
-/** Creates the process manager for a cluster that Medic did not create. */
+/** Creates the process manager for a real cluster. Lab clusters use `labctl` instead. */
 export const createServicesManager = (services: () => readonly Service[]): ProcessManager =>
   combineManagers([
     createSystemdManager({

@@ -95,7 +95,7 @@ export interface Profile {
 
 const minutes = (n: number) => n * 60_000;
 
-/** These limits do not depend on cluster timing, so both profiles share them. */
+/** These limits do not depend on cluster timing, so the `real` and `fast` profiles share them. */
 const WARNING_THRESHOLDS: WarningThresholds = {
   probeP99Ms: 500,
   leaderSpread: 10,

@@ -40,7 +40,7 @@ export function findPdStore({ vitals }: TikvState, store: Target): PdStore | nul
   return pd?.known ? pd.value : null;
 }
 
-/** Builds a change request for any PD member that responds. `path` is relative to `/pd/api/v1`. */
+/** Builds a POST or DELETE request that any PD member can serve. `path` is relative to `/pd/api/v1`. */
 export const buildPdMutation = (method: 'POST' | 'DELETE', path: string, body?: string): HttpCall => ({
   kind: 'http',
   api: 'pd',

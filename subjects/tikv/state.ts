@@ -22,7 +22,7 @@ export interface TikvState {
   readonly placement: Reading<Placement>;
   /** The regions that have lost most of their voters. Omitted unless enough stores are down for that to be possible. */
   readonly majorityLoss?: Reading<MajorityLoss>;
-  /** The services that run an external cluster's nodes on accessible hosts. Omitted for a lab. */
+  /** The systemd units or containers that run the nodes, on hosts that Medic can access. Omitted for a lab cluster. */
   readonly units?: readonly Service[];
   /**
    * Results of inspecting the nodes' hosts for faults, by host name. Collected only for tickets, and omitted if the
@@ -45,7 +45,7 @@ export interface MajorityLoss {
   readonly stores: readonly string[];
 }
 
-/** The data that every sample collects. */
+/** The health data that Medic collects each time it polls the cluster. */
 export interface Vitals {
   /** One entry per PD member in the inventory. */
   readonly pd: readonly PdMember[];
@@ -87,7 +87,7 @@ export interface ReplicaRules {
   readonly mostVoters: number;
   /** The distinct sets of label constraints that allow a store to be a leader. An empty set allows every store. */
   readonly leadersOn: readonly (readonly LabelConstraint[])[];
-  /** The distinct requirements of the rules. Omitted in cluster states saved by Medic 0.1. */
+  /** What the placement rules require, without duplicates. Omitted in cluster states saved by Medic 0.1. */
   readonly demands?: readonly PlacementDemand[];
   /** The labels by which PD separates replicas. Omitted in cluster states saved by Medic 0.1. */
   readonly locationLabels?: readonly string[];
@@ -130,10 +130,7 @@ export interface ScheduleLimits {
   readonly stores: Readonly<Record<string, { readonly 'add-peer': number; readonly 'remove-peer': number }>>;
 }
 
-/**
- * Data that requires continuous monitoring, and so is missing in the first observation. Unresponsive periods are
- * measured from Medic's own polls.
- */
+/** Changes that Medic has tracked across its polls of the cluster. The first poll has no history to compare with. */
 export interface Trends {
   /**
    * Slow scores that rose while Medic was monitoring and are still elevated, or were elevated within the last region
@@ -193,7 +190,7 @@ export interface ScoreRise {
   readonly fellAt: Instant | null;
 }
 
-/** One PD process, as seen by Medic's own client through the endpoints that each member serves itself. */
+/** The state of one PD member, from querying that member directly rather than through the PD leader. */
 export interface PdMember {
   readonly name: string;
   readonly clientUrl: string;
@@ -298,8 +295,8 @@ export interface PdStore {
    */
   readonly slowScore: number | null;
   /**
-   * This store's ratings of its links to other stores, from 2 to 100, keyed by the other store's name. They stay high
-   * for minutes after the problem ends.
+   * This store's network slow score for each other store, from 2 to 100, keyed by store name. Higher is slower. The
+   * scores stay high for minutes after the problem ends.
    */
   readonly networkSlowScores: Readonly<Record<string, number>>;
   /** Free disk space in PD's format, such as `192.7GiB`. */

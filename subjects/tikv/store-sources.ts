@@ -9,8 +9,8 @@ import { isStoreLost } from './state/pd-store-view.js';
 import type { Store, TikvState } from './state.js';
 
 /**
- * Time that a store needs to catch up after it starts. A rolling restart moves on to the next store within this time,
- * so the cluster's stores never count as stable while a rolling restart is in progress.
+ * How long a store counts as unstable after it starts. A rolling restart reaches the next store within this time, so
+ * the cluster counts as unstable for the whole restart.
  */
 const SETTLING_MS = 300_000;
 /** The slow score, out of 100, at which a store counts as slow. A healthy store stays below it. */

@@ -36,10 +36,9 @@ export interface FleetOptions {
 }
 
 /**
- * Creates the checks, diagnosis rules and repairs for a cluster that Medic did not create. Medic can query a node's
- * host only if it knows the node's service unit. Queries for other hosts cannot run, but are still listed with the
- * hypotheses, so that a reader can see which query would have confirmed or refuted a cause. The result of such a query
- * explains what access is missing.
+ * Creates the checks, diagnosis rules and repairs for a real cluster, as opposed to a lab. Medic can query a node's
+ * host only if it knows the node's service unit. A diagnosis still lists the queries that could not run, along with the
+ * access that they need.
  */
 export function createFleetTikv({ name, units, hosts, hasClients = false }: FleetOptions): Subject<TikvState> {
   return createTikvSubject({
@@ -62,7 +61,7 @@ export interface TikvDeployment {
   readonly hostPrompt?: string;
 }
 
-/** Creates the subject for TiKV and its PD group. */
+/** Assembles the health checks, diagnosis rules and repairs for a TiKV cluster, including PD. */
 export function createTikvSubject(deployment: TikvDeployment): Subject<TikvState> {
   const { name, manager, clientData, hostClassifiers = [], hostPrompt } = deployment;
   return {

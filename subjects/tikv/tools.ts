@@ -36,7 +36,7 @@ const PD_SUBCOMMANDS: Readonly<Record<string, ReadOnlySpec>> = {
 
 const TIKV_CTL: ReadOnlySpec = {
   values: { 'host pd': 'host', 'ca-path cert-path key-path': 'place', 'log-level': WORD },
-  // Count a command as read-only only with `--host` or `--pd`. Otherwise `tikv-ctl` opens a store's files directly.
+  // Without `--host` or `--pd`, `tikv-ctl` opens a store's files directly, so it does not count as read-only.
   checkOptions: ({ given }): Finding =>
     given.some(({ name }) => name === 'host' || name === 'pd') ? 'reads' : 'unknown',
 };

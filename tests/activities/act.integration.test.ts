@@ -65,7 +65,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
-/** Produces the response of the toy subject (a lamp) to an HTTP call. `httpCallCount` counts the calls. */
+/** Answers HTTP calls to the mock lamp service. `httpCallCount` counts the calls. */
 let httpResponder: (call: HttpCall, signal?: AbortSignal) => Promise<HttpResult>;
 let httpCallCount = 0;
 

@@ -50,7 +50,7 @@ const AGENT = {
   limits: { turns: 9, looks: 9, acts: 9, tokens: 9, usd: 9, wallMs: 9 },
 };
 
-/** Returns the approval facts for a proposal to stop a store, given this cluster state. */
+/** Returns the facts about this cluster state that an approval to stop a store would be based on. */
 async function getFactsForState(clusterState: TikvState, { at = AT, step = STOP } = {}): Promise<ApprovalFacts> {
   const deps: PolicyDecisionDeps = {
     dispatcher: { countRecentRuns: async () => 0 },

@@ -6,7 +6,7 @@ import { createLocalHost } from '../../src/host/local.js';
 import type { CheckVerdict } from '../../src/subject/health-check.js';
 import type { Subject } from '../../src/subject/protocol.js';
 
-/** A toy subject: one lamp that is on or off, with a switch on a real local host (a file that may or may not exist). */
+/** A mock service for Medic to monitor: a lamp that is on or off. Its switch is a file on the local machine. */
 export interface Lamp {
   /** `null` if unknown. */
   on: boolean | null;
@@ -93,7 +93,7 @@ export const LAMP_SUBJECT: Subject<Lamp> = {
   promptContext: '',
 };
 
-/** Creates the subject context for the lamp. `bin` is the directory with the test's `switch` program. */
+/** Sets up the mock lamp as a monitored service. `bin` is the directory with the test's `switch` program. */
 export function createLampContext(lamp: Lamp, bin: string): SubjectContext<Lamp> {
   const host = createLocalHost({ name: 'house', path: `${bin}:${dirname(execPath)}:/usr/bin:/bin` });
   return {

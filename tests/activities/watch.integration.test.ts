@@ -12,10 +12,7 @@ import { createLampContext, type Lamp } from './lamp-subject.js';
 const createSubjectContexts = (lamp: Lamp) => new Map([['lamp', createLampContext(lamp, '/nowhere')]]);
 
 describe('the watch activity', () => {
-  /**
-   * Monitors the toy subject (a lamp) while the test changes its state. Setting `deaf` makes the dispatcher
-   * unreachable.
-   */
+  /** Monitors a mock lamp while the test changes its state. Set `dispatcher.deaf` to make report delivery fail. */
   async function watching(
     lamp: Lamp,
     work: (reports: Report[], dispatcher: { deaf: boolean; samples: number; aheadMs: number }) => Promise<void>,

@@ -41,7 +41,7 @@ const WRITING_COMMANDS = [
   'knowledge forget 2026-12-25-tikv-1 --reason obsolete',
 ];
 
-/** Unpacks the released build's home directory, `medic.yaml`, knowledge and an export into a new temporary folder. */
+/** Unpacks the files saved from the released version, such as its home directory, into a new temporary folder. */
 export async function unpackStoredHome(): Promise<string> {
   const workDir = createWorkDir();
   await execa('tar', ['-xzf', fixturePath('stored-home.tar.gz'), '--no-same-owner', '-C', workDir]);

@@ -5,7 +5,7 @@ import { withAssistant } from '../support/assistant.js';
 import type { TestMedic } from '../support/medic.js';
 import { until } from '../support/until.js';
 
-/** On a loaded machine, the cluster state takes a while to appear. */
+/** The deadline is long because reading the cluster state is slow on a busy machine. */
 const WAIT_OPTIONS = { deadlineMs: 60_000, everyMs: 1_000 };
 
 /** Tests that a user's AI assistant can query a full Medic instance but cannot change anything. */

@@ -6,7 +6,7 @@ import type { TestMedic } from '../support/medic.js';
 /** Tests rollback on a full Medic instance. */
 export function defineRollbackTests(medic: TestMedic): void {
   describe('an abort with rollback', () => {
-    // The abort must arrive during verification, which can be over before a new CLI process has started.
+    // Run the CLI in this process. A new process could start too late to abort while the repair is being verified.
     const run = createCommandRunner(['messages']);
 
     it("restores each of PD's previous limits once, and ends the ticket", async () => {

@@ -9,7 +9,7 @@ it('repairs a mistyped option by comparison, with one approval and no model, as 
   const home = mkdtempSync(join(tmpdir(), 'medic-unlisted-'));
   try {
     const file = join(home, 'summary.json');
-    // Use real timers. With `fast` timers, PD times out on a busy machine, so the repair cannot be verified.
+    // Use production timeouts. With the `fast` profile, PD times out on a busy machine and verification fails.
     const args = ['demo', '--unlisted', '--profile', 'real', '--reasoner', 'rules', '--home', home, '--summary', file];
     const { stdout } = await execa(process.execPath, [compiledFile('app/cli/main.ts'), ...args], { stdin: 'ignore' });
     expect(JSON.parse(readFileSync(file, 'utf8'))).toMatchObject({

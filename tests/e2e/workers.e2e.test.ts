@@ -11,7 +11,7 @@ import { withTemporalServer } from '../support/temporal-server.js';
 import { until } from '../support/until.js';
 import { startTestWorker, type TestWorker } from '../support/workers.js';
 
-/** Maximum time from the loss of a worker until other workers monitor its subjects. */
+/** Maximum time for other workers to take over the services that a lost worker was monitoring. */
 const TAKEOVER_WAIT = { deadlineMs: 30_000, everyMs: 250 };
 
 const server = withTemporalServer();
@@ -31,12 +31,12 @@ function start(name: string): TestWorker {
   return worker;
 }
 
-/** Every assignment of a monitored subject to a worker seen so far, as the worker, the subject and the start time. */
+/** Every assignment of a service to a worker seen so far. Each entry names the worker, service and start time. */
 const seenAssignments = new Set<string>();
 const countAssignments = (worker: TestWorker) =>
   [...seenAssignments].filter((watch) => watch.startsWith(worker.identity())).length;
 
-/** Resolves once this worker monitors every subject. */
+/** Resolves once this worker monitors every service. */
 const waitForAllWatchedBy = (worker: TestWorker, options = TAKEOVER_WAIT) => {
   let seen: unknown;
   const pollWatchers = async () => {

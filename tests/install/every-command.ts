@@ -160,7 +160,7 @@ async function reviewTicket({ run, write }: Session, ticket: string): Promise<vo
   await run('knowledge forget runbook --reason test');
 }
 
-/** Runs the commands for monitoring a user's own cluster, with a simulated cluster playing the part of that cluster. */
+/** Runs the commands with which users monitor their own cluster, against a simulated one. */
 async function watchOwnCluster({ run, start, write, cwd }: Session): Promise<void> {
   const [, pd] = /^PD (\S+)/m.exec(await run('lab up --home cluster')) ?? [];
   try {

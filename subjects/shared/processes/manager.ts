@@ -14,15 +14,15 @@ export interface ProcessManager {
   /** Returns one query per host. Together they cover the status of every node. */
   listStatusQueries(): readonly ShellCall[];
   /**
-   * Lists other read-only commands that a language model can choose from during an investigation. Placeholders for node
-   * and unit names are in capitals.
+   * Lists read-only commands, besides the status queries, that a language model can run during an investigation.
+   * Placeholders for node and unit names are in capitals.
    */
   listExampleQueries(): readonly string[];
   /**
    * Parses the output of one of this manager's queries. Returns `null` for any other query or for unrecognised output.
    */
   parseOutput(question: ShellCall, output: string): ProcessQueryResult | null;
-  /** Classifiers for the effect of this manager's commands on nodes. */
+  /** Rules that recognise this manager's commands and work out how each one affects the nodes. */
   readonly rows: readonly CommandClassifier[];
 }
 

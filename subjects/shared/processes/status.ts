@@ -28,7 +28,7 @@ export interface ProcessStatus {
   readonly logFile?: string;
 }
 
-/** Describes a status, for example `running (pid 4711)`, `exited with code 137, not on request` or `exited with code 0, stopped by request`. */
+/** Describes a status, for example `running (pid 4711)` or `exited with code 137, not on request`. */
 export function describeProcessStatus(status: ProcessStatus): string {
   const { state, pid, exitCode, stoppedByRequest, failedToStart } = status;
   if (status.description) return status.description;

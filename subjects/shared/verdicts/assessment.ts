@@ -40,7 +40,7 @@ export const undecided = (
 
 const UNDECIDED_CONFIDENCE = 0.45;
 
-/** Residual confidence in a refuted cause, since Medic's own queries can be wrong. */
+/** Confidence given to a cause that was ruled out. It is above zero because Medic's own queries can be wrong. */
 const REFUTED_CONFIDENCE = 0.02;
 
 function buildAssessment(

@@ -23,7 +23,7 @@ export const unknownWithout = (fact: Reading<unknown>): Finding =>
   isUnavailable(fact) ? { kind: 'unknown', unavailable: true } : UNKNOWN;
 export const broken = (severity: Severity, message: string): Finding => ({ kind: 'broken', severity, message });
 
-/** Builds a check result from one finding about the whole subject or the given target. */
+/** Builds a check result from one finding about `target`, or about the whole service if `target` is `null`. */
 export function buildCheck(checkName: string, target: Target | null, finding: Finding): CheckResult {
   const known = finding.kind !== 'unknown';
   const broken = finding.kind === 'broken' ? [toCheckFailure(target, finding)] : [];

@@ -17,9 +17,8 @@ export function allOf(...parts: readonly CheckVerdict[]): CheckVerdict {
 }
 
 /**
- * Returns the given check results, or an empty list if Medic has no access to the data source that they need. If the
- * source is accessible but fails, the results are kept and count as unknown. Because the list may be empty, pass it to
- * `allOf` together with a result from a source that is always available.
+ * Drops `verdicts` if Medic has no access to the data source that they need. If the source is accessible but failing,
+ * they are kept. Because the list may be empty, pass it to `allOf` together with a verdict that is always present.
  */
 export const ifAvailable = (source: Reading<unknown>, ...verdicts: readonly CheckVerdict[]): readonly CheckVerdict[] =>
   isUnavailable(source) ? [] : verdicts;

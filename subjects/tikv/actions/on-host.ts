@@ -8,8 +8,8 @@ export const getTargetNode = (target: Target): Target => target.split(' ', 1)[0]
 export const getTargetItem = (target: Target): string => target.slice(getTargetNode(target).length + 1);
 
 /**
- * Builds a call that runs the commands in sequence as root on the target's host. A command is `undefined` and is
- * skipped if the targeted file, rule or setting no longer exists. The action's precondition reports that case.
+ * Builds a call that runs the commands in order, as root, on the target's host. Skips `undefined` commands, which
+ * callers pass when the file, rule or setting to change no longer exists.
  */
 export function buildRootCall(
   state: TikvState,

@@ -8,9 +8,9 @@ import { listForeignSchedulers } from '../state/scheduler-config.js';
 import type { TikvState } from '../state.js';
 
 /**
- * Removes a non-default scheduler, or removes one store from such a scheduler. The target is the scheduler name. For an
- * evict-leader or grant-leader scheduler, the name ends with the store ID (`evict-leader-scheduler-4`), as in PD's API.
- * Removing the last store also removes the scheduler.
+ * Removes a non-default PD scheduler, named by the target. A target that ends with a store ID, such as
+ * `evict-leader-scheduler-4`, removes only that store from an evict-leader or grant-leader scheduler. Removing the last
+ * store also removes the scheduler.
  */
 export const removeScheduler: Action<TikvState> = {
   name: 'remove-scheduler',

@@ -1,4 +1,4 @@
-/** What a person can do about a cause that Medic did not repair, by cause class. */
+/** Manual repair advice for each cause, shown when Medic did not repair the problem itself. */
 export const ADVICE: Readonly<Record<string, string>> = {
   'process-dead':
     "Check the service's status and the end of its log on the host, and `dmesg` for an out-of-memory kill. Then start the service.",

@@ -12,10 +12,11 @@ const PD_REPORTED_ALERTS = /^alert:PD_(cluster_\w+|no_store\w*|\w+_peer_region\w
 const LOST_STORE_ALERTS = /tikv_nums$|_peer_region/;
 
 /**
- * Returns the real target of an alert. For an alert in which PD counts lost stores, that is the lost store.
+ * Returns the node that an alert is about. PD's alerts about lost stores name the PD member that reported them, so for
+ * those this returns the lost store instead.
  *
  * @param state - The latest cluster state, or `null` if there is none yet.
- * @returns `null` if the symptom applies to the whole cluster.
+ * @returns `null` if the alert applies to the whole cluster.
  */
 export function resolveAlertTarget({ invariant, target }: Violation, state: TikvState | null): Target | null {
   if (!PD_REPORTED_ALERTS.test(invariant)) return target;

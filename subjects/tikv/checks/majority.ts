@@ -25,10 +25,9 @@ export const regionsHaveMajorityCheck: HealthCheck<TikvState> = {
 };
 
 /**
- * Builds the violation for regions that have lost their majority. The violation targets the first down store, and so
- * becomes the main symptom of that store's ticket. The same ticket covers any other down store whose host Medic cannot
- * access. A down store whose host Medic can access keeps its own ticket, so that the repairs do not wait for each
- * other.
+ * Reports regions that have lost their majority, as the main symptom on the first down store's ticket. Other down
+ * stores join that ticket if Medic cannot access their hosts. The rest keep their own tickets, so that Medic can repair
+ * them in parallel.
  */
 function describeLoss(state: TikvState, { regions, isPartial, stores }: MajorityLoss): CheckFailure {
   const [target = null, ...others] = stores;

@@ -8,7 +8,7 @@ interface MergeOptions {
   readonly severity?: Severity;
 }
 
-/** Minimum number of affected stores that counts as one event. Fewer may have failed independently. */
+/** Minimum number of failing stores to report as one cluster-wide failure. Fewer may have failed independently. */
 const MIN_STORES_TO_MERGE = 3;
 
 /**

@@ -30,8 +30,8 @@ export const pdQuorumCheck: HealthCheck<TikvState> = {
 };
 
 /**
- * Checks that PD has a leader and that the same member is the etcd leader. Otherwise PD cannot serve requests, even
- * with a quorum.
+ * Checks that PD has a leader and that the same member is the etcd leader. PD needs both to serve requests, even when
+ * it has a quorum.
  */
 export const pdLeaderCheck: HealthCheck<TikvState> = {
   name: 'pd-leader',

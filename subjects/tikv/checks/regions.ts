@@ -60,7 +60,7 @@ export const noPendingPeerCheck: HealthCheck<TikvState> = {
   },
 };
 
-/** Ignores pending peers on stores that are not lost, unless there are many such peers and they stay pending. */
+/** Ignores pending peers on live stores, unless there are many of them and they stay pending. */
 function ignoreBriefPendingPeers(state: TikvState, result: CheckResult): CheckResult {
   const onLostStores = result.broken.filter(({ target }) => target !== null);
   if (onLostStores.length === result.broken.length) return result;

@@ -43,8 +43,8 @@ export const peerNetworkCheck: HealthCheck<TikvState> = {
 };
 
 /**
- * Checks that no store responds much more slowly than usual. TiKV's slow scores miss this if a link's latency is below
- * one second and it loses no packets.
+ * Checks that no store responds much more slowly than usual. The check is needed because TiKV's slow scores miss
+ * network delays of under one second if no packets are lost.
  */
 export const responseLatencyCheck: HealthCheck<TikvState> = {
   name: 'answers-quick',

@@ -78,7 +78,7 @@ const getClientStats = ({ stores }: Report, storeAt: StoreNameLookup): ClientSta
     }),
   );
 
-/** Converts the client report to the format of Medic's own probe. */
+/** Converts client metrics to the result format of Medic's own test reads and writes. */
 function toProbe(report: Report, storeAt: StoreNameLookup): Probe {
   const stores = Object.entries(getClientStats(report, storeAt));
   const worst = (pick: (now: z.infer<typeof ClientStatsSchema>) => number | null) => {

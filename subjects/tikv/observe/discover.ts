@@ -55,9 +55,7 @@ const storesSchema = z.object({
   ),
 });
 
-/**
- * Fetches the members and stores from PD in two requests. If PD cannot be read, the missing reading gives the reason.
- */
+/** Fetches the members and stores from PD in two requests. If PD cannot be read, the result says why. */
 export async function discover(options: DiscoverOptions): Promise<Reading<DiscoveredCluster>> {
   const { endpoints, access, requestMs, clock, hostNames, before } = options;
   const pd = createPdClient({ endpoints: listPdEndpoints(before?.pd ?? [], endpoints), requestMs, access });
@@ -93,8 +91,8 @@ const endpointsToMembers = (endpoints: readonly string[]) =>
   endpoints.map((clientUrl) => ({ name: new URL(clientUrl).host, clientUrl }));
 
 /**
- * Builds a member entry, preferring a configured endpoint because it is known to be reachable. An advertised address
- * may be internal or unusable.
+ * Returns a PD member's name and URL. A configured endpoint is preferred, because the address that the member
+ * advertises may be internal or unusable.
  */
 function toInventoryMember(
   { name, client_urls, peer_urls }: z.infer<typeof membersSchema>['members'][number],

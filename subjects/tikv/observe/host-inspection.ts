@@ -10,8 +10,8 @@ export interface InspectionOptions {
 }
 
 /**
- * The cluster is read again only if the host inspection outlasts the first read by this fraction of `maxAgeMs`.
- * Otherwise, a second read would not be much fresher than the first.
+ * The cluster is read again only if the host inspection outlasts the first read by this fraction of `maxAgeMs`. After a
+ * shorter wait, a second read would not be much fresher than the first.
  */
 const MIN_WAITING_SHARE = 0.25;
 

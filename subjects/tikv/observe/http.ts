@@ -43,9 +43,7 @@ export interface HttpRequest {
   readonly signal?: AbortSignal;
 }
 
-/**
- * A response with any status, or the reason why there was none. A missing response is never reported as an empty one.
- */
+/** An HTTP response with any status code, or the reason why no response arrived. */
 export type HttpOutcome =
   | {
       readonly kind: 'answered';
@@ -151,7 +149,7 @@ function exchange(httpRequest: HttpRequest, wire: ConnectionState): Promise<RawR
   });
 }
 
-/** Opens a plain connection. With `agent: false`, Node would set up a connection pool for every request. */
+/** Opens a TCP connection directly. The alternative, `agent: false`, makes Node create a pool for every request. */
 const createConnection = ({ host, port }: RequestOptions) =>
   connect({ host: host ?? undefined, port: Number(port), noDelay: true });
 

@@ -40,8 +40,8 @@ export function rememberLeader(
 }
 
 /**
- * Creates a stateful function that finds the current PD leader in PD's member list and remembers when that leader took
- * over. Create only one such function per process.
+ * Creates a function that finds the current PD leader in PD's member list and remembers when that leader took over.
+ * Create one per cluster and reuse it between polls.
  */
 export function createLeaderWatch(): (
   answer: Reading<PdMembers>,

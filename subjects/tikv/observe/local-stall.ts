@@ -19,9 +19,9 @@ export interface LocalStall {
 type ObservedVitals = Omit<Vitals, 'trends'>;
 
 /**
- * Discards failures that Medic may have caused itself. Port timeouts and probe failures become missing readings if
- * Medic's event loop stalled for much of the time, or if the machine is overloaded. Refused connections are kept, as
- * are timeouts of a process that its host reports as not running.
+ * Discards failures that Medic may have caused itself. Port timeouts and failed test requests count as unknown if
+ * Medic's event loop stalled or its machine is overloaded. Refused connections are kept, as are timeouts of a process
+ * that its host reports as not running.
  */
 export function discountLocalStall<T extends ObservedVitals>(vitals: T, { lostMs, requestMs, busy }: LocalStall): T {
   const stood =
@@ -69,8 +69,8 @@ const isDown = (processStatus: Reading<ProcessStatus>): boolean =>
   processStatus.known && processStatus.value.state !== 'running';
 
 /**
- * Checks whether any node is definitely down. Such a node, rather than an overloaded machine, may then explain all the
- * delays.
+ * Checks whether any node is definitely down. If one is, slow responses may be due to that outage rather than to load
+ * on Medic's machine.
  */
 export const isSomethingDown = ({ pd, stores }: Pick<ObservedVitals, 'pd' | 'stores'>): boolean =>
   [...pd, ...stores].some(({ witness, reach }) => isDown(witness) || (reach.known && reach.value.kind === 'refused'));

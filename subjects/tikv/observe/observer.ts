@@ -64,7 +64,7 @@ export interface TikvObserverOptions {
   readonly clock: () => number;
   /** Returns the credentials for PD and the status ports. If omitted, plain HTTP is used. */
   readonly access?: () => HttpAccess;
-  /** Polling limits for a production cluster. See `computePollingBudget`. If omitted, the cluster is polled like a lab. */
+  /** Polling limits for a production cluster. See `computePollingBudget`. Omitted for a lab cluster. */
   readonly pollingBudget?: PollingBudget;
   /** Tracks which ports have responded before. If omitted, every port is assumed to be reachable. */
   readonly ports?: PortMemory;

@@ -22,7 +22,7 @@ import type { PortMemory } from './port-memory.js';
 
 type Member = TikvInventory['pd'][number];
 
-/** Queries the two endpoints that a PD process can serve without a leader. */
+/** Fetches a PD member's status and etcd health. Both endpoints work even when PD has no leader. */
 export async function observePdMember(
   reader: PdReader,
   { name, clientUrl }: Member,

@@ -11,7 +11,7 @@ import { observeRegionListing, type RegionListing } from './region-listing.js';
 import { createRegionTotals } from './region-totals.js';
 import { createSchedulingQuery } from './scheduling.js';
 
-/** Everything fetched from the PD leader for one cluster state. */
+/** Everything fetched from the PD leader in one poll. */
 export interface PdObservation {
   readonly listed: Reading<PdMembers>;
   readonly stores: Reading<PdStores>;

@@ -24,8 +24,8 @@ export interface PdReadOptions<T> {
 }
 
 /**
- * Reads a value from any PD member. Anything other than a 200 response that matches the schema becomes a missing
- * reading that describes what was received.
+ * Reads a value from any PD member. Unless the response is a 200 that matches the schema, the result is marked unknown
+ * and describes what was received.
  */
 export async function readPd<T>(
   { pd, clock }: PdReader,

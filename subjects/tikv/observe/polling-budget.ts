@@ -9,11 +9,11 @@ export interface PollingBudget {
    * never responded before.
    */
   readonly endpoints: readonly string[];
-  /** Time for which samples reuse a successful response from a store's port. */
+  /** How long a successful check of a store's port is cached. */
   readonly portsMs: number;
 }
 
-/** Maximum requests per second that samples may send to PD, across all its members. */
+/** Maximum requests per second that routine polling may send to PD, across all its members. */
 export const PD_REQUESTS_PER_SECOND = 2;
 
 /**
@@ -35,7 +35,7 @@ const MAX_INTERVAL_MS = 300_000;
  */
 const countCheckRequestsPerMinute = (members: number): number => members + 16;
 
-/** Requests in every sample: the health of each member, the member list and the store list. */
+/** Counts the requests to PD in every poll: the health of each member, the member list and the store list. */
 const countPerSampleRequests = (members: number): number => members + 2;
 /**
  * Counts the requests that are sent only periodically: one for each member's start time, one for the region count and
@@ -70,17 +70,17 @@ export interface GroupSize {
 }
 
 /**
- * Computes polling limits that keep samples below {@link PD_REQUESTS_PER_SECOND}, which is possible for up to five PD
- * members. With many clusters, slowly changing data is fetched less often and stores are checked in rotation, so that
- * polling does not starve the rest of the process.
+ * Computes polling intervals that keep the request rate below {@link PD_REQUESTS_PER_SECOND}, which is possible for up
+ * to five PD members. With many clusters, slowly changing data is fetched less often and stores are checked in
+ * rotation, so that polling does not starve the rest of the process.
  */
 export function computePollingBudget(
   { watch: { sampleMs } }: Profile,
   { members, stores = 0, clusters = 1, endpoints }: GroupSize,
 ): PollingBudget {
   const perSecond = Math.min(PD_REQUESTS_PER_SECOND, TOTAL_REQUESTS_PER_SECOND / clusters);
-  // Always calculate with the sample interval of the `real` timing profile. A faster profile speeds up the cluster as
-  // well as the sampling, so it gets the same number of requests per sample.
+  // Always calculate with the production polling interval. Faster timing profiles speed up the cluster as well as the
+  // polling, so they get the same number of requests per poll.
   const available = SAMPLE_BUDGET_RATIO * perSecond - countCheckRequestsPerMinute(members) / 60;
   const left = (available * PROFILES.real.watch.sampleMs) / 1_000 - countPerSampleRequests(members);
   const samples = left <= 0 ? Number.POSITIVE_INFINITY : Math.ceil(countPeriodicRequests(members) / left);

@@ -35,7 +35,7 @@ export interface ServiceProbeOptions {
   readonly getStoreName: (address: string) => string | null;
 }
 
-/** Probe that writes and reads keys in the background, independently of samples. */
+/** Writes and reads test keys in the background, on a timer separate from the health checks. */
 export interface ServiceProbe {
   /**
    * Summarizes the latest attempt for each key. A failure counts immediately, but reporting full success requires a

@@ -6,10 +6,7 @@ import { type PdReader, readPd } from './pd-readings.js';
 import { type PdRegions, type PdStoreEntry, type PdStores, regionsSchema } from './pd-schemas.js';
 import { listRegions } from './region-pages.js';
 
-/**
- * The regions that were fetched from PD. If only some were fetched, `others` says why the rest were not needed. It is
- * omitted if all regions were fetched.
- */
+/** The regions fetched from PD. `others` is set only if the list is partial, and says why the rest were skipped. */
 export interface RegionListing {
   readonly list: PdRegions;
   readonly others?:

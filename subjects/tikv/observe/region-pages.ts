@@ -11,7 +11,7 @@ export interface PagesOptions {
   readonly reader: PdReader;
   /** Version of the PD leader, or `null` if it reported none. */
   readonly version: string | null;
-  /** Time limit for the whole listing, which delays the decision on whether a repair is safe. */
+  /** Time limit for fetching all pages. The safety check for a repair has to wait for them. */
   readonly withinMs: number;
   readonly signal?: AbortSignal;
 }

@@ -55,7 +55,9 @@ function toReplicaRules(config: ReturnType<typeof replicationSchema.parse>): Rep
 const listLabelsUpTo = (labels: readonly string[], level: string): readonly string[] =>
   labels.slice(0, labels.indexOf(level) + 1);
 
-/** Returns the distinct requirements of the rules. Thousands of tables can share one requirement. */
+/**
+ * Lists what the placement rules require, without duplicates. Thousands of per-table rules can require the same thing.
+ */
 function listDemands(rules: readonly Rule[]): readonly PlacementDemand[] {
   const demands = new Map<string, PlacementDemand>();
   for (const rule of rules) {

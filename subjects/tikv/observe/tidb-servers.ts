@@ -84,7 +84,7 @@ export function createTidbServers(options: TidbServersOptions): (signal?: AbortS
   };
 }
 
-/** Returns the reason why a server is not healthy as `why`, or `null` if it is healthy. */
+/** Checks a TiDB server's status port. In the result, `why` describes the failure, or is `null` on success. */
 async function probe(address: string, { access, requestMs }: TidbServersOptions, signal?: AbortSignal) {
   const endpoint = getStatusEndpoint(address, access());
   const outcome = await sendHttpRequest({ ...endpoint, method: 'GET', path: '/status', deadlineMs: requestMs, signal });

@@ -20,9 +20,10 @@ export interface TrendWatchOptions {
 }
 
 /**
- * Creates a stateful function that turns samples into trends. Create one per process.
+ * Creates a function that tracks how slow scores, leader counts and response times change between polls. It keeps
+ * history, so create one per cluster and reuse it.
  *
- * @param windowMs - How long leader counts and decayed scores are remembered.
+ * @param windowMs - How long past leader counts and slow score rises are remembered.
  */
 export function createTrendWatch(windowMs: number, options: TrendWatchOptions = {}): (sample: TrendSample) => Trends {
   const trackScoreRises = createScoreWatch(windowMs, options);
@@ -176,8 +177,8 @@ function getMaxCounts(samples: readonly Counts[]): Counts {
 }
 
 /**
- * Number of consecutive responses from which a store's fastest response time is taken. It is unlikely that so many
- * responses in a row are all slow by chance.
+ * A store's response time is the fastest of this many consecutive responses, which are unlikely to all be slow by
+ * chance.
  */
 const RESPONSE_WINDOW_SIZE = 6;
 

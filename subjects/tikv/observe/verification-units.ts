@@ -33,9 +33,9 @@ const COMPARISON_HOSTS_BY_CAUSE: Readonly<Record<string, number>> = {
 const PD_CAUSES: readonly string[] = ['pd-stale', 'foreign-scheduler', 'scheduling-stopped'] satisfies CauseName[];
 
 /**
- * Selects the units to query during verification. Verification samples repeatedly, so it cannot query every host of a
- * cluster that may have hundreds. Selects the repaired node, the PD members if the cause is in PD, and unresponsive
- * nodes, which an operator may have stopped.
+ * Selects the systemd units to poll while verifying a repair, because a cluster may have too many hosts to poll them
+ * all. Selects the repaired node, the PD members if the cause is in PD, and unresponsive nodes, which an operator may
+ * have stopped.
  */
 export function selectVerificationUnits(cause: Cause, { units, inventory, answering }: KnownUnits): UnitsToQuery {
   const own = units.find(({ node }) => node === cause.target);

@@ -29,7 +29,7 @@ const TESTED_VERSION = { major: 8, minor: 5 };
 const OLDEST_SUPPORTED_VERSION = { major: 6, minor: 5 };
 
 /**
- * Checks a subject's PD: whether it is readable, whether all endpoints belong to one cluster, and its quorum, versions
+ * Checks a cluster's PD: whether it is readable, whether all endpoints belong to one cluster, and its quorum, versions
  * and clocks.
  */
 export async function examineCluster(subject: TikvSettings, deps: ClusterDeps): Promise<Finding[]> {

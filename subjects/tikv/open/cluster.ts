@@ -47,9 +47,9 @@ const HOST_QUERY_TIMEOUT_MS = 8_000;
 const DISCOVERY_INTERVAL_MS = 60_000;
 
 /**
- * Opens a cluster that Medic did not create. Medic discovers it through PD, polls it at a limited rate, runs no probe
- * client, and uses only the hosts that medic.yaml gives access to. The inventory is stored, so the members are known
- * even if PD is down at startup.
+ * Connects to a cluster configured in medic.yaml. Medic discovers its members through PD, polls it at a limited rate,
+ * writes no test keys, and uses only the configured hosts. The member list is saved, so it is available even if PD is
+ * down at startup.
  */
 export async function openCluster(
   settings: TikvSettings,

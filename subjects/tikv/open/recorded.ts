@@ -3,9 +3,7 @@ import { TIKV } from '../lab.js';
 import type { TikvState } from '../state.js';
 import { createFleetTikv } from '../subject.js';
 
-/**
- * Creates a subject from one recorded cluster state. It has no hosts, and only the endpoints in the recording.
- */
+/** Presents a recorded cluster state as if it were a live cluster. It has no hosts, and every HTTP query fails. */
 export function openRecorded(state: TikvState): OpenSubject<TikvState> {
   const { units, vitals } = state;
   const silent = {

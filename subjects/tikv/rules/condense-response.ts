@@ -6,7 +6,7 @@ import type { Call } from '../../../src/domain/diagnosis/query.js';
  * - PD's store list becomes one line per store, with stores that are not Up first.
  * - PD's member list becomes a list of names.
  * - A log is cut to its tail.
- * - A node's status from its host drops the start arguments.
+ * - A process status loses its command-line arguments.
  */
 export function condenseResponse(call: Call, body: string): string | null {
   if (call.kind === 'shell') {

@@ -68,7 +68,7 @@ const findUnstableLink = (state: TikvState, node: Target): UnstableLink | undefi
   getHostState(state, node)?.links.find((link) => link.steadyS * 1_000 < getStableAfterMs(state, link));
 
 /**
- * Checks whether the link dropped recently, or may have just dropped because the host has only just stopped responding.
+ * Checks whether the host's network link dropped recently. A host that has only just become unreachable also counts.
  */
 export const isPossiblyFlapping = (state: TikvState, node: Target): boolean =>
   getHostState(state, node) === null

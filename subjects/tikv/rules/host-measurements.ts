@@ -110,8 +110,8 @@ function assessRisingCpuPressure(
 }
 
 /**
- * Describes the host measurement that rules out a cause that has been neither confirmed nor refuted so far. Returns
- * `null` if the metric that would have shown the cause is unavailable.
+ * Describes the round-trip time that rules out `link-slow`, or the CPU wait that rules out `cpu-starved`. Returns
+ * `null` for other causes, if the cause is already decided, or if the measurement is unavailable.
  */
 function explainRuledOut(state: TikvState, store: Target, { status }: Assessment, cause: string): string | null {
   if (status !== 'open') return null;

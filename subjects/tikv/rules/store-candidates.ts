@@ -56,7 +56,10 @@ export function listStoreCandidates(store: Target, state: TikvState): readonly T
   return withHostFaultCandidates(store, state, withHostMeasurements(store, candidates));
 }
 
-/** Checks whether the store's host no longer exists. If so, Medic does not query the host and relies on PD alone. */
+/**
+ * Checks whether a store is gone for good: Medic has no access to its host, and the store has stopped sending
+ * heartbeats and is either being removed or holds no regions. The diagnosis then relies on PD alone.
+ */
 function isPermanentlyGone(state: TikvState, store: Store): boolean {
   const pdView = getPdStoreView(state, store);
   const isRemoved = pdView.kind === 'listed' && pdView.store.state === 'Offline' && !hasRecentHeartbeat(state, pdView);
@@ -259,9 +262,8 @@ function assessWithHeartbeats(facts: TikvFacts, store: Target, port: ReportedFac
 }
 
 /**
- * Leaves the `link-loss` cause undecided for a store that responds now but whose client requests recently failed,
- * because the store may have just recovered. This applies only briefly: clients soon stop sending requests to a store
- * that lost its leaders, so the failures disappear from the client metrics regardless of their cause.
+ * Postpones ruling out `link-loss` if the store responds now but its client metrics still show failures, because the
+ * link may have only just recovered. The wait is short, since clients soon stop using a store that lost its leaders.
  */
 function assessRecentlyRecovered({ vitals: { clients } }: TikvState, store: Target): Assessment | null {
   const served = clients?.known ? clients.value[store] : undefined;

@@ -60,8 +60,8 @@ function getStatusesFromState({ state, stateId: id }: TikvFacts): ReportedFact<R
 }
 
 /**
- * Uses heartbeats instead of host data to rule out that any store is dead or frozen. This works if every store has a
- * fresh heartbeat, since only a running process sends one. Returns `null` otherwise.
+ * Rules out dead or frozen stores without querying hosts, since only a running process sends heartbeats. Returns `null`
+ * if any store lacks a fresh heartbeat.
  */
 function assessByHeartbeats(facts: TikvFacts): Assessment | null {
   const storesEvidenceId = getEvidenceId(facts, buildStoresQuery());

@@ -27,7 +27,7 @@ const CAUSES_WHILE_LISTENING: readonly CauseName[] = [
   'grpc-paused',
 ];
 
-/** Causes that are possible only while the node's process is not running. */
+/** Causes that are ruled out if the node responds, because they mean that its process has exited or is frozen. */
 const CAUSES_WHILE_STOPPED: readonly CauseName[] = ['process-dead', 'stopped-by-request', 'process-frozen'];
 
 /**

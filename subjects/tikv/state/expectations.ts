@@ -24,10 +24,9 @@ function listPlannedStops({ vitals }: TikvState): Expectation[] {
 }
 
 /**
- * Detects a PD cold start. A newly started leader schedules nothing until 80% of all regions, and 80% of each store's
- * regions, have sent a heartbeat. It waits for at most five minutes. In PD's source, this is the coordinator's prepare
- * checker. The result does not name PD as its target, because that would make a PD outage count as expected too. A cold
- * start explains only a lack of scheduling.
+ * Reports a lack of scheduling as expected just after PD starts. PD's prepare checker holds off scheduling for up to
+ * five minutes, until 80% of all regions, and 80% of each store's regions, have sent a heartbeat. The result does not
+ * name PD as its target, because that would make a PD outage count as expected too.
  */
 function listColdStartExpectations(state: TikvState): Expectation[] {
   const { leadership } = state.vitals;

@@ -10,7 +10,7 @@ export function getFreeRatio({ available, capacity }: Pick<PdStore, 'available' 
   return free === null || whole === null || whole === 0 ? null : free / whole;
 }
 
-/** Returns the share of a disk that must stay free. It follows PD's `low-space-ratio`, or its default if that is unknown. */
+/** Returns the fraction of a disk that must stay free: 1 minus PD's `low-space-ratio`, or a default if unknown. */
 export function getMinFreeRatio({ vitals, profile }: TikvState): number {
   const lowSpaceRatio = getValueOrNull(vitals.scheduling.limits)?.lowSpaceRatio;
   return lowSpaceRatio === undefined ? PROFILES[profile].thresholds.freeRatio : 1 - lowSpaceRatio;

@@ -18,8 +18,5 @@ export function describePdMember({ name, reach, quorum }: PdMember): string {
   return `${name} ${reach.known && reach.value.kind !== 'answers' ? describeReachability(reach.value) : quorum.reason}`;
 }
 
-/**
- * Checks whether Medic could not check a PD member at all. A refused connection or a timeout is a result, so such a
- * member counts as checked.
- */
+/** Returns true if Medic has no check result for a PD member. A refused connection or a timeout counts as a result. */
 export const isUnchecked = ({ reach, quorum }: PdMember): boolean => !reach.known && !quorum.known;

@@ -2,7 +2,7 @@ import { formatPreciseAge } from '../../../src/domain/text/age.js';
 import type { PdLeadership, PdStore, Store, TikvState } from '../state.js';
 import { getAgeMs, getTimings, isResponding } from './lookup.js';
 
-/** PD's view of a store, corrected for what PD cannot know yet. */
+/** A store's status according to PD. It is `unknown` if PD has not had time to receive the store's heartbeat. */
 export type PdStoreView =
   /** No conclusion is possible, because PD is unreadable or its leader is too new. */
   | { readonly kind: 'unknown'; readonly why: string }

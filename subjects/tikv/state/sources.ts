@@ -2,7 +2,7 @@ import type { MissingSource } from '../../../src/subject/capabilities/status-rep
 import { listIfMissing, listIfMissingOnNodes } from '../../shared/verdicts/missing-sources.js';
 import type { TikvState } from '../state.js';
 
-/** Lists the sources of a TiKV cluster that gave no data, the most important first. */
+/** Lists the monitoring data sources, such as PD, that returned nothing. The most important come first. */
 export function listMissingTikvSources({ vitals }: TikvState): readonly MissingSource[] {
   const { leadership, pd, stores, regions, scheduling, probe } = vitals;
   const fromPd = leadership.known

@@ -165,9 +165,8 @@ export function getClientPortClosedMs(state: TikvState, name: Target): number {
 }
 
 /**
- * Returns a store's response times if even its fastest response is much slower than usual. The increase must also far
- * exceed that of most other stores, because a slowdown that they share points to Medic's own connectivity or to general
- * load. A distant store that was always slow does not count.
+ * Returns a store's response times if it has become much slower than usual, or `null` if not. The increase must far
+ * exceed that of most other stores, because a shared slowdown points to Medic's own network or to general load.
  */
 export function getSlowResponseTimes({ profile, vitals: { trends } }: TikvState, name: Target): ResponseTimes | null {
   const { storeP50Ms, slowerThanOthers } = PROFILES[profile].thresholds;

@@ -3,7 +3,7 @@ import { archivedStatus } from '../../../app/client/ticket-repository.js';
 import { evidenceId } from '../../../src/domain/ids.js';
 import { buildArchivedTicket, HYPOTHESES, KILLED_STORE, PROPOSAL, TIMELINE } from '../../support/killed-store.js';
 
-/** The decision card for the killed store while its plan awaits approval, as the approver first sees it. */
+/** The approval prompt for a plan to restart a killed store, as the approver first sees it. */
 export const CARD: CardView = {
   status: {
     ...archivedStatus(buildArchivedTicket()),

@@ -9,7 +9,10 @@ export interface MockScreen {
   err(): string[];
 }
 
-/** Creates a terminal of width `columns`, or a pipe if `columns` is omitted. Colour is off unless `env` enables it. */
+/**
+ * Mocks a terminal that is `columns` wide, or piped output if `columns` is omitted. Colour is off unless `env` enables
+ * it.
+ */
 export function createMockScreen({
   columns,
   env = { NO_COLOR: '1' },

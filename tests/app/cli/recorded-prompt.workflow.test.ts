@@ -51,9 +51,8 @@ const editPayloads = (history: string, edit: (key: string, value: unknown) => un
   });
 
 /**
- * Archives a production ticket with the prompt that a worker builds for `subject`, then runs `medic prompts diff` on
- * it. Returns the distinct `source` values of the turns (investigation rounds) in the output, which show whether any
- * turn was rerun.
+ * Archives a production ticket and runs `medic prompts diff` on it. Returns the distinct `source` values in the output.
+ * A result of `['recorded']` means that the prompt was unchanged, so no model call was repeated.
  */
 async function diffPrompts(
   home: string,

@@ -15,8 +15,8 @@ const runCli = createCommandRunner(['budget', 'bundle', 'doctor', 'messages', 'r
 const HISTORY = join(packageRoot(), 'tests', 'histories', 'worker-killed-while-investigating.json');
 
 /**
- * Creates a home directory with an instance whose Temporal server is not responding, one archived ticket, and one paid
- * call in its journal.
+ * Creates a Medic home directory that points to an unresponsive Temporal server. It holds one archived ticket and the
+ * spending record of one model call.
  */
 async function createUnreachableHome(address: string): Promise<string> {
   const home = createTemporaryFolder();

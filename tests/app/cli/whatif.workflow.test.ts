@@ -121,8 +121,8 @@ describe('medic whatif with queries that were not recorded', () => {
   const startPd = withRecordedPds();
 
   /**
-   * Runs the what-if with a different store down, so that the diagnosis rules send PD a query that the recorded ticket
-   * never made.
+   * Replays the ticket with a different store down, so that the diagnosis rules need a PD query that was never
+   * recorded.
    */
   const runWithOtherStoreDown = (live: boolean) =>
     withHome(async (home) => {

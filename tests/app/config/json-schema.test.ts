@@ -19,8 +19,8 @@ const TEMPLATE_FILES = readdirSync('templates', { recursive: true }).flatMap((na
 );
 
 /**
- * The complete medic.yaml examples in the manual. The tutorial's example is excluded, because its subject type is
- * defined in an external module.
+ * The complete medic.yaml examples in the manual. The tutorial's example is excluded, because it monitors a type of
+ * service that an external module defines.
  */
 const DOCUMENTED_CONFIGS = readdirSync('docs')
   .filter((name) => name.endsWith('.md') && name !== 'tutorial.md')

@@ -22,7 +22,7 @@ arms:
 withoutFault: 0%
 `;
 
-/** Enables payload encryption, to test that the campaign's worker can decrypt what the command sends it. */
+/** Enables Temporal payload encryption, to test that the evaluation worker can decrypt what `medic eval` sends it. */
 const env = { MEDIC_PAYLOAD_KEYS_FILE: withKeyFile(createKey()).file };
 
 const running: ResultPromise[] = [];

@@ -7,7 +7,7 @@ import { withFiles } from '../../src/playbooks/folder.js';
 
 const refuse = () => Promise.reject(new Error('deadline exceeded'));
 
-/** Sends a GitHub webhook to an intake that cannot reach Temporal. Returns the status. */
+/** Sends a GitHub webhook to Medic's webhook server while Temporal is unreachable. Returns the HTTP status. */
 async function sendDuringOutage(spool: Spool['add'], body: string, deliver = refuse): Promise<number> {
   const intake = await startIntake({
     host: '127.0.0.1',

@@ -22,7 +22,7 @@ const turns = extractRecordedTurns(
 );
 const [first, second] = turns;
 
-/** Creates a reasoner that returns a scripted step for each turn. */
+/** Creates a mock model that returns a scripted step for each investigation round. Its first `fails` calls throw. */
 function createScriptedReasoner(step: (turn: number) => NextStep, { fails = 0 } = {}) {
   const requestedTurns: number[] = [];
   let left = fails;

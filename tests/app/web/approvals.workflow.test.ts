@@ -30,7 +30,7 @@ function createPerson(name: string, role: string) {
 }
 type Signer = ReturnType<typeof createPerson>;
 const [ANA, EVA, BEN] = [createPerson('ana', 'oncall'), createPerson('eva', 'lead'), createPerson('ben', 'lead')];
-/** A person whose role applies only to a different subject. */
+/** A person whose role does not cover the service under test. */
 const ZOE = createPerson('zoe', 'other');
 const TOKEN: ApiToken = { name: 'ana', sha256: hashSecret('medic_abc'), scopes: ['read', 'respond'] };
 const WITH_TOKEN = { headers: { authorization: 'Bearer medic_abc' } };

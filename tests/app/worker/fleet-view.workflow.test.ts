@@ -9,7 +9,7 @@ import { until } from '../../support/until.js';
 const temporal = withTemporal();
 
 /**
- * Runs `use` with monitors for two subjects. A worker runs the `watch` activity for `east`. The `watch` activity for
+ * Runs `use` with monitoring workflows for two services. A worker runs the `watch` activity for `east`. The one for
  * `west` is on a task queue that no worker polls.
  */
 const withMonitors = (use: (queue: string) => Promise<void>): Promise<void> =>

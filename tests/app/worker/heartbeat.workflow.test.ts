@@ -11,8 +11,8 @@ import { until } from '../../support/until.js';
 const temporal = withTemporal();
 
 /**
- * Runs `use` with two monitors that send no heartbeats themselves. Their worker sends a heartbeat, which the test can
- * interrupt. A second worker looks for lost monitors to take over.
+ * Runs `use` with a worker that monitors two services, and a second worker that is ready to take them over. The first
+ * worker sends one heartbeat for both services, which the test can interrupt.
  */
 async function withMonitors(
   { isWatchedHere = true, timeoutMs = 600_000 },

@@ -3,7 +3,7 @@ import { describe, expect, it } from '@jest/globals';
 import { createWatchLoadBalancer, type WatchLoadBalancer } from '../../../app/worker/load-balancer.js';
 import { until } from '../../support/until.js';
 
-/** Runs `use` with a worker that watches six subjects. `workers` returns the number of workers. */
+/** Runs `use` with a worker that monitors six services. `workers` returns the number of workers. */
 async function withSixSubjects(
   { workers }: { readonly workers: () => Promise<number> },
   use: (share: WatchLoadBalancer, clock: { now: number }, ends: readonly (() => void)[]) => Promise<void>,

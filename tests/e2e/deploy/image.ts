@@ -8,7 +8,7 @@ import { MEDIC_IMAGE, type MedicImage } from '../../support/images/medic.js';
 import { describeComposeImages } from '../../support/images/substitutes.js';
 import { until } from '../../support/until.js';
 
-/** Nothing listens on this port, so a ticket opens as soon as monitoring starts. */
+/** A medic.yaml with an unreachable Redis endpoint, so that a ticket opens as soon as monitoring starts. */
 const CONFIG = `version: 1
 subjects:
   - { name: cache, type: redis, environment: test, autonomy: observe, redis: { endpoints: ["redis://store:6379"] } }

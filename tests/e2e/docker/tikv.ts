@@ -13,8 +13,8 @@ const SUBJECT = 'shop-tikv';
 const TIMEOUT_MS = 600_000;
 
 /**
- * A policy that uses the first release's format and action names. It does not list typed changes (structured changes,
- * such as file edits), because they cannot be pre-approved.
+ * A policy that pre-approves the repairs in these tests, using the first release's format and action names. Changes
+ * such as file edits are not listed, because they cannot be pre-approved.
  */
 const POLICY = {
   version: 1,
@@ -124,7 +124,7 @@ export function describeComposeTikv(getEngine: () => DockerEngine): void {
   });
 }
 
-/** Edits the generated medic.yaml to allow repairs, as a user would, and removes the load generator's subject. */
+/** Edits the generated medic.yaml to allow repairs, as a user would, and to stop monitoring the load generator. */
 function allowRepairs(folder: string, clients: string): void {
   const file = join(folder, 'medic.yaml');
   const config = parseDocument(readFileSync(file, 'utf8'));

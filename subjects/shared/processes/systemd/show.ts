@@ -75,8 +75,8 @@ function hasStartTimedOut(properties: Properties, startedAt: Instant): boolean {
 }
 
 /**
- * Returns the status of a unit whose start failed before it had a main process. That happens when `ExecStartPre` fails, or when a
- * forking daemon rejects its configuration.
+ * Returns the status of a unit that failed to start before it had a main process. That happens when `ExecStartPre`
+ * fails, or when a forking daemon rejects its configuration.
  */
 function getFailedStart(properties: Properties): ProcessStatus | null {
   const attemptedAt = parseTimestamp(properties, START_ATTEMPT_PROPERTY);

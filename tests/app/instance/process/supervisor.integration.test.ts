@@ -92,7 +92,7 @@ describe('a supervisor', () => {
     const { supervisor, events } = createTestSupervisor({ ...FAST, firstMs: 10, maxMs: 3_600_000, steadyMs: 0 });
     await supervisor.start(sh('exit 3'));
     const restarts = () => events.filter(({ what }) => what === 'restarted').map(({ afterMs }) => afterMs);
-    // Without the reset, the delay would double after each restart, and 16 restarts would take over ten minutes.
+    // If the restart count were not reset, the delay would keep doubling and 16 restarts would take over ten minutes.
     await until('16 restarts', () => restarts().length >= 16 || undefined, { seen: restarts });
     expect(events.some(({ what }) => what === 'gave-up')).toBe(false);
   });
