@@ -1,4 +1,4 @@
-/** The library entry point: the contract that a subject type implements, and helpers for implementing it. */
+/** The library entry point. It exports the interfaces and helpers for adding a new type of service to Medic. */
 export * as z from 'zod';
 export type { ApprovalFact, Inverse, StepDraft } from './domain/approval/proposal.js';
 export type { Cause } from './domain/diagnosis/cause.js';

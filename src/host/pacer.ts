@@ -28,7 +28,8 @@ const MAX_UTILIZATION = 0.7;
  */
 const SPARE_MS = { min: -200, max: 20 };
 /**
- * Rate at which polls start regardless of load, so that polling never stops and small deployments are never delayed.
+ * Number of polls that may start however busy the process is, so that polling never stops and small deployments are
+ * never delayed.
  */
 const GUARANTEED = { perSecond: 40, burst: 100 };
 /**
@@ -103,7 +104,7 @@ export function createPacer(meter: LoadMeter = () => performance.eventLoopUtiliz
   };
 }
 
-/** Delays up to these limits are normal, for example when many subjects are due at once. */
+/** Delays up to these limits are normal, for example when many services are due to be polled at once. */
 const NORMAL_DELAY_MS = { sample: 5_000, source: 60_000 };
 
 /** Describes how far routine polling has fallen behind. Returns `null` if it is on time. */

@@ -49,8 +49,8 @@ export class SharedConnection {
     const socket = join(dir, 's');
     const hasOwnSharing = `${buildLogin('-G')} < /dev/null | grep -q '^controlpath '`;
     const master = `${buildLogin(`${MASTER_OPTIONS} -S ${quote(socket)}`)} ${LOGIN_SHELL.enter}`;
-    // `cat` delays the `rm` until Medic stops using the socket, even if ssh exits early. Otherwise another user could
-    // recreate the directory and put their own socket in it.
+    // Keep the socket's directory until Medic closes standard input, which ends `cat`, even if ssh exits early. If the
+    // directory were removed sooner, another user could recreate it and put their own socket in it.
     const script = `cat | { ${hasOwnSharing} || ${master}; }; rm -r -- ${quote(dir)}`;
     const child = spawn('bash', ['--noprofile', '--norc', '-c', script], {
       env,

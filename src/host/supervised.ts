@@ -19,7 +19,7 @@ export interface Transport extends Pick<Host, 'name' | 'journalDir' | 'isRemote'
   readonly explain: (message: string) => string;
 }
 
-/** The bash that runs a host's commands, and how it is started on the machine. */
+/** How to start bash on a host, and where that host keeps its journal of commands. */
 export type HostShell = Pick<Transport, 'enter' | 'preamble' | 'journalDir'>;
 
 export const LOGIN_SHELL: HostShell = { enter: 'bash --noprofile --norc' };

@@ -5,8 +5,8 @@ import { describeFatalError } from '../domain/drift/recorded.js';
 import { getTicketTarget, type Ticket } from '../domain/ticket/ticket.js';
 
 /**
- * Returns the fatal error of the ticket's node. It is taken from the first `diff` query result in the ticket's evidence
- * that contains one.
+ * Returns the first fatal error found for the ticket's node. Searches the results of the ticket's `diff` queries, which
+ * compare the node with its healthy state.
  */
 export async function findFatalError(
   ticket: Ticket,

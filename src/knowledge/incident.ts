@@ -10,11 +10,11 @@ export interface KnownCause extends Cause {
 }
 
 /**
- * Returns the cause that a document names. The cause must either have a class in `classes` or be the one that Medic
- * wrote in its draft. It is written as `process-dead/tikv-2`, or as `process-dead` with a separate node field. If a
+ * Returns the root cause that a document names, written as `process-dead/tikv-2` or as `process-dead` with a separate
+ * node field. Returns `null` for a cause that is neither in `classes` nor the one that Medic wrote in its draft. If a
  * person replaced the cause in Medic's draft, the new cause counts as confirmed.
  *
- * @param classes - The subject's cause classes.
+ * @param classes - The kinds of cause that are defined for the service, such as `process-dead`.
  */
 export function getDocumentCause(document: KnowledgeDocument, classes: readonly string[]): KnownCause | null {
   const written = getMetadataText(document, 'cause').trim();

@@ -124,8 +124,8 @@ function listCures({ fixedBy, phase, applied }: Ticket): string[] | null {
  * this ticket.
  */
 function listContradictedIncidents({ memory, proposals }: Ticket, cause: Hypothesis | null): string[] {
-  // If the plan had to supply its own query to detect the fault (a probe), assume that this was a new kind of fault
-  // with the same symptom. The past incident's diagnosis may then still have been right.
+  // A plan with its own fault-detection query (`probe`) suggests a new kind of fault that merely shares the symptom.
+  // That does not show that the past incident was misdiagnosed.
   if (proposals.findLast(({ end }) => end === 'ran')?.probe) return [];
   if (!memory?.likely || cause?.status !== 'confirmed' || cause.cause.class === memory.likely) return [];
   const misled = memory.hits.find((hit) => hit.cause.startsWith(`${memory.likely}/`) && !hit.contradicted);

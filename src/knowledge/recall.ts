@@ -18,7 +18,7 @@ import type { KnowledgeSearch } from './search.js';
 export interface RecallQuery {
   readonly subject: string;
   readonly violations: readonly Violation[];
-  /** The cause classes defined for the subject, with their display titles. */
+  /** The kinds of cause that are defined for the service, with their display titles. */
   readonly causes: readonly { readonly class: string; readonly title: string }[];
   readonly now: Instant;
 }
@@ -61,7 +61,7 @@ export function recallKnowledge(
   const against = ({ document }: Match) =>
     getMetadataText(document, 'contradicted') || contradictions.get(document.name);
   const commonest = findLikelyCause(similarDocuments.filter((match) => !against(match)));
-  // Ignore a cause that the subject does not define, because Medic has no queries that test for that cause.
+  // Ignore a cause that is not defined for this service, because Medic has no queries to test for it.
   const likely = question.causes.some((cause) => cause.class === commonest) ? commonest : null;
   const matches = [
     ...similarDocuments,

@@ -61,7 +61,7 @@ const FIRST_DOCUMENT_LINE = 2;
 
 /** Searches the knowledge base through a saved index, which is rebuilt if any document has changed. */
 export async function searchWithSavedIndex(searchText: string, options: SavedIndexOptions): Promise<SearchAnswer> {
-  // Ignore any error in the saved index. It is only a cache, and is rebuilt below.
+  // Ignore any error in the saved index, because the index is only a cache and is rebuilt below.
   const saved = await searchSaved(searchText, options).catch(() => null);
   return saved ?? searchAndSave(searchText, options);
 }

@@ -56,8 +56,8 @@ function tokenize(text: string): string[] {
 }
 
 /**
- * Prefix of the indexed term for a compound name such as `node-17`. It keeps a prefix search for `node` from scanning
- * thousands of such names. The search still finds them, because each part of a name is also indexed separately.
+ * Character added to the start of compound names in the index, as in `#node-17`, so that a prefix search for `node`
+ * does not scan thousands of them. Their documents are still found, because `node` is also indexed separately.
  */
 const COMPOUND_MARK = '#';
 

@@ -2,7 +2,7 @@ import type { V1SelfSubjectAccessReview } from '@kubernetes/client-node';
 import type { KubernetesClient } from './client.js';
 import { sendJson } from './objects.js';
 
-/** One verb on one resource in the subject's namespace, as in a rule of an RBAC role. */
+/** A Kubernetes RBAC permission: one verb on one resource in the monitored service's namespace. */
 export interface Permission {
   /** The API group, which is empty for core resources. */
   readonly group: string;

@@ -29,8 +29,8 @@ export const shouldOpenAlert = ({ kind, over }: Notification): boolean =>
 
 /**
  * Builds the body for PagerDuty's Events API v2. Each ticket is one alert, with the ticket ID in the `dedup_key`, so
- * later events join that alert. Taking the ticket acknowledges the alert, and closing it resolves the alert. The budget
- * and each problem with Medic itself also get one alert each.
+ * later events join that alert. Taking the ticket acknowledges the alert, and closing the ticket resolves it.
+ * Notifications about the model budget share one alert, and each problem with Medic itself gets its own.
  */
 export function buildPagerDutyBody(notification: Notification, routingKey: string): string {
   const { kind, ticket, at, severity, title, text, next, event, about, over, url } = notification;

@@ -22,8 +22,8 @@ export interface PreparedPlaybook {
 }
 
 /**
- * Extends a subject (a monitored service) with the playbooks for its type. Each playbook step becomes an action that
- * plans can use, under the same rules as a built-in action.
+ * Adds playbooks to a monitored service's definition. Each playbook step becomes an action that plans can use, under
+ * the same rules as a built-in action.
  */
 export function withPlaybooks<P>(subject: Subject<P>, ready: readonly PreparedPlaybook[]): Subject<P> {
   if (ready.length === 0) return subject;

@@ -24,7 +24,7 @@ export type PlaybookDraft =
 
 export interface DraftDeps {
   readonly subject: Pick<Subject<unknown>, 'nodes'>;
-  /** The subject's type, such as `redis`. */
+  /** The type of service, such as `redis`. */
   readonly type: string;
   readonly readBody: (evidence: Evidence) => Promise<string>;
 }
@@ -37,9 +37,10 @@ interface Repair {
 }
 
 /**
- * Turns a ticket's verified repair into a playbook for any node of the same role. Returns `null` unless the repair had
- * a probe (a query that shows whether the fault is present), consisted of typed changes (steps that Medic knows how to
- * roll back, such as file edits) and did not come from a playbook.
+ * Turns a ticket's verified repair into a playbook for any node of the same role. Returns `null` unless the repair:
+ * - includes a query that detects the fault;
+ * - consists of structured changes that Medic can roll back, such as file edits;
+ * - did not itself come from a playbook.
  */
 export async function draftPlaybook(ticket: Ticket, deps: DraftDeps): Promise<PlaybookDraft | null> {
   const past = ticket.proposals.findLast(({ end }) => end === 'ran');

@@ -12,10 +12,7 @@ import { isProbed, type ProbedPlaybook } from './probed.js';
 /** Maximum number of draft playbooks that one folder may hold. */
 const MAX_DRAFTS = 100;
 
-/**
- * Returns the folder for accepted playbooks. It is the subject's own playbook folder if there is one, and otherwise
- * `playbooks` in Medic's home directory.
- */
+/** Returns the folder for accepted playbooks: the service's own folder if it has one, or else `<home>/playbooks`. */
 export const getPlaybookFolder = (home: string, own?: string): string => own ?? join(home, 'playbooks');
 
 export const getDraftsFolder = (folder: string): string => join(folder, 'drafts');

@@ -9,7 +9,7 @@ import { fillPlaceholders, isName, listPlaceholders, resolveParameters } from '.
 
 /**
  * A playbook with a probe, which is a query that shows whether the playbook's fault is present. All of its steps are
- * typed changes (see docs/changes.md).
+ * structured changes, such as file edits (see docs/changes.md).
  */
 export type ProbedPlaybook = PlaybookDefinition & { readonly probe: PlaybookProbe };
 
@@ -20,8 +20,8 @@ export const isProbed = <T extends PlaybookDefinition>(playbook: T): playbook is
 export type DifferenceValues = NonNullable<PlaybookProbe['difference']>;
 
 /**
- * Returns the healthy and the current value of a difference. For a file, the values are the lines that differ. If the
- * repair in `changes` edits only some of those lines, the rest are unrelated to the fault and are left out.
+ * Returns the healthy and current values of a node property that has changed. For a file, these are the lines that
+ * differ. If the repair in `changes` edits only some of those lines, the rest are left out as unrelated to the fault.
  */
 export function getDifferenceValues(difference: Difference, changes: readonly Change[]): DifferenceValues {
   const { name, healthy, current } = difference;

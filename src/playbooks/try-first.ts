@@ -38,9 +38,9 @@ export interface PlaybookDeps {
 }
 
 /**
- * Wraps a reasoner so that playbooks with a probe are tried first. A probe is a query that shows whether the playbook's
- * fault is present. If the fault is present on one of the ticket's nodes, the playbook is proposed and the reasoner is
- * not called. No hypothesis is recorded for a playbook whose fault is absent.
+ * Makes an investigation try playbooks before it asks `reasoner` (the model or rules) for a diagnosis. Each playbook
+ * has a query that detects its fault. If the fault is found on one of the ticket's nodes, the playbook is proposed and
+ * `reasoner` is not called. No hypothesis is recorded for a playbook whose fault is absent.
  */
 export function tryPlaybooksFirst(reasoner: Reasoner, deps: PlaybookDeps): Reasoner {
   return {
@@ -93,16 +93,16 @@ async function decide(
   }
   const queries = new Map(candidates.map(getQuery).map((call) => [serializeCall(call), call]));
   const calls = [...queries.values()].slice(0, MAX_QUERIES).filter((call) => !findResult(call));
-  // Request no more queries after any refusal. A query that could not run leaves an entry in `refusals` but no
-  // evidence, so it would otherwise be requested again.
+  // Stop requesting queries once any has been refused. A refused query produces no evidence, so it would look as if it
+  // still had to run and be requested again.
   if (calls.length === 0 || input.refusals.length > 0 || input.left.looks < 2 * MAX_QUERIES) return null;
   const nextStep: NextStep = { kind: 'look', why: "the playbooks' probes", calls: calls.slice(0, MAX_CALLS_PER_QUERY) };
   return { nextStep, hypotheses: [] };
 }
 
 /**
- * Returns the query that tests for a playbook's fault. If the fault is a difference from the healthy state, this is the
- * node's full `diff`, because the probe's own query shows only that a value differs and not what the value is.
+ * Returns the query that tests for a playbook's fault. If the playbook expects a specific faulty value, returns the
+ * node's full `diff` query, because `probe.call` shows only that a value has changed and not what it is now.
  */
 const getQuery = ({ difference, node, probe }: FilledPlaybook): Call => (difference ? buildDiffCall(node) : probe.call);
 

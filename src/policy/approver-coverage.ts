@@ -7,7 +7,7 @@ import type { PolicyDecisionKind, Step } from '../domain/approval/proposal.js';
 import { APPROVABLE, type ApprovalRequest, type Authority, getApprovalRequirement } from './authority.js';
 import { getEffectiveAutonomy } from './policy-file.js';
 
-/** Whether medic.yaml defines enough approvers for each kind of plan on one subject. */
+/** Whether medic.yaml defines enough approvers for each kind of plan on one service. */
 export interface ApproverCoverage {
   /**
    * The result of the check. `partial` means that no one may approve some kinds of plan, which can be deliberate.
@@ -25,7 +25,7 @@ const IRREVERSIBLE: Step['inverse'] = { kind: 'irreversible', why: '' };
 /**
  * Works out who could approve each kind of plan, with the same function that decides real approvals.
  *
- * @returns `null` for a subject that is only observed, because it never asks for approval.
+ * @returns `null` for a service in observe-only mode, where Medic never asks for approval.
  */
 export function checkApprovers(authority: Authority, scope: Scope): ApproverCoverage | null {
   const autonomy = getEffectiveAutonomy(scope.autonomy, authority.autonomy[scope.subject]);

@@ -10,11 +10,11 @@ import type { Autonomy } from './policy-file.js';
  */
 export const APPROVABLE = ['reversible', 'irreversible', 'unproven'] as const;
 
-/** Permission to approve certain steps on certain subjects. */
+/** Permission to approve certain steps on certain services. */
 export interface Grant {
   /** Values from `APPROVABLE`, or names of built-in actions. */
   readonly approve: readonly string[];
-  /** Subject names, or `all` for every subject. */
+  /** Service names, or `all` for every service. */
   readonly subjects: readonly string[];
   /**
    * The subset of `approve` that may also be approved from Slack. It takes the same values as `approve`.
@@ -44,7 +44,7 @@ export interface Authority {
    * the `lab` environment.
    */
   readonly anonymous: Grant | null;
-  /** Per-subject overrides that lower the autonomy level. */
+  /** Overrides that lower the autonomy level, by service name. */
   readonly autonomy: Readonly<Record<string, Autonomy>>;
   /** Public key of the Slack connector. If omitted, decisions sent from Slack are not accepted. */
   readonly slackKey?: string;
@@ -53,17 +53,16 @@ export interface Authority {
 /** The approval permissions of an installation without medic.yaml. */
 export const EMPTY_AUTHORITY: Authority = { people: [], roles: {}, anonymous: null, autonomy: {} };
 
-/** An approval request. */
 export interface ApprovalRequest {
   readonly subject: string;
   readonly environment: string;
-  /** The autonomy level in effect for the subject. */
+  /** The autonomy level in effect for the service. */
   readonly autonomy: Autonomy;
   readonly ruling: PolicyDecisionKind;
   readonly steps: readonly Pick<Step, 'action' | 'inverse' | 'change'>[];
 }
 
-/** Determines who must approve a request. No one can approve on an observe-only subject. */
+/** Determines who must approve a request. No one can approve it if the service is in observe-only mode. */
 export function getApprovalRequirement(authority: Authority, approvalRequest: ApprovalRequest): ApprovalRequirement {
   const people = getTwoApproverReason(approvalRequest) === null ? 1 : 2;
   if (approvalRequest.autonomy === 'observe') return { people, unsigned: false, who: [] };
@@ -95,7 +94,7 @@ export function getTwoApproverReason({ steps, ruling }: ApprovalRequest): string
   return ruling === 'unproven' ? 'the plan cannot be verified as safe' : null;
 }
 
-/** Lists the people with any approval rights on a subject. They may amend a plan, lift a freeze and end maintenance. */
+/** Lists the people with any approval rights on a service. They may amend a plan, lift a freeze and end maintenance. */
 export const listAuthorizedPeople = (authority: Authority, subject: string): readonly string[] =>
   authority.people
     .filter((person) =>

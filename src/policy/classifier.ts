@@ -69,7 +69,7 @@ export type CommandClass =
 
 export const READ: CommandClass = { kind: 'read' };
 
-/** A query that needs approval. */
+/** Returns the classification for a read-only command that still needs approval. */
 export const restrictedQuery = (why: string): Mutation => ({
   kind: 'mutate',
   influence: { touches: [], takesAway: [] },
@@ -120,9 +120,8 @@ export interface Word {
 export interface CommandClassifier {
   readonly program: string;
   /**
-   * @param host - The host on which the command would run, or `null` if a wrapper (`ssh`, `docker exec`) runs it
-   *   elsewhere.
-   * @param inventory - The subject's inventory.
+   * @param host - The host on which the command would run, or `null` if a wrapper such as `ssh` runs it elsewhere.
+   * @param inventory - The monitored service's known hosts and endpoints.
    * @returns `null` if this classifier does not recognize the arguments.
    */
   classify(argv: Argv, host: string | null, inventory: Inventory): CommandClass | null;

@@ -45,7 +45,7 @@ interface ParsedCommand {
   readonly approvalReasons: readonly ParseRejection[];
 }
 
-/** Classifiers for programs that are read-only for any subject. */
+/** Classifiers for general read-only programs, which apply to every type of service. */
 const READ_CLASSIFIERS: readonly CommandClassifier[] = [
   ...buildProgramClassifiers({ ...FILE_READERS, ...SYSTEM_READERS, ...NETWORK_READERS }),
   FIND_CLASSIFIER,
@@ -55,7 +55,7 @@ const READ_CLASSIFIERS: readonly CommandClassifier[] = [
 
 /** All the rules used to classify a call. */
 export interface ClassificationRules extends Inventory {
-  /** The subject's classifiers, which take precedence over the generic ones. */
+  /** Service-specific classifiers, which take precedence over the generic ones. */
   readonly commandClassifiers: readonly CommandClassifier[];
   readonly httpClassifiers: readonly HttpClassifier[];
   readonly self: SelfScope;
@@ -218,8 +218,8 @@ const hasRestrictedInput = ({ reads }: FlatArgv): boolean =>
   reads.some((path) => !/^<\(/.test(path) && (/[$`*?[~]/.test(path) || !isReadable(literal(path))));
 
 /**
- * Checks whether an environment variable could change what a program does. Standalone assignments to lower-case names
- * are treated as shell-local.
+ * Checks whether a command sets an environment variable that could change what a program does. An assignment to a
+ * lower-case name with no command, such as `n=1`, is assumed to set only a shell variable.
  */
 const hasUnsafeEnv = ({ env, words }: FlatArgv): boolean =>
   env.some((name) => !isFormattingVariable(name) && (words.length > 0 || !/^[a-z_][a-z0-9_]*$/.test(name)));

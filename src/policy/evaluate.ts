@@ -51,7 +51,7 @@ export interface StepPolicyInput {
   readonly precondition: { readonly verdict: Verdict; readonly reason: string } | null;
   /** Required if the step is a structured change, such as a file edit. */
   readonly changeFacts?: ChangeFacts;
-  /** Number of runs of this action on this target within its pre-approval window, across all tickets. */
+  /** Number of times that this action ran on this target within the rate limit's time window, across all tickets. */
   readonly recentActs: number;
   /** Reason that the action needs approval this time, even if the policy pre-approves it. */
   readonly askFirst: string | null;
@@ -114,8 +114,8 @@ function evaluatePatchPolicy(input: StepPolicyInput): StepEvaluation {
 }
 
 /**
- * Makes the policy decision for a typed change (a step of a known kind, such as a file edit). Such a step always needs
- * approval. The cluster state matters only if the change takes a member out of service.
+ * Makes the policy decision for a structured change, such as a file edit, which always needs approval. The cluster
+ * state matters only if the change takes a member out of service.
  */
 function evaluateChangePolicy(input: StepPolicyInput, change: PreparedChange): StepEvaluation {
   const { refusal, influence } = classifyChange(input.step, change, { ...input, facts: input.changeFacts });
@@ -254,10 +254,9 @@ const isRestorative = (verdict: CommandClass): boolean =>
   verdict.kind === 'mutate' && verdict.restorative && verdict.influence.takesAway.length === 0;
 
 /**
- * Checks quorum twice. The first check simulates the loss of the members that the step is known to take out of service,
- * and can forbid the step. The second simulates the loss of the members that a command of unknown effect is assumed to
- * take out of service. If only the second check fails, the decision is `unproven`: the step cannot be shown to be safe,
- * and needs two approvers.
+ * Checks that a step would not break quorum. The step is forbidden if the members that it is known to stop would break
+ * quorum. If quorum depends on members that a command of unknown effect merely might stop, the decision is `unproven`,
+ * which needs two approvers.
  */
 function checkStepQuorum(verdict: CommandClass, assumed: Influence, input: StepPolicyInput): PolicyDecision | null {
   const declared = verdict.kind === 'mutate' ? verdict.influence : assumed;

@@ -1,4 +1,4 @@
-/** The subject's endpoints and hosts, which a command line may refer to. */
+/** The monitored service's endpoints and hosts, which a command line may refer to. */
 export interface Inventory {
   /** Maps `host:port` to an API name. Used to recognize HTTP requests that a program sends. */
   readonly endpoints: Readonly<Record<string, string>>;
@@ -10,7 +10,7 @@ const LOOPBACK = /^(localhost|127\.\d+\.\d+\.\d+|::1)$/;
 
 export const isLoopback = (host: string): boolean => LOOPBACK.test(host);
 
-/** Checks whether traffic may be sent to a host, which must be either loopback or one of the subject's hosts. */
+/** Checks whether traffic may be sent to a host, which must be either loopback or in the service's inventory. */
 export function isKnownHost(named: string, { endpoints, hosts = [] }: Inventory): boolean {
   const host = named.replace(/^\[(.*)\]$/, '$1').toLowerCase();
   if (isLoopback(host)) return true;

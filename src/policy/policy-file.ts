@@ -9,7 +9,7 @@ export type Autonomy = (typeof AUTONOMY)[number];
  * Returns the effective autonomy level. An installation may lower the level that the version-controlled policy grants,
  * but never raise it.
  *
- * @param requested - The subject's level in medic.yaml, if one is set.
+ * @param requested - The service's level in medic.yaml, if one is set.
  */
 export const getEffectiveAutonomy = (granted: Autonomy, requested: Autonomy | undefined): Autonomy =>
   requested !== undefined && AUTONOMY.indexOf(requested) < AUTONOMY.indexOf(granted) ? requested : granted;
@@ -29,7 +29,7 @@ export interface PreApproval {
   /** For a playbook, the hash (or hash prefix) of everything that it runs. Only that exact version is approved. */
   readonly sha256?: string;
   readonly agent: string;
-  /** Rate limit, counted across all of a subject's tickets. */
+  /** Rate limit, counted across all of a service's tickets. */
   readonly max: Rate;
   /**
    * If true, the pre-approval also applies while the cluster state is unreadable. This is only for actions that start a

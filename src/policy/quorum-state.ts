@@ -42,7 +42,7 @@ export interface Member {
   readonly votes?: false;
 }
 
-/** A summary of groups that are too numerous to list. None of them has a voter that is down or lagging. */
+/** A summary of replica groups that are too numerous to list. None of them has a voter that is down or lagging. */
 export interface GroupSummary {
   /** Display name, such as `each of 200000 regions`. */
   readonly id: string;

@@ -183,7 +183,7 @@ function explainNotLive({ members }: QuorumState, { behind }: Group, voter: Targ
   return member.alive === 'no' ? `${voter} is down` : `it is not known whether ${voter} is alive`;
 }
 
-/** Prefixes a message with the member's name, unless the message already includes the name. */
+/** Returns `<member> is <message>`, or just the message if it already names the member. */
 const prefixMemberName = (member: Target, message: string): string =>
   message.includes(member) ? message : `${member} is ${message}`;
 

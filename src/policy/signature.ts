@@ -23,7 +23,7 @@ export function signMessage<S extends UserMessage>(signing: SigningInput<S> & { 
 }
 
 /**
- * Checks whether this exact answer was signed for this exact workflow run by the owner of `key`, a public key from
+ * Checks whether this exact message was signed for this exact workflow run by the owner of `key`, a public key from
  * medic.yaml. Never throws.
  */
 export function isSignedBy({

@@ -20,7 +20,7 @@ import { isSignedByPasskey } from './passkey.js';
 import { isSignedBy, type SigningInput } from './signature.js';
 import { isAttestedBySlack } from './slack-attestation.js';
 
-/** The context for validating an answer: the approval request, and the identifiers that the answer must match. */
+/** The context for validating an approval or rejection: the request, and the identifiers that the reply must match. */
 export interface ApprovalContext {
   readonly authority: Authority;
   readonly approvalRequest: ApprovalRequest;
@@ -108,7 +108,8 @@ export async function listValidApprovals(
 }
 
 /**
- * Identifies who gave an answer. All unsigned answers count as one approver, because their authors cannot be verified.
+ * Returns the key by which distinct approvers are counted. All unsigned approvals share one key, because their authors
+ * cannot be verified.
  */
 const getApproverKey = ({ by, signature }: ProposalResponse): string =>
   signature === undefined ? 'anonymous' : `person ${by}`;

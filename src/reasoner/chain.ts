@@ -24,9 +24,9 @@ export interface Cooldown {
 const COOLDOWN_MS = 5 * 60_000;
 
 /**
- * Creates a reasoner that tries the models in order and falls back to the rules. Each model gets a fixed number of
- * attempts per turn (investigation round). If a model rejects the request or declines to answer, the next one is tried
- * immediately. If the budget forbids a call, the rules take over. The result's notes explain every fallback.
+ * Creates the fallback chain for diagnosis: each model in order, and then the built-in rules. Each model gets a fixed
+ * number of attempts per investigation round. If a model rejects the request or declines to answer, the next one is
+ * tried immediately. If the budget forbids a call, the rules take over. The result's notes explain every fallback.
  *
  * @throws ModelFailure `retry` while the current model has attempts left.
  */

@@ -29,7 +29,7 @@ export interface Attempt {
   readonly run: string;
   /** Attempt number, starting at 1. */
   readonly number: number;
-  /** Paid calls of all attempts so far. The reasoner appends each call when it finishes. */
+  /** The billed model calls of all attempts so far. Each call is appended when it finishes. */
   readonly calls: ModelCall[];
   /** Reasons that earlier attempts failed, newest last. Each model failure adds one. */
   readonly failures: ModelFailureNote[];

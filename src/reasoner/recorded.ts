@@ -9,10 +9,10 @@ export interface RecordedThought {
 }
 
 /**
- * Creates a reasoner that returns the recorded result for each turn, for replay, what-if runs and tests. It ignores
- * evidence, so it can be wrong if events diverge from the recording.
+ * Replays a ticket's recorded decision for each investigation round, in place of the model or rules. Used for replay,
+ * what-if runs and tests. It ignores evidence, so it can be wrong if events diverge from the recording.
  *
- * @throws MedicError `MEDIC_REASONER_NOTHING_RECORDED` from `reason`, for a turn that is not in the archive.
+ * @throws MedicError `MEDIC_REASONER_NOTHING_RECORDED` from `reason`, for a round that is not in the archive.
  */
 export function createRecordedReasoner(archive: readonly RecordedThought[]): Reasoner {
   const byTurn = new Map(archive.map(({ turn, thought }) => [turn, thought]));

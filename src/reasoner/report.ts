@@ -5,8 +5,8 @@ import { hashRulesVersion } from './rules.js';
 export const REPORT_RULES_VERSION = 'report-1';
 
 /**
- * Creates the fallback reasoner for an agent that has no model. It only reports the findings of the agent's tools,
- * which are in the last evidence item.
+ * Creates the fallback for an agent that has no model. It makes no diagnosis, and escalates the ticket with the summary
+ * of the agent's findings, taken from the last evidence item.
  */
 export function createReportReasoner(): Reasoner {
   return {

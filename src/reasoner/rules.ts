@@ -17,17 +17,17 @@ import { concludeIfHealthy, waitForClear } from './rules/no-violations.js';
 import { listCandidateQueries, planNextQueries } from './rules/queries.js';
 import { discountEarlierCrashes } from './rules/retry.js';
 
-/** The parts of a subject that the rule engine needs. */
+/** The parts of a service's definition that the rule engine needs. */
 export type RuleSet<P> = Pick<Subject<P>, 'rules' | 'checks' | 'rulesVersion' | 'playbooks' | 'tools' | 'nodes'> &
   Partial<Pick<Subject<P>, 'causes' | 'actions' | 'upstream'>>;
 
 /**
- * Creates the offline reasoner, which is deterministic, free, and held to the same standard of evidence as a model. It
- * follows the first rule that matches the violations, runs every query that could refute a candidate cause, and
- * proposes the repair for the supported one. If no cause is supported, two are tied, or the repair was already tried,
- * it escalates and reports what was ruled out.
+ * Creates the rule engine, which diagnoses a ticket without a model. It follows the first rule that matches the failing
+ * checks, runs every query that could refute a candidate cause, and proposes the repair for the cause that the evidence
+ * supports. If no cause is supported, two are tied, or the repair was already tried, it escalates and reports what was
+ * ruled out.
  *
- * The body of the cluster state evidence must be the cluster state as JSON.
+ * The cluster state must be stored as JSON in the ticket's evidence.
  */
 export function createRulesReasoner<P>(ruleSet: RuleSet<P>): Reasoner {
   const promptSha = hashRulesVersion(ruleSet.rulesVersion);
@@ -126,10 +126,7 @@ function chooseNextStep<P>(
   return step.kind === 'escalate' ? (planNextQueries({ reasonerInput, board }) ?? step) : step;
 }
 
-/**
- * Returns the violations to investigate. If none is active but some checks are unknown, it returns the cleared
- * violations, which still show where to investigate.
- */
+/** Returns the check failures to investigate: the active ones or, if there are none, those that have cleared. */
 const getSymptoms = ({ violations, cleared }: ReasonerInput): readonly Violation[] =>
   violations.length > 0 ? violations : cleared.map(({ violation }) => violation);
 

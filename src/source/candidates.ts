@@ -16,8 +16,8 @@ import { ROLL_BACK } from './roll-back.js';
 type Rule = DiagnosisRule<WithDeploymentState>;
 
 /**
- * Adds the latest deploy as a candidate cause to each of a subject's rules. Also adds a fallback rule for violations
- * that no other rule explains.
+ * Adds the latest deploy as a candidate cause to each of a service's diagnosis rules. Also adds a fallback rule for
+ * failing checks that no other rule explains.
  */
 export const withDeployCandidates = (rules: readonly Rule[]): readonly Rule[] => [
   ...rules.map(

@@ -3,7 +3,7 @@ import type { Reading } from '../domain/monitor/reading.js';
 import type { SourceSettings } from '../subject/settings.js';
 import { type Deploy, listRunningDeploys } from './deploy.js';
 
-/** Deployment data in the cluster state of a subject whose source is configured. */
+/** The running revisions and deploy history of a service that has a source repository configured. */
 export interface DeploymentState {
   /** Full hashes of the running revisions. There are several while a deploy is in progress. */
   readonly running: Reading<readonly string[]>;
@@ -22,7 +22,7 @@ export interface ChangedFiles {
   readonly schema: readonly string[];
 }
 
-/** The cluster state of a subject whose source is configured. */
+/** The cluster state of a service that has a source repository configured. */
 export interface WithDeploymentState {
   readonly deployed?: DeploymentState;
 }

@@ -27,8 +27,8 @@ export interface SourceDeps {
 const POLL_INTERVAL_SAMPLES = 3;
 
 /**
- * Attaches a source repository to a subject. Each cluster state then includes the running revisions, and the repository
- * becomes one of the subject's hosts.
+ * Attaches a source repository to a monitored service. Each cluster state then includes the running revisions, and the
+ * repository is added as a host on which `git` queries can run.
  */
 export async function openSource(open: OpenSubject, source: SourceSettings, deps: SourceDeps): Promise<OpenSubject> {
   const { dir, env, watch } = deps;
@@ -67,7 +67,7 @@ const observeWithDeploys =
   };
 
 /**
- * Checks whether the subject is healthy. Returns `null` if nothing is known to be broken but some checks could not be
+ * Checks whether the service is healthy. Returns `null` if nothing is known to be broken but some checks could not be
  * evaluated.
  */
 function isSubjectHealthy({ checks: invariants }: Subject<unknown>, state: unknown): boolean | null {

@@ -15,7 +15,7 @@ const MAX_PATHS = 10;
 
 /**
  * The two hosts needed to look up revisions: one for the command that prints the running revisions, and one for reading
- * the subject's repository.
+ * the service's repository.
  */
 export interface RevisionHosts {
   readonly host: Host;

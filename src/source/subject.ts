@@ -10,11 +10,11 @@ import {
 } from './deployed.js';
 import { badDeploy, buildDeployClassifier, ROLL_BACK, rollBack } from './roll-back.js';
 
-/** Version of the deploy diagnosis rules, appended to the version of the subject's own rules. */
+/** Version of the deploy diagnosis rules, appended to the version of the service's own rules. */
 const RULES_VERSION = 'source-1';
 
 /**
- * Extends a subject whose source code is available, so that its deploys are considered as possible causes and can be
+ * Extends a service whose source code is available, so that its deploys are considered as possible causes and can be
  * rolled back.
  */
 export function withSource<P>(subject: Subject<P>, deployCommand: string | undefined): Subject<P> {

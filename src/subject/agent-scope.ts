@@ -2,9 +2,9 @@ import type { Agent } from '../domain/agents/agent.js';
 import type { Subject } from './protocol.js';
 
 /**
- * Lists the actions that an agent may propose on a subject. An agent's runbook cannot name the actions of user-defined
- * subject types or of the user's playbooks in advance, so the agent may propose any of those. The policy still decides
- * whether each action runs.
+ * Lists the actions that an agent may propose: those in its runbook and, for a user-defined type of service, all of
+ * that type's actions except playbook steps. A runbook cannot name a user's actions in advance. The policy still
+ * decides whether each action runs.
  */
 export const listActionsInScope = (
   agent: Pick<Agent, 'actions'>,

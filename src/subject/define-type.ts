@@ -5,7 +5,7 @@ import type { Subject } from './protocol.js';
 import type { SubjectSettings } from './settings.js';
 import type { OpenDeps, SubjectType } from './type.js';
 
-/** The parts of a subject type that have no default. `P` is the cluster state, and `Shape` the type's own settings. */
+/** What a user supplies to define a new type of service. `P` is its cluster state, and `Shape` its settings schema. */
 export interface SubjectTypeDefinition<P, Shape extends z.ZodRawShape> {
   /** The `type` value in medic.yaml. */
   readonly name: string;
@@ -14,7 +14,7 @@ export interface SubjectTypeDefinition<P, Shape extends z.ZodRawShape> {
    * accept its own output.
    */
   readonly settings?: Shape;
-  /** The checks, causes, actions and rules. Medic replaces `name` with the name of each subject in medic.yaml. */
+  /** The checks, causes, actions and rules. Medic replaces `name` with the name of each service in medic.yaml. */
   readonly subject: Omit<Subject<P>, 'name'>;
   /**
    * Creates the observer, which reads the live service. The observer must not throw when the service is not responding.
@@ -28,7 +28,10 @@ export interface SubjectTypeDefinition<P, Shape extends z.ZodRawShape> {
 const NO_API: HttpResult = { status: null, body: '', failure: 'this service has no HTTP API', node: null };
 const OBSERVER_DEFAULTS = { http: async () => NO_API, close: async () => {} };
 
-/** Builds a complete subject type with default timings. Make it the default export of the module that medic.yaml names. */
+/**
+ * Defines a new type of service, with default timings. Make the result the default export of the module that medic.yaml
+ * names.
+ */
 export function defineSubjectType<P, Shape extends z.ZodRawShape = Record<never, never>>({
   name,
   settings,

@@ -10,10 +10,7 @@ import type { FactKind } from '../domain/drift/comparison.js';
 import type { EvidenceId, Instant, Target } from '../domain/ids.js';
 import type { Violation } from '../domain/monitor/violation.js';
 
-/**
- * A rule by which Medic recognises one kind of problem without a model. Rules are data and pure functions, and the
- * engine is generic.
- */
+/** A rule by which Medic diagnoses one kind of problem without a model. Its functions must be pure. */
 export interface DiagnosisRule<P> {
   readonly name: string;
   /** Returns the target that the rule would explain, or `null` if the rule does not apply to these violations. */
@@ -53,8 +50,8 @@ export interface CandidateCause<P> {
    */
   readonly explainsOthers?: true;
   /**
-   * The kinds of change on the target, such as `iptables`, that this cause's repair reverts. If the cause returns after
-   * its repair, Medic does not propose reverting such a change again under another name.
+   * The kinds of change on the target, such as `iptables`, that this cause's repair reverts. While the evidence
+   * supports this cause, Medic does not report those changes as a separate cause.
    */
   readonly reverts?: readonly FactKind[];
   /** The way the ticket ends if this cause is confirmed and needs no repair. */
@@ -78,7 +75,7 @@ export interface RepairPlan {
   readonly effect: string;
   readonly risk: string;
   /**
-   * A query that shows whether the cause is present. It is required if the subject has no recovery check for the cause.
+   * A query that shows whether the cause is present. It is required if the service has no recovery check for the cause.
    */
   readonly probe?: Probe;
   readonly steps: readonly StepDraft[];

@@ -16,7 +16,7 @@ export interface CauseUnderVerification extends Cause {
   readonly targets?: readonly Target[];
 }
 
-/** Reads a subject's state over the network. The rest of a subject's code does no I/O. */
+/** Reads a monitored service's state over the network. The service's checks, rules and actions do no I/O themselves. */
 export interface SubjectObserver<P> {
   /**
    * Reads the cluster state. Never throws if the cluster is not responding, because missing readings are part of the

@@ -6,8 +6,8 @@ import type { Env } from '../util/env.js';
 import type { HostSettings, SubjectSettings } from './settings.js';
 
 /**
- * Onboards a service that Medic did not create, through `medic observe` and `medic init`, and checks it for `medic
- * doctor`. `Settings` is the medic.yaml entry for one subject of this type.
+ * The support that a type of service provides for `medic observe`, `medic init` and `medic doctor`. `Settings` is the
+ * medic.yaml entry for one service of this type.
  */
 export interface Onboarding<Settings extends SubjectSettings> {
   /** Error code used when the service cannot be reached. */
@@ -35,13 +35,13 @@ export interface Onboarding<Settings extends SubjectSettings> {
    */
   readClusterSpec?(settings: Settings, deps: DiscoveryDeps): Promise<ClusterSpec>;
   /**
-   * Returns the hosts, each with the units or containers to check on it. Needed only if this subject type does not list
+   * Returns the hosts, each with the units or containers to check on it. Needed only if this service type does not list
    * them in `hosts[].services`.
    */
   listHosts?(settings: Settings): readonly HostSettings[];
   /** Checks whether the service can be read and reports its problems. The caller checks the hosts. */
   diagnose(settings: Settings, deps: DiscoveryDeps): Promise<readonly Finding[]>;
-  /** Checks that the hosts meet this subject type's requirements, other than access to their service managers. */
+  /** Checks that the hosts meet this service type's requirements, other than access to their service managers. */
   examineHosts?(settings: Settings, hosts: ReadonlyMap<string, Host>): Promise<readonly Finding[]>;
 }
 
@@ -60,7 +60,7 @@ export interface DiscoveryOption {
 }
 
 /**
- * The flag that says where to find the service, with its value and the TLS flags common to all subject types. File
+ * The flag that says where to find the service, with its value and the TLS flags common to all service types. File
  * paths are absolute.
  */
 export interface DiscoveryFlags {

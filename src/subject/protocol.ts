@@ -16,8 +16,8 @@ import type { DiagnosisRule } from './diagnosis-rule.js';
 import type { CauseClass, HealthCheck } from './health-check.js';
 
 /**
- * A system that Medic manages: the required core, plus whichever optional capabilities apply to it. A new subject needs
- * no changes outside its own folders.
+ * The definition of a service that Medic manages, such as a TiKV cluster: its checks, causes, actions and rules, plus
+ * any optional capabilities. Adding a type of service needs no changes outside that type's own folders.
  *
  * `P` is the type of its cluster state. All members are pure. Side effects belong in `SubjectObserver`.
  */
@@ -33,7 +33,7 @@ export interface Subject<P>
     StatusReporting<P>,
     ResponseFormatting {}
 
-/** The members that every subject must have. */
+/** The properties and methods that every `Subject` must have. */
 export interface SubjectCore<P> {
   readonly name: string;
   readonly checks: readonly HealthCheck<P>[];

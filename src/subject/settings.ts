@@ -1,4 +1,4 @@
-/** Settings common to all subjects in medic.yaml. Each type adds its own. */
+/** Settings common to all services in medic.yaml. Each type adds its own. */
 export interface SubjectSettings {
   readonly name: string;
   readonly type: string;
@@ -6,9 +6,9 @@ export interface SubjectSettings {
   readonly source?: SourceSettings;
 }
 
-/** A mistake in a subject's settings. */
+/** A mistake in a service's settings. */
 export interface SettingsProblem {
-  /** The keys and list positions that lead from the subject to the setting. */
+  /** The path to the setting within the service's entry in medic.yaml, as keys and list indexes. */
   readonly path: readonly (string | number)[];
   /** The error text that follows the setting's name, such as `must be one of the hosts`. */
   readonly message: string;
@@ -29,7 +29,7 @@ export interface SourceSettings {
   readonly running?: string;
   /** A command that deploys `{{revision}}`. If omitted, Medic does not roll back deploys. */
   readonly deploy?: string;
-  /** The subject's host on which `running` and `deploy` are run. If omitted, they run on Medic's machine. */
+  /** The service's host on which `running` and `deploy` are run. If omitted, they run on Medic's machine. */
   readonly on?: string;
   /** Configuration files and folders, relative to `within`. */
   readonly configuration: readonly string[];

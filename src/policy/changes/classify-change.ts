@@ -31,7 +31,7 @@ interface ChangeContext {
   readonly phase: Phase;
 }
 
-/** Classifies a typed change by its kind and fields. The script that carries out the change is never parsed. */
+/** Classifies a structured change, such as a file edit, by its kind and fields, without parsing its script. */
 export function classifyChange(
   step: Step,
   prepared: PreparedChange,

@@ -76,7 +76,7 @@ const SETUID = 0o4000;
 const SETGID = 0o2000;
 const WORLD_WRITABLE = 0o002;
 
-/** Checks whether the decision on a change depends on where the data directories are. */
+/** Checks whether the policy must know where the data directories are before it can allow this change. */
 export const isSubjectToDataGuard = (change: Change): boolean =>
   change.kind === 'set-mode'
     ? (Number.parseInt(change.mode, 8) & WORLD_WRITABLE) !== 0

@@ -5,7 +5,7 @@ import { getProgramName } from '../shell/wrappers.js';
 import { getStaticPathPrefix, isWithin, normalisePath } from './paths.js';
 
 /**
- * Builds the classifier that forbids deleting or overwriting a subject's data.
+ * Builds the classifier that forbids deleting or overwriting a service's data.
  *
  * @param listDirectories - Lists the data directories on a host. The host is `null` if a wrapper such as `ssh` runs the
  *   command elsewhere.
@@ -24,8 +24,8 @@ export const buildDataGuard = (
 });
 
 /**
- * Returns the data directory that a command could delete or overwrite, or `null` if none is detected. It recognises redirections and
- * the usual file tools. Any other program remains a mutation of unknown effect.
+ * Returns the data directory that a command could delete or overwrite, or `null` if none is detected. Only redirections
+ * and the usual file tools are recognised.
  */
 export function findDataDestruction(argv: Argv, directories: readonly string[]): string | null {
   const redirections = argv.writes.map((text) => ({ ...literal(text), dynamic: /[$`]/.test(text) }));

@@ -75,7 +75,7 @@ function createClassifier(program: string, classify: (argv: Argv) => CommandClas
 const forbid = (reason: string): CommandClass => ({ kind: 'forbidden', reason });
 
 /**
- * Checks whether the command has specific arguments. With none, or with `-p`, commands such as `set` and `export` print
+ * Checks whether a command has a first argument other than `-p`. Without one, commands such as `set` and `export` print
  * all variables.
  */
 const hasSpecificArguments = ([, first]: readonly Word[]): boolean => first !== undefined && first.text !== '-p';

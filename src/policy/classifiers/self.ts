@@ -37,7 +37,7 @@ export function findSelfAccess(argv: Argv, scope: SelfScope, depth: Depth): stri
   return findTouchedPath(words, scope, depth) ?? findTouchedEndpoint(words, scope) ?? findTouchedProcess(argv, scope);
 }
 
-/** Checks whether an endpoint from the subject's inventory actually points to one of Medic's own ports. */
+/** Checks whether an endpoint listed for a monitored service actually points to one of Medic's own ports. */
 export const isOwnEndpoint = (endpoint: string, { endpoints }: SelfScope): boolean =>
   endpoints.some((own) => isSameEndpoint(own, endpoint));
 

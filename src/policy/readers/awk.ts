@@ -23,7 +23,10 @@ const MAX_ITERATIONS = 1_000_000;
 const WORD = /^[A-Za-z_]\w*/;
 const BEFORE_EXPRESSION = /^(print|printf|return|in|else|exit|delete)$/;
 
-/** Returns the program with its strings and regular expressions emptied, or `null` if a slash is ambiguous. */
+/**
+ * Returns an awk program with its string and regular expression literals emptied. Returns `null` if it cannot be parsed
+ * reliably, for example if a `/` could be either division or the start of a regular expression.
+ */
 function stripLiterals(program: string): string | null {
   let code = '';
   let last = '';

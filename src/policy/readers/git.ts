@@ -4,7 +4,7 @@ import { literal } from '../shell/words.js';
 import { buildSubcommandClassifiers, type Finding, type ReadOnlySpec } from './reader.js';
 
 /**
- * Name of the host on which git reads a subject's source code. On this host, git runs without any configuration
+ * Name of the host on which git reads a monitored service's source code. On this host, git ignores any configuration
  * supplied by the repository.
  */
 export const SOURCE_HOST = 'source';

@@ -249,8 +249,8 @@ function checkSeqOperands({ operands }: ParsedArguments): Finding {
 }
 
 /**
- * Allows `ps aux` but not `ps e`, which shows environments and their secrets. The operand after an `o` is a column
- * list.
+ * Checks the arguments of `ps`. Allows `ps aux` but not `ps e`, which prints environment variables that may hold
+ * secrets. The argument after `o`, as in `ps axo pid,etime`, is a list of columns rather than options.
  */
 function checkPsOperands({ operands }: ParsedArguments): Finding {
   const texts = operands.map(({ text }) => text);

@@ -28,9 +28,8 @@ export function listLoopIterations(
 }
 
 /**
- * Returns the glob or PID lookup that a loop iterates over, as in `for f in /var/log/*.log` or `for p in $(pgrep
- * tikv-server)`. Returns `null` for any other loop. If the loop variable is quoted, it expands to exactly one word,
- * even for a file name with spaces.
+ * Returns the glob or PID lookup that a loop iterates over, as in `for f in /var/log/*.log` or
+ * `for p in $(pgrep tikv-server)`. Returns `null` for any other loop.
  */
 export function getLoopPattern(loop: bash.For, script: bash.SyntaxNode): string | null {
   const [only, more] = loop.wordlist ?? [];

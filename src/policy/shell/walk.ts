@@ -127,8 +127,8 @@ function walk(node: bash.SyntaxNode, walkContext: WalkContext, out: Flattened): 
 }
 
 /**
- * Returns the context for a node's children. It differs inside a loop that cannot be unrolled, and after `cd FOLDER
- * &&`.
+ * Returns the context in which a syntax node's children run. A loop changes how many times they may run, and `cd FOLDER
+ * &&` changes their working directory.
  */
 function getChildContext(node: bash.SyntaxNode, walkContext: WalkContext): WalkContext {
   if (node.type === 'While' || node.type === 'ArithmeticFor')

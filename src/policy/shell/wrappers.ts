@@ -104,9 +104,7 @@ function unwrapEnv(args: readonly Word[]): WrappedCommand {
   return { kind: 'runs', transparent: true, runs: [{ kind: 'argv', words: options.operands.slice(start), env }] };
 }
 
-/**
- * The recognized options of `xargs`. With `-a`, `xargs` also reads a file, rather than only starting other commands.
- */
+/** The `xargs` options that the policy recognizes. They include `-a FILE`, which makes `xargs` itself read a file. */
 export const XARGS: OptionSpec = {
   flags: '0rtx',
   valued: 'nLPsdaIE',

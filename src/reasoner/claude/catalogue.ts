@@ -4,8 +4,8 @@
  */
 export interface Catalogue {
   /**
-   * The causes for which the subject has a recovery check. A plan for any other cause must include a probe, which is a
-   * query that shows whether the fault is present.
+   * The causes for which Medic has a built-in check that the service has recovered. A plan for any other cause must
+   * include its own query to detect the fault.
    */
   readonly causes: readonly { readonly class: string; readonly title: string }[];
   /**

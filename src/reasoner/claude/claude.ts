@@ -32,17 +32,16 @@ export interface ClaudeDeps extends ModelCallDeps {
   readonly promptFrom: 'conversation' | 'today';
   readonly evidence: EvidenceStore;
   /**
-   * Masks secrets in the parts of the reasoner input that come from people or reports. Evidence does not need this,
-   * because it is masked when it is collected.
+   * Masks secrets in text from people or reports before it is sent to the model. Evidence does not need this, because
+   * it is masked when it is collected.
    */
   readonly redact: (text: string) => string;
 }
 
 /**
- * Creates a reasoner backed by a model. A ticket's conversation grows by one exchange per turn (investigation round)
- * and is kept in the evidence store. Every request starts with the same prefix, so most of it is served from the prompt
- * cache. Model output is treated as data: each response is validated against its tool's schema, and nothing in it is
- * executed here.
+ * Creates a `Reasoner` that asks a Claude model for each next step of an investigation. A ticket's conversation grows
+ * with each round and is kept in the evidence store. Every request starts with the same prefix, so that the prompt
+ * cache can be used. Each response is validated against its tool's schema, and nothing in it is executed here.
  */
 export function createClaudeReasoner(deps: ClaudeDeps): Reasoner {
   return {
@@ -111,7 +110,7 @@ interface Turn {
   readonly prompt: Prompt;
   readonly turns: readonly TranscriptTurn[];
   readonly opening: MessageParam;
-  /** Collects the turn's remarks for the timeline. */
+  /** Collects this investigation round's notes for the ticket's timeline. */
   readonly notes: Set<string>;
 }
 

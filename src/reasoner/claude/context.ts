@@ -29,12 +29,12 @@ export interface ContextBounds {
 const FIRST_MESSAGE_SHARE = 0.5;
 
 /**
- * Fits the conversation and this turn's reasoner input into the context limit. The conversation is append-only. Once it
- * no longer fits, a new conversation is started from the reasoner input alone. Summarising only the older turns is not
- * possible, because that would invalidate the thinking blocks of the recent ones.
+ * Fits the conversation and the ticket's current state into the model's context limit. Once the conversation no longer
+ * fits, a new one is started from the ticket's state alone. Summarising only the older turns is not possible, because
+ * that would invalidate the thinking blocks of the recent ones.
  *
- * If the input is still too large, excerpts are dropped first and then uncited evidence. Hypotheses are never dropped.
- * Throws a non-retryable `ModelFailure` if even the shortest form does not fit.
+ * If the ticket's state is still too large, excerpts are dropped first and then uncited evidence. Hypotheses are never
+ * dropped. Throws a non-retryable `ModelFailure` if even the shortest form does not fit.
  */
 export function fitConversationContext(
   reasonerInput: ReasonerInput,

@@ -6,7 +6,7 @@ import { redact } from '../../domain/text/redact.js';
 import { ModelFailure, RejectedRequest, StaleThinking } from '../model-failure.js';
 import { getRequestId, NotAMessage } from './send.js';
 
-/** The consequences of a failed call: whether to retry, and how to settle its budget reservation. */
+/** The consequences of a failed model call: whether to retry, and whether to charge or release the reserved budget. */
 export interface CallFailure {
   readonly failure: ModelFailure;
   readonly owed: Exclude<Settlement['outcome'], { kind: 'used' }>;

@@ -25,10 +25,7 @@ export interface RenderOptions {
   readonly seenUpTo: number;
 }
 
-/**
- * Renders one turn's reasoner input as text. Medic's own text is plain, and output from other machines is marked as
- * untrusted.
- */
+/** Renders the ticket's current state as text for the model. Output from other machines is marked as untrusted. */
 export function renderReasonerInput(reasonerInput: ReasonerInput, { detail, seenUpTo }: RenderOptions): string {
   const { left } = reasonerInput;
   return [
@@ -141,8 +138,8 @@ function formatProposal(past: PastProposal): string {
 const mayQuoteOutput = ({ end }: PastProposal): boolean => end === 'not-run' || end === 'undone';
 
 /**
- * Formats the refusals for the model. Any part that quotes a past proposal's step output or verification result is
- * marked as untrusted.
+ * Formats the messages that tell the model why its earlier requests were refused or failed. Any part that quotes a past
+ * proposal's step output or verification result is marked as untrusted.
  */
 function formatRefusals({ refusals, proposals }: ReasonerInput): string[] {
   const outputs = proposals.flatMap((past) => [mayQuoteOutput(past) ? past.note : '', past.verification ?? '']);

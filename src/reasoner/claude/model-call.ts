@@ -10,7 +10,7 @@ export interface ModelCallDeps extends PaidCallDeps, RequestSettings {
 }
 
 export interface ModelCallInput extends Omit<RequestInput, 'without'>, Omit<PaidCall, 'request' | 'payer'> {
-  /** Identifies the next paid call. Each call needs its own ID. */
+  /** Returns a new ID for the next model call, with the ticket and agent that the call is charged to. */
   readonly getPayer: () => PaidCall['payer'];
 }
 

@@ -47,9 +47,9 @@ export interface PaidCall {
 }
 
 /**
- * Makes one Messages API call. Reserves the call's worst-case cost in the budget beforehand, and reports its actual
- * cost afterwards. Nothing is sent without a reservation, and every reservation is settled. If the call is rejected,
- * the reservation is released. If the response is lost or has no token counts, the full reserved amount is charged.
+ * Makes one Messages API call. Always reserves the call's worst-case cost in the budget beforehand, and reports its
+ * actual cost afterwards. If the call is rejected, the reservation is released. If the response is lost or has no token
+ * counts, the full reserved amount is charged.
  *
  * @throws BudgetRefusal if a spending ceiling forbids the call.
  * @throws ModelFailure if there is no usable response.
@@ -175,7 +175,7 @@ function nullIfBudgetUnreachable(error: unknown): null {
   throw error;
 }
 
-/** Returns the amount charged for a settled call, in millionths of a dollar. */
+/** Returns the amount charged for a finished model call, in millionths of a dollar. */
 function getChargedMicros(outcome: Settlement['outcome'], reserved: number): number {
   switch (outcome.kind) {
     case 'used':

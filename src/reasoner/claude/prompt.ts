@@ -25,7 +25,7 @@ export interface Prompt {
 }
 
 /**
- * Builds the prompt from its most stable to its least stable part: tools, system text, subject description, the
+ * Builds the prompt from its most stable to its least stable part: tools, system text, service description, the
  * agent's runbook and the user's additions.
  */
 export function buildPrompt({

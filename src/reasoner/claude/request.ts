@@ -46,7 +46,9 @@ export function buildModelRequest(
   });
 }
 
-/** Replaces unpaired surrogates, which the API rejects. Truncating text in the middle of an emoji leaves one. */
+/**
+ * Replaces unpaired UTF-16 surrogates, which the API rejects. They occur when text is cut in the middle of an emoji.
+ */
 const toWellFormed = (request: MessageCreateParamsNonStreaming): MessageCreateParamsNonStreaming =>
   JSON.parse(
     JSON.stringify(request, (_, value: unknown) =>

@@ -68,10 +68,7 @@ export function parseModelResponse(message: Message, toolbox: Toolbox): ParsedRe
   return { kind: 'undecided', updates, results: others };
 }
 
-/**
- * Merges several query steps (kind `look`) into one if their calls fit in a single step, because models often call
- * tools in parallel.
- */
+/** Merges the model's parallel requests for queries into one step, if together they fit that step's limit on calls. */
 function mergeQuerySteps(steps: readonly NextStep[]): readonly NextStep[] {
   const querySteps = steps.filter((step) => step.kind === 'look');
   const calls = querySteps.flatMap((queryStep) => queryStep.calls);

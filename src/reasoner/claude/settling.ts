@@ -1,8 +1,8 @@
 import type { BudgetPort, Settlement } from '../../domain/budget/reservation.js';
 
 /**
- * Maximum number of failed settlements (reports of a call's final cost) kept for retry. If a settlement is dropped, its
- * call is charged the worst-case cost, so no spending ceiling is exceeded.
+ * Maximum number of failed cost reports kept for retry. If a report is dropped, its model call is charged the
+ * worst-case cost, so no spending ceiling is exceeded.
  */
 const MAX_PENDING_SETTLEMENTS = 200;
 

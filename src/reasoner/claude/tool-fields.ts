@@ -14,7 +14,7 @@ export const EvidenceIdText = z
   .transform((id) => id as EvidenceId);
 
 /**
- * Builds an enum of names. An enum cannot be empty, so if there are no names (for example, because a subject has no
+ * Builds an enum of names. An enum cannot be empty, so if there are no names (for example, because a service has no
  * hosts), it gets a placeholder that matches nothing.
  */
 export const oneOf = (names: readonly string[]) =>

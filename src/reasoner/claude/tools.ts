@@ -25,7 +25,7 @@ export interface EvidenceRead {
   readonly grep: string | null;
 }
 
-/** The tools available to one agent for one subject. */
+/** The tools available to one agent for one service. */
 export interface Toolbox {
   /** Tool definitions in the API format. They are in a stable order. */
   readonly definitions: readonly Tool[];

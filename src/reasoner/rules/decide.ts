@@ -61,8 +61,8 @@ function decideWithoutCause<P>({ reasonerInput, board, target }: Omit<DecisionIn
   const undecided = describeUndecidedCauses(board);
   if (undecided) return escalate(undecided);
   const why = `no cause found for the problem with ${target}`;
-  // Estimate when the problem started. A violation found in a fresh cluster state has that state's timestamp, which may
-  // be later than the real start. So also consider the time of the ticket's first evidence, which may be earlier.
+  // Estimate when the problem started. A violation's `since` may be only the time of the latest sample, so use the time
+  // of the ticket's first evidence if that is earlier.
   const starts = [
     ...reasonerInput.violations.map(({ since }) => since),
     ...reasonerInput.evidence.slice(0, 1).map(({ at }) => at),
@@ -119,8 +119,9 @@ interface ProposeInput<P> extends Pick<DecisionInput<P>, 'reasonerInput' | 'boar
 }
 
 /**
- * Builds a proposal that names a query that could have refuted the cause, and the alternative cause that was
- * considered. If either is missing, the diagnosis is only a guess, so the ticket is escalated instead.
+ * Proposes the repair for the leading cause. Unless the plan has its own query to detect the fault, the proposal must
+ * cite a query that could have refuted the cause, and an alternative cause that was considered. If either is missing,
+ * the ticket is escalated instead.
  */
 function propose<P>({ reasonerInput, board, leading, repair }: ProposeInput<P>): NextStep {
   const { wouldHaveRefuted, ...plan } = repair;

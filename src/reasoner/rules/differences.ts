@@ -129,8 +129,8 @@ export function waitForNextExit<P>(
 }
 
 /**
- * Replaces the repair's steps with an equivalent predefined action, if one exists, so that policy can pre-approve it.
- * Such actions only start the process, so they are not equivalent if it is still running with the faulty change.
+ * Replaces the repair's steps with an equivalent predefined action, if one exists, so that policy can pre-approve the
+ * repair. This is skipped if the process is still running, because the actions can start it but not restart it.
  */
 function preferAction<P>(
   candidate: CandidateCause<P>,
@@ -174,7 +174,7 @@ export function withdrawDifferences<P>(
 const MAX_LISTED = 3;
 
 /**
- * Lists in the escalation any differences that Medic could not link to the failure, so that a person can review them.
+ * Adds to an escalation the changes found on a node that Medic could not link to the failure, for a person to review.
  */
 export function listUnexplained<P>(
   step: NextStep,

@@ -7,7 +7,7 @@ import { findMatchingRule } from './matching.js';
 import { listCandidateQueries } from './queries.js';
 
 /**
- * The parts of a subject's definition that say which repairs scale the service or move replicas or leaders, and which
+ * The parts of a service's definition that say which repairs scale the service or move replicas or leaders, and which
  * causes must be ruled out before such a repair.
  */
 export type RepairCatalogue = Partial<Pick<Subject<never>, 'upstream'>> & {

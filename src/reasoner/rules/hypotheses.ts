@@ -16,10 +16,7 @@ export function assessCandidates<P>(candidates: readonly CandidateCause<P>[], fa
   return candidates.map((candidate) => ({ candidate, assessment: candidate.assess(facts) }));
 }
 
-/**
- * Converts assessments into hypothesis updates for the ticket. Citations of evidence that is not in the reasoner input
- * are dropped.
- */
+/** Converts the assessed causes into hypothesis updates for the ticket, dropping citations of unknown evidence IDs. */
 export function toHypothesisUpdates<P>(
   hypotheses: Hypotheses<P>,
   { evidence, picture: stateSummary }: ReasonerInput,

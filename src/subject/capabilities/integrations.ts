@@ -1,6 +1,9 @@
 /** Optional links to monitoring systems and other external tools. */
 export interface Integrations {
-  /** Matches the names of the usual alerts for this type of service, so that they reach the subject without a `medic_subject` label. */
+  /**
+   * Matches the names of the usual alerts for this type of service, so that they are routed to the service even if they
+   * have no `medic_subject` label.
+   */
   readonly alertNames?: RegExp;
   /**
    * Metrics and alerts in external monitoring systems that are evidence of specific causes. They are used only if such

@@ -3,11 +3,14 @@ import type { Target } from '../../domain/ids.js';
 
 /** Optional description of how nodes run, so that Medic can compare a node with its healthy state and its peers. */
 export interface NodeDescriptions<P> {
-  /** Describes the nodes whose hosts Medic can access. Called for every sample. If omitted, there is no `diff` API. */
+  /**
+   * Describes the nodes whose hosts Medic can access. Called for every sample. If omitted, Medic cannot compare nodes
+   * with their healthy state.
+   */
   describeNodes?(state: P): readonly NodeDescription[];
 }
 
-/** What a subject knows about a node. Medic discovers the node's other dependencies on its host. */
+/** Describes where and how a node runs. Medic discovers the node's other dependencies by inspecting its host. */
 export interface NodeDescription {
   readonly name: Target;
   /** Nodes with the same role are compared with each other. `null` if the role is not known. */
@@ -44,7 +47,7 @@ export interface ConfigCheck {
 export type NodeRunner =
   /** `name` has no `.service` suffix. */
   | { readonly kind: 'systemd'; readonly name: string; readonly isUserUnit: boolean }
-  /** `isHost` is set if the host's commands run inside this container. */
+  /** A container. `isHost` is set if Medic treats the container as the node's host and runs commands inside it. */
   | { readonly kind: 'container'; readonly name: string; readonly engine: 'docker' | 'podman'; readonly isHost?: true }
   /** A process in a local test lab. Medic reads nothing outside `directory`. */
   | { readonly kind: 'lab'; readonly name: string; readonly directory: string }

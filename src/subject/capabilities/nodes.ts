@@ -1,6 +1,6 @@
 import type { Target } from '../../domain/ids.js';
 
-/** Optional list of a subject's nodes. Checks that are defined in YAML are evaluated once for each node. */
+/** Optional list of a service's nodes. Checks that are defined in YAML are evaluated once for each node. */
 export interface NodeListing<P> {
   /** Lists the nodes that are supposed to be in service. If omitted, only checks of the whole cluster can be defined. */
   nodes?(state: P): readonly SubjectNode[];

@@ -23,7 +23,7 @@ export interface Playbook extends Omit<RepairPlan, 'steps'> {
   readonly steps: number;
   readonly sha256: string;
   /**
-   * True for a built-in playbook, which is used only if the subject's rules have no repair for the cause. A user's own
+   * True for a built-in playbook, which is used only if the service's rules have no repair for the cause. A user's own
    * playbook takes precedence over both built-in playbooks and the rules' repairs.
    */
   readonly isShipped: boolean;

@@ -27,8 +27,8 @@ export function createAnthropicPlatform(config: PlatformConfigOf<'anthropic'>, e
 }
 
 /**
- * Creates a platform for any other server that implements the Messages API. The server is sent only the secrets that
- * are explicitly configured for it.
+ * Creates a platform for a gateway or proxy that implements Anthropic's Messages API. The gateway is sent only the
+ * secrets that are explicitly configured for it.
  */
 export function createGatewayPlatform(config: PlatformConfigOf<'gateway'>, env: Env): ModelPlatform {
   return {
