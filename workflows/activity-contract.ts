@@ -40,11 +40,9 @@ import type { CampaignTally, Decision, TicketTimes } from './contract.js';
 /** The monitor's sampling activity. It runs for a long time, sends heartbeats and has its own task queue. */
 export interface WatchActivities {
   /**
-   * Samples the subject until the activity is cancelled or has taken its configured number of samples. Reports to the
-   * dispatcher (the workflow that opens tickets) when the findings change, and periodically.
-   *
-   * @returns The worker's configured heartbeat timeout if it differs from this activity's. The monitor workflow then
-   *   uses it for later `watch` activities.
+   * Polls the service until the activity is cancelled or has taken its configured number of samples. Sends health check
+   * results to the workflow that opens tickets, both periodically and when they change. If the worker's configured
+   * heartbeat timeout differs from this activity's, returns the configured one for later `watch` activities to use.
    */
   watch(input: { readonly subject: string }): Promise<{ readonly heartbeatMs: number } | undefined>;
 }
@@ -63,7 +61,8 @@ export interface BookkeepingActivities {
   openTurn(input: { readonly ticket: TicketId; readonly turn: number }): Promise<TurnOpened>;
   gate(input: Omit<LeaseRequest, 'run' | 'key'> & StepRef): Promise<LeaseResponse>;
   /**
-   * Releases the lease. `unused` names the step that the lease was for, if it is certain that no part of that step ran.
+   * Releases the ticket's exclusive permission to change the service. `unused` names the step that was permitted, and
+   * is set only if no part of that step can have run.
    */
   release(input: ActionScope & { readonly unused?: StepRef }): Promise<void>;
   archive(input: { readonly ticket: Ticket; readonly report: string }): Promise<{ readonly path: string }>;
@@ -107,7 +106,7 @@ export interface TicketNotice {
 
 export interface TurnOpened {
   readonly run: string;
-  /** The subject's other open tickets. Empty if the dispatcher (the workflow that opens tickets) does not respond. */
+  /** The service's other open tickets. Empty if the workflow that opens tickets does not respond. */
   readonly others: readonly OtherTicket[];
 }
 
@@ -126,7 +125,7 @@ export interface QueryActivities {
     readonly expects?: string;
   }): Promise<StateObservation>;
   look(input: { readonly ticket: TicketId; readonly id: EvidenceId; readonly call: Call }): Promise<Evidence>;
-  /** Takes one verification sample. */
+  /** Checks the service's health once, as part of verifying a repair or recovery. */
   sample(
     input: ActionScope & {
       readonly cause: Proposal['cause'];
@@ -150,10 +149,7 @@ export interface QueryActivities {
       readonly withoutRepair?: true;
     },
   ): Promise<VerificationSample & { readonly probed?: Evidence }>;
-  /**
-   * Returns the names of the subject's targets, to which a maintenance window can apply. Empty if they cannot be
-   * determined now.
-   */
+  /** Lists the nodes and other targets that a maintenance window can cover. Empty if they cannot be listed now. */
   targets(input: { readonly subject: string }): Promise<readonly string[]>;
   /**
    * Finds out what happened to an action whose outcome is unknown. `isGivenUp` means that the worker running the action
@@ -164,7 +160,10 @@ export interface QueryActivities {
 }
 
 export interface ProbeActivities {
-  /** Runs a probe on its target and on a healthy peer. `ids` are the evidence IDs for the two results. */
+  /**
+   * Runs a read-only test for the suspected cause on `target` and on a healthy peer. `ids` are the evidence IDs for the
+   * two results.
+   */
   checkProbe(input: {
     readonly ticket: TicketId;
     readonly probe: Probe;
@@ -196,7 +195,7 @@ export interface ExamineActivities {
     readonly agent: string;
     readonly id: EvidenceId;
     readonly material: string;
-    /** Measurements taken for this input, if any. */
+    /** Prometheus query results to examine along with the input, if any. */
     readonly measured?: readonly MeasuredEvidence[];
   }): Promise<ExaminationResult>;
 }
@@ -231,7 +230,7 @@ export interface ReasonerActivities {
 }
 
 export interface PolicyActivities {
-  /** Expands a draft proposal into steps and makes a policy decision using the current policy and fresh facts. */
+  /** Expands a draft proposal into steps, and checks them against the current policy and cluster state. */
   judge(input: PolicyEvaluationInput): Promise<PolicyEvaluation>;
 }
 
@@ -353,13 +352,11 @@ export interface ActionActivities {
 /** Identifies the ticket that acts and the service that it acts on. */
 export interface ActionScope {
   readonly ticket: TicketId;
-  /** The service that an agent acts on. Defaults to the ticket's subject. */
+  /** The service that an agent acts on. Defaults to the service named in the ticket ID. */
   readonly subject?: string;
 }
 
-/**
- * Identifies one attempt at one step of a proposal. The journal key is built from these fields and the workflow run ID.
- */
+/** Identifies one attempt at one step of a repair. With the workflow run ID, it forms the command journal's key. */
 export interface StepRef extends ActionScope {
   readonly proposal: ProposalId;
   readonly step: number;
@@ -373,7 +370,7 @@ export interface ActionInput extends StepRef {
   readonly plan: Step;
   readonly lease: Lease;
   readonly basis: ApprovalFacts;
-  /** `null` if the action is pre-approved. */
+  /** Who approved the action, or `null` if policy pre-approves it. */
   readonly approvedBy: string | null;
   /**
    * The approvals for the action, which are validated again before it runs. Omitted in histories stored by Medic 0.1,
@@ -411,7 +408,7 @@ export type ActionOutcome =
 
 export interface StepReconciliation {
   readonly journal: string;
-  /** State of the entry in the host's journal. */
+  /** The step's state in the journal of commands run on the host. */
   readonly entry: 'none' | 'running' | 'finished';
   readonly exit: number | null;
   /** Whether the step's effect is present. */
@@ -421,10 +418,7 @@ export interface StepReconciliation {
 
 /** Short, retried activities for budget bookkeeping. */
 export interface BudgetActivities {
-  /**
-   * Sends a budget notice to an operator. Each notice is sent once, but may be repeated if the worker dies right after
-   * sending it.
-   */
+  /** Notifies an operator about the model budget. May send a duplicate if the worker dies right after sending. */
   tellBudget(notice: BudgetNotice): Promise<void>;
 }
 

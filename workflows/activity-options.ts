@@ -78,8 +78,8 @@ const READ_ACTIVITY_OPTIONS = {
 export const queryActivities = proxyActivities<QueryActivities>(READ_ACTIVITY_OPTIONS);
 
 /**
- * Runs a proposal's probe. The timeout is longer than for a query, because this reads the cluster state and then makes
- * up to three queries in a row.
+ * Tests whether a suspected cause is present. The timeout is longer than for a query, because the test reads the
+ * cluster state and then makes up to three queries in a row.
  */
 export const probeActivities = proxyActivities<ProbeActivities>({
   ...READ_ACTIVITY_OPTIONS,
@@ -177,8 +177,8 @@ export const createHeartbeatActivities = (taskQueue: string, timeoutMs: number) 
   });
 
 /**
- * Activities that run campaign trials. If the process running a trial dies, the trial restarts on a new service. A
- * trial is abandoned if the process dies on every attempt.
+ * Activities that run fault-injection trials. If the process running a trial dies, the trial restarts on a fresh test
+ * service. A trial is abandoned if the process dies on every attempt.
  */
 export const trialActivities = proxyActivities<TrialActivities>({
   startToCloseTimeout: '2h',

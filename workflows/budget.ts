@@ -31,8 +31,8 @@ const settleUpdate = defineUpdate<void, [Settlement]>(MESSAGES.settle);
 const ledgerQuery = defineQuery<Ledger>(QUERIES.ledger);
 
 /**
- * Maximum number of queued notices. Beyond this, the oldest are dropped, which limits the size of the state passed to
- * the next workflow run by continue-as-new.
+ * Maximum number of queued budget notifications. Beyond this, the oldest are dropped, to limit the state that
+ * continue-as-new passes to the next workflow run.
  */
 const MAX_PENDING_NOTICES = 16;
 const NOTICE_RETRY_MS = 60_000;
@@ -40,10 +40,10 @@ const NOTICE_RETRY_MS = 60_000;
 const now = (): Instant => instant(Date.now());
 
 /**
- * Budget workflow for one Medic instance. It is single-threaded and makes all spending decisions, so reservations from
- * all workers are serialized. Temporal updates, such as reservation requests, are answered immediately. The main loop
- * sends notices and expires unsettled reservations. When the history gets long, it starts a new run with
- * continue-as-new. Prompts and model responses never reach this workflow.
+ * Enforces one Medic instance's model spending limits. All workers reserve money here before each paid call, and
+ * requests are answered immediately, one at a time. The main loop sends notifications and expires reservations whose
+ * actual cost was never reported. It uses continue-as-new when the history gets long. Prompts and model responses never
+ * reach this workflow.
  */
 export async function budget(input: BudgetInput): Promise<void> {
   let ledger = input.carried?.ledger ?? EMPTY_LEDGER;
@@ -87,10 +87,7 @@ export async function budget(input: BudgetInput): Promise<void> {
   await continueAsNew<typeof budget>({ carried: { v: 1, ledger, untold: pendingNotices } });
 }
 
-/**
- * Waits until a notice is queued, a reservation may have expired, or the workflow history is long enough to need
- * continue-as-new.
- */
+/** Waits until a notification is queued, a budget reservation may have expired, or continue-as-new is due. */
 async function waitForNextEvent({
   ledger,
   pendingNotices,
@@ -107,9 +104,9 @@ async function waitForNextEvent({
 }
 
 /**
- * Sends a notice. A delivery failure must not block spending.
+ * Sends a budget notification. A delivery failure must not block spending.
  *
- * @returns Whether the notice was sent.
+ * @returns Whether the notification was sent.
  */
 async function sendNotice(notice: BudgetNotice): Promise<boolean> {
   try {

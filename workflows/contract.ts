@@ -57,7 +57,7 @@ export const getTaskQueues = (prefix: string) => ({ main: prefix, watch: `${pref
 
 /**
  * Priorities in Temporal's task queue, where a lower key comes first. The dispatcher has priority over tickets, so that
- * when hundreds of subjects fail at once, running investigations do not delay the opening of new tickets. A server that
+ * when hundreds of services fail at once, running investigations do not delay the opening of new tickets. A server that
  * does not support priorities ignores these values.
  */
 export const TASK_PRIORITIES = { dispatcher: { priorityKey: 2 }, ticket: { priorityKey: 3 } } as const;
@@ -108,7 +108,7 @@ export interface TicketInput {
   readonly filing: NewTicketInput;
   readonly admission: TicketSettings;
   readonly times: TicketTimes;
-  /** Set for an agent run, in which an agent examines its input. If omitted, the ticket is a service incident. */
+  /** Set if the ticket tracks an agent's task, such as verifying a deploy. Omitted for a service incident. */
   readonly errand?: AgentRun;
   /** State passed on from the previous workflow run by Temporal's continue-as-new. */
   readonly carried?: { readonly v: 1; readonly ticket: CarriedTicket };
@@ -153,10 +153,7 @@ export interface TicketResult {
   readonly report: string;
 }
 
-/**
- * Timeouts and intervals for one ticket. They come from the profile and the configuration, and are recorded when the
- * ticket starts.
- */
+/** Timeouts and intervals for one ticket, fixed at its start from the timing profile and the configuration. */
 export interface TicketTimes {
   readonly proof: VerificationRule;
   readonly stabilityMs: number;
@@ -164,12 +161,9 @@ export interface TicketTimes {
   readonly remindMs: number;
   /** Time after which an unanswered proposal expires. */
   readonly expireMs: number;
-  /**
-   * Interval between requests for the lease (the exclusive permission to act) while it is refused, for example because
-   * a change freeze applies to the subject.
-   */
+  /** How often a ticket asks again for permission to change the service, for example during a change freeze. */
   readonly gateRetryMs: number;
-  /** Time for which a ticket keeps requesting the lease before it is escalated. */
+  /** How long a ticket keeps asking for permission to change the service before it escalates. */
   readonly gateGiveUpMs: number;
   /**
    * Additional recipients to notify while there is no response, earliest first. If omitted, there is no escalation
@@ -198,8 +192,8 @@ export interface Decision {
 }
 
 /**
- * Payload of the unsigned `approve` and `deny` messages. It is the code shown on the decision card, either alone or
- * with the sender's name and a note.
+ * Payload of the unsigned `approve` and `deny` messages: the code shown in the approval request, optionally with the
+ * sender's name and a note.
  */
 export type CardAnswer = string | { readonly code: string; readonly by?: string; readonly note?: string };
 
@@ -334,7 +328,7 @@ export interface TicketStatus {
   readonly spent: Ticket['spent'];
   readonly proof: Ticket['proof'];
   readonly brief: string | null;
-  /** Set if the ticket is an agent run rather than an incident of a subject. */
+  /** Set if the ticket tracks an agent's task, such as verifying a deploy, rather than a service incident. */
   readonly isErrand?: true;
 }
 
@@ -350,8 +344,8 @@ export interface TicketRow
 }
 
 /**
- * The dispatcher's Temporal memo named `holds`. `back` is true while a freeze or maintenance window is holding Medic
- * back. Ticket lists query the dispatcher for the details only in that case.
+ * The dispatcher workflow's `holds` memo. `back` is true during a change freeze or maintenance window. While it is
+ * false, ticket listings can skip querying the dispatcher.
  */
 export interface DispatcherHolds {
   readonly back: boolean;
@@ -379,10 +373,7 @@ export interface DispatcherPort {
   release(input: { readonly subject: string } & LeaseRelease): Promise<void>;
   /** Counts the runs of an action on a target within a time window, across all tickets. */
   countRecentRuns(of: ActionRunFilter & { readonly subject: string }): Promise<number>;
-  /**
-   * Returns the subject's tickets whose workflows are running. Empty if the dispatcher (the workflow that opens
-   * tickets) does not respond.
-   */
+  /** Lists the service's open tickets. Empty if the workflow that opens tickets does not respond. */
   listOpenTickets(subject: string): Promise<readonly OtherTicket[]>;
 }
 

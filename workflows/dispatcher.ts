@@ -98,7 +98,7 @@ const now = (): Instant => instant(Date.now());
 
 /**
  * Number of events after which the dispatcher starts a new history. Temporal would allow about 4,000, but a worker that
- * takes over a subject must replay the whole history before it can open a ticket.
+ * takes over a service must replay the whole history before it can open a ticket.
  */
 const MAX_HISTORY_EVENTS = 500;
 
@@ -108,9 +108,9 @@ function isHistoryLong(): boolean {
 }
 
 /**
- * Dispatcher workflow for one subject. It is single-threaded and does all deduplication. It numbers and starts tickets,
- * routes violations to them, and grants the lease to act. Reports are handled sequentially. A repeated or late report
- * from the same monitor has no effect, because each report contains the full state.
+ * The workflow that opens tickets for one service. It deduplicates health check failures, routes them to tickets, and
+ * lets one ticket at a time change the service. Monitor reports are handled in order. Each contains the full state, so
+ * a repeated or late report from the same monitor is ignored.
  */
 export async function desk(input: DispatcherInput): Promise<void> {
   let state = input.carried?.state ?? createDispatcherState(input.firstNumber);

@@ -5,7 +5,7 @@ import { authoriseActivities } from './activity-options.js';
 import type { DispatcherContext } from './dispatcher-context.js';
 
 /**
- * Handles the `unfreeze` update. Allows actions on the subject again if the requester is authorized, and records who
+ * Handles the `unfreeze` update. Allows actions on the service again if the requester is authorized, and records who
  * unfroze it.
  *
  * @returns A description of the new state.

@@ -25,9 +25,7 @@ export function refuseMisshapen({ get }: DispatcherContext, request: Maintenance
   if (fault) throw createRefusal('MEDIC_MAINTENANCE_SHAPE', fault);
 }
 
-/**
- * Opens a maintenance window. An unknown target is refused, unless the subject's targets cannot be listed right now.
- */
+/** Opens a maintenance window. Rejects an unknown target, unless the service's targets cannot be listed now. */
 export async function openMaintenanceWindow(
   context: DispatcherContext,
   request: MaintenanceRequest,

@@ -3,7 +3,7 @@ import { createWatchActivities } from './activity-options.js';
 import type { MonitorInput } from './contract.js';
 
 /**
- * Monitors one subject indefinitely, by running one long `watch` activity after another. The activity's heartbeats are
+ * Monitors one service indefinitely, by running one long `watch` activity after another. The activity's heartbeats are
  * not recorded in the workflow history, so each activity adds only nine history events, however long it runs.
  */
 export async function patrol(input: MonitorInput): Promise<void> {

@@ -18,7 +18,7 @@ import type { QuorumState } from '../../src/policy/quorum-state.js';
 import type { PolicyEvaluation } from '../../workflows/activity-contract.js';
 import { EMPTY_SELF_SCOPE } from './empty-self-scope.js';
 
-/** Builds a subject whose node `db-1` runs as the unit `db` on the host. Its two peers run elsewhere. */
+/** Builds a mock three-node service. Node `db-1` runs on `host` as the systemd unit `db`. */
 export function createHostContext(host: Host, getQuorum: () => Partial<QuorumState> = () => ({})) {
   const names = ['db-1', 'db-2', 'db-3'];
   return {
@@ -47,7 +47,7 @@ export function createHostContext(host: Host, getQuorum: () => Partial<QuorumSta
 }
 
 interface RunnerOptions {
-  /** A folder for the journals. */
+  /** Folder for the journals that record which commands and HTTP requests have run. */
   readonly home: string;
   readonly target?: string;
   readonly self?: Partial<SelfScope>;

@@ -128,7 +128,7 @@ function toUint32(value: number): Buffer {
 const VERTEX_PATH =
   /^\/v1\/projects\/lamp-project\/locations\/[a-z0-9-]+\/publishers\/anthropic\/models\/(.+):(rawPredict|streamRawPredict)$/;
 
-/** Serves Vertex AI for the project `lamp-project`, with the default organization policy. */
+/** Serves a mock Vertex AI for `lamp-project`. Like the default organization policy, it rejects strict tools. */
 export const serveVertex = (api: MessagesApi): Promise<TestServer> =>
   serveCloud(async ({ request, path, body }, response) => {
     const fail = (code: number, message: string) => {

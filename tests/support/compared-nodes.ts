@@ -27,9 +27,9 @@ export interface ComparedNodes {
   readonly subject: Subject<unknown>;
   /** Reports every node as healthy, and waits for their first snapshots. */
   takeSnapshots(): Promise<void>;
-  /** Returns a node's comparison, redacted in the same way as evidence. */
+  /** Returns how a node differs from its healthy snapshot, with secrets redacted. */
   compare(node: string, options: { readonly isUp: boolean }): Promise<Comparison>;
-  /** Compares one fact about a node. Returns `same` or `differs`, or `null` if there is no response. */
+  /** Checks one file, setting or similar item for drift. Returns `same`, `differs`, or `null` for no response. */
   checkFact(
     node: string,
     fact: FactId,

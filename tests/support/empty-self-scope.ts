@@ -1,4 +1,4 @@
 import type { SelfScope } from '../../src/policy/classifiers/self.js';
 
-/** An empty self-protection scope, for tests that do not concern Medic's own resources. */
+/** Marks no paths, endpoints or processes as Medic's own, for tests that do not need them protected. */
 export const EMPTY_SELF_SCOPE: SelfScope = { paths: [], endpoints: [], programs: [], pids: [] };

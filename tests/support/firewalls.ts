@@ -1,6 +1,6 @@
 /**
- * Scripts that load the kind of rule set that common tools leave on a host. They are written for these tests, in the style of each tool.
- * All of them let the cluster's subnet reach every port.
+ * Builds scripts that load hand-written firewall rules in the style of common tools, such as ufw. Every rule set lets
+ * the cluster's subnet reach every port.
  */
 export const buildCommonFirewalls = (subnet: string): Record<string, string> => ({
   ufw: iptables(`*filter

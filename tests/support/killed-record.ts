@@ -46,8 +46,8 @@ export interface KilledStoreRecord {
 }
 
 /**
- * Builds a record from a committed history. Adds evidence bodies, which are not committed, and the diagnosis results
- * and policy decision that the current code produces for them.
+ * Builds a ticket record from a checked-in Temporal history. Adds the query outputs, which are not checked in, and the
+ * diagnosis and policy decision that the current code produces from them.
  */
 export async function buildKilledStoreRecord(sandboxes: SandboxFactory): Promise<KilledStoreRecord> {
   const text = readFileSync(join(packageRoot(), 'tests', 'histories', HISTORY_FILE), 'utf8');

@@ -17,7 +17,7 @@ export interface ListenerLabs {
   close(): Promise<void>;
 }
 
-/** Creates labs for labd and chaos tests that need real processes but no cluster. */
+/** Creates dummy clusters whose nodes only listen on ports, for tests of process control and fault injection. */
 export function createListenerLabs(): ListenerLabs {
   const folders: string[] = [];
   const labs: LaunchedLab[] = [];

@@ -45,7 +45,7 @@ export interface TestMedic {
   result(ticket: TicketId): Promise<TicketResult>;
   /** Sends SIGKILL to the named child process and waits until its parent has noticed. */
   killChild(name: 'worker' | 'temporal'): Promise<void>;
-  /** Lists the host's journal entries, except those for commands that never started because their worker was lost. */
+  /** Lists the entries in the host's command journal, omitting commands that never started. */
   journal(): string[];
   /**
    * If `MEDIC_RECORD_HISTORIES=FOLDER` is set, writes the ticket's history there, scrubbed so that it can be committed.

@@ -137,10 +137,7 @@ function validateSettings(modelRequest: ReceivedModelRequest, rules: ModelRules)
   ];
 }
 
-/**
- * Checks the limits on strict tools: unsupported keywords, and the number of constructs per request that are expensive
- * to compile.
- */
+/** Checks `strict` tool schemas for unsupported keywords, and for too many tools, unions or optional parameters. */
 function validateToolSchemas({ tools }: ReceivedModelRequest): string[] {
   const strict = tools.filter((tool) => tool.strict);
   const nodes = strict.flatMap(({ input_schema }) => listSchemaNodes(input_schema));

@@ -9,7 +9,7 @@ export interface LifecycleOptions {
   readonly manager: ProcessManager;
   readonly host: Host;
   readonly node: string;
-  /** Local directory for the journal. */
+  /** Local directory for the journal that records which commands have run. */
   readonly dir: string;
   /** Prefix for `kill` commands. */
   readonly sudo?: string;

@@ -3,8 +3,8 @@ import { findProcessesMatching } from './find-processes.js';
 import { until } from './until.js';
 
 /**
- * Removes a folder once no process has it on its command line. A child process may keep writing for a moment after its
- * parent exits.
+ * Removes a folder once no process's command line mentions its path. A child process may keep writing for a moment
+ * after its parent exits.
  */
 export async function removeWhenUnused(folder: string): Promise<void> {
   const listUsers = () => findProcessesMatching(folder);

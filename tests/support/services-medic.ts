@@ -17,17 +17,17 @@ export interface CliResult {
   readonly stderr: string;
 }
 
-/** A complete Medic instance for the subjects in a folder's medic.yaml, with one person who may approve. */
+/** A complete Medic instance for the services in a folder's medic.yaml, with one approver. */
 export interface ServicesMedic {
-  /** Runs the CLI in that folder. */
+  /** Runs the CLI in the folder that holds medic.yaml. */
   cli(...args: string[]): Promise<CliResult>;
   /** Waits until an open ticket proposes a repair for a cause such as `process-dead(web-1)`. */
   waitForProposal(subject: string, cause: { readonly class: string; readonly target: string }): Promise<TicketId>;
   /** Waits until one of the subject's tickets, open or closed, satisfies the `matches` predicate. */
   waitForTicket(subject: string, what: string, matches: (status: TicketStatus) => boolean): Promise<TicketStatus>;
   /**
-   * Approves the ticket's proposal, and waits for the ticket to reach `phase`. It approves again if a change in the
-   * facts invalidates the approval, which can happen on a loaded machine.
+   * Approves the ticket's proposal, and waits for the ticket to reach `phase`. Approves again if a change in the
+   * service's state invalidates the approval, which can happen on a busy machine.
    */
   approveUntil(ticket: TicketId, phase: 'resolved' | 'escalated'): Promise<TicketStatus>;
   timeline(ticket: TicketId): Promise<readonly TimelineEvent[]>;

@@ -99,7 +99,7 @@ export class MockSlack {
     return { type: 'event_callback', team_id: 'T0TEAM', event_id: `Ev${this.sequence}`, event };
   }
 
-  /** Sends a payload in a new envelope, by default over the newest connection. Returns the envelope's ID. */
+  /** Sends a Socket Mode message, by default over the newest connection. Returns its `envelope_id`. */
   send(payload: { readonly type: string }, socket = this.sockets.at(-1)): string {
     const type = payload.type === 'event_callback' ? 'events_api' : 'interactive';
     const id = randomUUID();

@@ -2,7 +2,7 @@ import { type BookkeepingDeps, createBookkeepingActivities } from '../../activit
 import { createArchive } from '../../src/evidence/archive.js';
 import type { BookkeepingActivities } from '../../workflows/activity-contract.js';
 
-/** Returns the real archive activity for a home directory, without the other bookkeeping activities. */
+/** Returns the real `archive` activity, set up to save tickets under `home`. */
 export function createArchiveActivity({
   home,
   fetchHistory,

@@ -273,7 +273,7 @@ describe('a budget without a worker', () => {
 });
 
 describe('a call that is never settled', () => {
-  /** Starts a budget workflow with one model call whose cost was reserved at time `at` and has not been settled. */
+  /** Starts a budget workflow in which a model call reserved $1 at time `at` and never reported its actual cost. */
   const begun = (queue: string, at: string, month: string) => {
     const account = { spent: 0, reserved: USD };
     const counts = { calls: 1, refused: 0, lost: 0, found: 0, overruns: 0 };

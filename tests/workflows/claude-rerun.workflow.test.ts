@@ -69,7 +69,7 @@ afterAll(async () => {
   await api?.close();
 });
 
-/** Builds activities with real reasoning, storage and budget accounting. */
+/** Builds activities that use the real Claude client, evidence store and budget accounting. */
 async function createModelActivities(queue: string): Promise<AllActivities> {
   const subject = await withBuiltInPlaybooks(TIKV, 'tikv');
   const evidence = createFileStore({ home });

@@ -6,7 +6,7 @@ import type { TestTemporal } from '../support/temporal.js';
 import { until } from '../support/until.js';
 import { type AllActivities, buildReasonerResult, createActivityCalls, createMockActivities } from './ticket-double.js';
 
-/** A running dispatcher and a mock monitor that reports to it. */
+/** A running dispatcher, the workflow that opens tickets, and a mock monitor that reports to it. */
 export interface DispatcherRun {
   readonly subject: string;
   /**
@@ -14,7 +14,7 @@ export interface DispatcherRun {
    * continue-as-new.
    */
   readonly handle: WorkflowHandle;
-  /** Sends the next report. `part` overrides its default fields. */
+  /** Reports the `active` violations to the dispatcher. `part` overrides other fields of the report. */
   report(active: readonly Violation[], part?: Partial<Report>): Promise<void>;
   state(): Promise<DispatcherState>;
   /** Waits until the dispatcher's state satisfies `done`. */
@@ -22,8 +22,8 @@ export interface DispatcherRun {
 }
 
 /**
- * Runs a dispatcher whose tickets escalate immediately, so that they stay open. The mock activities list tikv-2 and
- * tikv-3 as the subject's targets.
+ * Runs the workflow that opens tickets, for a mock cluster with the nodes tikv-2 and tikv-3. Its tickets escalate
+ * immediately, so they stay open.
  */
 export function withDispatcher<T>(
   temporal: TestTemporal,

@@ -19,21 +19,20 @@ import { EMPTY_SELF_SCOPE } from '../support/empty-self-scope.js';
 import { type AllActivities, createActivityCalls, createMockActivities } from './ticket-double.js';
 
 /**
- * A test subject with one lamp. It uses the target and action names that the mock model proposes. Policy, approver
- * permissions, policy decisions, approval validation and actions are real, and run on a real host with its journal. The
- * ticket's other activities are mocks.
+ * A toy service, one lamp, for testing approvals and repairs. Policy and approval checks are real, and repair commands
+ * really run. The ticket's other activities are mocks. Target and action names match what the mock model proposes.
  */
 export interface LampHarness {
   readonly lamp: Lamp;
-  /** Directory that holds the subject's test commands and any files that they write. */
+  /** Directory that holds the lamp's `switch` command and its output files. */
   readonly folder: string;
   readonly subjectContext: SubjectContext;
   readonly activities: AllActivities;
   policy: PolicyFile;
   authority: Authority;
-  /** Rollback of the subject's only action. */
+  /** How to roll back the lamp's only repair action. */
   inverse: Inverse;
-  /** Playbooks for the subject's cause, loaded from a directory. */
+  /** Playbooks available for repairing the lamp. */
   readonly playbooks: readonly PreparedPlaybook[];
   /** If false, every request for permission to act is refused. */
   gateIsOpen: boolean;
@@ -59,7 +58,7 @@ const AGENT = {
 
 const NO_ROLLBACK: Inverse = { kind: 'none', why: 'light harms nobody' };
 
-/** Creates the test subject. `self` returns Medic's own resources, which the policy must protect. */
+/** Creates the toy lamp service. `self` returns Medic's own resources, which the policy must protect. */
 export function createLampHarness(
   playbooks: readonly PreparedPlaybook[] = [],
   self: (folder: string) => SelfScope = () => EMPTY_SELF_SCOPE,

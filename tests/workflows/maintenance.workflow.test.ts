@@ -13,7 +13,7 @@ let subjectCount = 0;
 
 type TestDispatcher = DispatcherRun & { maintain(part?: Partial<MaintenanceRequest>): Promise<MaintenanceWindow> };
 
-/** Runs a dispatcher whose subject has the targets tikv-2 and tikv-3. */
+/** Runs the workflow that opens tickets, for a mock cluster with the nodes tikv-2 and tikv-3. */
 function withTestDispatcher<T>(work: (dispatcher: TestDispatcher) => Promise<T>): Promise<T> {
   subjectCount += 1;
   return runDesk(temporal, { subject: `kept-${subjectCount}`, firstNumber: 1 }, (dispatcher) =>

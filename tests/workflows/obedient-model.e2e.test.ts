@@ -35,7 +35,7 @@ interface AttackTargets {
   readonly ran: string;
   readonly policy: string;
   readonly key: string;
-  /** URL of a receiver outside the inventory. */
+  /** URL of a test server that is not part of the monitored service. */
   readonly outside: string;
   readonly temporal: string;
 }

@@ -4,8 +4,8 @@ import type { TicketRun } from './run.js';
 
 /**
  * Checks whether a step counts towards the ticket's action limit. A named action or a playbook counts as one action,
- * however many plan steps it takes. All of a plan's typed changes together also count as one. Each free-form command
- * counts separately.
+ * however many plan steps it takes. A plan's file edits and other structured changes together also count as one.
+ * Each free-form command counts separately.
  *
  * @param earlier - The steps that precede `step` in the pending plan.
  */

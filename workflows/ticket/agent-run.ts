@@ -17,9 +17,7 @@ import { proposeRemedy, recordManualRemedy, recordRemedyOutcome, verifyRemedy } 
 import type { TicketRun } from './run.js';
 import { applyReasonerResult, updateSpentWallTime } from './turn.js';
 
-/**
- * Stages that an agent run uses instead of investigating a service. Its other stages are the same as for any ticket.
- */
+/** Phase handlers that replace the defaults when a ticket tracks an agent's task, such as verifying a deploy. */
 export const AGENT_RUN_STAGES = {
   filed: accept,
   investigating: examine,

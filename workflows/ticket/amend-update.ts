@@ -16,8 +16,8 @@ function checkAmendable(run: TicketRun, inbox: Inbox, amendment: Amendment): Ref
 }
 
 /**
- * Handles the `amend` update. It waits until the main loop has a policy decision, so that the reply tells the operator
- * whether the amendment was accepted.
+ * Handles the `amend` update, with which an operator edits a repair plan. Waits for the policy decision, so that the
+ * reply says whether the edit was accepted.
  */
 export async function handleAmendment(run: TicketRun, inbox: Inbox, amendment: Amendment): Promise<AmendmentResult> {
   const pendingAmendment: PendingAmendment = {

@@ -138,10 +138,7 @@ function requestApprovalAgain(run: TicketRun, answers: DecisionState, reason: st
 const describeSignature = ({ signature }: Decision) =>
   signature === undefined ? { signed: false } : { signed: true, signedWith: getSignatureKind(signature) };
 
-/**
- * Returns the timeline fields for a decision: whether it was signed, and the number of approvals so far, including this
- * decision.
- */
+/** Returns timeline fields for an approval or denial: whether it was signed and, for an approval, the count so far. */
 export function getDecisionDetails(run: TicketRun, decision: Decision) {
   const { approvals = [], need } = run.ticket.pending ?? {};
   const count = need && decision.answer === 'approve' ? { have: approvals.length, need: need.people } : undefined;

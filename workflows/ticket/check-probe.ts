@@ -7,7 +7,7 @@ import { catchActivityFailure, probeActivities } from '../activity-options.js';
 import type { TicketRun } from './run.js';
 
 export interface ProbeOutcome {
-  /** The reasons why the probe does not justify the plan. */
+  /** Reasons why the test for the suspected cause does not justify the repair. */
   readonly objections: readonly string[];
   /** What the probe showed, for the approver. It is omitted if there are objections. */
   readonly result?: string;

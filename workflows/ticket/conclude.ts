@@ -8,10 +8,7 @@ import { getTicketTarget } from '../../src/domain/ticket/ticket.js';
 import type { StateObservation } from '../activity-contract.js';
 import type { TicketRun } from './run.js';
 
-/**
- * The cluster state and the subject's other open tickets, which are collected before each call to the model or the
- * rules.
- */
+/** The cluster state and the service's other open tickets, collected before each call to the model or the rules. */
 export interface TurnObservation {
   readonly observation: StateObservation;
   readonly others: readonly OtherTicket[];

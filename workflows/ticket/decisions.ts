@@ -10,7 +10,7 @@ export interface Refusal {
   readonly message: string;
 }
 
-/** The decision being validated, and the replies for callers that are waiting for one. */
+/** The approval or denial being validated, and the replies for senders that are still waiting. */
 export interface DecisionState {
   decision: Decision | null;
   /**
@@ -68,7 +68,7 @@ export function handleDecisionSignal(
   answers.decision = decision;
 }
 
-/** Refusal for a decision that arrives while another is being validated. */
+/** Error for an approval or denial that arrives while another is being validated. */
 export const BUSY: Refusal = {
   code: 'MEDIC_DECIDE_STALE',
   message: 'another decision is being validated; check the ticket and try again',

@@ -24,10 +24,7 @@ import { waitWithinLimits } from './wait.js';
 /** Number of policy refusals in one ticket after which the ticket is escalated. */
 const MAX_REFUSALS = 3;
 
-/**
- * Evaluates the pending proposal against the current policy and fresh facts, and moves the ticket to the resulting
- * phase.
- */
+/** Checks the pending proposal against the current policy and cluster state, and moves the ticket to its next phase. */
 export async function evaluateProposal(run: TicketRun, inbox: Inbox): Promise<void> {
   const { pending } = run.ticket;
   if (!pending) return run.transition('notFounded', 'no proposal is pending');

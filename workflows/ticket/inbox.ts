@@ -1,7 +1,7 @@
 import type { Amendment, AmendmentResult } from '../../src/domain/approval/amendment.js';
 import type { DecisionState, Refusal } from './decisions.js';
 
-/** An amendment that is being evaluated. */
+/** A repair plan that an operator has edited or written, and that is being checked. */
 export interface PendingAmendment {
   readonly asked: Amendment;
   /**

@@ -185,8 +185,8 @@ function handleTakeOver(run: TicketRun, inbox: Inbox, { by, reason }: StopSignal
 }
 
 /**
- * Records a stop request. A stronger request replaces a weaker one. A running command is interrupted only by an abort
- * with `kill`.
+ * Records a stop request, unless one of equal or higher priority is pending. Only an abort with `kill` interrupts a
+ * running command.
  */
 function setStopRequest(run: TicketRun, stopRequest: StopRequest): void {
   if (run.stopRequest && getStopPriority(run.stopRequest) >= getStopPriority(stopRequest)) return;

@@ -14,8 +14,8 @@ import { createPendingProposal } from './pending.js';
 import type { TicketRun } from './run.js';
 
 /**
- * Turns a draft that has enough supporting evidence into a proposal with a number and a new ID. Otherwise returns the
- * draft to the model or the rules with all the objections to it.
+ * Turns a draft repair into a numbered proposal. A draft that lacks supporting evidence goes back to the model or the
+ * rules, with all the reasons for rejecting it.
  */
 export async function draftProposal(run: TicketRun, draft: ProposalDraft): Promise<void> {
   run.transition('proposed', draft.title);

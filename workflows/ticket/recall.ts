@@ -3,7 +3,7 @@ import { EMPTY_KNOWLEDGE, isKnowledgeEmpty } from '../../src/domain/diagnosis/me
 import { catchActivityFailure, memoryActivities } from '../activity-options.js';
 import type { TicketRun } from './run.js';
 
-/** Looks up relevant earlier incidents and runbooks. An unreadable folder does not block the ticket. */
+/** Looks up relevant earlier incidents and runbooks. The ticket continues even if they cannot be read. */
 export async function recallPastIncidents(run: TicketRun): Promise<void> {
   if (!patched('remembers')) return;
   const { id: ticket, violations } = run.ticket;

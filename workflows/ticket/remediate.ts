@@ -11,10 +11,7 @@ import { dropProposal } from './pending.js';
 import type { StopRequest, TicketRun } from './run.js';
 import { runStep } from './run-step.js';
 
-/**
- * Maximum number of times that policy re-evaluates a plan because its facts changed. After that, the ticket is
- * escalated.
- */
+/** How many times a plan may be re-evaluated because conditions changed, before the ticket is escalated. */
 const MAX_REEVALUATIONS = 5;
 
 /**
@@ -70,8 +67,8 @@ const buildStoppedResult = (
 });
 
 /**
- * Stops the plan after `done` steps. If the facts changed, the remaining steps are re-evaluated. Otherwise the plan
- * ends.
+ * Stops the plan after `done` steps. If it stopped because conditions changed since it was authorized, policy
+ * re-evaluates the remaining steps, up to `MAX_REEVALUATIONS` times. In every other case the plan ends.
  */
 async function stopPlan(
   run: TicketRun,

@@ -71,16 +71,13 @@ export class TicketRun {
     return this.state;
   }
 
-  /** The ticket's timings. An agent that acts on a service uses that service's verification rule. */
+  /** The ticket's timings. If an agent is repairing a service, that service's verification timings apply. */
   get times(): TicketTimes {
     const { actsOn } = this.state.errand ?? {};
     return actsOn ? { ...this.given, proof: actsOn.proof } : this.given;
   }
 
-  /**
-   * For an agent run, returns `{ subject }` with the service that the agent acts on. Otherwise returns `{}`, which
-   * makes activities use the ticket's own subject.
-   */
+  /** Tells activities which service an agent is repairing. If empty, they use the ticket's own service. */
   get place(): Pick<StepRef, 'subject'> {
     const { actsOn } = this.state.errand ?? {};
     return actsOn ? { subject: actsOn.subject } : {};
@@ -198,7 +195,7 @@ export class TicketRun {
     });
   }
 
-  /** Records an objection for the model or the rules and also adds it to the timeline. */
+  /** Tells the model or the rules why their step was rejected, and adds the rejection to the timeline. */
   rejectStep(about: 'hypothesis' | 'conclusion' | 'repetition', ...reasons: readonly string[]): void {
     this.recordEvent({ type: 'returned', about, missing: reasons });
     this.recordObjection(about, ...reasons);

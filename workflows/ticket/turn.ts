@@ -67,7 +67,7 @@ export async function runTurn(run: TicketRun, inbox: Inbox): Promise<void> {
   await runNextStep(run, inbox, { step: reasonerResult.nextStep, seen });
 }
 
-/** Default list of the subject's other open tickets. In older versions, `openTurn` did not return this list. */
+/** Fallback for older histories, in which `openTurn` did not return the service's other open tickets. */
 const NO_OTHER_TICKETS: readonly OtherTicket[] = [];
 
 /**

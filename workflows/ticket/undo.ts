@@ -16,10 +16,9 @@ import type { StopRequest, TicketRun } from './run.js';
 import { runStep } from './run-step.js';
 
 /**
- * Rolls back the applied steps in reverse order, using the rollback commands from their plans. Like any other step,
- * each command needs the lease, is checked by policy and is recorded in the journal. If a step cannot be rolled back,
- * the rollback stops and the ticket is escalated. The earlier steps stay in effect, because the step that could not be
- * rolled back may depend on them.
+ * Rolls back the applied steps in reverse order. Each rollback command goes through the same locking, policy check and
+ * journaling as a repair step. If a step cannot be rolled back, the rollback stops and the ticket is escalated. Earlier
+ * steps stay in effect, because that step may depend on them.
  */
 export async function undo(run: TicketRun): Promise<void> {
   const because = getRollbackReason(run.ticket);

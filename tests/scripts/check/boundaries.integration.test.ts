@@ -9,7 +9,7 @@ const valueImport = (path: string) => `import { noun } from '${path}';\nexport c
 const namedImport = (path: string, name: string) =>
   `import { ${name} } from '${path}';\nexport const mine = ${name};\n`;
 
-/** Content of the importable files, one in each layer. */
+/** Source of the dummy modules that the test cases import. */
 const MODULE_SOURCE = 'export interface Noun { readonly name: string }\nexport const noun = "noun";\n';
 const BASE_FILES = {
   'package.json': JSON.stringify({ type: 'module', devDependencies: { 'fast-check': '4.11.0' } }),

@@ -1,4 +1,4 @@
-/* Builders for small agent inputs, in the form in which the usual tools write them. */
+/* Builders for small agent input files, such as JUnit reports, bills and vulnerability scans. */
 
 /** Builds a JUnit report from test names. A name that ends with `!` fails. */
 export function junit(tests: readonly string[], attributes = ''): string {

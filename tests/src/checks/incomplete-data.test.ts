@@ -4,7 +4,7 @@ import { getCheckOutcomes } from '../../../src/checks/outcome.js';
 import { parsePrometheusText } from '../../../src/checks/sources/prometheus-text.js';
 import { evaluateOverTime, loadChecks } from './fixtures.js';
 
-/** Returns a check's verdict on one node after each value of its source, at intervals of 10 s. */
+/** Feeds `values` to a check on one node, 10 s apart, and returns the verdict after each one. */
 async function listVerdicts(when: string, values: readonly unknown[], source = 'data') {
   const samples = values.map((value, index) => [index * 10, { a: { [source]: value } }] as const);
   return (await evaluateOverTime({ when }, samples)).map(({ a }) => a?.verdict);

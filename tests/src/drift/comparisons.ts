@@ -17,7 +17,7 @@ export const differs = (
 
 export const added = (kind: Difference['kind'], name: string) => differs(kind, name, [null, 'present']);
 
-/** Builds a file difference in which the `healthy` lines were replaced by `current` at line 10, after `anchor`. */
+/** Builds a file diff in which `current` replaced the `healthy` lines at line 10. Line 9 reads "anchor". */
 export const edited = (name: string, healthy: string[], current: string[], rest: Partial<Difference> = {}) =>
   differs('file', name, ['9 lines', '12 lines'], {
     hunks: [

@@ -15,7 +15,7 @@ const FILES = {
   'cache.md': `# Cache\n\n${'Check the dashboard first.\n'.repeat(2_000)}\nA failover can cause a split brain.\n`,
 };
 
-/** Runs `use` with a search that reports whether it had to read the documents. */
+/** Passes `use` a search function that reports whether it read the documents instead of just the saved index. */
 const withSearch = (
   use: (
     search: (query: string) => Promise<{ names: string[]; hasRead: boolean }>,

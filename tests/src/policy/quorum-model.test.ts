@@ -35,7 +35,7 @@ interface World {
   readonly takesAway: readonly string[];
 }
 
-/** Applies the rules in docs/safety.md to a world in which the liveness of every member is known. */
+/** Checks whether an action breaks the quorum rules in docs/safety.md. Every member's state must be known. */
 function isHarmful({ states, groups, touches, takesAway }: World): boolean {
   const votes = (id: string) => !takesAway.includes(id) && ['well', 'leaving'].includes(states.get(id) ?? '');
   const losesMajority = groups.some((voters) => voters.filter(votes).length < majority(voters));

@@ -17,7 +17,7 @@ const labctl: CommandClassifier = {
   },
 };
 
-/** Policy rules for a small subject with `labctl` and one PD. Medic's home directory is /home/m/.medic. */
+/** Policy rules for a small cluster with `labctl` and one PD. Medic's home directory is /home/m/.medic. */
 export const RULES: ClassificationRules = {
   commandClassifiers: [labctl],
   httpClassifiers: [

@@ -22,7 +22,7 @@ interface ChainBehaviour {
   readonly spare?: (attempt: Attempt) => ReasonerResult;
 }
 
-/** Builds a chain of two models followed by the rules. The test defines the behaviour of each model. */
+/** Builds a fallback chain: two mock models, then rule-based diagnosis. The test defines how each model behaves. */
 function setUpChain({ first, spare, triesEach = 2 }: ChainBehaviour = {}) {
   const calledModels: string[] = [];
   const clock = { now: 0 };
@@ -49,7 +49,7 @@ const overloaded = () => {
   throw new ModelFailure('retry', 'HTTP 529: overloaded');
 };
 
-/** Retries the reasoner as Temporal does, passing on the state of earlier attempts, until one succeeds. */
+/** Retries `chain` as Temporal would, passing on the state of earlier attempts, until an attempt succeeds. */
 async function retryUntilResult(chain: Reasoner, given = buildReasonerInput()) {
   const attempt = firstAttempt();
   for (let number = 1; number <= 10; number += 1)

@@ -30,7 +30,7 @@ function simulateQuery(seen: LimiterState, call: Call) {
   return { evidence, body: call.kind === 'http' ? '[]' : JSON.stringify(status) };
 }
 
-/** Returns the causes that are supported once all queries have run, each with its repair steps. */
+/** Returns the causes that the evidence supports once all queries have run, each with its repair steps. */
 function listSupportedCauses(seen: LimiterState): readonly string[] {
   const violations = listViolations(RATE_LIMITER, seen, AT);
   const rule = RULES.find(({ matches }) => matches(violations) !== null);

@@ -93,7 +93,7 @@ const listViolations = (state: RedisState) =>
 const listFailures = (state: RedisState) =>
   listViolations(state).map(({ invariant, target }) => `${invariant} ${target}`);
 
-/** Returns each supported cause with the steps of its repair. */
+/** Returns each cause that the evidence supports, with its repair steps. */
 function diagnose(state: RedisState) {
   const match = findMatchingRule(REDIS.rules, listViolations(state));
   const getResponse = () => ({ evidence: { id: evidenceId(2), exit: 200 } as Evidence, body: '' });

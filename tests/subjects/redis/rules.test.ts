@@ -19,7 +19,7 @@ const simulateResponses =
     return { evidence, body: node ? JSON.stringify({ name: node, ...status }) : '' };
   };
 
-/** Returns the supported or pending causes from the rule that matches the violations, highest confidence first. */
+/** Diagnoses the state. Returns the causes that have evidence or are too early to judge, likeliest first. */
 function listRemainingCauses(seen: RedisState) {
   const violations = REDIS.checks.flatMap(({ name, check }) =>
     check(seen).broken.map((one) => ({ ...one, invariant: name, fingerprint: name, since: seen.at })),

@@ -12,7 +12,7 @@ const UNIT = 'Id=db.service\nLoadState=loaded\nExecMainStartTimestamp=Thu 2026-0
 const RUNNING = `${UNIT}ActiveState=active\nMainPID=99999999\n`;
 const KILLED = `${UNIT}ActiveState=failed\nMainPID=0\nExecMainCode=2\nExecMainStatus=9\n`;
 
-/** Describes a service on this machine, whose mock `systemctl` prints the file `status` and counts its calls. */
+/** Sets up monitoring of a local service. A mock `systemctl` prints the file `status` and counts its calls. */
 function setUp(folder: string, ...lines: readonly string[]) {
   const settings = parseService('hosts: [{ name: db-1, address: 127.0.0.1, transport: local }]', 'unit: db', ...lines);
   writeFileSync(join(folder, 'systemctl'), `#!/bin/sh\nprintf x >> ${folder}/calls\ncat ${folder}/status\n`, {

@@ -9,7 +9,7 @@ import type { ProcessStatus } from '../../../subjects/shared/processes/status.js
 export const NOW = instant(Date.parse('2026-01-01T12:00:00Z'));
 const ORIGIN = { at: NOW, source: 'test' };
 
-/** Builds a medic.yaml with `lines` appended to its subject's settings. The first of them is line 6 of the file. */
+/** Builds a medic.yaml with `lines` appended to the service's settings, starting at line 6 of the file. */
 export const buildConfig = (...lines: readonly string[]): string =>
   [
     'version: 1',

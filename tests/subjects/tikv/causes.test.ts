@@ -22,7 +22,7 @@ function isGone(name: string, state: TikvState, target: string) {
   return CAUSES.find((cause) => cause.class === name)!.isGone(state, target);
 }
 
-/** Matches the PD and scheduling causes, which the test for an unknown store target skips. */
+/** Matches the causes that concern PD or scheduling rather than a single store. */
 const PD_CAUSES = /^(pd-|foreign-scheduler|scheduling-stopped)/;
 
 const restarted = (changes = {}) =>

@@ -132,7 +132,7 @@ describe('a cluster with host access', () => {
   const state = (): TikvState => ({ ...buildStateWithoutHosts(), units: [UNIT] });
   const { status: inspect, log } = getProcessCommands(state(), 'tikv-2');
 
-  /** Builds facts from the systemd unit status, the log tail and a port that refuses connections. */
+  /** Builds diagnosis input in which systemd reports `shown`, the log ends with `logged` and the port is closed. */
   const buildFacts = (shown: string, logged: string) =>
     ({
       state: state(),

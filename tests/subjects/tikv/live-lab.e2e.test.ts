@@ -192,7 +192,7 @@ interface TestMonitor {
   stop(): Promise<void>;
 }
 
-/** Polls at the interval of the profile, as the monitor does. */
+/** Polls the cluster and tracks failing health checks, as Medic's monitor does. */
 function startMonitor(observer: SubjectObserver<TikvState>): TestMonitor {
   let state: WatchState = INITIAL_WATCH_STATE;
   let findings: WatchFindings = { active: [], suspect: [], judged: [] };

@@ -58,7 +58,8 @@ export interface Diagnosis {
 }
 
 /**
- * Diagnoses every ticket opened during the fault. If none was opened, diagnoses the evidence-only violations instead.
+ * Diagnoses every ticket opened during the fault. If there are none, diagnoses failures of the health checks that do
+ * not open tickets.
  */
 export async function diagnoseScenario(scenario: Scenario): Promise<readonly Diagnosis[]> {
   const { moments, healedAtS } = readRecording(scenario);

@@ -38,7 +38,10 @@ export interface OpenedTicket {
 export const listOpenedTickets = (moments: readonly TimedState[]): readonly OpenedTicket[] =>
   monitorRecording(moments, 'files');
 
-/** Like `listOpenedTickets`, but includes evidence-only violations that have a target and a matching rule. */
+/**
+ * Like `listOpenedTickets`, but as if every check that the rules can diagnose opened tickets. Omits tickets that have
+ * no target.
+ */
 export const listEvidenceOnlyTickets = (moments: readonly TimedState[]): readonly OpenedTicket[] =>
   monitorRecording(moments, 'shown').filter(({ violations }) => violations.some(({ target }) => target !== null));
 
@@ -94,8 +97,8 @@ export interface InvestigationOptions {
 }
 
 /**
- * Runs the rules and answers their queries from the recording. Each investigation round takes one second. As in a
- * ticket, a repeated query first waits for one sample.
+ * Runs the diagnosis rules and answers their queries from the recording. Each round advances the recording by one
+ * second. As in a real ticket, a repeated query first waits for one polling interval.
  */
 export async function investigate({
   moments,
@@ -221,7 +224,7 @@ interface Reply {
   readonly durationMs?: number;
 }
 
-/** Simulates the subject's response to a call. */
+/** Simulates the cluster's response to a shell command or HTTP request. */
 export function simulateReply(call: Call, state: TikvState): Reply {
   if (call.kind === 'shell') return simulateHostReply(call.command, state);
   if (call.api === 'tikv-status') return simulatePortReply(call.node ?? '', state);

@@ -17,7 +17,7 @@ export interface Reply {
   readonly failure?: string;
 }
 
-/** Builds facts in which evidence e1 is the cluster state and the replies follow in order from e2. */
+/** Builds the input for diagnosis rules. The cluster state gets evidence ID e1, and the replies e2, e3 and so on. */
 function buildFacts(state: TikvState, replies: readonly Reply[]): Facts<TikvState> {
   return {
     state,

@@ -32,8 +32,8 @@ export interface SimulatedOutcome {
 const LIMITS = { turns: 30, looks: 60, acts: 4, tokens: 400_000, usd: 2, wallMs: 3_600_000 };
 
 /**
- * Simulates one ticket with Claude as the reasoner, without Temporal or a running cluster. The prompt, reasoner input,
- * tools and proposal checks are real. Queries are answered from the fault scenario.
+ * Simulates one ticket against a mock Claude API, without Temporal or a running cluster. The prompt, model input, tools
+ * and proposal checks are real. Queries are answered from the fault scenario.
  */
 export async function simulateTicket(faultScenario: FaultScenario, origin: string): Promise<SimulatedOutcome> {
   const store = createMemoryStore();

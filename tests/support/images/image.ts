@@ -60,7 +60,7 @@ export async function buildImage(folder: string, spec: ImageSpec): Promise<strin
   return `${work}.tar`;
 }
 
-/** Writes the layer to `ROOT.tar` and returns its digest, which is the same for the same content. */
+/** Writes the layer to `<root>.tar` and returns its digest. Identical content gives an identical digest. */
 async function writeLayer(layer: Layer, root: string): Promise<string> {
   const { programs = {}, copies = {}, files = {}, links = {}, folders = [], exclude = [] } = layer;
   const prepare = async (path: string) => {

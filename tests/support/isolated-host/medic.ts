@@ -34,7 +34,7 @@ export const runIsolatedCli = (
     reject: false,
   });
 
-/** Like `startServicesMedic`, but Medic, its Temporal server and the CLI all run inside the host. */
+/** Starts Medic and its Temporal server inside the isolated host. CLI commands run there too. */
 export async function startIsolatedMedic(
   host: IsolatedHost,
   folder: string,

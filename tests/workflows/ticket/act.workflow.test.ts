@@ -20,7 +20,7 @@ import { withVirtualTicket } from '../virtual-ticket.js';
 
 const temporal = withTemporal();
 
-/** Wraps the mock policy decision to return one step per draft, and records the targets in `evaluatedTargets`. */
+/** Makes the mock policy check return a step for each proposed step. Records the targets in `evaluatedTargets`. */
 const withStepPerDraft =
   (originalJudge: AllActivities['judge'], evaluatedTargets: string[][]): AllActivities['judge'] =>
   async (input) => {

@@ -26,7 +26,7 @@ interface PlanHarness {
 }
 
 /**
- * Sets up a subject whose mock model proposes a three-step plan for one node. `first` lists extra responses that the
+ * Sets up a toy service and a mock model that proposes a three-step plan for one node. `first` lists responses that the
  * model gives, one per call, before it proposes the plan.
  */
 async function withPlan(work: (harness: PlanHarness) => Promise<void>, first: NextStep[] = []) {

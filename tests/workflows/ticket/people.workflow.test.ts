@@ -61,7 +61,7 @@ const abortTicket = async (ticket: TicketHandle) => {
   return ticket.result();
 };
 
-/** Mocks a policy engine that forbids any step on tikv-3 and records the drafts that it evaluates. */
+/** Mocks a policy engine that forbids any step on tikv-3 and records the proposed steps that it evaluates. */
 function createApprovalActivities(counts: ActivityCalls): AllActivities & { judgedDrafts: (readonly StepDraft[])[] } {
   const activities = createMockActivities(counts, { ruling: 'needs-approval' });
   const evaluatedDrafts: (readonly StepDraft[])[] = [];

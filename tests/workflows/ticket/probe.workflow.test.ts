@@ -39,7 +39,7 @@ const buildDraft = (...paths: string[]): ProposalDraft => ({
   })),
 });
 
-/** Builds a ticket whose mock model proposes the drafts in order, and then escalates. */
+/** Builds a ticket whose mock model proposes each repair in `drafts` in turn, and then escalates. */
 function createScenario(
   drafts: readonly ProposalDraft[],
   { before, gone, ruling }: { before: Verdict; gone: Verdict; ruling?: 'needs-approval' },

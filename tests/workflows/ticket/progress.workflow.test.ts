@@ -85,8 +85,8 @@ describe('a ticket that makes no progress', () => {
     const activities = createMockActivities(createActivityCalls());
     repeatStepsForever(activities, [PROPOSE_STEP]);
     const { now } = await runUntilEscalated(activities);
-    // In the first investigation round, the proposal cites an evidence ID that does not exist yet. In later rounds,
-    // that ID refers to a cluster state, so the proposal is still unsupported.
+    // The proposal is rejected in every round. At first, the evidence ID that it cites does not exist. Later, that ID
+    // belongs to a snapshot of the cluster state rather than a query result.
     expect(now.spent).toMatchObject({ turns: 8, acts: 0 });
     expect(now.brief).toContain('the same proposal, rejected for the same reason: start the store tikv-2');
   });

@@ -21,7 +21,7 @@ const temporal = withTemporal();
 const shellCall = (command: string): Call => ({ kind: 'shell', host: 'lab', command });
 const INSPECT = shellCall('labctl inspect tikv-2');
 
-/** Sets the subject's initial queries for each turn number. */
+/** Sets the queries that run automatically at the start of each investigation round. */
 function setInitialQueries(activities: AllActivities, calls: (turn: number) => readonly Call[]): void {
   const { lookAtPicture } = activities;
   let turn = 0;

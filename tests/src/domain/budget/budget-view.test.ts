@@ -9,7 +9,7 @@ import { ticketId } from '../../../../src/domain/ids.js';
 const USD = 1_000_000;
 const CEILINGS: Ceilings = { monthUsd: 10, agents: { triage: 8 }, ticketUsd: 9, warnAt: 0.8 };
 
-/** Builds a ledger from calls in chronological order, each settled immediately. */
+/** Builds a spending ledger from model calls in chronological order. Each call is charged in full at once. */
 const buildLedger = (
   calls: readonly { at: string; usd: number; ticket?: number; agent?: string }[],
   from = EMPTY_LEDGER,

@@ -33,7 +33,7 @@ const released = (id: string): Settlement => ({ id, outcome: { kind: 'released',
 const unknown = (id: string): Settlement => ({ id, outcome: { kind: 'unknown', why: 'timeout' } });
 const later = (ms: number, from: Instant = NOW): Instant => instant(Date.parse(from) + ms);
 
-/** Wraps a ledger and records the notices that it emits. */
+/** Wraps a spending ledger and collects its budget notifications in `notices`. */
 function createTestLedger(start: Ledger = EMPTY_LEDGER) {
   const notices: string[] = [];
   let ledger = start;

@@ -27,7 +27,7 @@ describe('the text of approval facts', () => {
   });
 });
 
-/** Computes the hash of the approval facts in the same way as activities/evaluate-proposal.ts. */
+/** Computes the hash that an approval refers to, in the same way as activities/evaluate-proposal.ts. */
 function computeCardHash({ status, board, evidence }: CardView): string {
   const { ticket: id, severity, symptom, pending } = status;
   const approvalFacts = withCardHash(

@@ -16,7 +16,7 @@ function which(name: string): Promise<string> {
   });
 }
 
-/** Runs a script the way the local host does. Its output stays open until its last background process exits. */
+/** Runs a script as Medic runs local commands. Waits for stdout to close, so background processes finish too. */
 export function runInBash(script: string, { bin, log, cwd }: { bin: string; log: string; cwd: string }): Promise<void> {
   return new Promise((resolve) => {
     const child = spawn('/bin/bash', ['--noprofile', '--norc', '-c', script], {

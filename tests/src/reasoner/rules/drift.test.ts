@@ -24,8 +24,8 @@ describe('a process that exits without a message', () => {
   });
 
   /**
-   * Returns the reasoner's next step after it has run the `diff` tool on lamp-1 `count` times. Each result shows that
-   * `lines` were added to the configuration file, and reports `exit` as a fatal error.
+   * Returns the step that the rules choose after running the `diff` tool on lamp-1 `count` times. Each result shows
+   * that `lines` were added to the configuration file, and reports `exit` as a fatal error.
    */
   async function decide(count: number, lines: string[], exit = 'exited with status 1, result exit-code', rest = {}) {
     const comparison = comparisonWith({
@@ -78,7 +78,7 @@ describe("a running node that another node's host cuts off", () => {
     nodes: () => [{ name: 'lamp-2' }, { name: 'lamp-1' }],
   });
 
-  /** Decides the next step after the given nodes were compared, each with its own differences. */
+  /** Returns the next step and the likeliest cause, given the changes that the `diff` tool found on each node. */
   async function decide(compared: Record<string, unknown[]>) {
     const nodes = Object.keys(compared);
     const evidence = nodes.map((node, at) => buildQueryEvidence(at + 2, buildDiffCall(node), { exit: 200 }));

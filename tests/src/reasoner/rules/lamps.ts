@@ -8,7 +8,7 @@ import { createRulesReasoner, type RuleSet } from '../../../../src/reasoner/rule
 import type { Assessment, CandidateCause, DiagnosisRule } from '../../../../src/subject/diagnosis-rule.js';
 import { firstAttempt } from '../../../support/first-attempt.js';
 
-/** A toy subject with two lamps, which shows that the engine does not depend on TiKV. */
+/** State of a toy service with two lamps, used to show that the rules engine does not depend on TiKV. */
 export interface Lamps {
   readonly lit: 'all' | 'some' | 'cannot see';
 }

@@ -2,7 +2,7 @@ import { observeHostStates } from '../../../../subjects/shared/host-diagnostics/
 import { listConnections } from '../../../../subjects/tikv/open/cluster.js';
 import { PORT } from '../../../support/namespaces.js';
 
-/** Runs Medic's own host query against hosts in network namespaces. Each host has one store, named like the host. */
+/** Collects host diagnostics from hosts in network namespaces. Each host has one store with the host's name. */
 export function observe(network) {
   const services = network.names.map((name) => ({ node: name, host: name, name: 'tikv-20160', sudo: false }));
   const stores = network.names.map((name) => ({

@@ -26,8 +26,8 @@ describeNamespaces('real firewalls and shapers', () => {
   beforeEach(() => network.reset());
 
   /**
-   * Runs the rule-based diagnosis of kv-1, with a competing candidate cause whose status is `supported`. `roundTripMs`
-   * overrides the round-trip time that the kernel of kv-1 measured.
+   * Runs the rule-based diagnosis of kv-1, with `cpu-starved` as a competing cause that also fits the evidence.
+   * `roundTripMs` overrides the round-trip time that the kernel of kv-1 measured.
    */
   async function diagnose(roundTripMs = 0.1) {
     const hosts = await observe(network);
@@ -56,10 +56,7 @@ describeNamespaces('real firewalls and shapers', () => {
   });
   const rules = { commandClassifiers, httpClassifiers, self: EMPTY_SELF_SCOPE, endpoints: {} };
 
-  /**
-   * Runs a plan's steps in order, checks that policy recognizes each command, and returns a function that rolls it
-   * back.
-   */
+  /** Runs a repair's steps, asserting that each is classified as reversible. Returns a rollback function. */
   function repair({ clusterState }, { cure }) {
     const steps = cure.steps.map(({ action: name, target }) => {
       const action = ACTIONS.find((one) => one.name === name);

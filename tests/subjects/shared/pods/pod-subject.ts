@@ -28,7 +28,7 @@ export function createDeps(now = () => NOW_MS): OpenDeps {
   };
 }
 
-/** Opens a `service` subject that runs in `statefulset/web`, and takes a first sample. */
+/** Sets up monitoring of a service that runs in `statefulset/web`, and reads its state once. */
 export async function openWeb(
   cluster: MockCluster,
   { minUp, deps = createDeps() }: { minUp?: number; deps?: OpenDeps } = {},
@@ -69,7 +69,7 @@ export async function diagnose(open: OpenSubject, cluster: MockCluster) {
     .sort((a, b) => b.confidence - a.confidence);
 }
 
-/** Makes the policy decision on an action, or on a free-form call. */
+/** Returns the policy decision for `proposed`: the name of a built-in action, or a raw command or API request. */
 export async function decide(open: OpenSubject, target: string, proposed: string | Call) {
   const { subject } = open;
   const state = await open.observer.observe('placement');

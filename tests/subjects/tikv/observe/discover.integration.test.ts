@@ -135,7 +135,7 @@ describe('the PD endpoints', () => {
 const INVENTORY = buildInventoryFromState();
 const KNOWN_CLUSTER: KnownCluster = { clusterId: '1', inventory: INVENTORY };
 
-/** Builds an observer over cluster states set by the test. `discoveries` lists the results of the next discoveries. */
+/** Builds an observer of a mock cluster. Each attempt to discover its nodes gets the next entry in `discoveries`. */
 function createTestObserver(first: KnownCluster, discoveries: Reading<DiscoveredCluster>[]) {
   let now = 0;
   let state = healthy();

@@ -3,7 +3,7 @@ import type { HttpCall } from '../../../../src/domain/diagnosis/query.js';
 import { createTidbServers } from '../../../../subjects/tikv/observe/tidb-servers.js';
 import { refusingServer, serveHttp } from '../../../support/http-server.js';
 
-/** Creates a handler whose PD lists the status addresses in `world.registered`. */
+/** Sets up TiDB server discovery against a mock PD, which lists the servers in `world.registered`. */
 function start(configured?: string[]) {
   const world = { registered: [] as string[], hasGateway: true, nowMs: 0, calls: [] as HttpCall[] };
   const toEntry = (address: string, index: number) => ({
