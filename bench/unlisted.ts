@@ -1,9 +1,10 @@
 import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { loadavg, tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { parseArgs } from 'node:util';
 import type { RunningDemo } from '../app/cli/demo-machines.js';
 import { getMeasuredCommit } from '../app/eval/commit.js';
+import { identifyBinaries } from '../app/eval/provenance.js';
 import { resolveNamedPrograms } from '../lab/machines/programs.js';
 import { NODES, startCluster, stopCluster, waitUntilReady } from './unlisted/cluster.js';
 import { readFaults, type UnlistedFault } from './unlisted/faults.js';
@@ -38,8 +39,19 @@ const folder = mkdtempSync(join(tmpdir(), 'medic-unlisted-'));
 console.error(`tickets are kept in ${folder}`);
 
 const ranOn = { pd: programs.pdServer ? 'real' : 'simulated', tikv: programs.tikvServer ? 'real' : 'simulated' };
-const header = { commit: getMeasuredCommit(), reasoner: reasoner.kind, ranOn, parallel: Number(values.parallel) };
-const trials: (TrialResult | { readonly fault: string; readonly invalid: string })[] = [];
+const binaries = await identifyBinaries({
+  ...(programs.pdServer && { 'pd-server': programs.pdServer }),
+  ...(programs.tikvServer && { 'tikv-server': programs.tikvServer }),
+});
+const header = {
+  commit: getMeasuredCommit(),
+  reasoner: reasoner.kind,
+  ranOn,
+  binaries,
+  parallel: Number(values.parallel),
+};
+type Outcome = TrialResult | { readonly fault: string; readonly invalid: string };
+const trials: (Outcome & { readonly load1?: number })[] = [];
 // Faults that leave the cluster broken go last.
 const queue = faults.toSorted((a, b) => Number(a.expect === 'leave') - Number(b.expect === 'leave'));
 await Promise.all(Array.from({ length: header.parallel }, runClusters));
@@ -76,7 +88,8 @@ function takeFault(role: UnlistedFault['role'], isLast: boolean): UnlistedFault 
   return at < 0 ? undefined : queue.splice(at, 1)[0];
 }
 
-function record(trial: (typeof trials)[number]): void {
+function record(outcome: Outcome): void {
+  const trial = { ...outcome, load1: loadavg()[0] };
   trials.push(trial);
   console.log(JSON.stringify(trial));
   if (!values.out) return;
