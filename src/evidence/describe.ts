@@ -28,7 +28,7 @@ export interface Observation {
    * response.
    */
   readonly excerpt?: string;
-  /** Link to where a user can see the same data. */
+  /** URL at which a person can view this query's result. */
   readonly seenAt?: string;
   readonly failure?: string;
 }

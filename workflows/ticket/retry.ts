@@ -50,7 +50,7 @@ export function applyRetry(run: TicketRun, allowance: Limits): void {
   if (!retryRequest) return;
   const { by, note } = retryRequest;
   if (pending?.ran && isPartiallyApplied(run, pending.ran)) {
-    const reason = `${by} sent a retry after ${pending.ran} of the plan's steps had run`;
+    const reason = `${by} requested a retry after ${pending.ran} of the plan's steps had run`;
     dropProposal(run, { end: 'not-run', note: reason });
     return run.transition('interrupted', reason);
   }

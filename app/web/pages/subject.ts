@@ -51,7 +51,7 @@ function renderFreeze({ name, frozen }: Subject, viewer: Viewer): Html {
     return renderTextAction({
       api: `${path}/freeze`,
       name: 'Freeze',
-      label: 'Reason. A freeze blocks all actions, but Medic still opens tickets.',
+      label: 'Reason for the freeze (all actions are blocked, but Medic still opens tickets)',
       field: 'reason',
     });
   const fields = html`${viewer.hasPeople && html`<input type="hidden" name="frozenAt" value="${frozen.at}">`}`;

@@ -7,7 +7,7 @@ export interface MinimiseResult<T> {
 export interface MinimiseOptions<T> {
   /** The failing input. */
   items: readonly T[];
-  /** Checks whether a subset fails in the same way. */
+  /** Checks whether a subset fails in the same way as the full sequence. */
   fails: (items: T[]) => boolean;
   /** Maximum number of calls to `fails`. The search then returns its best result so far. */
   maxRuns: number;

@@ -27,6 +27,6 @@ export interface ObjectiveMeasurement {
   readonly answer?: string;
   /** The reason that there was no response. */
   readonly failure?: string;
-  /** Link to view the same data. */
+  /** URL at which a person can view this query's result. */
   readonly seenAt?: string;
 }

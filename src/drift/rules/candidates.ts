@@ -81,7 +81,7 @@ function describeRisk(changes: readonly Change[]): string {
   if (changes.some((change) => change.kind === 'control-unit' && change.operation === 'stop'))
     return 'this plan stops another systemd unit, so check with the owner of that unit first';
   if (changes.some((change) => change.kind === 'control-unit' && change.unit !== undefined))
-    return 'this plan restarts another systemd unit, and the content of the deleted file cannot be recovered afterwards';
+    return 'this plan restarts another systemd unit that still has a deleted file open; after the restart, that file can no longer be recovered';
   const opensFirewall = changes.some((change) => change.kind === 'network' && change.table.endsWith('tables'));
   const exposure = opensFirewall ? ', and reverting it also lets other blocked traffic through' : '';
   return `the change may have been deliberate${exposure}; every step records the prior state and can be rolled back`;
