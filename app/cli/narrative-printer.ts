@@ -32,6 +32,7 @@ export function createNarrativePrinter(
   screen: Screen,
   { start, depth, showsTurns, answerable }: NarrativePrinterOptions,
 ): NarrativePrinter {
+  const events: TimelineEvent[] = [];
   let began = start;
   let row = { inRow: -1, needed: 0 };
 
@@ -59,6 +60,7 @@ export function createNarrativePrinter(
 
   return {
     print(event) {
+      events.push(event);
       began ??= event.at;
       const right = screen.isTty ? formatTimeSinceStart(event.at, began) : '';
       if (showsTurns && event.type === 'turn')
@@ -71,7 +73,11 @@ export function createNarrativePrinter(
       printNarrativeEvent(event, right);
       const phase = PHASE_BY_EVENT[event.type];
       if (answerable && phase && screen.isTty)
-        printSection(screen, 'you can', formatTicketCommands({ id: answerable.id, phase }, answerable.home));
+        printSection(
+          screen,
+          'you can',
+          formatTicketCommands({ id: answerable.id, phase, trail: { events } }, answerable.home),
+        );
     },
   };
 }

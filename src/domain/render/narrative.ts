@@ -156,7 +156,7 @@ function describeEventData(event: TimelineEventData): PartialParagraph {
     case 'settled':
       return {
         tag: 'settled',
-        lines: [`${event.reason}; the change is ${event.done ? 'in effect' : 'not in effect'}`],
+        lines: [`${event.reason}; the step ${event.done ? 'counts' : 'does not count'} as done`],
         details: [`journal ${event.journal}`],
       };
     case 'sampled':

@@ -1,5 +1,7 @@
 import { isClosed } from '../ticket/phases.js';
+import { listCurrentProposals } from '../ticket/retry.js';
 import type { Ticket } from '../ticket/ticket.js';
+import type { Timeline } from '../ticket/timeline.js';
 
 /** A command, as typed after `medic`, and its purpose. */
 export interface NextCommand {
@@ -9,26 +11,53 @@ export interface NextCommand {
 
 export const formatRetryPrompt = (id: Ticket['id']): string => `Fixed it yourself? ./medic retry ${id}`;
 
+/**
+ * Recommends a retry if Medic's last plan was rolled back because one of its steps was interrupted. That rollback does
+ * not show that the plan was wrong. Returns `null` in every other case.
+ */
+export function describeInterruptedPlan(ticket: Ticket): string | null {
+  const { id, trail, taken, violations } = ticket;
+  const plan = listCurrentProposals(ticket).at(-1);
+  if (taken || violations.length === 0 || plan?.end !== 'undone' || plan.by !== undefined) return null;
+  const action = trail.events.findLast((event) => event.type === 'acted');
+  if (action?.outcome !== 'unknown' || action.proposal !== plan.number) return null;
+  const settled = trail.events.find(({ type, seq }) => type === 'settled' && seq > action.seq);
+  if (settled?.type !== 'settled' || settled.done) return null;
+  return `Step ${action.step} of plan #${plan.number} was interrupted, so Medic rolled back the earlier steps. To have Medic propose the repair again, run ./medic retry ${id}`;
+}
+
+interface TicketState extends Pick<Ticket, 'id' | 'phase' | 'taken' | 'errand'> {
+  readonly trail: Pick<Timeline, 'events'>;
+}
+
+/**
+ * Checks whether a hint is worth suggesting. The built-in rules cannot interpret one. After a fallback to the rules, a
+ * model may still read it. An agent run accepts no retry, so only a hint resumes it.
+ */
+export function canHintHelp({ trail, errand }: TicketState): boolean {
+  const diagnoses = trail.events.filter((event) => event.type === 'thought');
+  if (errand || diagnoses.length === 0) return true;
+  return diagnoses.some(({ reasoner, isFallback }) => reasoner !== 'rules' || isFallback);
+}
+
 /** Returns the commands that currently apply to a ticket, most likely first. */
-export function listNextCommands({
-  id,
-  phase,
-  taken,
-  errand,
-}: Pick<Ticket, 'id' | 'phase' | 'taken' | 'errand'>): readonly NextCommand[] {
+export function listNextCommands(ticket: TicketState): readonly NextCommand[] {
+  const { id, phase, taken, errand } = ticket;
   const timeline = { args: `timeline ${id}`, what: 'show the full history' };
-  const hint = { args: `hint ${id} TEXT`, what: 'add what you know, and let Medic continue' };
+  const hint = canHintHelp(ticket)
+    ? [{ args: `hint ${id} TEXT`, what: 'add what you know, and let Medic continue' }]
+    : [];
   const retry = errand
     ? []
     : [{ args: `retry ${id}`, what: 'say that you fixed or changed something; Medic investigates again' }];
   const plan = errand ? [] : [{ args: `amend ${id} --file PLAN --reason TEXT`, what: 'submit your own plan' }];
   const close = { args: `close ${id} --reason TEXT`, what: 'close the ticket' };
   if (isClosed(phase)) return [timeline];
-  if (taken) return [...retry, hint, close, timeline];
+  if (taken) return [...retry, ...hint, close, timeline];
   if (phase === 'escalated')
     return [
       ...retry,
-      hint,
+      ...hint,
       ...plan,
       { args: `take ${id} --reason TEXT`, what: 'take over the ticket; Medic keeps monitoring' },
       close,
@@ -40,5 +69,5 @@ export function listNextCommands({
       { args: `approve ${id} --reason TEXT`, what: 'run the plan' },
       { args: `deny ${id} --reason TEXT`, what: 'reject the plan; Medic tries another' },
     ];
-  return [{ args: `watch ${id}`, what: "follow the ticket's progress" }, hint];
+  return [{ args: `watch ${id}`, what: "follow the ticket's progress" }, ...hint];
 }

@@ -19,7 +19,7 @@ import type { Section } from './card.js';
 import { formatUtcTime } from './format-time.js';
 import { capitalise, dots, formatCountWithNoun, formatTicketUsage } from './format-values.js';
 import { formatEvidenceLine } from './narrative.js';
-import { formatRetryPrompt } from './next-commands.js';
+import { canHintHelp, describeInterruptedPlan, formatRetryPrompt } from './next-commands.js';
 import { describeRollback, formatAuthor, formatPolicyDecision } from './proposal-lines.js';
 import { listSymptoms, withAge } from './symptom-lines.js';
 
@@ -219,9 +219,12 @@ function describeNextAction(ticket: Ticket): string {
   if (taken)
     return `Medic keeps monitoring but takes no action until the service recovers or ${taken.by} hands the ticket back. ${retry}`;
   if (violations.length === 0) return `The failing checks have recovered. ${retry}`;
+  const interruption = describeInterruptedPlan(ticket);
+  if (interruption) return interruption;
   if (isAboutRisk(violations))
     return `Fix the risk. If you accept the risk, close the ticket: Medic then opens a new ticket only if the check passes and later fails again. ${retry}`;
-  if (listAdvice(ticket).length > 0) return `Follow the advice, or give Medic a hint. ${retry}`;
+  if (listAdvice(ticket).length > 0)
+    return `Follow the advice${canHintHelp(ticket) ? ', or give Medic a hint' : ''}. ${retry}`;
   const target = getTicketTarget(ticket);
   const place = target === null || target === CLUSTER ? ticket.subject : target;
   return `Check the logs of ${place}, and any changes to it, from just before the first symptom. ${retry}`;

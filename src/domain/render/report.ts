@@ -7,7 +7,7 @@ import type { Section } from './card.js';
 import { formatMsAsSeconds } from './format-values.js';
 import { formatHypotheses } from './hypothesis-lines.js';
 import { formatEvidenceLine, renderTimelineEvent } from './narrative.js';
-import { formatRetryPrompt, listNextCommands } from './next-commands.js';
+import { describeInterruptedPlan, formatRetryPrompt, listNextCommands } from './next-commands.js';
 import { buildOverview, formatSectionsAsText } from './overview.js';
 
 /**
@@ -23,7 +23,7 @@ export function renderHandoffSummary(ticket: Ticket, reason: string): string {
     '',
     ...formatSectionsAsText([
       ...buildOverview(ticket).filter(([name]) => name !== 'Next'),
-      ['Next', ticket.errand ? [] : [formatRetryPrompt(ticket.id)]],
+      ['Next', ticket.errand ? [] : [describeInterruptedPlan(ticket) ?? formatRetryPrompt(ticket.id)]],
       ['Left', [formatRemainingLimits(ticket)]],
       ['Commands', nextCommands],
     ]),

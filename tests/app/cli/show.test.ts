@@ -116,14 +116,28 @@ describe('medic show', () => {
     expect(lines[0]).toContain('NEEDS YOU');
     expect(lines).toContain('Why you   it died three times');
     expect(lines.filter((line) => line.includes('it died three times'))).toHaveLength(1);
-    expect(lines.slice(-6)).toEqual([
+    expect(lines.slice(-5)).toEqual([
       './medic retry tikv/7',
-      './medic hint tikv/7 TEXT',
       './medic amend tikv/7 --file PLAN --reason TEXT',
       './medic take tikv/7 --reason TEXT',
       './medic close tikv/7 --reason TEXT',
       './medic timeline tikv/7',
     ]);
+  });
+
+  it.each([
+    [{ reasoner: 'rules' }, false],
+    [{ reasoner: 'rules', isFallback: true }, true],
+    [{ reasoner: 'claude' }, true],
+  ] as const)('suggests a hint only if a model may read it: %j', (diagnosis, isSuggested) => {
+    const events = OPEN.trail.events.map((event) => (event.type === 'thought' ? { ...event, ...diagnosis } : event));
+    const violations = VIOLATIONS.map((violation) => ({ ...violation, advice: 'Check the disk.' }));
+    const ticket = { ...ESCALATED, violations, trail: { ...OPEN.trail, events } };
+    const text = renderTicketLines(ticket).join('\n');
+    expect(text).toContain('Follow the advice');
+    expect(text.includes('give Medic a hint')).toBe(isSuggested);
+    expect(text.includes('./medic hint tikv/7 TEXT')).toBe(isSuggested);
+    expect(renderHandoffSummary(ticket, 'no fix').includes('hint')).toBe(isSuggested);
   });
 
   it('keeps causes that were not checked apart from those that were ruled out', () => {

@@ -181,6 +181,29 @@ describe('a multi-step plan that made things worse', () => {
     expect(brief).toContain('#1 start the store tikv-2 (process-dead/tikv-2): ran');
   });
 
+  it.each(['yes', 'no'] as const)(
+    'recommends a retry only if an interrupted step caused the rollback (took effect: %s)',
+    async (done) => {
+      const ran: string[] = [];
+      const activities = createPlanActivities([restore(1), none], ran);
+      const { act } = activities;
+      activities.act = async (input) => {
+        if (input.step === 2) throw ApplicationFailure.nonRetryable('the worker was lost');
+        return act(input);
+      };
+      activities.settle = async ({ step }) => ({
+        journal: 'j',
+        entry: 'finished',
+        exit: null,
+        reason: 'checked',
+        done: step === 2 ? done : 'no',
+      });
+      const { brief } = await runToEnd(activities);
+      expect(ran).toEqual(['1.1 do 1', '1.undo back 1']);
+      expect(/Step 2 of plan #1 was interrupted.*medic retry/.test(brief ?? '')).toBe(done === 'no');
+    },
+  );
+
   it('is rolled back before a retry if it stopped part of the way', async () => {
     const ran: string[] = [];
     const activities = createPlanActivities([restore(1), restore(2)], ran);

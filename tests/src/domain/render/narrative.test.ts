@@ -196,7 +196,12 @@ describe('the rendered timeline of a ticket', () => {
     [
       { type: 'settled', journal: 'k', done: true, reason: 'it finished with exit 0' },
       'settled',
-      ['it finished with exit 0; the change is in effect'],
+      ['it finished with exit 0; the step counts as done'],
+    ],
+    [
+      { type: 'settled', journal: 'k', done: false, reason: 'the change is not in effect' },
+      'settled',
+      ['the change is not in effect; the step does not count as done'],
     ],
     [
       { type: 'proof', result: 'unknown', reason: 'PD cannot be read', overMs: 60_000 },
