@@ -20,9 +20,17 @@ interface ValuesOptions extends CheckOptions {
   readonly node?: string;
 }
 
+interface SourceStatus {
+  readonly subject: string;
+  readonly node: string | null;
+  readonly role: string | null;
+  readonly source: string;
+  readonly problem: string | null;
+}
+
 /**
  * Implements `medic check values`. Exits with 4 if no data source can be read, or if reading fails for any source that
- * the team defined or uses in its own checks.
+ * the team defined or uses in its own checks. Other sources that do not apply to the service appear only in the JSON.
  */
 export async function showValues(text: string | undefined, options: ValuesOptions, screen: Screen): Promise<number> {
   const loaded = await loadChosenChecks(options, screen);
@@ -37,12 +45,15 @@ export async function showValues(text: string | undefined, options: ValuesOption
       ...source,
       values: source.values.filter(({ expression }) => normalize(expression).includes(normalize(text ?? ''))),
     }));
-  if (options.json) printJson(screen, 'check-values', sources);
-  for (const { subject, node, role, source, problem, values } of sources) {
-    const where = node === null ? subject : `${subject} ${node} (role ${role})`;
-    if (problem !== null) screen.err(`${where}: cannot read ${source}: ${problem}`);
+  if (options.json)
+    printJson(
+      screen,
+      'check-values',
+      sources.map(({ isUnavailable: _, ...source }) => source),
+    );
+  for (const { source, values, ...place } of sources) {
     if (options.json || values.length === 0) continue;
-    screen.out(screen.paint.bold(`# ${source} of ${where}`));
+    screen.out(screen.paint.bold(`# ${source} of ${formatPlace(place)}`));
     for (const { expression, value } of values) screen.out(`${expression} = ${value}`);
   }
   if (sources.every(({ values }) => values.length === 0))
@@ -50,8 +61,27 @@ export async function showValues(text: string | undefined, options: ValuesOption
   const unread = sources.filter(({ problem }) => problem !== null);
   const needed = new Map(loaded.map(({ name, set }) => [name, listTeamSources(set)]));
   const isNothingRead = unread.length > 0 && unread.length === sources.length;
-  if (isNothingRead || unread.some(({ subject, source }) => needed.get(subject)?.has(source))) return EXIT.connection;
+  const isNeeded = ({ subject, source }: SourceStatus) => isNothingRead || needed.get(subject)?.has(source);
+  printUnreadSources(
+    unread.filter((source) => !source.isUnavailable || isNeeded(source)),
+    screen,
+  );
+  if (unread.some(isNeeded)) return EXIT.connection;
   return listMistakes(loaded).length > 0 ? EXIT.findings : EXIT.ok;
+}
+
+const formatPlace = ({ subject, node, role }: Omit<SourceStatus, 'source'>): string =>
+  node === null ? subject : `${subject} ${node} (role ${role})`;
+
+/** Lists the sources that could not be read. A node's sources share a line if they failed for the same reason. */
+function printUnreadSources(unread: readonly SourceStatus[], screen: Screen): void {
+  if (unread.length === 0) return;
+  const lines = unread.map((one) => {
+    const alike = unread.filter((other) => formatPlace(other) === formatPlace(one) && other.problem === one.problem);
+    return `  ${formatPlace(one)}: cannot read ${alike.map(({ source }) => source).join(', ')}: ${one.problem}`;
+  });
+  screen.err('Values from these data sources may be missing:');
+  for (const line of new Set(lines)) screen.err(line);
 }
 
 /**
@@ -90,10 +120,13 @@ function readValues(subject: SubjectChecks, { home, node: chosen }: ValuesOption
 
 function describeSource(source: string, node: SubjectNode | null, { sampler, redactor }: LiveSubject) {
   const reading = sampler.getRound().getReading(source, node);
-  if (reading.kind !== 'response') return { source, problem: redactor.redact(reading.reason), values: [] };
+  const isUnavailable = reading.kind === 'unavailable';
+  if (reading.kind !== 'response')
+    return { source, isUnavailable, problem: redactor.redact(reading.reason), values: [] };
   const { value, problem } = reading;
   return {
     source,
+    isUnavailable,
     problem: problem === undefined ? null : redactor.redact(problem),
     values: value === undefined ? [] : listValues(source, value, redactor),
   };

@@ -2,6 +2,7 @@ import { delimiter, join, resolve } from 'node:path';
 import { connectLab, getLabPaths } from '../../../lab/labd/client.js';
 import { createStoreClient } from '../../../lab/store/client.js';
 import { regionKey } from '../../../lab/store/layout.js';
+import { NOT_AVAILABLE } from '../../../src/domain/diagnosis/evidence.js';
 import { createLocalHost } from '../../../src/host/local.js';
 import type { NodeDescription } from '../../../src/subject/capabilities/node-descriptions.js';
 import type { OpenDeps, OpenSubject } from '../../../src/subject/type.js';
@@ -23,6 +24,7 @@ import { getLabControl } from '../../lab-control.js';
 /** Number of regions in the lab's initial layout. The probe has one key in each. */
 const REGION_COUNT = 24;
 const PROBE_ATTEMPT_MS = 500;
+const NO_TIDB = { status: null, body: '', node: null, failure: `${NOT_AVAILABLE}the lab has no TiDB servers` };
 
 /** Connects Medic to a simulated TiKV cluster and starts sending probe requests to the cluster. */
 export function openLab(
@@ -62,6 +64,7 @@ export function openLab(
     subject: { ...TIKV, describeNodes: (state) => describeLabNodes(state, { dir: resolve(dir), host, inventory }) },
     observer: {
       ...observer,
+      http: async (call, signal) => (call.api === 'tidb' ? NO_TIDB : observer.http(call, signal)),
       close: async () => {
         await probe.close();
         client.close();
