@@ -136,7 +136,18 @@ function selectEvidence(ticket: Ticket): readonly Evidence[] {
 /** Lists the refuted causes in one line, each with the evidence against it. */
 function formatRefutedCauses({ board }: Ticket): readonly string[] {
   const refuted = board.filter(({ status }) => status === 'refuted');
-  return listCauses(refuted, board, ({ against }) => against.join(' '));
+  return listCauses(refuted, board, (h) =>
+    [h.against.join(' '), explainRefutedExit(h, board)].filter(Boolean).join('; '),
+  );
+}
+
+/** Explains `process-dead` if a crash loop ruled it out. The name alone would suggest that the process is running. */
+function explainRefutedExit({ cause }: Hypothesis, board: readonly Hypothesis[]): string {
+  const isCrashLoop = (h: Hypothesis) =>
+    h.status === 'supported' && h.cause.class === 'crash-loop' && h.cause.target === cause.target;
+  return cause.class === 'process-dead' && board.some(isCrashLoop)
+    ? 'the process did die, but a restart alone will not help'
+    : '';
 }
 
 /** Lists the possible causes that have no evidence for or against them, and why. Omits the most likely cause. */

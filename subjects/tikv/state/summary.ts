@@ -53,9 +53,20 @@ function describeStoreCounts(state: TikvState): string {
   const up = stores.filter((store) => getStoreState(state, store) === 'Up');
   // Point out stores that are Up in PD but unhealthy, because PD reports a dead store as Up until its heartbeat is
   // overdue.
-  const doubted = up.filter((store) => !isStoreHealthy(state, store)).map(({ name }) => name);
-  const doubt = doubted.length > 0 ? ` (${doubted.join(', ')} Up only according to PD)` : '';
-  return `${up.length} of ${stores.length} stores Up${doubt}${unknown > 0 ? `, ${unknown} unknown` : ''}`;
+  const doubted = up.filter((store) => !isStoreHealthy(state, store));
+  const counts = `${up.length} of ${stores.length} stores Up${unknown > 0 ? `, ${unknown} unknown` : ''}`;
+  if (doubted.length === 0) return counts;
+  const problems = [...new Set(doubted.map(describeStoreProblem))].map((problem) => {
+    const names = doubted.filter((store) => describeStoreProblem(store) === problem).map(({ name }) => name);
+    return `${names.join(', ')} ${names.length === 1 ? 'is' : 'are'} ${problem}`;
+  });
+  return `${problems.join('; ')} (PD still reports ${counts})`;
+}
+
+function describeStoreProblem({ reach, witness }: Store): string {
+  if (reach.known && !isResponding(reach.value))
+    return reach.value.kind === 'answers' ? 'returning errors' : 'not responding';
+  return witness.known && witness.value.state !== 'running' ? 'not running' : 'not confirmed healthy';
 }
 
 function describePdStatus(state: TikvState): string {

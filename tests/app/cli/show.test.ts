@@ -62,6 +62,17 @@ function renderTicketLines(
 }
 
 describe('medic show', () => {
+  it.each([
+    ['crash-loop', 'process-dead (e2; the process did die, but a restart alone will not help)'],
+    ['process-frozen', 'process-dead (e2)'],
+  ])('explains a ruled-out process-dead only for a crash loop: %s', (leading, expected) => {
+    const board = HYPOTHESES.settled.map((h) => ({
+      ...h,
+      cause: { ...h.cause, class: (h.status === 'refuted' ? 'process-dead' : leading) as typeof h.cause.class },
+    }));
+    expect(renderTicketLines({ ...OPEN, board })).toContain(`Ruled out ${expected}`);
+  });
+
   it('prints the violation, the cause, the verification and where to find more detail', () => {
     expect(renderTicketLines(KILLED, { home: '/x' })).toEqual([
       'tikv/7  RESOLVED   high   opened 2 min ago',

@@ -189,8 +189,13 @@ describe('the summary', () => {
   });
 
   it('flags a store that PD reports as Up but that is not running', () => {
-    expect(TIKV.summary(justKilled())[0]).toBe('4 of 4 stores Up (tikv-2 Up only according to PD), PD ok');
+    expect(TIKV.summary(justKilled())[0]).toBe('tikv-2 is not responding (PD still reports 4 of 4 stores Up), PD ok');
     expect(TIKV.summary(healthy())[0]).toBe('4 of 4 stores Up, PD ok');
+  });
+
+  it('does not call a store unresponsive if only its host could not be read', () => {
+    const state = withStore(healthy(), 'tikv-2', { witness: NO_RESPONSE });
+    expect(TIKV.summary(state)[0]).toContain('tikv-2 is not confirmed healthy');
   });
 
   it('says what is unknown, and why', () => {
