@@ -81,6 +81,6 @@ function describeScheduledEvent(moment: ScheduledWaitEvent): string {
     case 'tell':
       return `${moment.who.join(' and ')} notified`;
     case 'expire':
-      return 'the proposal expires and the reasoner resumes investigating';
+      return 'the proposal expires and Medic resumes investigating';
   }
 }

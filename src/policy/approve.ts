@@ -36,7 +36,7 @@ export function decideApproval(input: ApprovalInput): PolicyDecision {
       'MEDIC_POLICY_SCOPE',
     );
   }
-  if (autonomy !== 'playbooks') return requireApproval('every action on this subject needs approval');
+  if (autonomy !== 'playbooks') return requireApproval('every action on this service needs approval');
   if (!preApproval)
     return requireApproval(`policy ${policy.environment} does not pre-approve ${name} for ${input.scope.agent}`);
   if (playbook && !(preApproval.sha256 && playbook.startsWith(preApproval.sha256))) {

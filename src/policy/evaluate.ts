@@ -123,7 +123,10 @@ function evaluateChangePolicy(input: StepPolicyInput, change: PreparedChange): S
   const ruling: PolicyDecision = (refusal && createDecision('forbidden', refusal.code, refusal.reason)) ??
     checkPhase(input) ??
     (isDisruptive ? checkStepQuorum({ ...UNKNOWN_MUTATION, influence }, influence, input) : null) ??
-    checkBlastRadius(influence, input) ?? { kind: 'needs-approval', reason: 'a typed change always needs approval' };
+    checkBlastRadius(influence, input) ?? {
+      kind: 'needs-approval',
+      reason: 'a direct change to a host or service always needs approval',
+    };
   return {
     ruling: applyObserveOnly(ruling, input),
     basis: buildChangeFacts({ ...input, influence }),

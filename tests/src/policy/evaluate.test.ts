@@ -109,7 +109,7 @@ describe('the policy decision on a step', () => {
     });
     expect(getDecision({ autonomy: 'ask' })).toEqual({
       kind: 'needs-approval',
-      reason: 'every action on this subject needs approval',
+      reason: 'every action on this service needs approval',
     });
     expect(getDecision({ step: { ...START, action: null } }).kind).toBe('needs-approval');
   });
