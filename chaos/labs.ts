@@ -46,3 +46,6 @@ export async function detectLabType(dir: string): Promise<LabSubjectType> {
 
 /** Returns the lab in a folder, whatever its type. Throws like {@link detectLabType}. */
 export const connectToLab = async (dir: string): Promise<Lab> => (await (await detectLabType(dir)).lab()).connect(dir);
+
+/** Returns the type and profile of the lab that `medic lab up` is running in a folder, or `null` if there is none. */
+export const findStandaloneLab = async (dir: string) => (await import('../lab/labd/launch.js')).findStandaloneLab(dir);

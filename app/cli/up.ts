@@ -1,4 +1,5 @@
-import { getLabType } from '../../chaos/labs.js';
+import { findStandaloneLab, getLabType } from '../../chaos/labs.js';
+import { MedicError } from '../../src/domain/errors.js';
 import type { ProfileName } from '../../src/domain/profile.js';
 import { formatMsAsSeconds } from '../../src/domain/render/format-values.js';
 import { loadMedicConfig, loadWebConfig } from '../config/medic.js';
@@ -10,6 +11,7 @@ import { resolveValidatedConfig } from './config-file.js';
 import { createLinePrinter, printHeading } from './demo-lines.js';
 import { runFleet } from './fleet.js';
 import { formatCliCommand } from './format-command.js';
+import { standaloneLabDir } from './lab-dir.js';
 import { printOpenedTickets } from './opened-tickets.js';
 import { describeReasoner, selectReasoner } from './reasoner.js';
 import type { Screen } from './screen.js';
@@ -32,7 +34,8 @@ export interface UpOptions {
 
 /**
  * Implements `medic up`. Runs Temporal, a worker and the home directory's lab until Ctrl-C. If medic.yaml defines
- * services, they are monitored instead of the lab. Tickets and data from earlier runs carry over.
+ * services, they are monitored instead of the lab. Tickets and data from earlier runs carry over. A lab that
+ * `medic lab up` started is monitored as it is, and keeps running afterwards.
  */
 export async function up(flags: UpOptions, screen: Screen): Promise<number> {
   const printLine = createLinePrinter(screen);
@@ -40,12 +43,22 @@ export async function up(flags: UpOptions, screen: Screen): Promise<number> {
   const configFile = await resolveValidatedConfig(options.config, screen);
   const { subjects, intake } = await loadMedicConfig(configFile);
   if (subjects.length > 0) return runFleet(subjects, { ...options, profile: 'real', configFile, intake }, screen);
-  const { profile, why } = chooseTimingProfile(options);
+  const standalone = await findLabToMonitor(options);
+  const { profile, why } = chooseTimingProfile(standalone ?? options);
   printHeading({ ...options, profile, reasoner: describeReasoner(options, process.env) }, screen);
   if (why) printLine('busy', why);
+  if (standalone)
+    printLine(
+      'lab',
+      `monitoring the lab that is already running; it runs until ${formatCliCommand('lab down', options.home)}`,
+    );
   const began = performance.now();
   let running: RunningMedic | null = null;
-  stopOnSignals(screen, () => running?.stop() ?? null);
+  stopOnSignals(
+    screen,
+    () => running?.stop() ?? null,
+    standalone ? 'Medic has stopped; the lab was left running' : undefined,
+  );
   const type = getLabType(options.type);
   const kind = await type.lab();
   await kind.downloadPrograms?.((what) => printLine('lab', what));
@@ -54,6 +67,7 @@ export async function up(flags: UpOptions, screen: Screen): Promise<number> {
     stage: 'kept',
     profile,
     type,
+    labDir: standalone?.dir,
     shape: { stores: options.stores },
     reasoner: options.reasoner,
     claude: options.claude,
@@ -75,7 +89,29 @@ export async function up(flags: UpOptions, screen: Screen): Promise<number> {
   const next = ['tickets', `chaos inject ${kind.faults[0]?.name}`].map((commandText) =>
     formatCliCommand(commandText, options.home),
   );
-  printLine('next', [...next, 'Ctrl-C stops everything'].join(' · '));
+  printLine(
+    'next',
+    [...next, standalone ? 'Ctrl-C stops Medic, but not the lab' : 'Ctrl-C stops everything'].join(' · '),
+  );
   printOpenedTickets(options.home, screen);
   return new Promise<never>(() => {});
+}
+
+/**
+ * Finds the lab that `medic lab up` is running in the home directory. Its profile applies if the user chose none.
+ *
+ * @throws MedicError `MEDIC_LAB_RUNNING` if the lab's type or profile is not the requested one.
+ */
+async function findLabToMonitor({ home, type, profile, isUsualProfile }: UpOptions) {
+  const dir = standaloneLabDir(home);
+  const lab = await findStandaloneLab(dir);
+  if (!lab) return null;
+  if (lab.subject === type && (isUsualProfile || lab.profile === profile)) return { dir, profile: lab.profile };
+  const flags = `--type ${lab.subject} --profile ${lab.profile}`;
+  const requested = lab.subject === type ? `--profile ${profile}` : `--type ${type}`;
+  throw new MedicError(
+    'MEDIC_LAB_RUNNING',
+    `cannot use ${requested}: a lab is already running in ${dir} with ${flags}`,
+    `Monitor that lab with \`./medic up ${flags}\`, or stop it with \`./medic lab down\`.`,
+  );
 }

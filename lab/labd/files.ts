@@ -25,6 +25,8 @@ export interface LabFile<Shape extends object = LabShape> {
   /** Random token required on every request. Regenerated each time labd starts. */
   readonly token: string;
   readonly labd: ProcessIdentity;
+  /** With `pipe`, labd exits with the process that started it. Files from earlier versions lack this field. */
+  readonly parentLink?: 'pipe' | 'none';
 }
 
 /** Contents of `<lab>/state.json`: each node's process state, by node name. Survives restarts of the lab daemon. */

@@ -29,6 +29,7 @@ export interface LabdConfig<Shape extends object> {
   readonly requestedShape: Partial<Shape>;
   /** The lab's first port. If `undefined`, the next free block of ports is used. */
   readonly basePort: number | undefined;
+  readonly parentLink: 'pipe' | 'none';
 }
 
 /** Time between SIGTERM and SIGKILL at shutdown. labd guarantees that it and all its nodes exit within 2 s. */
@@ -49,7 +50,7 @@ export async function startLabd<Shape extends object, Role extends string>(
   kind: LabKind<Shape, Role>,
   location: LabdConfig<Shape>,
 ): Promise<Labd> {
-  const { dir, profile } = location;
+  const { dir, profile, parentLink } = location;
   const self = getOwnIdentity();
   lockFolder(dir);
   const before = readLabFile(dir);
@@ -63,7 +64,7 @@ export async function startLabd<Shape extends object, Role extends string>(
   let serve: RequestListener = (_, response) => response.writeHead(503).end();
   const server = createServer((request, response) => serve(request, response));
   const basePort = await claimPorts(server, { dir, explicit: location.basePort, kept: before?.basePort });
-  const lab = buildLabFile({ before, subject: kind.subject, profile, shape, basePort, labd: self });
+  const lab = buildLabFile({ before, subject: kind.subject, profile, shape, basePort, labd: self, parentLink });
   const planned = { dir, profile, shape, nodes: kind.plan({ dir, basePort, shape }) };
   kind.prepare?.(planned);
   const guardian = startWatchdog();
@@ -137,7 +138,7 @@ function resolveShape<Shape extends object>(
 function buildLabFile({
   before,
   ...now
-}: Pick<LabFile<object>, 'subject' | 'profile' | 'shape' | 'basePort' | 'labd'> & {
+}: Pick<LabFile<object>, 'subject' | 'profile' | 'shape' | 'basePort' | 'labd' | 'parentLink'> & {
   before?: LabFile<object>;
 }): LabFile<object> {
   return {

@@ -2,7 +2,9 @@ import { resolve } from 'node:path';
 import type { ProfileName } from '../../src/domain/profile.js';
 import { connectLab, type Lab } from './client.js';
 import { type LaunchedDaemon, launchDaemon } from './daemon.js';
+import { type LabFile, readLabFile } from './files.js';
 import type { NodeScripts } from './node-arguments.js';
+import { isAlive } from './process-status.js';
 
 /** Lab launch options. Only `dir` is required. The rest use labd's defaults (`fast`, 3 PDs, 4 stores, 24 regions). */
 export interface LaunchOptions {
@@ -35,6 +37,15 @@ export function launchLab({ parentLink = 'pipe', ...options }: LaunchOptions): L
     parentLink,
     connect: connectLab,
   });
+}
+
+/**
+ * Finds a lab of any type that was launched with `parentLink: 'none'` and is still running. Other labs do not count,
+ * because one whose parent was just killed still responds while it shuts down.
+ */
+export function findStandaloneLab(dir: string): Pick<LabFile, 'subject' | 'profile'> | null {
+  const lab = readLabFile(dir);
+  return lab?.parentLink === 'none' && isAlive(lab.labd) ? { subject: lab.subject, profile: lab.profile } : null;
 }
 
 function buildLabdArguments({

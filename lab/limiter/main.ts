@@ -13,14 +13,16 @@ const { values } = parseArgs({
     detach: { type: 'boolean', default: false },
   },
 });
+const parentLink = values.detach ? 'none' : 'pipe';
 
 await runLabd(() => ({
-  parentLink: values.detach ? 'none' : 'pipe',
+  parentLink,
   start: async () =>
     startLabd(createLimiterLabKind(await resolveRedisProgram()), {
       dir: resolve(values.dir),
       profile: values.profile === 'real' ? 'real' : 'fast',
       requestedShape: {},
       basePort: undefined,
+      parentLink,
     }),
 }));

@@ -231,7 +231,7 @@ export const ERRORS = {
   },
   MEDIC_LAB_IN_USE: {
     what: 'A running Medic instance is monitoring this lab.',
-    next: 'Stop both with `./medic down`, or stop only the lab with `./medic lab down --force`.',
+    next: 'Stop Medic first with `./medic down`, or stop only the lab with `./medic lab down --force`.',
   },
   MEDIC_LAB_NOT_RUNNING: { what: 'No lab is running in this folder.', next: 'Start a lab with `./medic lab up`.' },
   MEDIC_LAB_FAILED: { what: 'The lab operation failed.', next: "Check `logs/labd.stderr` in the lab's folder." },

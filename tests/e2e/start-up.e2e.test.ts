@@ -114,6 +114,22 @@ describe('starting with a broken cluster', () => {
   });
 });
 
+describe('starting after `lab up`', () => {
+  it('monitors the running lab and leaves it running, but refuses another profile or type', async () => {
+    const medic = createMedic({});
+    cleanUps.push(() => medic.run('lab', 'down', '--force'));
+    await medic.run('lab', 'up');
+    expect((await medic.start('up', '--profile', 'real')).result).toBe('MEDIC_LAB_RUNNING');
+    expect((await medic.start('up', '--type', 'rate-limiter')).result).toBe('MEDIC_LAB_RUNNING');
+
+    const started = await medic.start('up');
+    expect(started.result).toBe('up');
+    expect(readInstance({ home: medic.home }).processes).not.toHaveProperty('lab');
+    await started.stop();
+    expect(await medic.run('lab', 'status')).toMatchObject({ exitCode: 0 });
+  });
+});
+
 describe('ports', () => {
   it('differ between two instances that start together, even with every cluster down', async () => {
     const subjects = await getDeadSubjects();

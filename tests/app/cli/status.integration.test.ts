@@ -145,7 +145,7 @@ describe('a running Medic instance', () => {
     expect([refused.code, refused.out]).toEqual([1, []]);
     expect(refused.err.join(' ')).toBe(
       `MEDIC_LAB_IN_USE  Medic in ${home} (pid ${child.pid}) is using this lab; stopping the lab would trigger tickets and repairs. ` +
-        `Stop both with \`./medic down --home ${home}\`, or stop only the lab with \`./medic lab down --force --home ${home}\`.`,
+        `Stop Medic first with \`./medic down --home ${home}\`, or stop only the lab with \`./medic lab down --force --home ${home}\`.`,
     );
     expect(await runCli('lab', 'down', '--force', '--home', home)).toMatchObject({
       code: 0,
