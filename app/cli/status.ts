@@ -122,10 +122,8 @@ async function getLabStatuses(home: string, instance: RunningInstance | null): P
 }
 
 async function getLabStatus(dir: string): Promise<MedicStatus['labs'][number]> {
-  const nodesRequest = pTimeout(
-    connectToLab(dir).then((lab) => lab.ps()),
-    { milliseconds: QUERY_TIMEOUT_MS },
-  );
+  // Connecting only loads the lab's code and files. On a busy machine, that alone can take longer than the timeout.
+  const nodesRequest = connectToLab(dir).then((lab) => pTimeout(lab.ps(), { milliseconds: QUERY_TIMEOUT_MS }));
   const nodes = (await nodesRequest.catch(() => null)) ?? [];
   return { dir, nodes: nodes.length, running: nodes.filter(({ state }) => state === 'running').length };
 }
