@@ -107,9 +107,10 @@ async function runBenchmark(client: Client, { calls, clients }: { calls: number;
   const took: CallLatencies = { reserve: [], settle: [] };
   const began = performance.now();
   await Promise.all(
-    Array.from({ length: clients }, (_, n) =>
-      reserveAndSettle(createBudgetPort(client), { name: `c${clients}.${n}`, calls: calls / clients, took }),
-    ),
+    Array.from({ length: clients }, (_, n) => {
+      const share = Math.floor(calls / clients) + (n < calls % clients ? 1 : 0);
+      return reserveAndSettle(createBudgetPort(client), { name: `c${clients}.${n}`, calls: share, took });
+    }),
   );
   const wallMs = Math.round(performance.now() - began);
   const ledger = await readLedger(client);
