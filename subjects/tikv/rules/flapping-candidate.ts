@@ -64,7 +64,7 @@ const STABLE_LINK_FACTOR = 5;
  * Returns a link on the node's host that dropped so recently that it may drop again. Returns `undefined` if there is
  * none or the host state is unknown.
  */
-const findUnstableLink = (state: TikvState, node: Target): UnstableLink | undefined =>
+export const findUnstableLink = (state: TikvState, node: Target): UnstableLink | undefined =>
   getHostState(state, node)?.links.find((link) => link.steadyS * 1_000 < getStableAfterMs(state, link));
 
 /**

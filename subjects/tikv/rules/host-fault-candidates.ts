@@ -18,7 +18,12 @@ import {
 import { findStore, getTimings, isResponding } from '../state/lookup.js';
 import { getHostState } from '../state/volumes.js';
 import type { TikvState } from '../state.js';
-import { buildLinkFlappingCandidate, findFlappingLink, isPossiblyFlapping } from './flapping-candidate.js';
+import {
+  buildLinkFlappingCandidate,
+  findFlappingLink,
+  findUnstableLink,
+  isPossiblyFlapping,
+} from './flapping-candidate.js';
 
 type TikvCandidate = CandidateCause<TikvState>;
 
@@ -63,9 +68,6 @@ export function withHostFaultCandidates(
   ];
 }
 
-/** Causes whose symptoms resemble those of a flapping link. */
-const FLAPPING_LOOKALIKES: readonly CauseName[] = HOST_FAULT_LOOKALIKES.filter((name) => name !== 'cpu-starved');
-
 /**
  * Wraps a candidate cause so that it is refuted while a network fault on the host of `node` explains the symptoms. If
  * that host's link may be flapping, the cause is neither confirmed nor refuted yet.
@@ -80,9 +82,13 @@ const refuteIfHostFault = (
     const isObstructed = HOST_FAULT_KINDS.some((kind) => listHostFaultsAffecting(facts.state, store, kind).length > 0);
     const found = isObstructed || findFlappingLink(facts.state, node);
     if (assessed.status === 'refuted') return assessed;
-    const isFlappingToo = FLAPPING_LOOKALIKES.some((name) => name === candidate.cause.class);
-    if (!found && isFlappingToo && isPossiblyFlapping(facts.state, node))
-      return open(0.3, `the host of ${node} may have briefly lost its link`);
+    // A store waits for CPU while it catches up after a link drop. The drop must have been observed, because a host that
+    // is starved of CPU can also stop responding.
+    const mayBeLink =
+      candidate.cause.class === 'cpu-starved'
+        ? findUnstableLink(facts.state, node) !== undefined
+        : isPossiblyFlapping(facts.state, node);
+    if (!found && mayBeLink) return open(0.3, `the host of ${node} may have briefly lost its link`);
     if (!found) return assessed;
     const evidenceId = facts.getResponse(hostQuery)?.evidence.id ?? null;
     return refuted(`a network fault on the host of ${node} explains the symptoms`, {

@@ -44,6 +44,14 @@ const withNoResponseFrom = (store: string, hears: RoundTrip['hears']) => ({
 });
 
 describe('host kernel measurements', () => {
+  it.each([
+    [6, 'open'],
+    [200, 'supported'],
+  ])('that show a CPU wait %i s after a link drop leave CPU starvation %s', (steadyS, status) => {
+    const host = { waiting: { 'tikv-20160': 88 }, links: [{ device: 'eth0', losses: 1, everyS: 0, steadyS }] };
+    expect(assessCandidates(withHostStates({ 'tikv-2': host }), [])['cpu-starved/tikv-2']).toMatchObject({ status });
+  });
+
   it('distinguish a CPU-starved store from one with network latency', () => {
     const starved = assessCandidates(withHostStates({ 'tikv-2': { waiting: { 'tikv-20160': 88 } } }), []);
     expect(starved['cpu-starved/tikv-2']).toMatchObject({
