@@ -4,7 +4,7 @@ import { findKnownType } from '../../subjects/registry.js';
 import { getDefaultConfigFile, loadMedicConfig } from '../config/medic.js';
 
 /**
- * Returns a recorded ticket's service type, such as Redis. A type from a user's module is loaded through medic.yaml.
+ * Returns a recorded ticket's service type. A type from a user's module is loaded through medic.yaml.
  * The ticket itself never decides which code runs, because it may have been imported from elsewhere.
  *
  * @throws `MEDIC_CONFIG_MODULE` if medic.yaml does not define the type.
