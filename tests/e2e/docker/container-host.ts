@@ -57,6 +57,16 @@ export function describeContainerHost(getEngine: () => DockerEngine): void {
     );
 
     it(
+      'can be entered by hand with the script that the manual names',
+      async () => {
+        await run('true');
+        const command = ['/var/lib/medic-containers/db/enter', '-c', `iptables-save -c && tail -n 1 ${IN_IMAGE}`];
+        expect((await getEngine().host.run('bash', command)).stdout).toContain('maxclients 100');
+      },
+      TIMEOUT_MS,
+    );
+
+    it(
       "blocks the container's programs, its loader cache, and interpreters",
       async () => {
         expect(await run(`wc -c < /etc/ld.so.cache; ${IN_IMAGE}`)).toMatch(/^0\n.*Permission denied$/);
