@@ -8,15 +8,10 @@ const readCampaign = (name: string) => readExportedCampaign(`bench/results/campa
 
 describe('the committed campaign tables', () => {
   /** `UPDATE_DOCS=1` regenerates the tables. */
-  it.each([
-    ['tikv', async () => renderCampaignTables(await readCampaign('tikv'))],
-    ['rate-limiter', async () => renderCampaignTables(await readCampaign('rate-limiter'))],
-    ['tikv-again', async () => renderCampaignTables(await readCampaign('tikv-again'))],
-    ['real-pd', async () => renderCampaignTables(await readCampaign('real-pd'))],
-  ])('match the measured results for %s', async (name, make) => {
+  it.each(['tikv-real', 'rate-limiter'])('match the measured results for %s', async (name) => {
     const sectionPattern = new RegExp(`(?<=<!-- ${name}: begin -->\\n)[\\s\\S]*(?=<!-- ${name}: end -->)`);
     const page = readFileSync(PAGE, 'utf8');
-    const tables = await make();
+    const tables = renderCampaignTables(await readCampaign(name));
     if (process.env.UPDATE_DOCS) writeFileSync(PAGE, page.replace(sectionPattern, tables));
     else expect(sectionPattern.exec(page)?.[0]).toBe(tables);
   });
