@@ -19,7 +19,8 @@ export function getInvokedCommand({ script, cwd, env }: Invocation): string | nu
   const folder = dirname(script);
   if (folder === cwd) return './medic';
   const isOnPath = (env.PATH ?? '').split(delimiter).some((entry) => resolve(cwd, entry) === folder);
-  if (!isOnPath) return quoteIfNeeded(script);
+  // After `npx --package FILE`, a plain `npx medic` would download an unrelated package from the registry.
+  if (!isOnPath || folder.includes(`${sep}_npx${sep}`)) return quoteIfNeeded(script);
   return env.npm_command === 'exec' ? 'npx medic' : 'medic';
 }
 
