@@ -47,7 +47,11 @@ function checkVerifiable({ cause, probe }: ProposalDraft, causes: readonly strin
   if (causes.length === 0 || causes.includes(cause.class)) return [];
   if (!isCauseClassName(cause.class))
     return [`a cause class must be kebab-case and have at most ${MAX_CAUSE_CLASS_LENGTH} characters`];
-  return probe ? [] : [`Medic has no check of its own for the cause ${cause.class}, so the proposal needs a probe`];
+  return probe
+    ? []
+    : [
+        `Medic has no built-in check for the cause ${cause.class}, so the proposal needs a probe (a query that shows whether the fault is present)`,
+      ];
 }
 
 function checkLeading(hypothesis: Hypothesis, hypotheses: readonly Hypothesis[]): string[] {

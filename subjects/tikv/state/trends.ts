@@ -22,7 +22,7 @@ export interface NetworkProblems {
   readonly isSlow: boolean;
 }
 
-/** Returns the network slow scores that rose between this store and others. */
+/** Returns any increases in TiKV's network slow score for the links between this store and other stores. */
 export function getNetworkProblems(state: TikvState, store: Target): Reading<NetworkProblems> {
   const { networkScore } = PROFILES[state.profile].thresholds;
   return mapReading(state.vitals.trends.rises, (scoreRises) => {

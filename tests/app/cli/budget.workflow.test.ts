@@ -67,7 +67,7 @@ describe('medic budget on a terminal', () => {
 describe('medic budget on a running instance', () => {
   const temporal = withTemporal();
 
-  /** Runs `work` with a home directory that points to the test Temporal server and lists no other processes. */
+  /** Runs `work` with a home directory whose instance file names only the test Temporal server. */
   async function withInstance(work: (home: string) => Promise<void>) {
     const instance = openInstance({ home: createTemporaryFolder() });
     const { address } = temporal;

@@ -130,7 +130,7 @@ describe("a ticket's hypotheses", () => {
     });
     expect(listRejectionReasons(events)).toEqual([
       'proposal: a fix for an unknown cause (`other`) cannot be verified, so no action is allowed',
-      'proposal: Medic has no check of its own for the cause gremlins, so the proposal needs a probe',
+      'proposal: Medic has no built-in check for the cause gremlins, so the proposal needs a probe (a query that shows whether the fault is present)',
       'proposal: H4 is not the leading hypothesis (leading: H3)',
     ]);
     expect(counts).toMatchObject({ gates: 0, acts: 0 });

@@ -48,7 +48,7 @@ describe('proposal validation before the policy decision', () => {
       { cause: { class: 'gremlins', target: 'tikv-2' } },
       buildHypotheses(update({ class: 'gremlins', target: 'tikv-2' }, 'supported', 0.9, [2])),
       collectedEvidence,
-      'Medic has no check of its own for the cause gremlins, so the proposal needs a probe',
+      'Medic has no built-in check for the cause gremlins, so the proposal needs a probe (a query that shows whether the fault is present)',
     ],
     [
       'names the cause `other`, regardless of confidence',
