@@ -20,7 +20,7 @@ export function getInvokedCommand({ script, cwd, env }: Invocation): string | nu
   if (folder === cwd) return './medic';
   const isOnPath = (env.PATH ?? '').split(delimiter).some((entry) => resolve(cwd, entry) === folder);
   // After `npx --package FILE`, a plain `npx medic` would download an unrelated package from the registry.
-  if (!isOnPath || folder.includes(`${sep}_npx${sep}`)) return quoteIfNeeded(script);
+  if (!isOnPath || env.npm_config_package) return quoteIfNeeded(script);
   return env.npm_command === 'exec' ? 'npx medic' : 'medic';
 }
 
