@@ -190,8 +190,12 @@ export function listUpstreamObjections(
   if (ruling.kind === 'forbidden') return [];
   const isTyped = proposal.probe && drafts.every(({ kind }) => kind === 'change');
   if (isTyped && upstream.length > 0 && !patched('upstream-check-with-probe')) return [];
-  const { board, evidence } = run.ticket;
-  return listUnrefutedUpstream({ upstream, cause: proposal.cause, board, evidence });
+  const { board, evidence, pending } = run.ticket;
+  const objections = listUnrefutedUpstream({ upstream, cause: proposal.cause, board, evidence });
+  // A plan's first steps can make a node healthy before its last step restarts that node. An approver then decides
+  // whether to continue, because dropping the plan would leave its changes unverified.
+  const isUnderway = Boolean(pending?.ran) && pending?.proposal.id === proposal.id && ruling.kind === 'needs-approval';
+  return objections.length > 0 && isUnderway && patched('started-plan-skips-upstream-check') ? [] : objections;
 }
 
 function returnToReasoner(run: TicketRun, missing: readonly string[]): void {

@@ -166,6 +166,29 @@ describe('a ticket whose facts or gate change', () => {
     ]);
   });
 
+  it('asks whether to continue a plan whose first step made the target of its last step healthy', async () => {
+    const counts = createActivityCalls();
+    const activities = createMockActivities(counts);
+    const { act } = activities;
+    const judge = withStepPerDraft(activities.judge, []);
+    const steps = ['tikv-1', 'tikv-2'].map((target) => ({ kind: 'action', action: 'start-store', target }) as const);
+    activities.think = async ({ digest }) => {
+      if (digest.turn === 1 || PROPOSE_STEP.kind !== 'propose') return buildReasonerResult(QUERY_STEP, false);
+      return buildReasonerResult({ ...PROPOSE_STEP, proposal: { ...PROPOSE_STEP.proposal, steps } }, true);
+    };
+    const whenHealthy = { upstream: ['link-loss'], ruling: { kind: 'needs-approval', reason: 'a restart' } } as const;
+    activities.judge = async (input) => ({ ...(await judge(input)), ...(counts.acts > 0 && whenHealthy) });
+    activities.act = async (input) =>
+      counts.acts === 0 ? act(input) : { outcome: 'refused', journal: 'j', reason: 'changed', changes: ['alive'] };
+    await withTicket(temporal, { activities }, async (ticket) => {
+      await waitForPhase(ticket, 'awaiting-approval');
+      expect((await queryStatus(ticket)).pending?.proposal).toMatchObject({ number: 1, steps: [{ target: 'tikv-2' }] });
+      await ticket.signal(MESSAGES.abort, { by: 'ana', reason: 'x' });
+      await ticket.result();
+    });
+    expect(counts.acts).toBe(1);
+  });
+
   it.each([
     { unprovenDecisions: 2, phase: 'resolved', acts: 1 },
     { unprovenDecisions: 99, phase: 'escalated', acts: 0 },
