@@ -151,21 +151,21 @@ describe('the rules reasoner', () => {
   it('closes a ticket without acting when the state is expected', async () => {
     const off = buildCandidate('burnt', supported, {
       repair: REPAIR_PLAN,
-      outcome: { conclusion: 'expected', expectation: 'planned-stop', why: 'somebody switched it off' },
+      outcome: { conclusion: 'expected', expectation: 'planned-stop', why: 'an operator switched it off' },
     });
     const seen = { kind: 'planned-stop', target: 'lamp-1', reason: 'the switch is off' } as const;
     expect(await getNextStep(createEngine(off), buildInput({ expected: [seen] }))).toEqual({
       kind: 'conclude',
       conclusion: 'expected',
       expectation: 'planned-stop',
-      why: 'somebody switched it off (burnt says so)',
+      why: 'an operator switched it off (burnt says so)',
       evidence: ['e2', 'e1'],
     });
   });
 
   it('queries again, and eventually escalates, when the cluster state does not show the expected condition', async () => {
     const off = buildCandidate('burnt', supported, {
-      outcome: { conclusion: 'expected', expectation: 'planned-stop', why: 'somebody switched it off' },
+      outcome: { conclusion: 'expected', expectation: 'planned-stop', why: 'an operator switched it off' },
     });
     expect(await getNextStep(createEngine(off), buildInput())).toEqual({
       kind: 'look',
