@@ -77,15 +77,15 @@ function findCrashLoop(pod: V1Pod, status: V1ContainerStatus, { nowMs, stableMs 
   const exit = state.terminated ?? lastState?.terminated;
   const isInit = pod.status?.initContainerStatuses?.includes(status);
   if (!exit || restartCount < 2 || (isInit && state.terminated?.exitCode === 0)) return null;
-  const runMs = toMs(exit.finishedAt) - toMs(exit.startedAt);
+  const wasShortRun = toMs(exit.finishedAt) - toMs(exit.startedAt) < BACK_OFF_RESET_MS;
   const startedMs = toMs(state.running?.startedAt);
   // Between creation and start, a container is waiting with no `reason`. If the start fails, the `reason` is
   // RunContainerError.
   const isBetweenRuns = !state.waiting?.reason || state.waiting.reason === 'RunContainerError';
+  // After a failed liveness probe, the kubelet often restarts the container at once, without a back-off.
   const isLooping = state.running
-    ? nowMs - startedMs < stableMs && startedMs - toMs(exit.finishedAt) >= MIN_BACK_OFF_MS
-    : state.waiting?.reason === 'CrashLoopBackOff' ||
-      (isBetweenRuns && (runMs < BACK_OFF_RESET_MS || exit.reason === 'StartError'));
+    ? nowMs - startedMs < stableMs && (wasShortRun || startedMs - toMs(exit.finishedAt) >= MIN_BACK_OFF_MS)
+    : state.waiting?.reason === 'CrashLoopBackOff' || (isBetweenRuns && (wasShortRun || exit.reason === 'StartError'));
   if (!isLooping) return null;
   const restarts = `${restartCount} restarts`;
   if (exit.reason !== 'OOMKilled') {

@@ -103,6 +103,12 @@ describe('a crash loop', () => {
     },
   );
 
+  it.each([4, 24])('is reported when a container is restarted without a back-off after %i s', async (seconds) => {
+    const lastState = { terminated: { exitCode: 137, startedAt: ago(2 + seconds), finishedAt: ago(2) } };
+    const status = { restartCount: 4, lastState, state: { running: { startedAt: ago(2) } } };
+    expect((await listProblems({ status }))[0]).toContain('exited with code 137 (4 restarts)');
+  });
+
   it('is not inferred from restarts long ago and one now', async () => {
     const lastState = { terminated: { exitCode: 1, startedAt: ago(90_000), finishedAt: ago(3) } };
     const status = { restartCount: 5, lastState, state: { running: { startedAt: ago(2) } } };
