@@ -13,7 +13,13 @@ export interface MedicStatus {
   readonly temporal: { readonly address: string; readonly ui: string | null; readonly answers: boolean } | null;
   /** The worker's state. If the worker is skipping some health checks, `busy` says why. */
   readonly worker: { readonly answers: boolean; readonly busy: string | null; readonly metrics: string } | null;
-  readonly labs: readonly { readonly dir: string; readonly nodes: number; readonly running: number }[];
+  readonly labs: readonly {
+    readonly dir: string;
+    readonly nodes: number;
+    readonly running: number;
+    /** Set if the lab did not respond in time. The node counts are then unknown, and are reported as 0. */
+    readonly timedOut?: true;
+  }[];
   /**
    * The monitored services. `lastLook` is the time of a service's last poll, or `null` if it has not been polled yet or
    * the time is unknown.
@@ -96,8 +102,10 @@ function formatWorkerStatus({ answers, busy, metrics }: NonNullable<MedicStatus[
   return busy ? `${busy}; timing-sensitive checks are paused` : `running · metrics ${metrics}`;
 }
 
-const formatLabStatus = ({ dir, nodes, running }: MedicStatus['labs'][number]): string =>
-  nodes === 0 ? `not running · ${dir}` : `${running} of ${nodes} nodes running · ${dir}`;
+function formatLabStatus({ dir, nodes, running, timedOut }: MedicStatus['labs'][number]): string {
+  if (timedOut) return `not responding · ${dir}`;
+  return nodes === 0 ? `not running · ${dir}` : `${running} of ${nodes} nodes running · ${dir}`;
+}
 
 function formatWatchStatus({ lastLook, by, since }: WatchedSubject, now: number): string {
   if (by !== undefined) {

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
-import pTimeout from 'p-timeout';
+import pTimeout, { TimeoutError } from 'p-timeout';
 import { connectToLab } from '../../chaos/labs.js';
 import type { Phase } from '../../src/domain/ticket/phases.js';
 import { createArchive } from '../../src/evidence/archive.js';
@@ -124,6 +124,7 @@ async function getLabStatuses(home: string, instance: RunningInstance | null): P
 async function getLabStatus(dir: string): Promise<MedicStatus['labs'][number]> {
   // Connecting only loads the lab's code and files. On a busy machine, that alone can take longer than the timeout.
   const nodesRequest = connectToLab(dir).then((lab) => pTimeout(lab.ps(), { milliseconds: QUERY_TIMEOUT_MS }));
-  const nodes = (await nodesRequest.catch(() => null)) ?? [];
+  const nodes = (await nodesRequest.catch((error: unknown) => (error instanceof TimeoutError ? error : null))) ?? [];
+  if (nodes instanceof TimeoutError) return { dir, nodes: 0, running: 0, timedOut: true };
   return { dir, nodes: nodes.length, running: nodes.filter(({ state }) => state === 'running').length };
 }

@@ -40,6 +40,12 @@ const rows = (seen: MedicStatus) =>
   Object.fromEntries(statusTable(seen, { home: '.medic', now: NOON }).rows.map(([what = '', state]) => [what, state]));
 
 describe('medic status', () => {
+  it('distinguishes a lab that is not responding from one that is not running', () => {
+    const lab = { dir: '/lab', nodes: 0, running: 0 };
+    expect(rows({ ...RUNNING, labs: [lab] }).lab).toBe('not running · /lab');
+    expect(rows({ ...RUNNING, labs: [{ ...lab, timedOut: true }] }).lab).toBe('not responding · /lab');
+  });
+
   it('shows running processes, monitored and stale subjects, and tickets that need attention on one screen', () => {
     expect(rows(RUNNING)).toEqual({
       medic: 'running, pid 42, since 2026-12-24T11:46:00.000Z (14 min)',
