@@ -45,7 +45,7 @@ export function fitConversationContext(
   const { turns, open, seenUpTo } = transcript;
   const text = renderReasonerInput(reasonerInput, { detail: 'excerpts', seenUpTo });
   if (countBytes(JSON.stringify(turns)) + countBytes(text) <= availableBytes)
-    return { turns, opening: buildOpeningMessage(open.map(buildAcceptedResult), text), note: null };
+    return { turns, opening: buildOpeningMessage(open.map(buildAcknowledgement), text), note: null };
   return restartConversation(reasonerInput, turns, { availableBytes, contextTokens: bounds.contextTokens });
 }
 
@@ -72,10 +72,10 @@ const buildOpeningMessage = (results: readonly ContentBlockParam[], text: string
   content: [...results, { type: 'text', text }],
 });
 
-const buildAcceptedResult = (id: string): ContentBlockParam => ({
+const buildAcknowledgement = (id: string): ContentBlockParam => ({
   type: 'tool_result',
   tool_use_id: id,
-  content: 'Accepted. The result is shown below.',
+  content: 'Received. The outcome is shown below.',
 });
 
 const formatTurn = ({ turn, ended }: TranscriptTurn): string => `${turn} (${ended})`;
