@@ -20,7 +20,7 @@ export const RULES: readonly DiagnosisRule<ServiceState>[] = [
 ];
 
 /** Version of the diagnosis rules. It changes whenever a rule, a query or a confidence value changes. */
-export const RULES_VERSION = 'service-rules-4';
+export const RULES_VERSION = 'service-rules-5';
 
 /**
  * Returns the initial queries for the affected node, or for the first accessible node if the whole service is affected.

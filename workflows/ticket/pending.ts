@@ -31,6 +31,7 @@ export function dropProposal(run: TicketRun, part: Pick<PastProposal, 'end' | 'n
   updateProposalRecord(run, {
     ...part,
     note: isCutShort ? prependStepsRun(pending, [part.note]).join('; ') : part.note,
+    ...(isCutShort && Boolean(pending.ran) && { hasPartlyRun: true }),
   });
   run.updateState({ pending: null });
   if (pending)

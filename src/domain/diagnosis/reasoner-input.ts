@@ -99,6 +99,8 @@ export interface PastProposal {
   readonly ruling: PolicyDecisionKind | null;
   readonly end: 'returned' | 'refused' | 'denied' | 'expired' | 'amended' | 'not-run' | 'ran' | 'undone' | null;
   readonly note: string;
+  /** Set if the plan ended after only some of its steps had run. */
+  readonly hasPartlyRun?: true;
   readonly deniedBy?: string;
   /** The reason why verification did not find the service healthy after the proposal ran. */
   readonly verification?: string;

@@ -1,5 +1,5 @@
 import type { ReasonerInput } from '../../domain/diagnosis/reasoner-input.js';
 
-/** Checks whether any plan ran in this ticket. If so, a recovery cannot be assumed to be spontaneous. */
+/** Checks whether any repair step ran in this ticket. If so, a recovery cannot be assumed to be spontaneous. */
 export const hasActed = ({ proposals }: ReasonerInput): boolean =>
-  proposals.some(({ end }) => end === 'ran' || end === 'undone');
+  proposals.some(({ end, hasPartlyRun }) => hasPartlyRun || end === 'ran' || end === 'undone');

@@ -5,7 +5,7 @@ import { allowsRecovery, isFullyEvaluated } from '../../domain/monitor/violation
 import type { HealthCheck } from '../../subject/health-check.js';
 import { hasActed } from './has-acted.js';
 import type { Hypotheses } from './hypotheses.js';
-import { requeryCandidate } from './queries.js';
+import { hasTurnsToSpare, requeryCandidate } from './queries.js';
 
 export interface RecoveryInput<P> {
   readonly reasonerInput: ReasonerInput;
@@ -48,7 +48,7 @@ export function waitForClear<P>({
   checks,
   clusterState,
   board,
-}: RecoveryInput<P> & { readonly board: Hypotheses<P> }) {
+}: RecoveryInput<P> & { readonly board: Hypotheses<P> }): NextStep | null {
   const about = new Set(reasonerInput.violations.map(({ invariant }) => invariant));
   const counts = checks.filter(({ name, use }) => use === 'files' || about.has(name));
   const isBroken = counts.some((healthCheck) => healthCheck.check(clusterState).broken.length > 0);
@@ -59,8 +59,13 @@ export function waitForClear<P>({
   const why = isBroken
     ? 'some symptoms have recovered: checking whether the others recover too'
     : 'no failing checks in the latest cluster state: checking that the cluster stays healthy';
-  return first ? requeryCandidate(reasonerInput, first.candidate, why) : null;
+  if (first) return requeryCandidate(reasonerInput, first.candidate, why);
+  // A rule may list no causes for a target that looks healthy, such as a pod between two crashes.
+  const isSymptomGone = !isBroken && [...about].every((name) => checks.some((check) => check.name === name));
+  return isSymptomGone && hasTurnsToSpare(reasonerInput) ? { kind: 'wait', why, forMs: RECHECK_MS } : null;
 }
+
+const RECHECK_MS = 10_000;
 
 /**
  * Medic waits for the remaining symptoms to clear only during this many rounds at the start of an investigation.

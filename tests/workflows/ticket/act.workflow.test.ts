@@ -166,6 +166,31 @@ describe('a ticket whose facts or gate change', () => {
     ]);
   });
 
+  it('tells the rules that part of a plan ran when policy forbids the remaining steps', async () => {
+    const counts = createActivityCalls();
+    const activities = createMockActivities(counts);
+    const { act } = activities;
+    const judge = withStepPerDraft(activities.judge, []);
+    const steps = ['tikv-1', 'tikv-2'].map((target) => ({ kind: 'action', action: 'start-store', target }) as const);
+    let reported: unknown;
+    activities.think = async ({ digest }) => {
+      reported = digest.proposals;
+      if (counts.acts > 0) return buildReasonerResult({ kind: 'escalate', why: 'the plan was stopped' }, false);
+      if (digest.turn === 1 || PROPOSE_STEP.kind !== 'propose') return buildReasonerResult(QUERY_STEP, false);
+      return buildReasonerResult({ ...PROPOSE_STEP, proposal: { ...PROPOSE_STEP.proposal, steps } }, true);
+    };
+    const forbidden = { ruling: { kind: 'forbidden', reason: 'no quorum' } } as const;
+    activities.judge = async (input) => ({ ...(await judge(input)), ...(counts.acts > 0 && forbidden) });
+    activities.act = async (input) =>
+      counts.acts === 0 ? act(input) : { outcome: 'refused', journal: 'j', reason: 'changed', changes: ['alive'] };
+    await withTicket(temporal, { activities }, async (ticket) => {
+      await waitForPhase(ticket, 'escalated');
+      await ticket.signal(MESSAGES.abort, { by: 'ana', reason: 'x' });
+      await ticket.result();
+    });
+    expect(reported).toMatchObject([{ end: 'refused', hasPartlyRun: true }]);
+  });
+
   it('asks whether to continue a plan whose first step made the target of its last step healthy', async () => {
     const counts = createActivityCalls();
     const activities = createMockActivities(counts);

@@ -220,13 +220,24 @@ describe('a transient conclusion by the rules reasoner', () => {
     },
   );
 
-  it('is never reached after an action, because verification decides then', async () => {
-    const cause = { class: 'burnt', target: 'lamp-1' };
-    const ran = { number: 1, title: '', cause, ruling: null, end: 'ran', note: '' } as const;
-    expect(await getNextStep(burnt, { ...recoveredInput, proposals: [ran] }, { lit: 'all' })).not.toMatchObject({
-      kind: 'conclude',
-    });
+  it('is preceded by a wait, not an escalation, if the symptom has just gone and left no cause to test', async () => {
+    const input = buildInput();
+    expect(await getNextStep(createEngine(), input, { lit: 'all' })).toMatchObject({ kind: 'wait' });
+    expect(await getNextStep(createEngine(), input, { lit: 'some' })).toMatchObject({ kind: 'escalate' });
+    const late = { ...input, left: { ...input.left, turns: 3 } };
+    expect(await getNextStep(createEngine(), late, { lit: 'all' })).toMatchObject({ kind: 'escalate' });
   });
+
+  it.each([{ end: 'ran' }, { end: 'returned', hasPartlyRun: true }] as const)(
+    'is never reached after an action: %j',
+    async (outcome) => {
+      const cause = { class: 'burnt', target: 'lamp-1' };
+      const ran = { number: 1, title: '', cause, ruling: null, note: '', ...outcome };
+      expect(await getNextStep(burnt, { ...recoveredInput, proposals: [ran] }, { lit: 'all' })).not.toMatchObject({
+        kind: 'conclude',
+      });
+    },
+  );
 });
 
 describe('a result from the rules reasoner', () => {
