@@ -28,7 +28,8 @@ export async function getRefusalReason(
   if (policyDecision.kind === 'read' || policyDecision.kind === 'pre-approved') return null;
   if (policyDecision.kind === 'forbidden' || input.approvedBy === null)
     return `the policy decision is now ${policyDecision.kind}: ${policyDecision.reason}`;
-  if (input.run !== undefined && input.run !== getCurrentRunId()) return 'the ticket was reset after it was approved';
+  if (input.run !== undefined && input.run !== getCurrentRunId())
+    return "the ticket's Temporal workflow was reset after the plan was approved";
   const approvalInput = { subject: getActionSubject(input), ruling: policyDecision.kind, steps: [input.plan] };
   const { authority, approvalRequest } = await loadApprovalRequest(deps, approvalInput);
   const factsHash = hashApprovalFacts(input.basis);

@@ -97,7 +97,7 @@ function printSigned(decision: Decision, screen: Screen): number {
   if (decision.signature === undefined)
     throw new MedicError(
       'MEDIC_DECIDE_UNSIGNED',
-      'a decision must be signed before it can be submitted on your behalf',
+      'an approval or rejection must be signed before someone else can submit it for you',
     );
   screen.out(JSON.stringify(decision));
   return EXIT.ok;

@@ -54,7 +54,9 @@ function describeUndo({ change, site, before }: HostChangeInput): string | null 
     case 'control-unit':
       return describeUnitUndo(change, site);
     case 'network':
-      return change.operation === 'add' ? 'delete the entry' : 'add the entry again, in the same place';
+      return change.operation === 'add'
+        ? `delete the added ${change.table} entry`
+        : `restore the deleted ${change.table} entry at its original position`;
     case 'mount':
       return { mount: 'unmount it', unmount: 'mount it again', remount: 'restore the mount options' }[change.operation];
     default:

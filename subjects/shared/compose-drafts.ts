@@ -73,7 +73,7 @@ export function draftFromCompose(containers: readonly ComposeContainer[], option
     })),
     skipped: nodes.flatMap((node) => {
       const hasNoPd = node.role === 'store' && withRole('pd').length === 0;
-      const reason = explainSkip(node) ?? (hasNoPd ? 'its PD is not in this project' : null);
+      const reason = explainSkip(node) ?? (hasNoPd ? 'this Compose project has no PD for the store' : null);
       return reason === null ? [] : [`${node.name}: ${reason}`];
     }),
   };
@@ -83,7 +83,7 @@ function explainSkip({ role, isFinished, hasOwnNetwork }: ComposeNode): string |
   if (role === 'other' && isFinished) return 'it is a job that has finished';
   return hasOwnNetwork
     ? null
-    : 'it has no network of its own, so list it under `services` in the `hosts` entry of the machine that runs it';
+    : 'the container has no network of its own, so list it under `services` in the `hosts` entry for its machine';
 }
 
 /** Adds a numeric suffix to a name that duplicates an earlier one, which can happen after names are truncated. */

@@ -96,7 +96,7 @@ class RecordedResponder {
     const { recorded } = request;
     if (!recorded)
       throw new Error(
-        `${request.name} in turn ${request.turn} comes before the first turn to rerun, but is missing from the recording`,
+        `cannot replay turn ${request.turn}: the recording has no result for the activity ${request.name}`,
       );
     this.remember(request, getActivityResult({ outcome: recorded }));
     const replaced = this.getReplacement(request);
@@ -187,7 +187,9 @@ class RecordedResponder {
     if (!turnResult.thought) return { missing: turnResult.why };
     const { thought } = turnResult;
     if (hasHint && thought.reasoner === 'rules')
-      this.deps.note('the rules cannot interpret a hint; pass `--reasoner claude` to see what a model does with it');
+      this.deps.note(
+        'the built-in rules cannot interpret `--hint`; pass `--reasoner claude` to see what a model does with it',
+      );
     if (!recorded) return { value: thought };
     if (isSameReasonerResult(recorded, thought)) return { value: recorded };
     if (hasSameNextStep(recorded, thought)) return { value: thought };

@@ -46,7 +46,7 @@ export function createTurnReasoner({ canReuse, reasoner, ...deps }: TurnReasoner
       spent += again.usd;
       return again.thought
         ? { thought: again.thought }
-        : { thought: null, why: `a response from the model or rules: ${again.why}` };
+        : { thought: null, why: `a response from the model or the built-in diagnosis rules: ${again.why}` };
     },
   };
 }

@@ -66,7 +66,7 @@ export const ACCESS_ROUTES: readonly Route[] = [
     async ({ deps, input }) => {
       const name = await submitEnrolment(deps.objects, { ...input, origin: deps.settings.url }, deps.now());
       return {
-        message: `Passkey created for ${name}. You can use it as soon as the command that printed this link ends.`,
+        message: `Passkey created for ${name}. You can use it as soon as \`medic passkey enrol\` finishes.`,
       };
     },
   ),

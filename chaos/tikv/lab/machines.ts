@@ -56,7 +56,7 @@ export const TIKV_MACHINES: MachinesType = {
       return;
     throw new MedicError(
       'MEDIC_USAGE',
-      'the campaign requires real pd-server and tikv-server binaries, but at least one was not found',
+      'this evaluation campaign requires real pd-server and tikv-server binaries, but at least one was not found',
       'Run `tiup install pd tikv`, set TIUP_HOME, or name both binaries under `programs`.',
     );
   },

@@ -41,7 +41,7 @@ export function findMissingJobs(jobs: readonly Job[]): string[] {
   );
   return numbered.flatMap((one) => {
     const later = successors.get(listBuilds(one).at(-1) ?? '');
-    return later ? `the job ${toOneLine(one.job, 200)} has no report in the build that produced ${later.name}` : [];
+    return later ? `the job ${toOneLine(one.job, 200)} has no test report in the same build as ${later.name}` : [];
   });
 }
 

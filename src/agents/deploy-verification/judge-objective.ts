@@ -29,7 +29,7 @@ export function judgeObjective(comparison: Comparison, objective: Objective): Ju
   if (!isSignificant(computeShift(comparison.before, comparison.after))) return well;
   return {
     says: 'unknown',
-    because: `${describeMedians(comparison)}; it is unclear whether the objective is also in ${comparison.unit?.symbol}: export the values as plain numbers, in the unit of the objective`,
+    because: `${describeMedians(comparison)}; the metric is in ${comparison.unit?.symbol}, but the objective may not be: export the metric as plain numbers in the objective's unit`,
   };
 }
 
@@ -44,7 +44,7 @@ function findScaleMismatch(comparison: Comparison, bounds: Bounds): Judgement | 
   if (!rescaled || judgeBounds(comparison, rescaled).says !== 'worse') return null;
   return {
     says: 'unknown',
-    because: `${describeMedians(comparison)}; the objective seems to be in another unit: write it in the unit of the values`,
+    because: `${describeMedians(comparison)}; the objective and the metric seem to use different units: write the objective in the metric's unit`,
   };
 }
 

@@ -71,12 +71,15 @@ function listSignals(difference: Difference, comparison: Comparison, clues: read
     case 'job':
       return difference.current === null
         ? []
-        : [...listClassSignals(difference, clues), { points: POINTS.related, reason: 'this job can stop the process' }];
+        : [
+            ...listClassSignals(difference, clues),
+            { points: POINTS.related, reason: "this cron job or systemd unit can stop the node's process" },
+          ];
     case 'account':
     case 'clock':
       return [
         ...listClassSignals(difference, clues),
-        { points: POINTS.related, reason: 'the node depends on what changed' },
+        { points: POINTS.related, reason: `the node depends on the ${difference.kind} that changed` },
       ];
     default:
       return [...listClassSignals(difference, clues), ...listNetworkSignals(difference, comparison)];
@@ -94,7 +97,7 @@ function listDataSignals(clues: readonly Clue[]): readonly Signal[] {
   return [
     {
       points: hasGivenUp ? POINTS.named + POINTS.weak : POINTS.weak,
-      reason: 'the node had this data while it was healthy',
+      reason: 'the missing data files were present when the node was healthy',
     },
   ];
 }
@@ -146,7 +149,7 @@ function listFileSignals(
       comparison,
       clues,
     );
-  if (!top) return [{ points: 0, reason: 'only comments, blank lines or raised limits changed' }];
+  if (!top) return [{ points: 0, reason: 'the edit only raised limits, or changed comments or blank lines' }];
   const { process, startedAt, dependencies } = comparison;
   const isStartFile = dependencies.startFiles.includes(file.name);
   const isPending = process === 'running' && startedAt && file.changedAt && msBetween(startedAt, file.changedAt) > 0;

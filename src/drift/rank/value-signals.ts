@@ -13,7 +13,9 @@ export function listValueSignals(assignments: readonly Assignment[], clues: read
     const linked = assignments.find((one) =>
       one.value.startsWith('/') ? isAboutPath(clue, one) : repeatsValue(clue.text, one.value),
     );
-    return linked ? { points: POINTS.related, reason: `${clue.label} is about the new value of ${linked.name}` } : null;
+    return linked
+      ? { points: POINTS.related, reason: `${clue.label} refers to the new value of ${linked.name}` }
+      : null;
   });
 }
 

@@ -43,12 +43,14 @@ export function buildProposalSchema(catalogue: Catalogue) {
       .strictObject({ evidence: EvidenceIdText, wouldHaveRefuted: Line })
       .optional()
       .describe(
-        'required without a probe: a completed query (not the cluster state) that the hypothesis cites and that could have shown a different cause',
+        'required if `probe` is omitted: a completed query (not the cluster state) that the hypothesis cites and that could have shown a different cause',
       ),
     alternative: z
       .strictObject({ cause: Cause, why: Line })
       .optional()
-      .describe('required without a probe: another hypothesis on this ticket, with evidence cited for or against it'),
+      .describe(
+        'required if `probe` is omitted: another hypothesis on this ticket, with evidence cited for or against it',
+      ),
     effect: Line,
     risk: Line,
     steps: z.array(buildStepSchema(catalogue).transform(toStepDraft)).min(1).max(MAX_STEPS),

@@ -8,7 +8,8 @@ export const findNode = <Node extends NodeLayout>({ nodes }: ServiceLayout<Node>
   nodes.find((node) => node.name === name);
 
 export const getProcessStatus = (state: ServiceState, name: Target): Reading<ProcessStatus> =>
-  findNode(state, name)?.process ?? gap(`it is not a node of ${state.name}`, { at: state.at, source: 'medic.yaml' });
+  findNode(state, name)?.process ??
+  gap(`${name} is not a node of ${state.name}`, { at: state.at, source: 'medic.yaml' });
 
 const CRASH_LOOP_RESTARTS = 3;
 

@@ -157,7 +157,7 @@ export function summarizeHostFaults(state: TikvState): readonly string[] {
     const doubtful = getHostState(state, node)?.traffic?.rules.find(({ status }) => status === 'suspected');
     return [
       ...found.map(
-        ({ name, removal }) => `\`${node} ${name}\` disrupts traffic${removal ? '' : ' and must not be deleted'}`,
+        ({ name, removal }) => `\`${node} ${name}\` disrupts traffic${removal ? '' : ', but Medic must not delete it'}`,
       ),
       ...(doubtful ? [`\`${node} ${doubtful.name}\` was not checked`] : []),
     ];
