@@ -50,7 +50,7 @@ export async function up(flags: UpOptions, screen: Screen): Promise<number> {
   if (standalone)
     printLine(
       'lab',
-      `monitoring the lab that is already running; it runs until ${formatCliCommand('lab down', options.home)}`,
+      `monitoring the lab that is already running; to stop the lab, run ${formatCliCommand('lab down', options.home)}`,
     );
   const began = performance.now();
   let running: RunningMedic | null = null;

@@ -41,7 +41,7 @@ export function printWhatIf(screen: Screen, view: WhatIfView): void {
 const describeServiceAccess = ({ liveQueries }: WhatIfResult): string =>
   liveQueries === 0
     ? 'the service was not queried, and no commands were run'
-    : `${formatCountWithNoun(liveQueries, 'query')} fetched live, and nothing was changed`;
+    : `${formatCountWithNoun(liveQueries, 'query')} ran against the live service, and nothing was changed`;
 
 function describeDivergence({ divergence, end, now }: WhatIfResult): string {
   if (divergence) return 'diverges from the recording';

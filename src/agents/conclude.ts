@@ -47,6 +47,6 @@ export function concludeReport({ status, reason, checked, notes = [], ...analysi
 }
 
 function findDoubt(checked: number, [first, ...others]: readonly string[]): string | null {
-  if (first === undefined) return checked > 0 ? null : 'the input contains no results';
+  if (first === undefined) return checked > 0 ? null : 'the agent found nothing to check in its input files';
   return `the evidence is incomplete: ${first}${others.length > 0 ? ` (and ${others.length} more)` : ''}`;
 }

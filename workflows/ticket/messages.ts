@@ -92,7 +92,7 @@ function registerInterventions(run: TicketRun, inbox: Inbox): void {
   });
   setHandler(retrySignal, (retry) => requestRetry(run, inbox, retry), {
     description:
-      'Fixed or changed something? Medic discards its evidence and investigates again. The data is optional.',
+      'Fixed or changed something? Medic discards its evidence and investigates again. You can leave the Data field empty.',
   });
   registerSignal(run, inbox, {
     name: MESSAGES.abort,
@@ -136,7 +136,7 @@ function checkDecisionStale(run: TicketRun, inbox: Inbox, decision: Decision): R
 const DECISION_SHAPE_ERROR =
   'a decision must have the form {proposal, answer: approve|deny, by, note, basisHash}, plus expiresAt and signature if signed. ' +
   '`basisHash` is a hash of the facts on which the plan is based. In the Temporal UI, run the `status` query on the Queries tab, and copy `pending.proposal.id` and `pending.basisHash`. ' +
-  'Without a signature, it is easier to send `approve` or `deny` with the code shown above the plan on the User Metadata tab';
+  'If no signature is required, it is easier to send `approve` or `deny` with the approval code shown above the plan on the User Metadata tab';
 
 const isDecision = (d: Decision | undefined | null): boolean =>
   typeof d === 'object' &&

@@ -159,7 +159,7 @@ export class TicketRun {
   /** Stores any payloads attached to these violations as evidence. */
   storeViolationPayloads(violations: readonly Violation[]): void {
     const kept = violations.flatMap((violation) => violation.kept ?? []);
-    if (kept.length > 0) this.storeEvidence('details attached to the violation', kept);
+    if (kept.length > 0) this.storeEvidence('details attached to the symptom report', kept);
   }
 
   /** Stores evidence that was supplied to the ticket rather than collected by a query. */

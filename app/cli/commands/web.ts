@@ -7,7 +7,7 @@ const printOption = () => new Option('--print', 'Print the line for medic.yaml i
 export function addWebCommands(parent: ParentCommand, { screen, done }: CommandDeps): void {
   parent
     .command('passkey')
-    .description('Let a person approve from the web page')
+    .description('Let a person approve repairs in the web UI')
     .command('enrol')
     .description('Print a one-time link that creates a passkey, and add the passkey to medic.yaml')
     .argument('<name>', 'A person listed under `people` in medic.yaml')

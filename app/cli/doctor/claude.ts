@@ -40,8 +40,8 @@ export async function claudeFindings(
 }
 
 const DEFAULT_CREDENTIALS = {
-  bedrock: 'the AWS credential chain, which `--model` tests',
-  vertex: 'Application Default Credentials, which `--model` tests',
+  bedrock: 'the AWS credential chain (test with `medic doctor --model`)',
+  vertex: 'Application Default Credentials (test with `medic doctor --model`)',
   gateway: 'no credentials',
 } as const;
 

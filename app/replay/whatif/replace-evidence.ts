@@ -77,7 +77,7 @@ async function replaceClusterState(
       evidence,
       secrets,
       now: () => askedAt,
-      getRefusalReason: () => 'only the cluster state can be read while evidence is being replaced',
+      getRefusalReason: () => 'queries cannot run while a what-if replay loads a cluster state from a file',
       onQuery: () => {},
     });
     return await runInActivityContext(run, () => lookAtPicture({ ticket, id }));

@@ -100,7 +100,7 @@ const UNCHANGED_RESPONDER: ActivityResponder = {
 };
 
 function throwNotRecorded(name: string): never {
-  throw new Error(`${name} comes before the first turn to rerun, but is missing from the recording`);
+  throw new Error(`cannot replay the ticket's earlier steps: the recording has no result for the activity ${name}`);
 }
 
 async function playAndCollectEvents(

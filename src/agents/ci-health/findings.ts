@@ -35,7 +35,7 @@ function describeBreakage({ failed, good }: Broken, commits: readonly Commit[]):
   const [first] = failed;
   const runs = `failed in ${failed.length === 1 ? 'the last run' : `the last ${failed.length} runs`}, first in ${first?.run.name}`;
   const since = first?.run.commit;
-  if (!since) return [runs, ...describeLastPass(good), 'no report identifies the commit'];
+  if (!since) return [runs, ...describeLastPass(good), 'the commit of the first failed run is not known'];
   if (good === null) return [runs, `on ${describeCommit(since, first.run.by, commits)}; no earlier run passed`];
   if (good.run.commit === since)
     return [runs, `the same commit, ${shortHash(since)}, passed earlier, so a code change is not the cause`];
@@ -71,7 +71,7 @@ export function recommendNextStep({ tests, course }: FailureGroup, commits: read
   if (course.kind === 'once')
     return `rerun the last build${since ? ` on ${shortHash(since)}` : ''}: a single failure is inconclusive`;
   const good = course.good?.run.commit;
-  if (!since || !good) return `fix ${what}: the reports do not show when the failures began`;
+  if (!since || !good) return `fix ${what}; the CI reports do not show which commit caused the failures`;
   if (good === since)
     return `check what changed outside the code (image, service, time): ${what} broke without a commit`;
   const [candidate, ...others] = listCommitsBetween(commits, good, since) ?? [];

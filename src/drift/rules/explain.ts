@@ -115,7 +115,7 @@ export function isSilentExit({ errors }: Comparison): boolean {
 }
 
 const SILENT_EXIT_REASON =
-  'the process exits without a message, and this is the only likely cause in the files that it reads at startup';
+  'the process exits without a message, and this is the only suspicious change to the files it reads at startup';
 
 const SET_IN_FILES: readonly FactKind[] = ['unit', 'limit', 'setting'];
 

@@ -129,7 +129,7 @@ const markIfSubstituted = (word: Word, mark: string): Word =>
 const EXEC = /^-(exec|execdir|ok|okdir)$/;
 
 function unwrapFind(args: readonly Word[]): WrappedCommand {
-  if (!args.every(isTestOrPath)) return unclear('an expansion could inject another -exec');
+  if (!args.every(isTestOrPath)) return unclear('an argument of find could expand to -exec at run time');
   const runs: Invocation[] = [];
   for (let at = 0; at < args.length; at += 1) {
     if (!EXEC.test(args[at]?.text ?? '')) continue;

@@ -83,7 +83,7 @@ function describeHostQueries(programs: readonly string[]): string {
 
 function formatCatalogue({ causes, upstream, actions, adminCalls = [], hosts, apis, programs }: Catalogue): string {
   return [
-    'Listed causes (`class`), each with a `target`. Name any other cause in your own words, and give it a probe:',
+    'Listed causes (`class`), each with a `target`. Name any other cause in your own words, and give it a probe (a query that shows whether the fault is present):',
     ...causes.map((cause) => `- ${cause.class}: ${cause.title}`),
     '- other: the cause is unknown; nothing can be proposed for it',
     ...(upstream.length > 0 ? [`Upstream causes that can look like a lack of capacity: ${upstream.join(', ')}.`] : []),

@@ -44,7 +44,7 @@ export function createServiceObserver(layout: ServiceLayout, deps: ServiceObserv
       clock: now,
       timeoutMs: HOST_QUERY_TIMEOUT_MS,
       signal,
-      otherwise: `${NOT_AVAILABLE}${nodes[0]?.hasHostAccess ? 'no `unit` or `container` is set' : 'Medic has no access to the host'}`,
+      otherwise: `${NOT_AVAILABLE}${nodes[0]?.hasHostAccess ? 'no `unit` or `container` is set in medic.yaml' : 'Medic has no access to the host'}`,
     });
     return probed.map((node): ServiceNode => {
       const process = (isDue ? undefined : latest.get(node.name)?.process) ?? getStatus(node.name);

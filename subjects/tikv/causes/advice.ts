@@ -29,7 +29,7 @@ export const ADVICE: Readonly<Record<string, string>> = {
   'store-offline':
     'Check the state and the remaining regions with `pd-ctl store`, and confirm that the store was meant to be removed.',
   'foreign-scheduler':
-    'List the schedulers with `pd-ctl scheduler show`. Ask who added the scheduler, and remove it if it is no longer needed.',
+    'List the schedulers with `pd-ctl scheduler show`. Ask who added the non-default scheduler, and remove it if it is no longer needed.',
   'scheduling-stopped':
-    'Check whether a backup, restore or import is running. If none is, resume the scheduler or restore the limit with `pd-ctl`.',
+    'Check whether a backup, restore or import is running. If none is, resume the paused scheduler or restore the lowered scheduling limit with `pd-ctl`.',
 };
