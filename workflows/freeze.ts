@@ -22,7 +22,7 @@ export async function unfreeze(context: DispatcherContext, request: Unfreeze): P
   if (context.get().frozen?.at !== frozen.at)
     throw createRefusal(
       'MEDIC_DECIDE_STALE',
-      'the service was frozen again while this request was being checked; review the new freeze before you retry',
+      'someone paused repairs again while this unfreeze request was being checked; find out why before you retry',
     );
   context.update((dispatcher) => liftFreeze(dispatcher, { endedBy: request.by, endedAt: context.now(), signed }));
   return open;

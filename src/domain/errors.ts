@@ -90,7 +90,7 @@ export const ERRORS = {
     next: 'See docs/tickets.md for the plan format.',
   },
   MEDIC_AMEND_OVERTAKEN: {
-    what: 'The ticket changed state before policy evaluated the amended plan, so that plan is not pending.',
+    what: 'The ticket changed state before your amended plan was checked, so the plan was not submitted for approval.',
     next: 'Check the ticket with `./medic show TICKET` and respond to its current state.',
   },
   MEDIC_EDITOR_FAILED: {
@@ -143,7 +143,7 @@ export const ERRORS = {
   },
   MEDIC_IDENTITY_UNWRITABLE: { what: 'The identity file cannot be written.', next: 'Pass a different --file.' },
   MEDIC_POLICY_PATCH: {
-    what: 'The patch does not apply to the running revision, fails the test, or contains a secret.',
+    what: 'The patch does not apply to the running revision, fails the configured tests, or contains a secret.',
     next: 'No action needed. Medic will propose another patch or escalate the ticket to a person.',
   },
   MEDIC_POLICY_PARSE: {
@@ -172,7 +172,7 @@ export const ERRORS = {
   },
   MEDIC_POLICY_SCOPE: {
     what: 'The command or action is outside what this agent is allowed to do.',
-    next: 'If the step is waiting for approval, ask a person to review it. If it was refused, limit it to the diagnosed target.',
+    next: 'If the step needs approval, ask for a review. If it was refused, limit it to the faulty node or component.',
   },
   MEDIC_POLICY_OBSERVE: {
     what: 'The service is in observe mode: proposals are shown, but never run.',
@@ -222,7 +222,7 @@ export const ERRORS = {
     next: 'Wait until Temporal and a worker are back. Meanwhile, tickets use the built-in rules instead of a model.',
   },
   MEDIC_BUDGET_SHAPE: {
-    what: 'A message to the budget workflow has an invalid format.',
+    what: 'The workflow that tracks spending on model calls received an invalid message.',
     next: 'See docs/claude.md for how the budget works.',
   },
   MEDIC_LAB_RUNNING: {
@@ -238,7 +238,7 @@ export const ERRORS = {
   MEDIC_LAB_UNHEALTHY: { what: 'The lab did not become healthy in time.', next: 'Check the log files shown.' },
   MEDIC_LAB_NO_MACHINES: {
     what: 'This host cannot run a lab with `--machines`.',
-    next: 'Install the listed prerequisites as root, or use the process-only lab, which needs none.',
+    next: 'Install the listed prerequisites as root, or omit `--machines` to run the lab as local processes.',
   },
   MEDIC_LAB_UNKNOWN_NODE: { what: 'The lab has no such node.', next: 'List nodes with `labctl ps`.' },
   MEDIC_CHAOS_NOT_OURS: {
@@ -263,11 +263,11 @@ export const ERRORS = {
     next: 'List campaigns with `./medic eval status`, or start one with `./medic eval run FILE`.',
   },
   MEDIC_EVAL_EXISTS: {
-    what: 'A campaign with this name already exists.',
+    what: 'An evaluation campaign with this name already exists.',
     next: 'Resume it with `./medic eval resume NAME`, or give the new campaign a different `name`.',
   },
   MEDIC_EVAL_UNREADABLE: {
-    what: 'The file is not a complete campaign export.',
+    what: 'The file is not a complete export of an evaluation campaign.',
     next: 'Export the campaign again with `./medic eval export NAME > FILE`.',
   },
   MEDIC_PD_UNREADABLE: {
@@ -312,8 +312,8 @@ export const ERRORS = {
     next: 'Restore the file from a backup, or read it with the version of Medic that wrote it.',
   },
   MEDIC_REASONER_NOTHING_RECORDED: {
-    what: 'The archive has no recorded response from the model or rules for the requested turn.',
-    next: "Replay with this ticket's archive, or use a different `--reasoner` from that turn on.",
+    what: 'The ticket being replayed has no recorded result for this turn (investigation round).',
+    next: 'Replay a ticket that reached this turn, or investigate with `--reasoner rules` or `--reasoner claude`.',
   },
   MEDIC_REASONER_UNAVAILABLE: {
     what: 'The model is unavailable.',
@@ -337,7 +337,7 @@ export const ERRORS = {
   },
   MEDIC_KNOWLEDGE_UNFOUNDED: {
     what: 'The post-mortem states a cause without citing a source.',
-    next: 'Cite ticket evidence (`e12`), a page, or a witness: `(seen by ana)`. If there is no source, write `Unknown` instead.',
+    next: 'Cite an evidence ID such as `e12`, a URL, or a person, as in `(seen by ana)`. Otherwise, write `Unknown`.',
   },
   MEDIC_KNOWLEDGE_UNPUBLISHED: {
     what: 'A post-mortem could not be published.',

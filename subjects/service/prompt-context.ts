@@ -20,7 +20,7 @@ export function buildPromptContext({ name, minUp, nodes }: ServiceLayout): strin
     `${BACKGROUND}\n`,
     `Of the ${nodes.length} nodes of ${name}, ${minUp} must stay up:`,
     ...nodes.slice(0, MAX_LISTED_NODES).map(describeNode),
-    ...(omitted > 0 ? [`- ${omitted} more nodes are in the cluster state.`] : []),
+    ...(omitted > 0 ? [`- ${omitted} more nodes are not listed here; see the cluster state.`] : []),
   ].join('\n');
 }
 

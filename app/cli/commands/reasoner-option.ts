@@ -8,7 +8,7 @@ type Reasoner = WorkerSettings['reasoner'];
 export const reasonerOption = () =>
   new Option(
     '--reasoner <name>',
-    'What diagnoses tickets: rules, claude, claude:MODEL, or recorded:TICKET from the archive (default: claude if a model platform or ANTHROPIC_API_KEY is set, otherwise rules)',
+    'What diagnoses tickets: rules, claude, claude:MODEL, or recorded:TICKET to replay an archived ticket (default: claude if a model platform or ANTHROPIC_API_KEY is set, otherwise rules)',
   ).argParser(parseReasoner);
 
 /**
@@ -18,7 +18,7 @@ export const reasonerOption = () =>
 export const whatIfReasonerOption = () =>
   new Option(
     '--reasoner <name>',
-    'What diagnoses the ticket from the --at turn onwards: rules, claude or claude:MODEL',
+    'What diagnoses the ticket from the investigation round set by --at: rules, claude or claude:MODEL',
   ).argParser(parseWhatIfReasoner);
 
 function parseWhatIfReasoner(text: string): Reasoner {

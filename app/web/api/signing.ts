@@ -42,7 +42,9 @@ export const AssertionOptions = z
 export const Challenge = named(
   'Challenge',
   z.object({
-    message: z.record(z.string(), z.string()).describe('The exact message to send, with `assertion` added.'),
+    message: z
+      .record(z.string(), z.string())
+      .describe("Add the passkey's response as `assertion`, then send this message with no other changes."),
     options: AssertionOptions,
   }),
 );

@@ -64,7 +64,9 @@ export function recordCeilingReached(
       refusing: ceiling,
       reached: Math.max(ceiling, before.reached ?? 0),
     })),
-    notices: isAlreadyNotified ? [] : [{ kind: 'reached', text: `A paid call was refused: ${reason}. ${CONSEQUENCE}` }],
+    notices: isAlreadyNotified
+      ? []
+      : [{ kind: 'reached', text: `A model call was refused: ${reason}. ${CONSEQUENCE}` }],
   };
 }
 

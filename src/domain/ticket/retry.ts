@@ -35,7 +35,7 @@ export function getRetryRefusal(
   if (text.length > MAX_NOTE_LENGTH)
     return { code: 'MEDIC_USAGE', message: `the note has ${text.length} characters; the limit is ${MAX_NOTE_LENGTH}` };
   if (isErrand)
-    return refuse(`${ticket} is an agent run, so a retry would analyze the same input again; send a hint instead`);
+    return refuse(`${ticket} analyzes a file or event, so a retry would see the same input; send a hint instead`);
   if (taken && taken.by !== by)
     return refuse(`only ${taken.by}, who took over ${ticket}, can hand it back; take it over yourself first`);
   return retries < MAX_RETRIES

@@ -38,7 +38,7 @@ function describeDifference({ difference, lines }: RankedDifference): string {
   const { kind, name, healthy, current, movedTo, basis, filledBy } = difference;
   if (kind === 'listener' || kind === 'lock') return `${name} is held by ${current}`;
   if (kind === 'job' && current !== null)
-    return `${name}, which can kill the process, was ${healthy === null ? 'added' : 'changed'}`;
+    return `${name}, which can kill the node's process, was ${healthy === null ? 'added' : 'changed'}`;
   if (current === REPLACED_DATA)
     return `the data that the node had when it was last healthy is missing: ${name} was emptied or replaced`;
   if (kind === 'data') return `data has been lost: ${name} is ${current ?? 'missing'}`;

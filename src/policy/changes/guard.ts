@@ -10,7 +10,7 @@ import { forbid, forbidSelf, isOwnUnit, type Refusal, reject } from './refusal.j
  */
 export function checkHostChange(change: Change, site: ChangeSite, limits: PathLimits): Refusal | null {
   if (limits.confinedTo && (change.kind === 'mount' || !(isPathChange(change) || site.unit?.member)))
-    return forbidSelf("the lab runs on Medic's own machine, so only its nodes and their files may be changed");
+    return forbidSelf("the lab runs on Medic's own machine, so only lab nodes and their files may be changed");
   if (isPathChange(change)) return checkMountOptions(change) ?? checkPathChange(change, site, limits);
   switch (change.kind) {
     case 'control-unit':
@@ -101,14 +101,14 @@ function checkUnit(
   { unit }: ChangeSite,
   self: SelfScope,
 ): Refusal | null {
-  if (!unit) return reject('the node has no unit: name one in `unit`');
+  if (!unit) return reject('no systemd unit or container is known for the node: set `unit` in the step');
   const { name, member, manager } = unit;
   if (!manager.startsWith('systemd') && !/start|stop/.test(operation))
     return reject(`${name} is not a systemd unit, so it can only be started, stopped or restarted`);
   if (member !== null) return null;
   if (isOwnUnit(name, self)) return forbidSelf(`${name} is one of Medic's own units`);
   if (!/\.(service|socket|timer|path)$/.test(name))
-    return forbid(`${name} is not a service, socket, timer or path unit, so Medic could not restore it`);
+    return forbid(`${name} is not a service, socket, timer or path unit: changes to other types cannot be undone`);
   const takesAway = operation === 'stop' || operation === 'disable' || operation === 'mask';
   const isRefused = CONTAINER_ENGINE.test(name)
     ? takesAway || operation === 'restart'
