@@ -80,7 +80,7 @@ async function executeStep(deps: ActDeps, input: ActionInput): Promise<ActionOut
     if (!isApprovedRollback(seen, input.plan)) return refused('the command does not match the rollback in the plan');
   } else {
     const changes = basisChanges(seen, basis);
-    if (changes.length > 0) return refused('the facts have changed since the policy decision', changes);
+    if (changes.length > 0) return refused('the conditions under which this step was approved have changed', changes);
   }
 
   const conflict = await findSettingConflict(subjectContext, input.plan);

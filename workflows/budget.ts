@@ -61,7 +61,7 @@ export async function budget(input: BudgetInput): Promise<void> {
       apply(changed);
       return answer;
     },
-    { validator: checkReserve, description: 'Reserves budget for one paid call at its maximum cost.' },
+    { validator: checkReserve, description: 'Reserves enough budget to cover the maximum cost of one model call.' },
   );
   setHandler(settleUpdate, (settlement) => apply(settleIn(ledger, settlement, now())), {
     validator: checkSettle,

@@ -37,7 +37,7 @@ export function answerSections(answer: Answer, { tickets, home }: AnswerContext)
     [
       'repair',
       end.kind === 'propose'
-        ? [`${end.proposal.title}. A ticket would propose this repair; asking a question changes nothing`]
+        ? [`${end.proposal.title}. Medic would propose this repair in a ticket; nothing has been changed`]
         : [],
     ],
     ['queries', dedupeQueries(queries).map(formatEvidenceLine)],

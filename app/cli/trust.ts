@@ -49,7 +49,7 @@ export async function trust({ home, bar, json }: TrustOptions, screen: Screen): 
   for (const { action, agent, isPlaybook } of earned)
     screen.err(
       isPlaybook
-        ? `  # ${action} is a playbook: copy its entry, with the hash, from \`medic playbook show ${action}\``
+        ? `  # ${action} is a playbook: copy the lines that pre-approve it from \`medic playbook show ${action}\``
         : `  - action: ${action}\n    agent: ${agent}\n    max: 1 per target per 1h`,
     );
   return EXIT.ok;

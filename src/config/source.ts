@@ -34,6 +34,6 @@ export const Source = z
   // Verifying a rollback requires `running`, the command that reports the deployed revision.
   .refine(({ running, deploy }) => running !== undefined || deploy === undefined, {
     path: ['deploy'],
-    error: 'needs `running`, which is used to verify the deploy',
+    error: 'needs `running` to be set too: a command that prints the deployed revision',
   })
   .describe("a service's source section");

@@ -43,7 +43,7 @@ export function rejectUnknownSignals(run: TicketRun, answers: DecisionState): vo
     recordIgnoredMessage(run, answers, {
       type: 'stale',
       message: name.slice(0, MAX_NAME_LENGTH),
-      reason: 'a ticket has no signal with this name; choose one from the list',
+      reason: 'a ticket has no signal with this name; choose one of the signals listed in the Temporal UI',
     }),
   );
 }

@@ -5,7 +5,7 @@ import { type CommandDeps, homeOption, jsonOption, type ParentCommand } from './
 export function addEvalCommands(parent: ParentCommand, { screen, done }: CommandDeps): void {
   const loadCommands = () => import('../eval.js');
   const results = () => import('../eval-results.js');
-  const evaluation = parent.command('eval').description('Measure how reliable Medic is with fault-injection campaigns');
+  const evaluation = parent.command('eval').description('Inject faults to measure how reliably Medic handles them');
   evaluation
     .command('run <file>')
     .description('Run a campaign: a set of fault-injection trials defined in a file')

@@ -37,7 +37,7 @@ export function addPlaybookCommands(parent: ParentCommand, { screen, done }: Com
     });
   playbook
     .command('run <name>')
-    .description('Show what a playbook would do to a target now; real runs happen only in tickets')
+    .description('Show what a playbook would do to a node now; Medic only applies playbooks when handling a ticket')
     .requiredOption('--target <name>', 'Target node, as named in tickets')
     .requiredOption('--dry-run', 'Make no changes')
     .option('--subject <name>', 'Name of a service in medic.yaml (default: the first)')

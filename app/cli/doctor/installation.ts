@@ -52,7 +52,7 @@ async function evidenceFinding(home: string): Promise<Finding> {
   const free = bavail * bsize;
   const freeSpaceText = `${(free / 1024 ** 3).toFixed(1)} GiB free`;
   return free < MIN_FREE_BYTES
-    ? fix('evidence store', `${freeSpaceText}: free up disk space, or move the home directory`)
+    ? fix('evidence store', `${freeSpaceText}: free up disk space, or move Medic's home directory (--home)`)
     : ok('evidence store', freeSpaceText);
 }
 

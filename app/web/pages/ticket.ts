@@ -108,9 +108,14 @@ const ACTIONS = [
     api: 'take',
     name: 'Take over',
     field: 'reason',
-    label: 'Reason. Medic keeps monitoring but takes no action until you send a hint.',
+    label: 'Reason for taking over. Medic keeps monitoring but takes no action until you hand the ticket back with a hint.',
   },
-  { api: 'close', name: 'Close', field: 'reason', label: 'Reason. The ticket ends without a verified repair.' },
+  {
+    api: 'close',
+    name: 'Close',
+    field: 'reason',
+    label: 'Reason for closing. The ticket ends without a verified repair.',
+  },
 ] as const;
 
 const renderActions = (path: string): Html =>

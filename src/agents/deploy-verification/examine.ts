@@ -118,7 +118,7 @@ function parseInput(file: InputFile): ParsedInput {
       gaps: [
         describeUnknownFormat(
           file.text,
-          'a deploy description, a list of objectives, a Prometheus range query result or a table with timestamps',
+          'a deploy description, a list of metric thresholds (`objectives`), a Prometheus range query result or a table with timestamps',
         ),
       ],
     }
@@ -162,7 +162,8 @@ const buildFinding = ({ series, says, because, seenAt }: SeriesVerdict): Finding
 
 function buildPlan(verdict: ReturnType<typeof decideVerdict>, { previous, revision }: Deploy): string[] {
   if (verdict === 'keep') return [];
-  if (verdict === 'cannot tell') return ['measure for longer or define objectives, then run the check again'];
+  if (verdict === 'cannot tell')
+    return ['collect metrics for longer or set thresholds under `objectives`, then run the check again'];
   return [
     `redeploy ${previous ?? `the revision that ran before ${revision}`}`,
     `find out what ${revision} changed before deploying it again`,

@@ -98,7 +98,9 @@ function validateExpected(
   { broken, expected, target }: ConclusionContext,
 ): ConclusionVerdict {
   if (!expectation)
-    return refuse(['an `expected` conclusion must specify an expectation: planned-stop, cold-start or even-by-score']);
+    return refuse([
+      'to close as expected behaviour, set `expectation` to the reason: `planned-stop`, `cold-start` or `even-by-score`',
+    ]);
   const recognised = expected.filter(({ kind }) => kind === expectation);
   const own = recognised.find((e) => e.target === null || target === null || e.target === target);
   const critical = broken.filter(({ severity }) => severity === 'critical');
@@ -131,9 +133,11 @@ function validateDuplicate({ of }: ConcludeStep, seen: ConclusionContext): Concl
   const { ticket, target, others, causeTargets = [] } = seen;
   if (!of) return refuse(['a `duplicate` conclusion must name the other ticket']);
   const other = others.find((one) => one.ticket === of && one.ticket !== ticket);
-  if (!other) return refuse([`not a duplicate: ${of} is not another open ticket for this subject`]);
+  if (!other) return refuse([`not a duplicate: ${of} is not another open ticket for this service`]);
   if (other.target !== null && other.target !== target && causeTargets.includes(other.target))
-    return accept(`${of} is open and is about ${other.target}, which is the target of this ticket's supported cause`);
+    return accept(
+      `${of} is open and is about ${other.target}, which the evidence points to as the source of this problem`,
+    );
   const reasons = [
     ...(target === null || other.target !== target
       ? [

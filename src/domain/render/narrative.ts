@@ -63,7 +63,7 @@ function describeEventData(event: TimelineEventData): PartialParagraph {
     case 'reset':
       return {
         tag: 'reset',
-        lines: [`repeating turn ${event.turn} with the current cluster state`],
+        lines: [`repeating turn ${event.turn} of the investigation with the current cluster state`],
         details: [`run ${event.run}`],
       };
     case 'picture':

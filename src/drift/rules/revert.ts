@@ -186,7 +186,7 @@ function freeSpace({ name, filledBy }: Difference, dependencies: Dependencies): 
     return isSpare && unit
       ? { changes: [{ kind: 'control-unit', unit, operation: 'restart' }] }
       : {
-          whyNot: `only closing ${path} frees its space, and Medic cannot safely make the process that has the file open close it`,
+          whyNot: `a process still has the deleted file ${path} open, and Medic cannot safely restart that process to free the space`,
         };
   if (name === '/') return NO_TYPED_CHANGE;
   return isNewAndClosed && isSpare
@@ -213,7 +213,7 @@ function revertPath({ difference, lines }: RankedDifference, dataDirs: readonly 
   return 'changes' in restored && isInTheWay ? { changes: [{ kind: 'move', path }, ...restored.changes] } : restored;
 }
 
-const REDACTED: Revert = { whyNot: 'the lines contain a secret, which snapshots do not keep' };
+const REDACTED: Revert = { whyNot: 'the changed lines contain a secret, and Medic does not save secrets in snapshots' };
 
 function restorePath({ kind, name: path, healthy, movedTo, permissions, hunks }: Difference): Revert {
   if (movedTo !== undefined) return { changes: [{ kind: 'move', path: movedTo, to: path }] };

@@ -113,7 +113,9 @@ const explainResponse = (response: HttpResult | null): string =>
   response?.failure ?? `the service responded with status ${response?.status} and no settings`;
 
 function listUnread(records: Records, { sudo, runner }: NodeDescription): Comparison['notChecked'] {
-  const remedy = sudo ? 'sudo does not allow `bash` without a password' : 'the host does not have `sudo: true`';
+  const remedy = sudo
+    ? 'sudo does not allow `bash` without a password'
+    : 'medic.yaml does not set `sudo: true` for this host';
   const isFinal = records.output('uid') === '0' || runner.kind === 'lab';
   const denied = isFinal ? 'permission denied' : `permission denied, and ${remedy}`;
   return [

@@ -39,7 +39,7 @@ export async function examineKubernetes({ name, autonomy, kubernetes }: SubjectI
     const list = missing.map(({ verb, resource, group }) => `${verb} ${resource}${group && `.${group}`}`).join(', ');
     const seen = `missing in ${namespace}: ${list}`;
     return role === 'repair' && autonomy === 'observe'
-      ? { check, state: 'absent', seen: `${seen} (not needed while autonomy is observe)` }
+      ? { check, state: 'absent', seen: `${seen} (not needed: \`autonomy: observe\` disables repairs)` }
       : fix(check, `${seen}. Bind the ${role} role: see docs/kubernetes.md`);
   }
 
