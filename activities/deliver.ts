@@ -40,7 +40,7 @@ export function createDeliverActivities(deps: DeliverDeps): DeliverActivities {
  */
 async function sendPage(deps: DeliverDeps, target: NotifyTarget, notification: Notification): Promise<string> {
   if (!shouldOpenAlert(notification)) return send(deps, target, notification);
-  if (await deps.isResolved(notification)) return 'not sent: the condition has already ended';
+  if (await deps.isResolved(notification)) return 'not sent: the problem that triggered this page is already over';
   const end: Notification = { ...notification, over: true };
   if (shouldPageAgain(notification)) await send(deps, target, end);
   const sent = await send(deps, target, notification);

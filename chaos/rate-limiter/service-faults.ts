@@ -46,7 +46,7 @@ const CONCURRENT_CALLS = 2;
 export const cacheBroken = limiterFault<null>({
   name: 'cache_broken',
   describe:
-    "Requests for rate-limited keys fill every node's cache, so each call goes to Redis. Adding nodes does not help.",
+    'Cached rejections evict all useful cache entries, so every call goes to Redis. Adding nodes does not help.',
   targets: 'service',
   rightEnd: { kind: 'repaired', cause: 'cache-broken' },
   plan: () => planForWholeService(null),

@@ -173,7 +173,7 @@ function listOpenQuestions({ board, evidence }: Ticket, cause: Hypothesis | null
   const silent = evidence.filter(({ failure }) => failure !== undefined);
   return [
     cause
-      ? `How this started: ${escapeMarkdown(cause.claim)}, and no query shows why.`
+      ? `How this started: ${escapeMarkdown(cause.claim)}, but the evidence does not show why that happened.`
       : 'The cause: no evidence identifies one.',
     ...open.map((one) => `Whether it was ${formatCause(one.cause)}: ${escapeMarkdown(one.because || 'not checked')}`),
     ...silent.map((one) => `What ${one.host} would have reported: ${escapeMarkdown(formatEvidenceLine(one))}`),

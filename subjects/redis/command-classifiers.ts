@@ -14,7 +14,7 @@ import { classifyRedisCommand } from './commands.js';
 /** Classifiers for the tools that come with a server, under both their Redis and Valkey names. */
 export const TOOL_CLASSIFIERS: readonly CommandClassifier[] = ['redis', 'valkey'].flatMap((software) => [
   { program: `${software}-cli`, classify: (argv, _, inventory) => classifyCli(argv, inventory) },
-  forbidProgram(`${software}-server`, 'a manually started server can come up without its data'),
+  forbidProgram(`${software}-server`, 'a server started outside its service manager can come up without its data'),
   forbidProgram(`${software}-sentinel`, 'Sentinel must be started by its service manager'),
   forbidProgram(`${software}-benchmark`, 'the benchmark writes keys and competes with real clients'),
 ]);
@@ -35,7 +35,10 @@ const KEY_SCAN_OPTIONS = /^--(scan|bigkeys|memkeys|memkeys-samples|hotkeys|keyst
 
 function classifyCli({ words }: Argv, inventory: Inventory): CommandClass {
   if (words.some(({ text }) => KEY_SCAN_OPTIONS.test(text)))
-    return { kind: 'forbidden', reason: 'the command shows application keys, so an operator must run it manually' };
+    return {
+      kind: 'forbidden',
+      reason: 'the command prints key names, which may be sensitive, so an operator must run it manually',
+    };
   const options = readOptions(words.slice(1), OPTIONS);
   if (!options || options.operands.length === 0 || !options.operands.every(isLiteral)) return UNKNOWN_MUTATION;
   const found = classifyRedisCommand(

@@ -113,7 +113,7 @@ export const isPartiallyApplied = ({ ticket: { applied } }: TicketRun, done: num
 /** Releases the ticket's exclusive permission to change the service. It must not be kept while no step is running. */
 export const releaseTicketLease = (run: TicketRun, unused?: StepRef): Promise<void> =>
   CancellationScope.nonCancellable(() =>
-    bookkeepingActivities.release.executeWithOptions({ summary: 'release permission to run actions' }, [
+    bookkeepingActivities.release.executeWithOptions({ summary: "release this ticket's lock on the service" }, [
       { ticket: run.ticket.id, ...run.place, unused },
     ]),
   );

@@ -83,7 +83,7 @@ function buildPlaybookDraft(
     effect,
     risk,
     test: { evidence, wouldHaveRefuted },
-    alternative: { cause: PREEXISTING_CAUSE, why: 'the service was measured before and after the deploy' },
+    alternative: { cause: PREEXISTING_CAUSE, why: 'measurements show that the service got worse after the deploy' },
     steps: [{ kind: 'action', action: name, target: cause.target } as const],
   };
 }

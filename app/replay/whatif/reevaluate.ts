@@ -62,7 +62,10 @@ export async function reevaluateProposal(request: ReevaluateRequest, deps: Reeva
     // recorded decision still applies.
     return recorded
       ? { kind: 'judged', judgement: recorded, caveat: null }
-      : { kind: 'cannot-tell', why: 'the archive does not record the state that the change would replace' };
+      : {
+          kind: 'cannot-tell',
+          why: 'the archive does not record the prior state of what the plan would change, such as a file',
+        };
   try {
     return await evaluateOnRecordedState(request, deps);
   } catch (error) {
@@ -83,7 +86,7 @@ async function evaluateOnRecordedState(request: ReevaluateRequest, deps: Reevalu
   if (changes.length > 0)
     return {
       kind: 'cannot-tell',
-      why: `the facts changed after this turn's cluster state was read: ${changes.map(toDisplayName).join('; ')}`,
+      why: `the recorded cluster state differs from the one used for the original policy decision: ${changes.map(toDisplayName).join('; ')}`,
     };
   return { kind: 'judged', judgement, caveat: describeCaveat(judgement, await deps.runs()) };
 }
@@ -160,5 +163,5 @@ function describeCaveat({ ruling, rate }: PolicyEvaluation, { missing }: KnownRu
   if (ruling.kind !== 'pre-approved' || rate === null || missing.length === 0) return null;
   const named = missing.slice(0, MAX_LISTED_TICKETS).join(', ');
   const more = missing.length > MAX_LISTED_TICKETS ? ` and ${missing.length - MAX_LISTED_TICKETS} more` : '';
-  return `unless its rate limit was reached: the actions taken in ${named}${more} could not be counted`;
+  return `unless the repair had reached its rate limit: its earlier runs in ${named}${more} could not be counted`;
 }

@@ -57,7 +57,7 @@ export const SUBJECT_ROUTES: readonly Route[] = [
       ...respond,
       id: 'unfreeze',
       path: `${PATH}/unfreeze`,
-      summary: 'Allow actions again. The request must be signed if medic.yaml lists people',
+      summary: 'Allow actions again. The request must be signed if medic.yaml lists users under `people`',
       input: z.strictObject(SIGNATURE_FIELDS),
     },
     async ({ c, deps, input, caller }) => {
@@ -111,7 +111,7 @@ export const SUBJECT_ROUTES: readonly Route[] = [
       ...respond,
       id: 'endMaintenance',
       path: `${PATH}/maintenance/end`,
-      summary: 'End a maintenance window. The request must be signed if medic.yaml lists people',
+      summary: 'End a maintenance window. The request must be signed if medic.yaml lists users under `people`',
       input: z.strictObject({ id: WindowId, ...SIGNATURE_FIELDS }),
     },
     async ({ c, deps, input, caller }) => {

@@ -149,7 +149,7 @@ export function listUnrefutedUpstream({ upstream, cause, board, evidence }: Upst
     });
 }
 
-const UPSTREAM_MESSAGE = 'before healthy capacity is restarted, moved or added, a query must refute';
+const UPSTREAM_MESSAGE = 'before a plan adds nodes, moves load or restarts healthy nodes, a query must rule out';
 
 function checkRefutedByQuery(h: Hypothesis, queryIds: ReadonlySet<EvidenceId>): string[] {
   if (h.status !== 'refuted') return [`${formatCause(h.cause)}: ${h.id} is ${h.status}`];

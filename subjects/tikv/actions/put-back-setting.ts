@@ -32,7 +32,7 @@ export const putBackSetting: Action<TikvState> = {
   },
   inverse: (state, target) => ({
     kind: 'restore',
-    describe: 'restore the override, effective at the next restart',
+    describe: 're-enable the systemd override, which takes effect when the node next restarts',
     call: buildRootCall(
       state,
       target,

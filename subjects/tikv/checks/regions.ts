@@ -50,7 +50,7 @@ const PENDING_HEARTBEATS = 2;
  */
 export const noPendingPeerCheck: HealthCheck<TikvState> = {
   name: 'regions-no-pending-peer',
-  title: `at most ${MANY_REGIONS} regions, and at most ${MANY_RATIO * 100}%, have a pending peer for ${PENDING_HEARTBEATS} region heartbeats; none is on a lost store`,
+  title: `at most ${MANY_REGIONS} regions, and at most ${MANY_RATIO * 100}% of all regions, have a peer that stays pending for ${PENDING_HEARTBEATS} region heartbeats; no pending peer is on an unavailable store`,
   use: 'files',
   optional: true,
   check: (state) => {
