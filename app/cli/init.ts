@@ -91,7 +91,7 @@ async function initFromTemplate(options: TemplateOptions, screen: Screen): Promi
     screen.out(path);
   }
   screen.err(
-    `Change the addresses in ${options.out} to those of your hosts. Every repair waits for approval (autonomy ask).`,
+    `Change the addresses in ${options.out} to those of your hosts. Every repair waits for approval (autonomy: ask).`,
   );
   printNextSteps(options.out, screen);
   return EXIT.ok;

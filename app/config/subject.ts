@@ -98,7 +98,11 @@ const COMMON_FIELDS = {
   environment: shortNameSchema('production').refine((text) => text !== 'lab', {
     error: 'is reserved for labs that Medic creates',
   }),
-  module: z.string().min(1).optional().describe('A JavaScript file whose default export defines the `type`.'),
+  module: z
+    .string()
+    .min(1)
+    .optional()
+    .describe('A JavaScript file whose default export defines a custom service type.'),
   autonomy: z.enum(AUTONOMY).default('observe'),
   /**
    * Policy file with the pre-approved actions. If that file and this service set different autonomy levels, the
@@ -114,7 +118,7 @@ const COMMON_FIELDS = {
       error: INTERVAL_ERROR,
     })
     .optional()
-    .describe('The time between two snapshots of a healthy node, such as `10m`, or `off`.'),
+    .describe('How often Medic records the files and settings of a healthy node, such as `10m`, or `off`.'),
   source: Source.optional(),
   tools: Tools.optional(),
   ...CHECK_FIELDS,

@@ -91,5 +91,5 @@ async function sendHint({ text }: Reply, { ticket, by, client, tickets }: Answer
   // silently drops hints from a sender who exceeds the rate limit.
   if (getLastHintTime(await tickets.ticket(ticket.id)) === getLastHintTime(ticket))
     throw new MedicError('MEDIC_USAGE', 'you have sent too many hints in the last minute. Wait, then reply again');
-  return `${ticket.id} received your reply as a hint.`;
+  return `${ticket.id} received your reply as a hint for the investigation.`;
 }

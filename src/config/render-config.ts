@@ -46,7 +46,7 @@ const formatSubjectLines = ({ name, type, sketch }: DraftedSubject): string[] =>
 ];
 
 const HOSTS_COMMENT = [
-  '    # Medic refers to members by these names. With `transport: ssh`, tickets can inspect processes on a host;',
+  '    # Medic refers to cluster nodes by these names. With `transport: ssh`, it can inspect their processes;',
   '    # `./medic doctor` shows what Medic can read on each host. Monitoring works without a transport.',
 ];
 

@@ -51,16 +51,16 @@ export async function draftPlaybook(ticket: Ticket, deps: DraftDeps): Promise<Pl
   const nodes = state ? deps.subject.nodes?.(JSON.parse(await deps.readBody(state))) : [];
   const node = nodes?.find(({ name }) => name === cause.target);
   if (!node || changes.some(({ target }) => target !== node.name))
-    return unsuitable('its cause and steps do not all target the same node');
+    return unsuitable('the diagnosed cause and the repair steps are not all on the same node');
   const found = await findDifference(ticket, { probe, node: node.name }, deps);
   const typed = changes.map(({ change }) => change);
   const difference = found && getDifferenceValues(found, typed);
   if (getProbedFact(probe.call) !== null && !difference)
-    return unsuitable('no `diff` result on the ticket shows the difference that its probe tests for');
+    return unsuitable('no `diff` query on the ticket shows the change to the node that caused the fault');
   const repair = { probe, difference, changes: typed };
   const json = JSON.stringify([describeCall(probe.call), repair]);
-  if (json.includes('{{')) return unsuitable('it contains `{{`, which a playbook would read as a placeholder');
-  if (json.includes(MASK)) return unsuitable('it contains a redacted value');
+  if (json.includes('{{')) return unsuitable('the repair contains `{{`, which a playbook would read as a placeholder');
+  if (json.includes(MASK)) return unsuitable('the repair contains a redacted value');
   const claim = ticket.board.find((one) => formatCause(one.cause) === formatCause(cause))?.claim ?? cause.class;
   return formatDraft(repair, { ticket, node, type: deps.type, causeClass: cause.class, claim });
 }
@@ -147,7 +147,7 @@ function formatDraft({ probe, difference, changes }: Repair, origin: Origin): Pl
     ...repair,
   };
   const header = [
-    `# Drafted from the verified repair of ${ticket.id}. Read the probe and the steps before you accept it.`,
+    `# Drafted from the verified repair of ${ticket.id}. Review \`probe\` and \`steps\` before accepting this draft.`,
     '# Rollback: each step records the prior state when it runs. Medic restores that state if the repair does not help.',
   ];
   return { kind: 'draft', name, text: `${header.join('\n')}\n${stringify(playbook, { lineWidth: 0 })}` };

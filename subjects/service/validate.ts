@@ -21,7 +21,7 @@ const HOST_SETTINGS = ['hosts', 'nodes', 'unit', 'container', 'logFiles', 'confi
 const checkPodSettings = (settings: ServiceSettings): readonly SettingsProblem[] =>
   HOST_SETTINGS.filter((key) => settings[key]?.length).map((key) => ({
     path: [key],
-    message: 'cannot be combined with `kubernetes`, whose pods are the nodes',
+    message: 'cannot be combined with `kubernetes`, which monitors pods instead of hosts',
   }));
 
 const checkHostServices = ({ hosts }: ServiceSettings): readonly SettingsProblem[] =>

@@ -15,7 +15,7 @@ export function addLabCommands(parent: ParentCommand, { screen, done }: CommandD
   const lab = parent.command('lab').description('Start, stop and inspect labs (local test clusters for practice)');
   lab
     .command('up')
-    .description('Start a lab that runs until `lab down`')
+    .description('Start a test cluster that runs until `lab down`')
     .addOption(homeOption())
     .addOption(typeOption())
     .addOption(storesOption())

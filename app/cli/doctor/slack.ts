@@ -18,7 +18,7 @@ export async function slackFindings(config: MedicConfig, env: Env, reach: CheckS
       for (const token of [app.botToken, app.appToken]) await readSecret(token, env);
       if (!existsSync(app.identity)) throw new MedicError('MEDIC_SECRET_MISSING', `the file ${app.identity}`);
       await readConnectorKey(app);
-      return "both tokens and the connector's key are readable";
+      return 'the bot token, the app token and the key that signs Slack approvals are readable';
     });
   if (reach === 'files') return [await files(), describeMembers(config)];
   const { checkChannel } = await import('../../slack/check.js');

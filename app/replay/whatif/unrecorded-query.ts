@@ -32,7 +32,7 @@ export async function answerUnrecordedQuery(
   if (queryLive) {
     const { evidence, text } = await queryLive(call);
     await store.put(text);
-    note(`${describeCall(call)}: not recorded, so the result describes the service as it is now`);
+    note(`${describeCall(call)}: not recorded, so it was run live and shows the service as it is now`);
     return { ...evidence, id };
   }
   note(`${describeCall(call)}: not recorded, so the result is unknown (--live fetches it)`);

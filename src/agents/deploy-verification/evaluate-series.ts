@@ -87,7 +87,7 @@ function judge(comparison: Comparison, objectives: readonly Objective[]): Judgem
   return change?.says === 'worse'
     ? {
         says: 'unknown',
-        because: `${change.because}; each sample meets the objective, but the sum of the samples after the deploy does not`,
+        because: `${change.because}; the count per interval meets the objective, but the post-deploy total does not`,
       }
     : judgement;
 }

@@ -105,7 +105,7 @@ const ERROR_CLASSES: readonly ErrorClass[] = [
   { name: 'a failure to load the program into memory', pattern: /SEGV/, kinds: [], settings: /^(limit)?as$/i },
   { name: 'a stack overflow', pattern: /stack overflow|overflowed its stack|SEGV/, kinds: [], settings: /stack/i },
   {
-    name: 'a failure to set up the sandbox',
+    name: 'a failure to set up systemd sandboxing',
     isSetup: true,
     pattern: /\/(NAMESPACE|CHROOT|NETWORK|\w+_DIRECTORY|CREDENTIALS)\b/,
     kinds: [],

@@ -145,7 +145,7 @@ function assessLinks(slowness: SlownessFacts): Assessment {
       );
   }
   if (network.with.size > 0 && isRiseRecent(slowness))
-    return tooEarly(0.4, 'waiting for the other stores to report in their next heartbeats');
+    return tooEarly(0.4, 'waiting to see whether other stores also report slow links');
   if (network.with.size > 0)
     return refuted(`only the link between ${[...network.with].join(', ')} and ${store} is slow`, { against: all });
   const message = `no store reports ${store} as slow, and it is no slower than the others`;
@@ -170,7 +170,7 @@ function assessPeerLink(slowness: SlownessFacts): Assessment {
   const otherProblems = getNetworkProblems(facts.state, other);
   if (otherProblems.known && otherProblems.value.with.size > 1)
     return refuted(`${other} also has slow links to other stores, so the problem is on ${other}`, { against: all });
-  if (isRiseRecent(slowness)) return tooEarly(0.4, 'waiting for the other stores to report in their next heartbeats');
+  if (isRiseRecent(slowness)) return tooEarly(0.4, 'waiting to see whether other stores also report slow links');
   return supported(0.8, `only ${store} and ${other} report a slow link, and all heartbeats arrive`, { for: all });
 }
 

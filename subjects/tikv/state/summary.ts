@@ -70,7 +70,7 @@ function describeStoreProblem({ reach, witness }: Store): string {
 }
 
 function describePdStatus(state: TikvState): string {
-  if (state.vitals.clusterIdChange) return 'PD has a different cluster ID';
+  if (state.vitals.clusterIdChange) return "PD's cluster ID has changed";
   const { leadership } = state.vitals;
   const { voters, need } = getPdMajority(state);
   const count = listMembersInQuorum(state).length;
