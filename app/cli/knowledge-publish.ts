@@ -64,7 +64,7 @@ function publish(
 async function publishMarkdown(body: string, file: string | undefined): Promise<PublishResult> {
   if (file === undefined) throw new MedicError('MEDIC_USAGE', '--to markdown requires --file');
   await writeUserFile(resolve(file), body);
-  return { where: file, note: 'Markdown, without the search metadata header' };
+  return { where: file, note: 'Markdown, without front matter' };
 }
 
 async function onConfluence({ title, body, at }: KnowledgeDocument, { config, by, replace }: PublishOptions) {

@@ -51,7 +51,7 @@ export async function getPendingProposal(
   if (isSeen) return pending;
   throw new MedicError(
     'MEDIC_DECIDE_STALE',
-    `${id} has changed: the pending proposal (#${pending.proposal.number}) or its facts differ from what you reviewed`,
+    `${id} has changed since your review: proposal #${pending.proposal.number} is new or is based on different facts`,
   );
 }
 

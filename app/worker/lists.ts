@@ -56,7 +56,7 @@ export async function serveLists(home: string, readers: ListReaders): Promise<Li
         response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(body)),
       );
   });
-  const listening = await listen(server, { host: '127.0.0.1', port: 0, words: 'the port for CLI list queries' });
+  const listening = await listen(server, { host: '127.0.0.1', port: 0, words: "the worker's port for CLI requests" });
   const access: ListsAccess = { port: listening.port, token };
   // Ignore a failed write, such as on a full disk. Without the file, the CLI commands query Temporal directly.
   await writeAtomically(listsFile(home), JSON.stringify(access)).catch(() => undefined);

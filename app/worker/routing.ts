@@ -98,7 +98,7 @@ const HOUR_MS = 3_600_000;
 const STORM_ROUTE: Pick<RoutedMessage, 'about' | 'agent' | 'because'> = {
   agent: null,
   about: 'storm',
-  because: `more than ${MAX_TICKETS_PER_HOUR} agent tickets in one hour: no more will be opened for now; check the system that sends these events`,
+  because: `more than ${MAX_TICKETS_PER_HOUR} tickets for incoming events in one hour: no more will be opened for now; check the system that sends these events`,
 };
 
 type Deps = RoutingDeps & { readonly isStorm: () => boolean };
@@ -134,7 +134,7 @@ async function deliverTopic(deps: Deps, { alerts, isResolved, ...topic }: AlertT
     return startOnce(deps, { ...topic, material, agent: null, because: UNMATCHED_REASON });
   }
   const ticket = await findOpenTicket(deps, topic.about);
-  if (!ticket) return { because: 'the alert is resolved, and no open ticket was created for it' };
+  if (!ticket) return { because: 'the alert is resolved, and it has no open ticket to close' };
   await deps.close(ticket);
   return { ticket, because: `the alert is resolved, so ${ticket} was closed` };
 }

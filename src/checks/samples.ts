@@ -22,8 +22,8 @@ const Responses = z.record(z.string(), z.unknown());
 const SampleSchema = z
   .strictObject({
     at: Offset.describe('The time since the start of the test, such as `30s`.'),
-    nodes: z.record(z.string(), Responses).default({}).describe('The responses of the sources, by node and source.'),
-    cluster: Responses.default({}).describe('The responses of the sources that have `scope: cluster`.'),
+    nodes: z.record(z.string(), Responses).default({}).describe('Mock responses, by node and data source name.'),
+    cluster: Responses.default({}).describe('Mock responses for data sources that have `scope: cluster`.'),
     expect: z
       .record(
         z.string(),

@@ -24,7 +24,7 @@ const getStoreTarget = ({ path }: HttpCall): string => `store-${/\/store\/(\d+)/
 export const HTTP_CLASSIFIERS: readonly HttpClassifier[] = [
   ...(['GET', 'POST', 'PUT', 'DELETE'] as const).flatMap((method) => [
     ...['pd', 'tikv-status'].map((api) =>
-      forbidRequest(api, method, /%2e|%2f|\/\/|\/\.\.?(\/|$)|\\/i, 'the request path is ambiguous'),
+      forbidRequest(api, method, /%2e|%2f|\/\/|\/\.\.?(\/|$)|\\/i, 'the path could resolve to another endpoint'),
     ),
     forbidRequest('pd', method, /^\/v3(alpha|beta)?(\/|$)/, "the request writes directly to PD's storage"),
     forbidRequest('pd', method, /debug\/pprof/, 'profiling puts load on PD for several seconds'),

@@ -38,7 +38,7 @@ export function addDiscoveryOptions(
 }
 
 export const subjectOption = () =>
-  new Option('--subject <name>', `Service to act on (default: the only one, or else ${SUBJECT_TYPES[0].name})`);
+  new Option('--subject <name>', `Service to act on if Medic monitors several (default: ${SUBJECT_TYPES[0].name})`);
 
 /** Creates `--type` for a new lab. It is hidden from help if there is only one type. */
 export const typeOption = () =>

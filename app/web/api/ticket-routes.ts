@@ -16,8 +16,8 @@ const respond = { method: 'post', scope: 'respond', output: Reply } as const;
 
 const ANSWER_FIELDS = {
   answer: z.enum(['approve', 'deny']),
-  proposal: z.string().max(100).describe('The `proposal` of the plan that you are approving or denying.'),
-  basisHash: z.string().max(100).describe('The `basisHash` of the plan that you are approving or denying.'),
+  proposal: z.string().max(100).describe('The ID of the plan to approve or deny, from its `proposal` field.'),
+  basisHash: z.string().max(100).describe('The `basisHash` field of the plan that you reviewed, to detect changes.'),
   note: z.string().max(MAX_NOTE_LENGTH).default(''),
 };
 
@@ -63,7 +63,7 @@ export const TICKET_ROUTES: readonly Route[] = [
       ...respond,
       id: 'hint',
       path: `${TICKET_PATH}/hint`,
-      summary: 'Give Medic a hint, which withdraws a pending plan',
+      summary: 'Give Medic an investigation hint and withdraw any pending plan',
       input: z.strictObject({ text: Text }),
     },
     async ({ c, deps, input, caller }) => {
@@ -81,7 +81,7 @@ export const TICKET_ROUTES: readonly Route[] = [
     },
     async ({ c, deps, input, caller }) => {
       await signalOpenTicket(deps, getTicketParam(c), { name: MESSAGES.take, message: { by: caller.name, ...input } });
-      return { message: 'You have taken over. Send a hint to hand the ticket back.' };
+      return { message: 'You have taken over the ticket. Medic resumes investigating if you send it a hint.' };
     },
   ),
   defineRoute(
@@ -115,7 +115,7 @@ export const TICKET_ROUTES: readonly Route[] = [
       ...respond,
       id: 'restart',
       path: `${TICKET_PATH}/restart`,
-      summary: 'Restart the investigation from a turn, with the current cluster state',
+      summary: 'Restart the investigation from an earlier round (`turn`), using the current cluster state',
       input: z.strictObject({ turn: z.number().int().min(1), hint: Text }),
     },
     async ({ c, deps, input: { turn, hint }, caller }) => {

@@ -53,7 +53,7 @@ list() { tc qdisc show | sed -nE 's/ refcnt [0-9]+//; s/( limit [0-9]+)p/\1/; s/
 add() { tc qdisc add $1; }
 delete() {
   set -- $1; [ "$(tc qdisc show dev "$2" | grep -cvE '^qdisc (ingress|clsact)')" = 1 ] ||
-    fail "the queueing discipline of $2 has children, which could not be restored"
+    fail "the queueing discipline of $2 has children, so deleting it cannot be rolled back"
   tc qdisc del dev "$2" root
 }
 `,

@@ -140,7 +140,7 @@ function resolveRoles(
       rejectEntry(
         entry,
         [roles ? 'roles' : 'when'],
-        `Only these roles have the source \`${source}\`: ${available.join(', ')}.`,
+        `The data source \`${source}\` is defined only for these node roles: ${available.join(', ')}.`,
       );
   }
   return common;

@@ -29,7 +29,7 @@ export const ADVICE = {
   'sync-stuck':
     "Check whether the primary's snapshot process is running (INFO persistence), and check the disks and the network of both servers.",
   'still-loading':
-    'Do not restart the server, because loading would start again. If the percentage stops rising, check its disk and swap.',
+    "Do not restart the server, because loading would start again. If loading stalls, check the host's disk and swap.",
   'disk-refuses':
     "The server's log has the error. Check the free space and permissions of its `dir`, and vm.overcommit_memory if the fork failed. Do not restart the server before a save succeeds, because that would lose the unsaved data.",
   'slow-commands':

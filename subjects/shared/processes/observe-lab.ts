@@ -18,7 +18,7 @@ export interface LabHostQuery {
 /** Queries a lab's host for the status of all its nodes at once. */
 export async function observeLabHost({ nodes, source, clock }: LabHostQuery): Promise<ProcessStatusLookup> {
   const answer = await nodes().then(
-    (listed) => parseNodeStatuses(listed) ?? 'the host lists no nodes',
+    (listed) => parseNodeStatuses(listed) ?? 'the lab host returned an invalid node list',
     (error: Error) => error.message,
   );
   const seen = { at: instant(clock()), source };

@@ -54,7 +54,7 @@ function assessPdMissingHeartbeats(facts: TikvFacts): Assessment {
   const { silent, answering, leaders } = countDisconnectedStores(facts.state);
   const ids = getEvidenceIds(facts);
   if (silent === 0 && !knowsAllStores(facts.state))
-    return open(0.2, 'the state that PD reports for the stores is unknown');
+    return open(0.2, 'Medic could not get the state of some stores from PD');
   if (silent === 0) return refuted('PD is receiving heartbeats from its stores', { against: ids });
   if (answering < silent)
     return answering === 0
