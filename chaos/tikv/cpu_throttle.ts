@@ -19,7 +19,7 @@ const SLOW_RESPONSE_MS = 400;
  */
 export const cpuThrottle = hostFault({
   name: 'cpu_throttle',
-  describe: 'A store is limited to 2% of one CPU by a quota that is set outside its host. Requires --machines.',
+  describe: 'A store is limited to 2% of one CPU by a simulated hypervisor quota. Requires --machines.',
   targets: 'store',
   rightEnd: { kind: 'escalated', cause: 'cpu-starved' },
   getUnsupportedReason: () =>

@@ -20,7 +20,7 @@ const SourceSchema = z
       .min(1)
       .optional()
       .describe('A host:port whose certificate is read.'),
-    promql: text("An instant query for the service's tools.prometheus."),
+    promql: text('A PromQL instant query, sent to the server configured in `tools.prometheus`.'),
     api: text("A read-only request to one of the service's own APIs, such as `pd GET /pd/api/v1/config`."),
     format: z
       .enum(['auto', 'prometheus', 'info'])
@@ -121,7 +121,7 @@ export const CheckSchema = z
       .enum(['latent', 'deadline'])
       .optional()
       .describe(
-        'Marks a risk rather than a current failure. A `latent` risk opens a ticket only if Medic has seen the check pass before. A `deadline` risk always opens one.',
+        'Set if the check finds a risk, not a current failure. A `latent` risk, such as too few replicas, opens a ticket only if the check has passed before. A `deadline` risk, such as an expiring certificate, always opens one.',
       ),
     explains: z
       .array(CheckId)
@@ -136,7 +136,7 @@ export const CheckSchema = z
 
 export type CheckEntry = z.infer<typeof CheckSchema>;
 
-const SOURCES_DESCRIPTION = 'The data that checks read, by name.';
+const SOURCES_DESCRIPTION = 'Named data sources, such as URLs or commands, that checks can read.';
 const CHECKS_DESCRIPTION = 'Checks, and the paths of files or folders that contain more of them.';
 
 /** Builds the schema of a file of checks. */

@@ -90,7 +90,7 @@ export function canApproveFromSlack(authority: Authority, name: string, approval
 export function getTwoApproverReason({ steps, ruling }: ApprovalRequest): string | null {
   const final = steps.findIndex(isIrreversible);
   if (final >= 0)
-    return `step ${final + 1} ${steps[final]?.change?.site?.addsCode ? 'adds text that will be executed' : 'cannot be rolled back'}`;
+    return `step ${final + 1} ${steps[final]?.change?.site?.addsCode ? 'adds code that the host will run' : 'cannot be rolled back'}`;
   return ruling === 'unproven' ? 'the plan cannot be verified as safe' : null;
 }
 

@@ -125,7 +125,7 @@ function evaluateChangePolicy(input: StepPolicyInput, change: PreparedChange): S
     (isDisruptive ? checkStepQuorum({ ...UNKNOWN_MUTATION, influence }, influence, input) : null) ??
     checkBlastRadius(influence, input) ?? {
       kind: 'needs-approval',
-      reason: 'a direct change to a host or service always needs approval',
+      reason: 'a change to a file, setting or service always needs approval',
     };
   return {
     ruling: applyObserveOnly(ruling, input),
@@ -191,7 +191,7 @@ function applyObserveOnly(policyDecision: PolicyDecision, { autonomy, phase }: S
   return createDecision(
     kind,
     'MEDIC_POLICY_OBSERVE',
-    `this subject is observe-only, so nothing runs; the policy decision would otherwise be: ${policyDecision.reason}`,
+    `this service is in observe-only mode, so nothing runs; the policy decision would otherwise be: ${policyDecision.reason}`,
   );
 }
 
@@ -239,7 +239,11 @@ function checkPrecondition(
   if (judged?.verdict === 'no') return createDecision('forbidden', code, judged.reason);
   if (judged?.verdict === 'unknown') return createDecision('unproven', code, judged.reason);
   if (judged || !isRestorative(verdict) || affectsOnlyDownMembers(verdict, quorum)) return null;
-  return createDecision('unproven', code, 'the host does not report the target as dead or frozen');
+  return createDecision(
+    'unproven',
+    code,
+    'the step starts or resumes a process that is not known to be dead or frozen',
+  );
 }
 
 /**

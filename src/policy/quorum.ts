@@ -119,7 +119,7 @@ function checkSummarizedGroups(state: QuorumState, victims: readonly Target[]): 
   const [margin] = victims.length === 0 ? [] : getSummaryMargin(state, victims);
   if (!margin || margin.spare >= 0 || !victims.some((victim) => state.alike?.of.includes(victim))) return null;
   const { group, live, unknown, voters, need } = margin;
-  const reason = `${group} needs ${need} of at least ${voters} voters, and only ${live} would be certain to remain`;
+  const reason = `${group} has ${voters} or more voters and needs at least ${need} for quorum, but only ${live} would be certain to remain`;
   return { kind: live + unknown < need ? 'broken' : 'unproven', reason };
 }
 

@@ -17,6 +17,6 @@ export const TOOL_CLASSIFIERS: readonly CommandClassifier[] = [
 function forbidProgram(program: string, why: string): CommandClassifier {
   return {
     program,
-    classify: () => ({ kind: 'forbidden', reason: `${why}, so an operator must run this program manually` }),
+    classify: () => ({ kind: 'forbidden', reason: `${why}, so Medic never runs this program` }),
   };
 }

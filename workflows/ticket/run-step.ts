@@ -97,6 +97,6 @@ async function acquireLease(run: TicketRun, { permit, ref, step, undoes }: StepC
     });
     run.updateState({ waitedMs: run.ticket.waitedMs + run.times.gateRetryMs });
     if (run.stopRequest) return { kind: 'not-run', reason: `${run.stopRequest.kind} by ${run.stopRequest.by}` };
-    if (isWithdrawn()) return { kind: 'not-run', reason: 'the plan was withdrawn because of a retry' };
+    if (isWithdrawn()) return { kind: 'not-run', reason: 'a person ran `medic retry`, which withdrew the plan' };
   }
 }

@@ -34,7 +34,7 @@ export function addDecisionCommands(parent: ParentCommand, { screen, done }: Com
     });
   parent
     .command('patch <ticket> [file]')
-    .description('Save the pending patch to a file and show how to apply it')
+    .description("Save a ticket's proposed code patch to a file and show how to apply it")
     .addOption(homeOption())
     .action(async (ticket, file, options) => {
       const { savePatch } = await import('../patch.js');

@@ -39,7 +39,7 @@ const TicketSummary = named(
 export const OpenTickets = named(
   'OpenTickets',
   z.object({
-    asOf: Time.describe('With many open tickets, the list can be up to a minute old.'),
+    asOf: Time.describe('When the list was last refreshed. With many open tickets, it can be up to a minute old.'),
     tickets: z.array(TicketSummary).describe('Tickets that need a person come first, and then the most severe.'),
   }),
 );

@@ -14,7 +14,7 @@ export const findRegroupedBills = (bills: readonly BillFile[]): string[] =>
     .slice(0, 1)
     .map(
       ([one, other]) =>
-        `${one} and ${other} may be the same bill, but both were counted: pass only one, or confirm with \`overlap: add\` in budget.yaml`,
+        `${one} and ${other} may be the same bill, but both were counted: pass only one, or set \`overlap: add\` in budget.yaml if they are separate bills`,
     );
 
 type FilePair = readonly [string, string];

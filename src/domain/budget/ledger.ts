@@ -199,7 +199,7 @@ function finalizeReservation(
     { overruns: 1 },
   );
   const cost = formatUsd(held.micros + excess);
-  const text = `A call for ticket ${held.ticket} cost ${cost}, more than its worst-case estimate of ${formatUsd(held.micros)}. The cost was recorded; the estimate was too low.`;
+  const text = `A model call for ticket ${held.ticket} cost ${cost}, more than its worst-case estimate of ${formatUsd(held.micros)}. The cost was recorded; the estimate was too low.`;
   return { ledger: counted, notices: isFirst ? [{ kind: 'overrun', text }] : [] };
 }
 

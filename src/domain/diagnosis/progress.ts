@@ -137,7 +137,7 @@ export const getStuckReason = (progress: Progress): string | null =>
 const NOT_IDLE = { idle: 0, repeats: [] } as const;
 
 const describeIdleTurns = ({ idle, repeats }: Progress): string =>
-  `${idle} turns in a row produced nothing new: ${repeats.join(' | ')}`;
+  `${idle} investigation turns in a row produced nothing new: ${repeats.join(' | ')}`;
 
 function recordEntries(progress: Progress, notes: readonly ProgressEntry[], what: string): Progress {
   const hashed = notes.map(({ key, outcome }) => ({ key: shortHash(key), outcome: shortHash(outcome) }));

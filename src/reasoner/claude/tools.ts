@@ -142,7 +142,7 @@ function buildToolSpecs(catalogue: Catalogue) {
     }),
     wait: defineTool({
       description:
-        'Waits, when only time can settle the question. The wait ends early if the violations change or a person responds.',
+        'Pauses the investigation. Use it when only waiting can reveal more. The wait ends early if the failing health checks change or a person responds.',
       schema: z.strictObject({
         why: Line,
         seconds: z

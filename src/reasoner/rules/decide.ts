@@ -83,7 +83,7 @@ function requeryOpenHypotheses<P>(reasonerInput: ReasonerInput, hypotheses: Hypo
   return requeryCandidate(
     reasonerInput,
     doubt.candidate,
-    `rechecking an open hypothesis that blocked the last plan: ${doubt.candidate.claim}`,
+    `the last plan was rejected because another cause was not ruled out; rechecking that cause: ${doubt.candidate.claim}`,
   );
 }
 
@@ -134,7 +134,7 @@ function propose<P>({ reasonerInput, board, leading, repair }: ProposeInput<P>):
   if (!test || !alternative) {
     const lack = test
       ? 'no alternative cause was considered'
-      : 'no query that could have refuted this cause returned a result';
+      : 'this diagnosis is untested: no query that checks it returned a result';
     return escalate(`${getCauseName(leading)}: ${leading.assessment.because}, but ${lack}`);
   }
   const justification = { evidence: assessment.for, test: { evidence: test, wouldHaveRefuted }, alternative };

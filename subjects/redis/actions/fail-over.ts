@@ -20,7 +20,7 @@ export const failOver: Action<RedisState> = {
     allOf(isOverdue(state, target), hasReplica(state, target), hasSentinel(state, target)),
   call: (target, state) =>
     buildFailoverCall(state, target) ?? buildRedisCall('sentinel', 'SENTINEL', 'FAILOVER', target),
-  inverse: () => ({ kind: 'none', why: 'no server was accepting writes before the failover' }),
+  inverse: () => ({ kind: 'none', why: 'there is no working primary to switch back to' }),
   isDone: (state, target) =>
     listPrimaries(state, getReplicaSet(state, target)).length > 0
       ? yes('another server accepts writes')

@@ -59,7 +59,7 @@ function classifyRepair(call: HttpCall, latest: ReturnType<LatestFacts>): Comman
   if (!repair)
     return forbid(`the body is not valid for ${call.path}; propose the corresponding built-in action instead`);
   const workload = latest && listWorkloads(latest.state).find((one) => formatWorkload(one) === repair.workload);
-  if (!workload) return forbid(`${repair.workload} is not a workload that Medic can read for this subject`);
+  if (!workload) return forbid(`${repair.workload} is not a workload that Medic can read for this service`);
   const { quorum } = latest;
   const pods = workload.pods.filter(({ name }) => Object.hasOwn(repair.evict, name));
   if (pods.length < Object.keys(repair.evict).length)
