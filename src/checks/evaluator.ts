@@ -160,7 +160,7 @@ class CheckRound implements TermContext {
     const scope = this.createScope(node);
     const value = catchUnknown(() => expression.evaluate(scope));
     if (scope.steps <= MAX_STEPS) return value;
-    this.overrun = new Unknown('invalid', `the expression needs more than ${MAX_STEPS} steps`);
+    this.overrun = new Unknown('invalid', `the expression takes more than ${MAX_STEPS} operations to evaluate`);
     return this.overrun;
   }
 

@@ -54,6 +54,6 @@ function classifyCli({ words }: Argv, inventory: Inventory): CommandClass {
 function forbidProgram(program: string, why: string): CommandClassifier {
   return {
     program,
-    classify: () => ({ kind: 'forbidden', reason: `${why}, so an operator must run this program manually` }),
+    classify: () => ({ kind: 'forbidden', reason: `${why}, so Medic never runs this program` }),
   };
 }

@@ -60,7 +60,7 @@ describe('PagerDuty', () => {
 
   it('receives nothing if the need has ended by delivery time', async () => {
     expect(await deliverToPager('needs-you', async () => true)).toEqual({
-      outcome: 'not sent: the condition has already ended',
+      outcome: 'not sent: the problem that triggered this page is already over',
       actions: [],
     });
   });

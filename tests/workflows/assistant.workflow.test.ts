@@ -72,7 +72,7 @@ it("lets an assistant read a ticket and submit an approver's answer, which count
       expect(unsignedResult).toEqual({
         code: 5,
         output: expect.stringMatching(
-          /^MEDIC_DECIDE_UNSIGNED {2}a decision must be signed before it can be submitted on your behalf/,
+          /^MEDIC_DECIDE_UNSIGNED {2}an approval or rejection must be signed before someone else can submit it for you/,
         ),
       });
       expect(await approve()).toMatchObject({

@@ -187,7 +187,7 @@ describe('the budget', () => {
         },
         {
           kind: 'reached',
-          text: expect.stringContaining('A paid call was refused: not enough is left of the 1.00 USD budget'),
+          text: expect.stringContaining('A model call was refused: not enough is left of the 1.00 USD budget'),
         },
       ]);
       expect((await harness.ledger()).counts.refused.month).toBe(59);

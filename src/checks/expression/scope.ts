@@ -90,7 +90,8 @@ const CHARACTERS_PER_STEP = 16;
 
 export function chargeSteps(scope: Scope, steps: number): void {
   scope.steps += steps;
-  if (scope.steps > MAX_STEPS) throw new Unknown('invalid', `the expression needs more than ${MAX_STEPS} steps`);
+  if (scope.steps > MAX_STEPS)
+    throw new Unknown('invalid', `the expression takes more than ${MAX_STEPS} operations to evaluate`);
 }
 
 /**

@@ -72,7 +72,7 @@ describe('a question', () => {
       expect.stringMatching(/^process-dead\/tikv-2 \(0\.95\): the host shows tikv-2 exited with code 137/),
     ]);
     expect(answer.repair).toEqual([
-      'start store tikv-2. A ticket would propose this repair; asking a question changes nothing',
+      'start store tikv-2. Medic would propose this repair in a ticket; nothing has been changed',
     ]);
     expect(answer.queries).toContainEqual(
       expect.stringMatching(/^e\d+ lab\$ labctl inspect tikv-2 -> tikv-2 exited with code 137, not on request$/),

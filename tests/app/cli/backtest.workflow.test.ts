@@ -93,7 +93,7 @@ describe('medic backtest --policy', () => {
         [
           'pre-approved',
           'cannot tell',
-          'pre-approved unless its rate limit was reached: the actions taken in tikv/1, tikv/2 could not be counted',
+          'pre-approved unless the repair had reached its rate limit: its earlier runs in tikv/1, tikv/2 could not be counted',
         ],
       ]);
     }));

@@ -117,7 +117,7 @@ describe('event routing', () => {
     const send = (number: number) => route({ from: 'github', name: 'push', text: push(number) });
     for (let number = 1; number <= 50; number += 1) await send(number);
     const storm = await send(51);
-    expect(storm.because).toMatch(/^more than 50 agent tickets in one hour/);
+    expect(storm.because).toMatch(/^more than 50 tickets for incoming events in one hour/);
     expect(await send(52)).toMatchObject({ ticket: storm.ticket });
     expect(started).toHaveLength(51);
   });

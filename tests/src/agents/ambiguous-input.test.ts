@@ -55,9 +55,7 @@ describe('results that the latest build lacks', () => {
 
   it('leave a gap if they are those of a shard', () => {
     const earlier = ['1/shard-1.xml', '1/shard-2.xml', '2/shard-1.xml'];
-    expect(examine(...earlier).gaps).toEqual([
-      'the job shard-2 has no report in the build that produced 2/shard-1.xml',
-    ]);
+    expect(examine(...earlier).gaps).toEqual(['the job shard-2 has no test report in the same build as 2/shard-1.xml']);
     expect(examine(...earlier, '2/shard-2.xml').verdict).toBe('healthy');
     expect(examine(...earlier, '3/shard-1.xml').verdict).toBe('healthy');
   });

@@ -54,7 +54,7 @@ describe('CI health', () => {
       'odd-cut-short',
       'broken: 1 test fails consistently in the latest runs',
       ['broken Disk.reads & writes'],
-      ['fix Disk.reads & writes: the reports do not show when the failures began'],
+      ['fix Disk.reads & writes; the CI reports do not show which commit caused the failures'],
     ],
     [
       'odd-all-in-one',

@@ -2,7 +2,9 @@ import { describe, expect, it } from '@jest/globals';
 import { readAgentFixture, runAgent } from '../../support/agent-input.js';
 
 const REDEPLOY_ADVICE = ['redeploy 77ab01c', 'find out what 9f2c1ab changed before deploying it again'];
-const MEASURE_LONGER_ADVICE = ['measure for longer or define objectives, then run the check again'];
+const MEASURE_LONGER_ADVICE = [
+  'collect metrics for longer or set thresholds under `objectives`, then run the check again',
+];
 
 /**
  * The expected conclusions in these tests were written before the agent was first run on the fixtures, rather than

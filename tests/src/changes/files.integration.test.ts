@@ -126,11 +126,11 @@ describe('a change to a file', () => {
       '    line 1:',
       '    - port = 1',
       '    + port = 2',
-      '  needs-approval: a direct change to a host or service always needs approval',
+      '  needs-approval: a change to a file, setting or service always needs approval',
       '  undo: restore the saved copy of /conf/db.toml',
       'kv-1: set the mode of /conf/db.toml to 644',
       '    0640 → 0644',
-      '  needs-approval: a direct change to a host or service always needs approval',
+      '  needs-approval: a change to a file, setting or service always needs approval',
       '  undo: restore the recorded value (0640)',
     ]);
     expect(JSON.stringify(plan)).not.toContain('correct-horse');

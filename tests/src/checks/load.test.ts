@@ -52,7 +52,7 @@ describe('a mistake in a check', () => {
     ['when: lag > 1\n    §severty: high', 'Did you mean `severity`?'],
     ['when: lag > 1\n    for: §soon', 'must be a duration'],
     ['when: lag > 1\n    roles: [§replika]', 'Did you mean `replica`?'],
-    ['when: lag > 1\n    roles: §[primary]', 'Only these roles'],
+    ['when: lag > 1\n    roles: §[primary]', 'is defined only for these node roles'],
   ])('is reported at its position: %s', (lines, message) =>
     expectMistake(`${SOURCES}checks:\n${GOOD}  - id: bad\n    ${lines}\n`, message),
   );

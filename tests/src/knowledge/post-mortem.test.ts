@@ -76,7 +76,7 @@ describe('a post-mortem draft', () => {
     for (const line of [
       '- process-dead/tikv-2 (confirmed): the process of tikv-2 died; exited 137; Its log ends abruptly (e2)',
       '- process-frozen/tikv-2 (refuted): it is frozen; there is no process (e2)',
-      '- How this started: the process of tikv-2 died, and no query shows why.',
+      '- How this started: the process of tikv-2 died, but the evidence does not show why that happened.',
       '- Whether it was link-loss/tikv-2: nobody was asked',
       '- [ ] Find out what led to this cause: the process of tikv-2 died.',
     ])

@@ -76,7 +76,7 @@ describe('labctl', () => {
     (line) =>
       expect(command(line)).toMatchObject({
         kind: 'forbidden',
-        reason: expect.stringContaining('an operator must run this program manually'),
+        reason: expect.stringContaining('Medic never runs this program'),
       }),
   );
 });

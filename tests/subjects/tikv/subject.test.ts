@@ -135,7 +135,8 @@ describe('the quorum of a large cluster', () => {
     expect(takeAway(buildUniformPlacement(3), 'tikv-2')).toMatchObject({ kind: 'holds' });
     expect(takeAway(buildUniformPlacement(1), 'tikv-2')).toEqual({
       kind: 'broken',
-      reason: 'each of 200000 regions needs 1 of at least 1 voters, and only 0 would be certain to remain',
+      reason:
+        'each of 200000 regions has 1 or more voters and needs at least 1 for quorum, but only 0 would be certain to remain',
     });
   });
 

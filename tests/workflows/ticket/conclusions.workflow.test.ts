@@ -89,7 +89,7 @@ describe('the conclusion that a violation is expected', () => {
     const now = await runUntilEscalated(activities);
     expect(now.brief).toContain('nothing was accepted');
     expect(refusals).toEqual([
-      'an `expected` conclusion must specify an expectation: planned-stop, cold-start or even-by-score',
+      'to close as expected behaviour, set `expectation` to the reason: `planned-stop`, `cold-start` or `even-by-score`',
       'cannot close as expected behaviour: the cluster state shows no planned stop for tikv-2',
       'cannot close as expected behaviour: the cluster state shows no cold start for tikv-2',
     ]);
@@ -141,7 +141,7 @@ describe('the conclusion that a ticket is a duplicate', () => {
     ]);
     await runUntilEscalated(activities, input());
     expect(refusals).toEqual([
-      'not a duplicate: tikv/899 is not another open ticket for this subject',
+      'not a duplicate: tikv/899 is not another open ticket for this service',
       'not a duplicate: tikv/900 is about tikv-0, and this ticket is about tikv-2',
     ]);
   });

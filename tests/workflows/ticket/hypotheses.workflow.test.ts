@@ -98,7 +98,7 @@ describe("a ticket's hypotheses", () => {
       'proposal: the proposal cites evidence that does not exist: e2',
       'proposal: the proposal cites e2 as the query that tested its cause, but that evidence does not exist',
       "proposal: no evidence is cited for or against the proposal's alternative cause, H2",
-      'proposal: before healthy capacity is restarted, moved or added, a query must refute link-loss, which is not yet a hypothesis on this ticket',
+      'proposal: before a plan adds nodes, moves load or restarts healthy nodes, a query must rule out link-loss, which is not yet a hypothesis on this ticket',
     ]);
     expect(events.filter(({ type }) => type === 'proposed' || type === 'ruled')).toEqual([]);
   });
@@ -159,7 +159,7 @@ describe('a proposal that restarts or moves something healthy', () => {
       return queryTimeline(ticket);
     });
     expect(listRejectionReasons(events)).toEqual([
-      'proposal: before healthy capacity is restarted, moved or added, a query must refute link-loss, which is not yet a hypothesis on this ticket',
+      'proposal: before a plan adds nodes, moves load or restarts healthy nodes, a query must rule out link-loss, which is not yet a hypothesis on this ticket',
     ]);
     expect(listTransitions(events)).toEqual([
       'dispatched',

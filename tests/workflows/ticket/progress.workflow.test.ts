@@ -64,11 +64,13 @@ describe('a ticket that makes no progress', () => {
     const { now, events } = await runUntilEscalated(activities);
     expect(now.spent.turns).toBe(7);
     expect(now.brief).toContain(
-      'no progress: 6 turns in a row produced nothing new: the same queries with the same results: lab$ labctl ps',
+      'no progress: 6 investigation turns in a row produced nothing new: the same queries with the same results: lab$ labctl ps',
     );
     expect(now.brief).toMatch(/e\d+ lab\$ labctl {1,2}ps/);
     expect(refusals()).toEqual([
-      expect.stringContaining('3 turns in a row produced nothing new: the same queries with the same results'),
+      expect.stringContaining(
+        '3 investigation turns in a row produced nothing new: the same queries with the same results',
+      ),
     ]);
     expect(events.flatMap((e) => (e.type === 'returned' ? [e.about] : []))).toEqual(['repetition']);
   });
@@ -134,7 +136,7 @@ describe('a ticket that makes no progress', () => {
     const carried = { v: 1, ticket: { ...opened, phase: 'investigating', progress: idle } } as const;
     const { now } = await runUntilEscalated(activities, { ...input, carried });
     expect(now.spent.turns).toBe(1);
-    expect(now.brief).toContain('no progress: 6 turns in a row');
+    expect(now.brief).toContain('no progress: 6 investigation turns in a row');
   });
 
   it('continues when an older version carried it over without progress data', async () => {

@@ -229,7 +229,7 @@ describe('a what-if run with a different reasoner', () => {
   it('says that the rules cannot interpret a hint', async () => {
     const { divergence, end, now, notes } = await run({ turn: 1, hint: 'leave it down' });
     expect({ divergence, end, now }).toEqual({ divergence: null, end: 'closed', now: [] });
-    expect(notes).toEqual([expect.stringContaining('the rules cannot interpret a hint')]);
+    expect(notes).toEqual([expect.stringContaining('the built-in rules cannot interpret `--hint`')]);
   });
 
   it('stops before making a paid model call that the user did not request', async () => {
@@ -309,7 +309,7 @@ describe('a what-if run with a different policy', () => {
   it('notes when unavailable tickets could have used up the rate limit', async () => {
     const { notes } = await run({ turn: 1, rule: await buildReevaluation({}, ['tikv/0']) });
     expect(notes).toEqual([
-      '#1 is pre-approved unless its rate limit was reached: the actions taken in tikv/0 could not be counted',
+      '#1 is pre-approved unless the repair had reached its rate limit: its earlier runs in tikv/0 could not be counted',
     ]);
   });
 
@@ -347,7 +347,7 @@ describe('a what-if run with a different policy', () => {
       ],
     ]);
     const { stopped } = await run({ turn: 2, bodies, rule: await buildReevaluation({}) });
-    expect(stopped).toContain("the facts changed after this turn's cluster state was read");
+    expect(stopped).toContain('the recorded cluster state differs from the one used for the original policy decision');
   });
 });
 

@@ -211,7 +211,7 @@ describe('a proposal that adds, moves or restarts capacity', () => {
     ],
   ])('is rejected when an upstream cause %s', (_, hypotheses, expectedText) => {
     expect(missing(hypotheses)).toEqual([
-      `before healthy capacity is restarted, moved or added, a query must refute ${expectedText}`,
+      `before a plan adds nodes, moves load or restarts healthy nodes, a query must rule out ${expectedText}`,
     ]);
   });
 });

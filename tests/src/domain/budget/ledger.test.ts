@@ -169,7 +169,7 @@ describe('a settlement', () => {
     expect(harness.sums()).toEqual(forAllAccounts(300_000, 0));
     expect(harness.ledger.counts.overruns).toBe(2);
     expect(harness.notices).toEqual([
-      'overrun: A call for ticket tikv/1 cost 0.1500 USD, more than its worst-case estimate of 0.1000 USD. The cost was recorded; the estimate was too low.',
+      'overrun: A model call for ticket tikv/1 cost 0.1500 USD, more than its worst-case estimate of 0.1000 USD. The cost was recorded; the estimate was too low.',
     ]);
   });
 
@@ -288,7 +288,7 @@ describe('a person', () => {
     harness.reserve(call('e', 2 * USD), wide);
     harness.settle(used('e', 2 * USD));
     expect(harness.notices).toEqual([
-      'reached: A paid call was refused: not enough is left of the 10.00 USD budget for the month 2026-11: 0.00 USD spent, ' +
+      'reached: A model call was refused: not enough is left of the 10.00 USD budget for the month 2026-11: 0.00 USD spent, ' +
         '7.00 USD reserved, 4.00 USD requested. Tickets continue with the built-in rules instead of a model, or are handed off to a person.',
     ]);
   });

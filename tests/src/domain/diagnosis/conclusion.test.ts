@@ -98,7 +98,7 @@ describe('a conclusion that the state is expected', () => {
       'does not specify an expectation',
       claim('expected'),
       { expected: [STOPPED] },
-      'an `expected` conclusion must specify an expectation: planned-stop, cold-start or even-by-score',
+      'to close as expected behaviour, set `expectation` to the reason: `planned-stop`, `cold-start` or `even-by-score`',
     ],
     [
       'is not in the cluster state',
@@ -166,12 +166,12 @@ describe('a conclusion that the ticket is a duplicate', () => {
 
   it.each<[string, Conclude, Partial<ConclusionContext>, string]>([
     ['names no ticket', claim('duplicate'), { others: [older] }, 'a `duplicate` conclusion must name the other ticket'],
-    ['names a closed ticket', duplicate(), {}, 'not a duplicate: tikv/5 is not another open ticket for this subject'],
+    ['names a closed ticket', duplicate(), {}, 'not a duplicate: tikv/5 is not another open ticket for this service'],
     [
       'names its own ticket',
       duplicate(HEALTHY_CONTEXT.ticket),
       { others: [{ ticket: HEALTHY_CONTEXT.ticket, target: 'tikv-2' }] },
-      'not a duplicate: tikv/7 is not another open ticket for this subject',
+      'not a duplicate: tikv/7 is not another open ticket for this service',
     ],
     [
       'names a ticket about a different target',

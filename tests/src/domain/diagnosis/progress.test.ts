@@ -151,7 +151,7 @@ describe('a ticket that is stuck in a loop', () => {
       idleFor(WARN_AFTER_TURNS + 1),
     ];
     expect(getNoProgressWarning(two, three)).toBe(
-      '3 turns in a row produced nothing new: the same queries with the same results: lab$ labctl ps. Run a different query, propose a different plan, or hand off. After 6 turns without progress, a person takes over',
+      '3 investigation turns in a row produced nothing new: the same queries with the same results: lab$ labctl ps. Run a different query, propose a different plan, or hand off. After 6 turns without progress, a person takes over',
     );
     expect(getNoProgressWarning(three, four)).toBeNull();
     expect(getNoProgressWarning(idleFor(1), two)).toBeNull();
@@ -160,7 +160,7 @@ describe('a ticket that is stuck in a loop', () => {
   it('is eventually escalated', () => {
     expect(getStuckReason(idleFor(ESCALATE_AFTER_TURNS - 1))).toBeNull();
     expect(getStuckReason(idleFor(ESCALATE_AFTER_TURNS))).toBe(
-      'no progress: 6 turns in a row produced nothing new: the same queries with the same results: lab$ labctl ps',
+      'no progress: 6 investigation turns in a row produced nothing new: the same queries with the same results: lab$ labctl ps',
     );
   });
 

@@ -52,7 +52,9 @@ describe('the rules reasoner', () => {
       await getNextStep(createEngine(supportedByState, buildCandidate('unplugged', refuted)), buildInput()),
     ).toMatchObject({
       kind: 'escalate',
-      why: expect.stringContaining('burnt says so, but no query that could have refuted this cause returned a result'),
+      why: expect.stringContaining(
+        'burnt says so, but this diagnosis is untested: no query that checks it returned a result',
+      ),
     });
   });
 

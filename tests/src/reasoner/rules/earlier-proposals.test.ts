@@ -56,7 +56,7 @@ describe('the rules reasoner after earlier proposals', () => {
     const earlier = buildQueryEvidence(5, shellQuery('ask'), { call: null });
     expect(await getNextStep(doubtful, buildInput({ proposals, evidence: [...ALL_QUERY_EVIDENCE, earlier] }))).toEqual({
       kind: 'look',
-      why: 'rechecking an open hypothesis that blocked the last plan: lamp-1: unplugged',
+      why: 'the last plan was rejected because another cause was not ruled out; rechecking that cause: lamp-1: unplugged',
       calls: [shellQuery('ask'), shellQuery('ask unplugged')],
     });
     expect(
