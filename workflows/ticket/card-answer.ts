@@ -67,7 +67,7 @@ function toDecision({ ticket }: TicketRun, answer: Decision['answer'], data: unk
   if (!isShortText(code) || !isShortText(by) || !isShortText(note))
     return {
       code: 'MEDIC_DECIDE_SHAPE',
-      message: `the Data field must contain the confirmation code shown above the plan, in double quotes, or a JSON object {code, by, note} with at most ${MAX_NOTE_LENGTH} characters per value; ${WHERE_TO_LOOK}`,
+      message: `the Data field must contain the approval code shown above the plan, in double quotes, or a JSON object {code, by, note} with at most ${MAX_NOTE_LENGTH} characters per value; ${WHERE_TO_LOOK}`,
     };
   if (code.trim() !== getCardCode(pending))
     return {

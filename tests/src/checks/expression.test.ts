@@ -100,7 +100,7 @@ describe('an expression', () => {
     const data = Array.from({ length: 2_000 }, (_, index) => index);
     expect(await evaluate(when, { data })).toMatchObject({
       verdict: 'unknown',
-      details: expect.stringContaining('steps'),
+      details: expect.stringContaining('operations to evaluate'),
     });
   });
 
