@@ -1,3 +1,4 @@
+/** @jest-sandbox The size tests use thousands of distinct object keys, which is slow in a shared V8 context. */
 import { describe, expect, it } from '@jest/globals';
 import type { Ceilings } from '../../../../src/domain/budget/ceilings.js';
 import {
