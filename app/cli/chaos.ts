@@ -89,8 +89,9 @@ export async function matrix(
   await kind.downloadPrograms?.(screen.err);
   const launched = machines ? await launchMachines(type, folder, screen) : kind.launch({ dir: join(folder, 'lab') });
   try {
-    // With `--machines`, skip faults that need a lab of a specific size (`wants`), because all faults share one lab. At
-    // the wrong size, their effect is too brief to observe on separate machines. A local lab is polled fast enough.
+    // All faults here share one lab cluster, so a fault that asks for a larger cluster (`wants`) does not get one, and
+    // its effect lasts only briefly. A local lab is polled often enough to see the effect, but a `--machines` lab is
+    // not, so skip such faults there.
     const faults = machines ? kind.faults.filter(({ wants }) => wants === undefined) : kind.faults;
     for (const { name: left } of kind.faults.filter((fault) => !faults.includes(fault)))
       screen.err(`${left}: skipped, because this fault needs a dedicated lab`);
@@ -143,7 +144,8 @@ function formatMatrixResult(row: MatrixRow): string {
 const formatNote = ({ skipped, note }: MatrixRow): string => (skipped === null ? note : `skipped: ${skipped}`);
 
 /**
- * Implements `medic chaos confirm|truth|heal ID`. `truth` exits with 3 if the fault is present or its state is unknown.
+ * Implements `medic chaos confirm|truth|heal ID` for an injected fault. `confirm` checks that the fault took effect,
+ * and `heal` removes it. `truth` checks whether it is still present, and exits with 3 unless it is known to be gone.
  */
 export async function runInjectionCommand(
   subcommand: 'confirm' | 'truth' | 'heal',

@@ -102,8 +102,8 @@ function buildWindowEnd(
 }
 
 /**
- * Implements `medic maintenance list`. Lists the open maintenance windows first, then the past windows, then the
- * freezes. Each window is shown with the violations that were recorded during it.
+ * Implements `medic maintenance list`. Lists open maintenance windows, then past windows, then repair freezes (`medic
+ * freeze`). Each window is shown with the health checks that failed during it.
  */
 export const listMaintenance = (
   { home, json }: { readonly home: string; readonly json?: boolean },
@@ -125,7 +125,10 @@ export const listMaintenance = (
     return EXIT.ok;
   });
 
-/** Prints the table for `medic maintenance list`, including the recorded violations. `now` is in epoch ms. */
+/**
+ * Prints the table for `medic maintenance list`, including the health checks that failed during each window. `now` is
+ * in epoch ms.
+ */
 export function printWindows(
   dispatchers: readonly NamedDispatcher[],
   { screen, now }: { readonly screen: Screen; readonly now: number },

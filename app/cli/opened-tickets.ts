@@ -8,8 +8,8 @@ import type { Screen } from './screen.js';
 const MAX_SYMPTOM_CHARACTERS = 200;
 
 /**
- * Prints each ticket that this home directory's worker opens, including those opened while this process was starting.
- * It waits for changes to a file, so it costs nothing while no ticket opens.
+ * Prints each new ticket of the Medic instance whose state is in `home`, including tickets opened while this process
+ * was starting. It watches a file for changes instead of polling.
  *
  * @returns A function that stops the printing.
  */

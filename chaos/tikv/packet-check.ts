@@ -38,8 +38,8 @@ const UNIT = 'packet-check';
 const RULE = 'OUTPUT -o host0 -j NFQUEUE --queue-num 7 --queue-bypass';
 
 /**
- * Scripts for a program that receives each outgoing packet from the host's firewall and releases it after a delay, like
- * a traffic inspector. The program has no effect without its firewall rule.
+ * Shell scripts that start, stop and detect a simulated slow traffic inspector. An iptables rule passes each outgoing
+ * packet to a Perl program, which delays it by `ms`. Deleting the rule is enough to end the delay.
  */
 export const packetCheck = {
   start: (ms: number): string =>

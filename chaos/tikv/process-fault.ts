@@ -71,6 +71,6 @@ export function processFault(spec: ProcessFaultSpec): TikvFault<NodeProcessDetai
   };
 }
 
-/** Chooses a running store by name, by seed or by the highest leader count in PD. */
+/** Chooses a running store: a named one, a seeded random one, or the one with the most region leaders. */
 export const chooseTargetStore = async ({ lab }: TikvLab, selector: TargetSelector): Promise<NodeReport> =>
   chooseStore({ selector, nodes: await lab.ps(), leaders: () => leadersByStore(lab.topology()) });

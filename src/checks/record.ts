@@ -61,8 +61,8 @@ export const recordDefinition = (
 });
 
 /**
- * Caches the recorded form of each check's definition. Most checks pass in most samples, and the recorded result of a
- * passing check is just its definition.
+ * Caches the result of `recordDefinition` (ID, title, severity and so on) for each check. That is usually all that is
+ * stored for a passing check, so most polls can reuse the same object.
  */
 const definitions = new WeakMap<Check, RecordedCheck>();
 
@@ -108,8 +108,8 @@ function recordGap(gaps: readonly Evaluation[], targetCount: number, context: Re
 }
 
 /**
- * Maximum length of a condition that is quoted in the description of a cause. A longer one is left out, but still
- * appears in the response when the check is queried.
+ * Maximum length of a check's `when` expression for it to be quoted in a diagnosis. A longer expression is left out of
+ * the diagnosis, but is still shown when Medic queries the check.
  */
 const MAX_CONDITION_LENGTH = 120;
 

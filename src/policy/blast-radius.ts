@@ -4,9 +4,9 @@ import type { Classification } from './classify.js';
 import type { Member, QuorumState } from './quorum-state.js';
 
 /**
- * Returns everything that a step may act on. If no classifier knows this for certain, assumes that the step takes down
- * the target and every member named in the command. If the names are decided at run time, assumes that the step takes
- * down all members.
+ * Returns everything that a repair step may affect. If the effect of its command is unknown, assumes that it takes down
+ * `target` and every cluster member named in the command. If the command computes the names at run time, assumes that
+ * it takes down all members.
  *
  * @param host - The host on which a shell command runs. The members on that host are assumed to go down too.
  */

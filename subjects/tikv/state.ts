@@ -12,7 +12,7 @@ import type { ProcessStatus } from '../shared/processes/status.js';
 export interface TikvState {
   /** Start time of the observation. Ages are measured relative to it. */
   readonly at: Instant;
-  /** The profile whose thresholds apply. */
+  /** Which set of timing thresholds applies: `real` for TiKV's defaults, or `fast` for the sped-up simulator. */
   readonly profile: ProfileName;
   readonly vitals: Vitals;
   /**
@@ -30,8 +30,8 @@ export interface TikvState {
    */
   readonly hosts?: Readonly<Record<string, Reading<HostState>>>;
   /**
-   * Explains why the cluster itself may be lagging. Set if the cluster runs on the same machine as Medic, that machine
-   * is overloaded, and no node is down. If omitted, the cluster's readings are trusted.
+   * A message saying that Medic's machine is overloaded. Set only if the cluster also runs on that machine and no node
+   * is down. The overload can delay heartbeats, so timing-based health checks then report unknown instead of failing.
    */
   readonly late?: string;
 }
@@ -64,8 +64,7 @@ export interface Vitals {
 }
 
 /**
- * PD's scheduler configuration for leaders and replicas. Each field is a separate reading, so one can be missing while
- * the others are known.
+ * PD's scheduler configuration for leaders and replicas. Medic may fail to fetch one field and still have the others.
  */
 export interface Scheduling {
   /** Names of the schedulers that exist, paused ones included. */
@@ -184,7 +183,7 @@ export interface ScoreRise {
   readonly about: string;
   readonly from: number;
   readonly to: number;
-  /** When the rise was first seen. */
+  /** When Medic first saw the slow score increase. */
   readonly since: Instant;
   /** Time at which the score was first seen to decay, or `null` while it is still elevated. */
   readonly fellAt: Instant | null;
@@ -372,8 +371,8 @@ export interface RequestStats {
 export interface Placement {
   readonly regions: readonly PlacedRegion[];
   /**
-   * Set if the cluster has too many regions to fetch them all from PD. It says why the remaining regions did not need
-   * to be fetched.
+   * A summary of the regions that are not in `regions`, for example that they are all fully replicated. Set only if the
+   * cluster has too many regions to fetch them all from PD.
    */
   readonly others?: OtherRegions;
 }

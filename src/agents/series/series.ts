@@ -41,7 +41,8 @@ export const max = (values: Iterable<number>): number => [...values].reduce((a, 
 export const min = (values: Iterable<number>): number => [...values].reduce((a, b) => Math.min(a, b), Infinity);
 
 /**
- * Builds a series from samples in any order, where `NaN` marks a missing value. A counter is converted to its increases.
+ * Builds a series from samples in any order, where `NaN` marks a missing value. For a counter, the series holds the
+ * increase between samples: 10, 12, 17 becomes 2, 5.
  *
  * @param metric - The metric's own name, which shows whether it is a counter.
  */

@@ -42,10 +42,12 @@ locate() { :; }; check() { :; }; save() { :; }
 `;
 
 /*
- * The bash code that all change scripts share. `apply` stores the script as `$dir/run`, so that the rollback timer or
- * an operator can roll the change back without Medic. The timer races with Medic's confirmation that the host is still
- * reachable. Both try to create the link `$dir/decision`, and only the one that succeeds takes effect. The timer is a
- * systemd unit where possible, because the processes of a login session may be killed when the session ends.
+ * The bash code that all change scripts share. `apply` saves the script on the host as `$dir/run`, so that the change
+ * can be rolled back without Medic.
+ *
+ * If `$seconds` is set, a timer rolls the change back after that long, unless Medic first confirms that it can still
+ * reach the host. The timer and Medic both try to create the symlink `$dir/decision`, and the first one wins. The timer
+ * is a systemd unit where possible, so that it is not killed when the login session ends.
  */
 const FRAME = bash`
 arm() {

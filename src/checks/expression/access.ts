@@ -10,7 +10,7 @@ function getResponse(scope: Scope, source: string): SourceResponse {
   throw new Unknown(reading.kind, reading.reason, source);
 }
 
-/** Follows a path of fields from a source's value. */
+/** Reads a nested field, such as `config.raftstore.capacity`, from a data source's latest response. */
 export function readSourcePath(scope: Scope, source: string, steps: readonly FieldStep[]): unknown {
   const { value, problem } = getResponse(scope, source);
   try {
@@ -25,7 +25,7 @@ export function readSourcePath(scope: Scope, source: string, steps: readonly Fie
 
 export interface FieldStep {
   readonly key: unknown;
-  /** The expression that produced `holder`, for use in error messages. */
+  /** The part of the expression before this key, such as `a.b` for the key `c` in `a.b.c`. Used in error messages. */
   readonly path: string;
 }
 
@@ -51,7 +51,7 @@ function requirePart<T>(part: T | undefined, source: string, what: string): T {
   return part;
 }
 
-/** Functions that describe the latest read of a source instead of its value. */
+/** Functions that a check expression can call to inspect a data source's latest response, as in `latency(api)`. */
 export const SOURCE_FUNCTIONS: Readonly<Record<string, (scope: Scope, source: string) => unknown>> = {
   up: (scope, source) => scope.getReading(source).kind !== 'failed' && !getResponse(scope, source).problem,
   status: (scope, source) => requirePart(getResponse(scope, source).status, source, 'status'),

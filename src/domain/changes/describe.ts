@@ -11,9 +11,9 @@ const ENTRY_NAMES: Readonly<Record<NetworkTable, string>> = {
 };
 
 /**
- * Describes a change in one line that starts with a lower-case verb. The line comes only from the change's own fields.
+ * Describes a change in one line that starts with a lower-case verb, such as `edit /etc/hosts`.
  *
- * @param target - The name to use for the node. It appears where the change has no path or unit of its own.
+ * @param target - The node's name, for descriptions such as `set the memory limit of tikv-1 to 512 MiB`.
  */
 export function describeChange(change: Change, target = 'the node'): string {
   switch (change.kind) {

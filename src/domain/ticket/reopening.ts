@@ -152,7 +152,10 @@ export function discardDiagnosis(ticket: Ticket, at: Instant, allowance: Limits)
   };
 }
 
-/** Returns the ticket's limits, raised so that the full allowance of turns, queries and time is available again. */
+/**
+ * Returns new limits on investigation rounds (`turns`), queries and time. Each is what the ticket has used so far plus
+ * the amount in `allowance`.
+ */
 export const renewLimits = ({ limits, spent, openedAt, waitedMs }: Ticket, at: Instant, allowance: Limits): Limits => ({
   ...limits,
   turns: spent.turns + allowance.turns,

@@ -34,7 +34,7 @@ const LEVEL_LENGTH = 80;
 const MAX_LINE_LENGTH = 4_000;
 const MAX_MESSAGE_LINES = 40;
 const MAX_ERRORS_PER_SOURCE = 6;
-/** The number of final messages that count as a process's last output. */
+/** If a process has exited, an error within this many messages of the end of its log is treated as fatal. */
 const LAST_MESSAGES = 3;
 
 type Severity = 'fatal' | 'error' | 'routine' | 'unknown';

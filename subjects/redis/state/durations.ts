@@ -28,8 +28,8 @@ function getSyncProgressKey(state: RedisState, replica: Server): string {
 }
 
 /**
- * Lists the keys of the replication conditions whose durations are tracked for the health checks. Each link that is
- * down has two keys: one for the outage and one for the progress of its full sync.
+ * Returns two keys for each replica whose link to its primary is down. Medic records when each key first appears: one
+ * key measures how long the link has been down, and the other how long the full sync has made no progress.
  */
 export const listLinkConditions = (state: RedisState): readonly string[] =>
   state.servers.flatMap((server) => {

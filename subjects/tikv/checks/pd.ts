@@ -19,8 +19,8 @@ export const pdMembersCheck: HealthCheck<TikvState> = {
 };
 
 /**
- * Checks that PD has a quorum and can be read. A PD that cannot be read is a violation in itself. While PD cannot be
- * read, every check that depends on its data is unknown, so the existing violations of those checks stay open.
+ * Checks that PD has a quorum and responds to Medic's queries. If PD does not respond, this check fails. Other checks
+ * that need PD's data then report unknown, so any failures that they reported earlier stay open.
  */
 export const pdQuorumCheck: HealthCheck<TikvState> = {
   name: 'pd-quorum',

@@ -32,8 +32,8 @@ async function countRegions(reader: PdReader, signal?: AbortSignal): Promise<Reg
 export type UnhealthyRegionCounts = Omit<Regions, 'total' | 'withLeader'>;
 
 /**
- * Counts unhealthy regions from PD's lists. The lists contain whole regions and have no size limit, so use this only
- * for clusters with few regions.
+ * Counts unhealthy regions using PD's `/regions/check` endpoints. They return the full metadata of every matching
+ * region, with no limit, so use this only for clusters with few regions.
  */
 export async function countUnhealthyRegions(reader: PdReader, signal?: AbortSignal): Promise<UnhealthyRegionCounts> {
   const check = (name: string) => ({ path: `/pd/api/v1/regions/check/${name}`, signal });

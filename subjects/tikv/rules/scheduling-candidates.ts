@@ -42,8 +42,8 @@ export function listSchedulingCandidates(state: TikvState): readonly TikvCandida
 }
 
 /**
- * Plans the removal of non-default schedulers. Paused schedulers and lowered scheduling limits are treated as part of
- * the same change and are reverted too, because PD could not otherwise move the leaders back.
+ * Plans the removal of non-default schedulers. The plan also resumes paused schedulers and restores lowered scheduling
+ * limits, so that PD can rebalance the leaders afterwards.
  */
 function buildForeignSchedulerRepair(state: TikvState): RepairPlan | null {
   const steps = buildSchedulerRemovalSteps(state);
@@ -111,8 +111,9 @@ function assessSchedulingStopped(facts: TikvFacts): Assessment {
 const SECONDARY_CONFIDENCE = 0.6;
 
 /**
- * Leaves a scheduling cause undecided while any store is dead or unresponsive. PD moves replicas and leaders only among
- * healthy stores, so the failed store could explain the symptoms. Returns `null` if all stores are healthy.
+ * Returns "too early to tell" instead of blaming PD's scheduler configuration while a store is dead or unresponsive. PD
+ * moves replicas and leaders only among healthy stores, so the failed store could explain the symptoms. Returns `null`
+ * if all stores are healthy.
  */
 function deferWhileStoresDown({ state }: TikvFacts, message: string): Assessment | null {
   const missing = state.vitals.stores.filter((store) => {
@@ -124,8 +125,8 @@ function deferWhileStoresDown({ state }: TikvFacts, message: string): Assessment
 }
 
 /**
- * Assesses a scheduling cause when PD did not return its scheduler configuration. The cause stays unlikely unless a
- * store lost leaders.
+ * Assesses whether PD's scheduler configuration caused the incident when that configuration could not be fetched. The
+ * result is undecided if a store recently lost region leaders, and unlikely otherwise.
  */
 function assessWithoutPdData(facts: TikvFacts, because: string, decidedBy: string): Assessment {
   const moved = facts.state.vitals.stores.filter(({ name }) => {

@@ -91,8 +91,8 @@ const BUILTINS = /^(cd|echo|read|type|command|ulimit|test|\[|true|printf|exit|se
 const run = promisify(execFile);
 
 /**
- * Runs a command the way a host does, tracing its connections to a separate file. Returns the problem, or `null` if
- * there is none.
+ * Runs a command in bash, logging its network connections with `strace` if that is installed. Returns an error message
+ * if the command times out or exits with a code above 1, and `null` otherwise.
  */
 async function runOne(command: string, at: number): Promise<string | null> {
   const shell = ['bash', '--noprofile', '--norc', '-c', command];

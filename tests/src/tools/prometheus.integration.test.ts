@@ -33,7 +33,7 @@ const STORE_DOWN = 'receive series from store eu-1: connection refused';
 const helpers = () => createQueryHelpers({ prometheus: { url: server.origin } });
 const ask = () => helpers().ask(parseQuery(QUERY)!);
 
-/** Returns the rules' assessment of the `disk-slow` cause when every Prometheus query returns `response`. */
+/** Returns how likely the diagnosis rules consider a slow disk when every Prometheus query returns `response`. */
 async function assessDisk() {
   const { subjectContext, reply } = helpers();
   const state = withStore(healthy(), 'tikv-2', { pd: pdStore('3', { address: '10.0.1.4:20160' }) });

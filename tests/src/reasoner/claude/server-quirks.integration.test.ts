@@ -153,7 +153,8 @@ describe('a response without usable token counts', () => {
       expect(result).toMatchObject({ nextStep: { kind: 'ask' }, notes: [expect.stringContaining('no token usage')] });
       expect(getOutcomes()).toMatchObject([{ kind: 'unknown' }]);
       expect(result.usage?.usd).toBe((budget.reservations[0]?.micros ?? 0) / 1e6);
-      // Token usage is estimated, so that the ticket's token limit still applies to a model that costs nothing.
+      // The server reported no token usage, so Medic estimates it. Otherwise the ticket would never reach its token
+      // limit, and a free model would never reach the cost limit either.
       expect(result.usage?.inputTokens).toBeGreaterThan(1_000);
     },
   );

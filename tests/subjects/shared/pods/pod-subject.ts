@@ -50,7 +50,7 @@ export const listViolations = ({ subject }: OpenSubject, state: unknown): readon
     })),
   );
 
-/** Runs the queries of the matching rule, and returns its candidate causes with the likeliest first. */
+/** Diagnoses the failing health checks with the built-in rules. Returns the possible causes, likeliest first. */
 export async function diagnose(open: OpenSubject, cluster: MockCluster) {
   const state = await open.observer.observe('placement');
   const violations = listViolations(open, state);
