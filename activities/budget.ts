@@ -3,7 +3,7 @@ import type { BudgetActivities } from '../workflows/activity-contract.js';
 import { getCurrentEventId } from './run-id.js';
 
 export interface BudgetDeps {
-  /** Sends a budget notice. `event` is the same across all attempts of one activity. */
+  /** Sends a budget notification. `event` is an ID for it that stays the same if the activity is retried. */
   readonly sendNotice: (notice: BudgetNotice & { readonly event: string }) => Promise<void>;
 }
 

@@ -21,8 +21,8 @@ export interface SampleDeps {
 }
 
 /**
- * Creates the activity that takes one verification sample. The sample relies on Medic's own client for the service and
- * on the host's process status, never on the model or the rules.
+ * Creates the activity that checks the service's health once while a repair is being verified. It reads the service and
+ * its process status directly, and never asks the language model or the diagnosis rules.
  */
 export function createSampleActivities({
   subjectContexts,
@@ -125,8 +125,8 @@ function excludeExpectedViolations(context: SubjectContext, state: unknown, all:
 }
 
 /**
- * Checks whether the cause is gone, using the service's own check for that cause and the repair's probe. If there is
- * neither a check nor a probe, the result is unknown.
+ * Checks whether the diagnosed cause is gone. Uses the service's own check for that cause, and `probed`, the result of
+ * a query that tests for the fault. If neither is available, the result is unknown.
  */
 function checkCauseGone(
   context: SubjectContext,

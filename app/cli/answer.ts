@@ -11,7 +11,7 @@ import { loadSigningIdentity } from './identity.js';
 export interface SpeakerOptions {
   /** The user's name, for unsigned messages only. */
   readonly by?: string;
-  /** Identity file to sign with. Defaults to the standard identity, if it exists. */
+  /** Path of the user's signing key. Defaults to the key from `medic identity create`, if there is one. */
   readonly identity?: string;
   readonly unsigned?: boolean;
 }

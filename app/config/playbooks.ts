@@ -50,7 +50,7 @@ export interface WithRecordedPlaybooks {
 
 /**
  * Adds playbooks to a service: first any playbooks that were recorded with a ticket, then the built-in playbooks that
- * do not need Ansible. A lab's worker uses the same built-in playbooks.
+ * do not need Ansible.
  */
 export async function withBuiltInPlaybooks(
   subject: Subject<unknown>,

@@ -25,7 +25,7 @@ const ExportedType = z.object({
 
 /** A service whose `module` could not be loaded. */
 export interface ModuleProblem {
-  /** The subject's position in `subjects`. */
+  /** The service's index in the `subjects` list of medic.yaml. */
   readonly index: number;
   readonly message: string;
 }

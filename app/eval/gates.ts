@@ -57,8 +57,8 @@ export async function waitForHealthyBaseline(
 const SNAPSHOT_POLL_OPTIONS = { withinMs: 60_000, everyMs: POLL_MS } as const;
 
 /**
- * Waits until the demo instance in `home` has a healthy snapshot of every node of its lab, which normally takes under a
- * minute. Gives up after a minute without an error, because Medic can still compare a node with its peers.
+ * Waits until the demo instance in `home` has taken a snapshot of every lab node while healthy. Stops waiting after a
+ * minute but does not throw, because Medic can compare a node that has no snapshot with its peers instead.
  */
 export async function waitForSnapshots(
   type: LabSubjectType,

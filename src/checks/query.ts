@@ -36,5 +36,5 @@ export interface CheckReport {
 export const formatCheckResponse = (reports: readonly CheckReport[], notes: readonly string[]): string =>
   [...reports.map(({ verdict, target, details }) => `${verdict} on ${target}: ${details}`), ...notes].join('\n');
 
-/** Checks whether a response about one target says that the check's condition is true. */
+/** Checks whether the response to a health check query for one target reports a failure, even an unconfirmed one. */
 export const isFailingResponse = (body: string): boolean => /^(?:failing|pending) /.test(body);

@@ -71,8 +71,8 @@ interface DeployContext {
 }
 
 /**
- * Builds the candidate cause that the new revision broke the service. It is supported only if nothing else explains the
- * problem.
+ * Builds the hypothesis that the newly deployed revision broke the service. Medic accepts it only if no other cause
+ * explains the problem.
  */
 function buildNewRevisionCandidate(
   deployContext: DeployContext,

@@ -14,7 +14,7 @@ export interface SubjectTypeDefinition<P, Shape extends z.ZodRawShape> {
    * accept its own output.
    */
   readonly settings?: Shape;
-  /** The checks, causes, actions and rules. Medic replaces `name` with the name of each service in medic.yaml. */
+  /** The checks, causes, actions and rules. There is no `name`, because each service is named in medic.yaml. */
   readonly subject: Omit<Subject<P>, 'name'>;
   /**
    * Creates the observer, which reads the live service. The observer must not throw when the service is not responding.

@@ -57,8 +57,8 @@ export interface SubjectType<Settings extends SubjectSettings = SubjectSettings>
   readonly discoveryOptions?: readonly DiscoveryOption[];
   onboarding?(): Promise<Onboarding<Settings>>;
   /**
-   * Opens a service that Medic did not create, ready for monitoring and repair. Does not throw if the service is not
-   * responding.
+   * Sets up access to a user's service (as opposed to a test lab), for monitoring and repair. Does not throw if the
+   * service is not responding.
    */
   open(settings: Settings, deps: OpenDeps): Promise<OpenSubject>;
   /** Returns the rules that classify commands for the service, as far as they are known without contacting it. */
@@ -112,7 +112,7 @@ export interface SubjectStateStore {
 /** A service's definition, together with its observer, hosts and endpoints. */
 export interface OpenSubject<P = unknown> {
   readonly subject: Subject<P>;
-  /** The observer. Its `close` releases everything that was opened. */
+  /** Reads the service's state. Call its `close` method to release all resources held for the service. */
   readonly observer: SubjectObserver<P>;
   /** The hosts on which shell commands can run, by name. */
   readonly hosts: ReadonlyMap<string, Host>;
@@ -152,8 +152,8 @@ export interface PatchVerifier {
   /** Applies the patch to a copy of the source and runs the tests there. */
   testPatch(patch: Patch, signal?: AbortSignal): Promise<PatchTrial>;
   /**
-   * Checks whether the patch is deployed. It is assumed to be once no node runs the revision that it was written
-   * against. The content of the new revision is not checked.
+   * Checks whether the patch is deployed. It counts as deployed when no node still runs the revision that the patch was
+   * based on. The content of the new revision is not checked.
    */
   isDeployed(state: unknown, patch: Patch): CheckVerdict;
 }

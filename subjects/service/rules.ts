@@ -23,9 +23,9 @@ export const RULES: readonly DiagnosisRule<ServiceState>[] = [
 export const RULES_VERSION = 'service-rules-5';
 
 /**
- * Returns the initial queries for the affected node, or for the first accessible node if the whole service is affected.
- * Only the first few are run, so one log query, one configuration query and the disk query come before the queries for
- * other files.
+ * Returns the queries that start an investigation. They inspect the affected node, or the first accessible node if the
+ * whole service is affected. Medic runs only the first few, so the list has one query of each kind (log, configuration
+ * and disk) before a second of any kind.
  */
 export function getInitialQueries(violations: readonly Violation[], state: ServiceState): readonly Call[] {
   const [node = state.nodes.find(({ hasHostAccess }) => hasHostAccess)] = violations.flatMap(

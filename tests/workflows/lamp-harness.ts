@@ -24,7 +24,7 @@ import { type AllActivities, createActivityCalls, createMockActivities } from '.
  */
 export interface LampHarness {
   readonly lamp: Lamp;
-  /** Directory that holds the lamp's `switch` command and its output files. */
+  /** Directory that holds the toy service's `switch` command and that command's output files. */
   readonly folder: string;
   readonly subjectContext: SubjectContext;
   readonly activities: AllActivities;
@@ -132,7 +132,7 @@ function createSubjectContext(house: LampHarness, folder: string): SubjectContex
   const action = { ...switchOn, name: 'start-store', inverse: () => house.inverse, timeoutMs: 20_000 };
   const known = { ...context.subject, name: 'tikv', actions: [action], getParameters: () => ({ host: 'house' }) };
   const subject = withPlaybooks(known, house.playbooks);
-  // Use a long sample interval so that the cluster state never gets too old for a policy decision, even on a slow
-  // machine.
+  // Policy rejects a cluster state that is more than a few sample intervals old. Use a long interval, so that this does
+  // not happen on a slow machine.
   return { ...context, subject, watch: { ...context.watch, sampleMs: 10_000 } } as SubjectContext;
 }

@@ -17,9 +17,9 @@ import type { TicketRun } from './run.js';
 const WHERE_TO_LOOK = 'read the Current Details on the User Metadata tab';
 
 /**
- * Registers the `approve` and `deny` messages. They are shorthand for an unsigned `decide`, for use in the Temporal UI.
- * They are registered without a Temporal update validator, because a validator cannot write the reason for a refusal to
- * the workflow's details in the UI.
+ * Registers the `approve` and `deny` messages, with which a user can answer a proposal from the Temporal UI, without a
+ * signature. They have no Temporal update validator, because a validator could not record why an answer was refused in
+ * the workflow details that the UI shows.
  *
  * @param toIncoming - Wraps a decision with the standard check that it still matches the pending proposal.
  */

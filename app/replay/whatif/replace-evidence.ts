@@ -15,12 +15,12 @@ export type ReplacedEvidence = ReadonlyMap<EvidenceId, unknown>;
 
 export interface ReplaceOptions {
   readonly facts: readonly RecordedActivity[];
-  /** Replacement bodies, by evidence ID. */
+  /** Query outputs that the user supplied to replace the recorded ones, by evidence ID. */
   readonly bodies: ReadonlyMap<EvidenceId, string>;
   readonly ticket: TicketId;
   readonly times: TicketTimes;
   readonly service: string;
-  /** Store that receives the replacement bodies. */
+  /** Store in which the user's replacement query outputs are saved. */
   readonly evidence: EvidenceStore;
   /** Values to redact wherever they appear. */
   readonly secrets: readonly string[];

@@ -19,7 +19,7 @@ const SYMPTOMS: Symptoms = {
   'limits-changed': { anywhere: ['calls-admitted'] },
   'bad-deploy': { anywhere: ['limits-kept'] },
   'clock-off': { anywhere: ['limits-kept', 'calls-admitted'] },
-  // Limiter nodes time out when Redis is slow.
+  // A broken cache sends every call to Redis. That slows Redis down, so the limiter nodes time out.
   'cache-broken': { anywhere: ['calls-decided', 'decides-quickly'] },
   'slow-commands': { anywhere: ['calls-decided', 'decides-quickly', 'answers-quick'] },
   'keys-immortal': { anywhere: ['keys-expire'] },

@@ -82,8 +82,8 @@ function getMembershipDuringKill(exchange: Recording): MembershipSnapshot {
 }
 
 /**
- * Changes on the stores to simulate before replaying a request, keyed by recording name. Later responses depend on
- * these changes.
+ * Events that happened in the real cluster between recorded requests, such as a leader moving. Each is keyed by a
+ * request's recording name, and is simulated just before that request is replayed so that the responses match.
  */
 export const EVENTS: Readonly<Record<string, (cluster: RecordedCluster, asked: Recording) => void>> = {
   'admin/POST_pd.api.v1.admin.unsafe.remove-failed-stores~3': (cluster, exchange) =>

@@ -76,8 +76,8 @@ delete() { nft delete rule "#{words[@]:0:3}" handle "$(handle "$(position "$1")"
 };
 
 /**
- * A firewall chain's default policy of dropping packets is treated as a table entry. Deleting that entry changes the
- * policy to accept.
+ * Bash functions that let a firewall chain's default DROP policy be listed, added and deleted like a firewall rule.
+ * Deleting it sets the policy to ACCEPT.
  */
 const DROP_POLICIES: Readonly<Partial<Record<NetworkTable, string>>> = {
   iptables: bash`

@@ -1,12 +1,11 @@
 import { type Call, decodeQueryValues, encodeQueryValues } from './query.js';
 
-/** The values that identify a node in a command or path, by parameter name. `node` is its name. */
+/** The values that identify a node in a command or path, such as `{ node: 'db-1', port: '5432' }`. */
 export type NodeValues = Readonly<Record<string, string>>;
 
 /**
- * The parameters whose values can identify a node in a text. If two parameters have the same value, the parameter
- * listed first takes precedence. Other parameters are left out, because their values are too short to recognise
- * reliably.
+ * The node properties to look for when finding references to a node in a command or path. If two have the same value,
+ * the one listed first wins. Other properties have values that are too short to recognise reliably.
  */
 const IDENTIFYING_PARAMETERS = ['node', 'address', 'unit', 'host', 'hostname', 'port'] as const;
 

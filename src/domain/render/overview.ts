@@ -141,7 +141,10 @@ function formatRefutedCauses({ board }: Ticket): readonly string[] {
   );
 }
 
-/** Explains `process-dead` if a crash loop ruled it out. The name alone would suggest that the process is running. */
+/**
+ * Returns a note to show when the cause `process-dead` was ruled out in favour of `crash-loop`. Without the note, a
+ * reader would wrongly conclude that the process did not die.
+ */
 function explainRefutedExit({ cause }: Hypothesis, board: readonly Hypothesis[]): string {
   const isCrashLoop = (h: Hypothesis) =>
     h.status === 'supported' && h.cause.class === 'crash-loop' && h.cause.target === cause.target;
@@ -157,7 +160,10 @@ function formatUncheckedCauses({ board }: Ticket): readonly string[] {
   return listCauses(unchecked, board, ({ because }) => because);
 }
 
-/** Lists causes in one line. The target is omitted if it is the same as the leading cause's. */
+/**
+ * Lists causes in one line. A cause such as `process-dead/tikv-2` is shortened to `process-dead` if the most likely
+ * cause is also about `tikv-2`.
+ */
 function listCauses(
   listed: readonly Hypothesis[],
   board: readonly Hypothesis[],

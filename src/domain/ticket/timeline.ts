@@ -47,10 +47,10 @@ export type TimelineEventData =
       /** A summary of the health of the service's clients. Omitted if there is no such data. */
       readonly clients?: string;
     }
-  /** An agent examined its input. */
+  /** An agent analysed the files or event that it was given, such as a CI log. */
   | { readonly type: 'examined'; readonly evidence: Evidence; readonly report: AgentReport }
   | { readonly type: 'looked'; readonly why: string; readonly evidence: readonly Evidence[] }
-  /** The model or the rules chose to wait. */
+  /** Medic chose to wait before continuing the investigation. */
   | { readonly type: 'waited'; readonly why: string; readonly until: Instant }
   | {
       readonly type: 'thought';
@@ -59,7 +59,7 @@ export type TimelineEventData =
       readonly board: readonly Hypothesis[];
       readonly next: string;
       readonly usd: number;
-      /** Notes for the user on how the model or the rules produced this result. */
+      /** Notes for the user on how the language model or the diagnosis rules produced this result. */
       readonly notes?: readonly string[];
       /** Versions of the prompt's parts, such as `system@1 on-call-triage@2`. */
       readonly prompt?: string;
@@ -68,7 +68,7 @@ export type TimelineEventData =
     }
   | {
       readonly type: 'returned';
-      /** The kind of result that was rejected and sent back to the model or the rules. Omitted for a proposal. */
+      /** What Medic rejected in the output of the language model or diagnosis rules. Omitted if it was a proposal. */
       readonly about?: 'hypothesis' | 'conclusion' | 'repetition';
       readonly missing: readonly string[];
     }

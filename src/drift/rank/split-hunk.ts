@@ -5,7 +5,7 @@ import { getKey } from './setting-names.js';
 /** One independent edit within a hunk: a changed line, an added setting, or the whole hunk if it cannot be split. */
 export interface HunkPart {
   readonly hunk: Hunk;
-  /** Index of the first line in `hunk.current`. */
+  /** Index in `hunk.current` at which this edit starts. */
   readonly offset: number;
   readonly healthy: readonly string[];
   readonly current: readonly string[];
@@ -62,8 +62,8 @@ const MATCHERS: readonly ((old: string, line: string) => boolean)[] = [
 ];
 
 /**
- * Maps the offset of each current line to the healthy line that it replaced. Also returns the healthy lines that were
- * removed without a replacement.
+ * Pairs a hunk's new lines (`current`) with the old lines (`healthy`) that they replaced. `pairs` maps the index of a
+ * new line to the old line's text. `removed` lists the old lines that have no replacement.
  */
 function pairLines({ healthy, current }: Hunk) {
   const pairs = new Map<number, string>();

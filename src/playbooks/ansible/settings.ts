@@ -1,6 +1,6 @@
 /**
- * Search path settings through which Ansible could load files from outside the approved folder. The values are folder
- * lists relative to that folder.
+ * Ansible's search path settings, with values relative to the play's folder. Medic sets them so that Ansible cannot
+ * load unapproved roles or plugins from elsewhere.
  */
 const SEARCH_PATHS: Readonly<Record<string, string>> = {
   roles_path: 'roles',

@@ -35,7 +35,7 @@ export interface FlatArgv extends Argv {
   readonly times: number;
 }
 
-/** The reason that part of an otherwise read-only command line may not terminate or may reveal secrets. */
+/** A part of a command line that needs approval even if read-only, because it may never end or may reveal secrets. */
 export interface ParseRejection {
   readonly text: string;
   readonly why: string;

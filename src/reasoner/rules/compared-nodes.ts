@@ -16,7 +16,7 @@ import { hasTurnsToSpare } from './queries.js';
  * was healthy.
  */
 export interface ComparedNodes {
-  /** The target of the matching rule, or else the first node with symptoms. `null` if the symptoms name no node. */
+  /** The node being diagnosed, or else the first node with symptoms. `null` if the symptoms name no node. */
   readonly affected: Target | null;
   /** Other nodes whose hosts could be blocking traffic and so causing the failure. Nodes with symptoms come first. */
   readonly others: readonly Target[];
@@ -44,9 +44,10 @@ export const listComparisons = ({ evidence, reopenedAt = '' }: ReasonerInput, no
   );
 
 /**
- * Plans a comparison of the node with its healthy state, if there is no recent comparison. Before an escalation, even a
- * recent comparison is repeated if it is from an earlier investigation round, because the process may have logged its
- * error since then. The same applies before a proposal if the node was restarting when it was compared.
+ * Plans a query that compares the node with its healthy state, unless there is a recent result. The process may have
+ * logged an error since the last comparison, so a result from an earlier investigation round is too old in two cases:
+ * - Medic is about to escalate.
+ * - Medic is about to propose a repair, and the node was restarting during the last comparison.
  */
 export function planComparison(
   reasonerInput: ReasonerInput,
@@ -75,8 +76,8 @@ interface SearchInput<P> {
 }
 
 /**
- * Maximum number of comparisons for each node other than the affected one. More than one is allowed, because a
- * long-running ticket may need a fresh result.
+ * Maximum number of times that each node, other than the affected one, is compared with its healthy state. More than
+ * once is allowed, because a long-running ticket may need a fresh result.
  */
 const MAX_SEARCHES = 2;
 

@@ -35,7 +35,7 @@ const PROCESS_EXITS: readonly string[] = ['process-dead', 'crash-loop'];
 
 /**
  * If a change on a node explains the failure, adds a hypothesis for that change. Nothing is added if the evidence
- * already supports another cause that either is an expected condition or has an untried repair.
+ * already supports another cause that should be left alone, or whose repair has not been tried yet.
  */
 export function addDifference<P>(
   known: Hypotheses<P>,
@@ -76,8 +76,8 @@ const isRevertedByKnownRepair = <P>({ kind }: Difference, node: Target, known: H
 const MAX_EXPLAINED_CONFIDENCE = 0.95;
 
 /**
- * Caps the confidence in a competing cause, so that the hypothesis about the node's change ranks first. A repair can be
- * proposed only for the top-ranked hypothesis.
+ * Caps the confidence in a competing cause, so that it ranks below the hypothesis that a change on the node (such as an
+ * edited file) caused the failure. A repair can be proposed only for the top-ranked hypothesis.
  */
 const rankBelowDifference = <P>({ candidate, assessment }: ScoredCause<P>): ScoredCause<P> => ({
   candidate,
@@ -85,8 +85,9 @@ const rankBelowDifference = <P>({ candidate, assessment }: ScoredCause<P>): Scor
 });
 
 /**
- * If a process exits without logging an error, Medic inspects the node this many times before blaming a change anyway.
- * A process can lose its last log line when it exits, so the error may appear only after a later exit.
+ * Number of times that Medic inspects a node whose process exits without logging an error. After that, Medic may blame
+ * a change on the node even though no error points to it. It tries several times because a process can lose its last
+ * log line when it exits, so the error may appear only after a later exit.
  */
 const SILENT_EXIT_COMPARISONS = 3;
 /** Time to wait for a crashing process to exit again. With a 15 s restart delay, this is long enough for two exits. */
@@ -174,7 +175,8 @@ export function withdrawDifferences<P>(
 const MAX_LISTED = 3;
 
 /**
- * Adds to an escalation the changes found on a node that Medic could not link to the failure, for a person to review.
+ * When a ticket is escalated, tells the person what changed on the affected node, even though Medic could not link
+ * those changes to the failure.
  */
 export function listUnexplained<P>(
   step: NextStep,

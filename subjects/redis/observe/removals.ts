@@ -20,7 +20,10 @@ export interface RemovalOptions {
 export function createRemovalTracker({ given, clock }: RemovalOptions) {
   /** For each address, the Sentinels or cluster nodes that most recently had it in their member lists. */
   const listers = new Map<string, readonly string[]>();
-  /** The replication offset of each detached server at the time when it was first seen to be detached. */
+  /**
+   * For each server that left its replica set (as with `REPLICAOF NO ONE`), its replication offset when Medic first
+   * noticed. If the offset is unchanged later, the server has taken no writes since.
+   */
   const detached = new Map<string, number | undefined>();
 
   function isRemoved(
@@ -29,8 +32,8 @@ export function createRemovalTracker({ given, clock }: RemovalOptions) {
   ): boolean {
     const isUnlisted =
       listers.get(address)?.some((lister) => listing.has(lister)) ?? (kind === 'sentinel' && listing.size > 0);
-    // A node that still responds can count as removed only in a Redis Cluster. With Sentinel, being unlisted is not
-    // enough, because a Sentinel omits live nodes for a few seconds after a reset.
+    // In a Redis Cluster, a node that still responds counts as removed once the other nodes stop listing it. This does
+    // not apply to Sentinel, which omits live nodes from its lists for a few seconds after `SENTINEL RESET`.
     if (reach.kind !== 'silent') return isUnlisted && cluster !== null;
     const isRetired = detached.has(address) && detached.get(address) === before?.counts.streamBytes;
     return isUnlisted || isRetired || clock() - Date.parse(reach.since) >= FORGOTTEN_AFTER_MS;

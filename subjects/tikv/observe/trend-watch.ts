@@ -115,8 +115,8 @@ function haveSameValues(one: Counts, other: Counts): boolean {
 }
 
 /**
- * Returns the current slow scores. A network score that is no longer reported has decayed to 1. A store without
- * `slow_score` has not reported to this PD leader yet, so its previous scores are kept.
+ * Returns the current slow scores. If a store stops reporting a network slow score, that score is back to normal (1). A
+ * store without `slow_score` has not reported to this PD leader yet, so its previous scores are kept.
  */
 function listCurrentScores(listed: readonly ListedStore[], before: readonly TrackedScore[]): readonly NamedScore[] {
   const reportedScores = listed.flatMap(({ name, pd }) => (pd.slowScore === null ? [] : listStoreScores(name, pd)));

@@ -8,7 +8,7 @@ import { isTiFlashStore } from './engine.js';
 /** The part of a node's description that comes from PD and from the node's own ports. */
 export type ClusterNode = Omit<NodeDescription, 'host' | 'sudo' | 'runner'>;
 
-/** Describes the stores and PD members that run as known services on accessible hosts. */
+/** Describes the stores and PD members whose host Medic can access and whose systemd unit or container it knows. */
 export function describeTikvNodes(state: TikvState): readonly NodeDescription[] {
   const units = new Map(state.units?.map((unit) => [unit.node, unit]));
   return listClusterNodes(state).flatMap((node) => {

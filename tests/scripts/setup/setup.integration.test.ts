@@ -129,7 +129,10 @@ function setup(root: string, env: NodeJS.ProcessEnv) {
   return runNode(['scripts/setup.mjs', '--offline'], { cwd: root, env });
 }
 
-/** Writes a lock file that matches the packages installed here, so that setup leaves the linked packages alone. */
+/**
+ * Copies this checkout's package list into the fixture's lock file. The fixture links to this checkout's installed
+ * packages, and setup would try to reinstall them if the lock file did not match.
+ */
 function writeMatchingLockFile(root: string): void {
   const { packages } = JSON.parse(readFileSync('package-lock.json', 'utf8'));
   writeFileSync(join(root, 'package-lock.json'), buildLockFile(packages));

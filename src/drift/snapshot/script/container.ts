@@ -6,9 +6,9 @@ const START_FORMAT =
   '{{println "cwd" .Config.WorkingDir}}{{range .Mounts}}{{println .Type .Destination}}{{end}}{{println "word" .Path}}{{range .Args}}{{println "word" .}}{{end}}';
 
 /**
- * Bash functions for a host that is a container. For mounts, they report the mount points but not the actual options,
- * because Medic sees only the options of its own bind mounts. File owners are reported as numeric IDs, because many
- * images have no account names.
+ * Bash functions for taking a snapshot of a host that is a container. Medic reads the container's files through bind
+ * mounts, which hide the original mount options, so only the mount points are recorded accurately. File owners are
+ * reported as numeric IDs, because many images have no account names.
  */
 export const CONTAINER_FUNCTIONS = bash`
 is_shown() {

@@ -169,7 +169,7 @@ describe('a what-if run with a different reasoner', () => {
     });
     const queryEvidence = now.flatMap((event) => (event.type === 'looked' ? event.evidence : []));
     expect(queryEvidence[0]).toMatchObject({ id: 'e8', call, exit: 0 });
-    // After seven investigation rounds with the same query, the ticket escalates by itself.
+    // Repeating the same query makes no progress, so the ticket escalates by itself.
     expect(now.filter(({ type }) => type === 'looked')).toHaveLength(6);
     expect(now.findLast(({ type }) => type === 'escalated')).toMatchObject({
       reason: expect.stringContaining('no progress'),
