@@ -53,8 +53,8 @@ const SUDO_DENIED_PATTERN = /^sudo: (a password is required|.*\bnot (allowed|in 
 const SUDO_HINT = 'allow the user on that host to run this command with passwordless sudo';
 
 /**
- * Converts the result recorded in the HTTP journal to a step outcome. Throws if the outcome is uncertain, which makes
- * the workflow check what happened.
+ * Converts the recorded result of a repair step's HTTP request to the step's outcome. Throws if the outcome is
+ * uncertain, which makes the workflow check what happened.
  */
 export function toHttpOutcome(once: SendOnceResult, journal: string): ActionOutcome {
   switch (once.kind) {

@@ -17,12 +17,12 @@ export interface SubjectContext<P = unknown> extends OpenSubject<P> {
   readonly learning?: { readonly type: string; readonly folder: string };
 }
 
-/** This worker's subject contexts, keyed by subject name. */
+/** The services that this worker monitors, keyed by service name. */
 export type SubjectContexts = ReadonlyMap<string, SubjectContext>;
 
 /**
- * Returns a subject's context. Throws if this worker is not configured for the subject, in which case a retry on
- * another worker may succeed.
+ * Looks up a monitored service by name. Throws if this worker is not configured for the service, in which case a retry
+ * on another worker may succeed.
  */
 export function getSubjectContext(subjectContexts: SubjectContexts, subject: string): SubjectContext {
   const context = subjectContexts.get(subject);
@@ -30,7 +30,7 @@ export function getSubjectContext(subjectContexts: SubjectContexts, subject: str
   return context;
 }
 
-/** Returns the rules used to classify calls to this subject. */
+/** Returns the rules that classify a command or request to this service as read-only, mutating or forbidden. */
 export const getClassifierRules = (
   { subject, endpoints, hosts }: SubjectContext,
   self: SelfScope,

@@ -31,7 +31,7 @@ export async function loadArchivedTurns(
   throw new MedicError('MEDIC_TICKET_UNKNOWN', `the history of ${ticket} is not in the archive`);
 }
 
-/** Extracts every decision of the model or the rules, with its turn number, from a ticket's history. */
+/** Extracts from a ticket's history what the model or the built-in rules decided in each investigation round. */
 export function extractRecordedTurns(history: History): RecordedTurn[] {
   const events = history.events ?? [];
   const digests = new Map(

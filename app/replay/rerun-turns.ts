@@ -18,7 +18,7 @@ export interface RerunTurnsDeps {
   readonly tries: number;
 }
 
-/** A recorded turn, compared with the result from the current prompt. */
+/** The step chosen in one recorded investigation round, compared with the step chosen with the current prompt. */
 export interface TurnComparison {
   readonly turn: number;
   readonly recorded: StepKey;

@@ -4,7 +4,7 @@ import type { SlackAppConfig } from '../../src/config/slack.js';
 import { MedicError } from '../../src/domain/errors.js';
 
 /**
- * Reads the private key that the connector uses to sign approvals and denials from Slack.
+ * Reads the private key with which Medic signs the approvals and denials that people submit in Slack.
  *
  * @throws MedicError `MEDIC_IDENTITY_UNREADABLE` if the key is unreadable or does not match `slack.key` in medic.yaml.
  */

@@ -92,7 +92,7 @@ interface Recording {
 }
 
 const PDS = ['pd0', 'pd1', 'pd2'];
-/** Store names in the order used by `proc` and `status_ms`. */
+/** Store names, in the order in which a recording's `proc` and `status_ms` fields list the stores. */
 const STORES = ['tikv0', 'tikv1', 'tikv2', 'tikv3'];
 const LONG_AGO_S = 3_600;
 const NO_HEARTBEAT_AGE_S = 1_000_000;
@@ -383,8 +383,8 @@ function inferClientPort({ row, names, at, refusing, around }: RowContext, name:
 }
 
 /**
- * Returns the scheduler state. PD's schedulers were recorded once, midway through some faults, and are assumed
- * unchanged until the fault is removed.
+ * Returns the state of PD's schedulers. Some recordings contain a single list of the schedulers, taken during the
+ * fault. That list is assumed to apply from then until the fault is removed.
  */
 function buildScheduling({ row, at, recording }: RowContext): Scheduling {
   const seen = { at, source: 'pd GET /pd/api/v1/schedulers' };
@@ -460,8 +460,9 @@ function estimateStoreStart({ recording: { rows, fault_at_unix }, epoch }: RowCo
 }
 
 /**
- * Updates the stores' heartbeat times. A row omits a store only while its last heartbeat is less than 12 s old. So if a
- * store is omitted although its last known heartbeat is older than that, it must have sent a newer heartbeat.
+ * Updates each store's last heartbeat time from one row of a recording. A row always lists the stores whose heartbeat
+ * is at least 12 s old, so an unlisted store must have sent one recently. If the time saved for an unlisted store is 12
+ * s old or more, it is reset to 5 s ago.
  */
 function trackHeartbeats(heartbeats: Map<string, number>, epoch: number, listed: Row['stores'] | undefined): void {
   const listedEntries = listed === undefined || listed === 'no answer' ? {} : listed;

@@ -8,8 +8,8 @@ export type StateName = 'Up' | 'Disconnected' | 'Down' | 'Offline' | 'Tombstone'
 export type HeartbeatTimeouts = Pick<ClusterTimes, 'disconnectedMs' | 'storeDownMs'>;
 
 /**
- * Minimum number of heartbeat intervals between writes of a store's last heartbeat to disk (PD: 5 min, with 10 s
- * heartbeats).
+ * Minimum number of heartbeat intervals between writes of a store's last heartbeat to disk. A real PD writes it every 5
+ * minutes, which is 30 intervals of 10 s.
  */
 const HEARTBEATS_PER_SAVE = 30;
 

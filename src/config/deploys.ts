@@ -28,7 +28,10 @@ const Objective = z
     error: 'must be a metric name unless `query` is set',
   });
 
-/** The `deploys` section of medic.yaml: the objectives for a deploy, matched by its repository and environment. */
+/**
+ * The `deploys` section of medic.yaml. Each entry selects deploys by repository and environment, and lists the metric
+ * thresholds (`objectives`) to check after them.
+ */
 export const Deploys = z
   .array(
     z

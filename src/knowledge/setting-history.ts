@@ -4,9 +4,9 @@ import { toOneLine } from '../domain/text/plain-text.js';
 const GIT_TIMEOUT_MS = 3_000;
 
 /**
- * Finds the author and message of the last commit that added or removed a setting in the repository containing the
- * folder. Cluster configuration is often stored beside its documentation. Returns `null` if there is no such commit, no
- * repository, or the search times out.
+ * Finds the author and message of the last commit that added or removed a setting. Searches the git repository that
+ * contains `folder` (the team's runbooks), because teams often keep their cluster configuration there too. Returns
+ * `null` if there is no such commit or repository, or if the search times out.
  */
 export async function findLastSettingChange(folder: string, setting: string): Promise<string | null> {
   const key = setting.split('.').at(-1) ?? setting;

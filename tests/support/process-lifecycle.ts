@@ -83,7 +83,7 @@ export const EXPECTED_LIFECYCLE = {
   stop: 'exited with code 0, stopped by request',
 };
 
-/** Returns the node's log tail as a ticket reads it. */
+/** Returns the last lines of a node's log, using the same command and parser as a real investigation. */
 export async function readLogTail({ manager, host, node }: LifecycleOptions): Promise<readonly string[]> {
   const question = manager.commands(node)?.log;
   if (!question) return [];

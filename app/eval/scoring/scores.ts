@@ -8,7 +8,7 @@ export interface Score extends Proportion {
   readonly interval: Interval;
 }
 
-/** Results for one fault with one operator. */
+/** Results of the trials that test one fault with one configuration (`arm`). */
 export interface FaultScore {
   readonly fault: string;
   readonly arm: string;
@@ -40,8 +40,8 @@ export interface ArmScore {
    */
   readonly falseTickets: FalseTickets | null;
   /**
-   * The 95% confidence interval for how much this operator raises the share of faults that get fixed, compared with
-   * having no operator. `null` if the campaign has no trials without an operator.
+   * The 95% confidence interval for the increase in the share of faults that get fixed, compared with baseline trials
+   * in which no repair is attempted. `null` if there are no baseline trials.
    */
   readonly lift: Interval | null;
   readonly usd: number;

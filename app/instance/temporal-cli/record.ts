@@ -8,7 +8,8 @@ interface CliRecord extends TemporalCli {
 }
 
 /**
- * Returns the file in which a checkout's setup records the CLI that it found. An installed package has no such file.
+ * Returns the path of the file that records which Temporal CLI to use. The file is written when a git checkout of Medic
+ * is set up, and does not exist in an installed package.
  */
 const getCliRecordPath = (root: string): string => join(root, '.cache', 'temporal', 'cli.json');
 

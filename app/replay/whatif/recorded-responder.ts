@@ -91,7 +91,7 @@ class RecordedResponder {
 
   constructor(private readonly deps: ResponderDeps) {}
 
-  /** Returns the recorded result or, if the user replaced its evidence, the replacement. */
+  /** Returns an activity's recorded result, or the evidence that the user supplied to replace it in this run. */
   resolveRecorded(request: ActivityRequest) {
     const { recorded } = request;
     if (!recorded)
@@ -257,8 +257,9 @@ class RecordedResponder {
   }
 
   /**
-   * Returns a recorded query result or cluster state, relabelled with the newly allocated evidence ID. It comes from
-   * the nearest recorded turn whose preceding actions match the actions taken so far in the what-if run.
+   * Returns a recorded query result or cluster state, under a new evidence ID. Only results that were recorded after
+   * the same actions as in this what-if run qualify. Of those, it picks the latest up to the current investigation
+   * round, or else the first after it.
    */
   private findNearestResult({ name, input, turn }: ActivityRequest): LookupResult {
     const { id, call } = input as { id: EvidenceId; call?: Call };
@@ -280,8 +281,8 @@ class RecordedResponder {
   }
 
   /**
-   * Filters the list of initial queries that comes with a cluster state, keeping only those that have a recorded
-   * result. Any other query would make the what-if run diverge from the recording.
+   * A cluster state comes with queries for the ticket to run first (`firstLooks`). This removes those that have no
+   * recorded result, because they would make the what-if run diverge from the recording.
    */
   private keepRecordedQueries(state: unknown): unknown {
     const { firstLooks = [] } = state as StateObservation;
@@ -392,7 +393,8 @@ function withId(value: unknown, id: EvidenceId): Evidence | StateObservation {
 }
 
 /**
- * Returns the last activity in or before the given turn. If there is none, returns the first activity after that turn.
+ * Returns the last activity recorded in or before investigation round `turn`. If there is none, returns the first
+ * activity after that round.
  */
 function findNearestActivity(facts: readonly RecordedActivity[], turn: number): RecordedActivity | undefined {
   return facts.findLast((fact) => fact.turn <= turn) ?? facts[0];

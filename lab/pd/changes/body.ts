@@ -40,7 +40,7 @@ export interface TypeMismatch {
   readonly offset: number;
 }
 
-/** Builds Go's error response for a value of the wrong type, with the error details as JSON. */
+/** Builds the error response that a real PD sends for a JSON value of the wrong type. The wording is from Go. */
 export function buildTypeErrorResponse({ got, goType, offset }: TypeMismatch): PdResponse {
   const data = { Value: got, Type: {}, Offset: offset, Struct: '', Field: '' };
   return inputError(`json: cannot unmarshal ${got} into Go value of type ${goType}`, data);

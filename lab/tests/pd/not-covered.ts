@@ -1,4 +1,4 @@
-/** Reason that a recorded response is not compared. */
+/** Reason that a real PD's recorded response is not compared with the simulator's response. */
 export type NotCoveredReason = keyof typeof NOT_COVERED;
 
 /**

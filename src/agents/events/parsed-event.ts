@@ -11,8 +11,8 @@ export type ParsedEvent =
       readonly event: Event;
       readonly about: string;
       /**
-       * Set for a successful deploy, which needs no action unless objectives are configured for it. The value is the
-       * reason to give for ignoring the event. If omitted, the event needs attention.
+       * Set for a successful deploy, which is ignored unless medic.yaml lists metrics to check after it. The value is
+       * the reason to give for ignoring the event. If omitted, the event needs attention.
        */
       readonly isWell?: string;
     }

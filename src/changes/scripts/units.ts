@@ -97,7 +97,7 @@ const MANAGERS: Readonly<Record<ServiceManager, string>> = {
 };
 
 /**
- * Builds the functions that query and control a unit.
+ * Builds the bash functions that query, start and stop a unit, such as a systemd service or a container.
  *
  * @param sudo - Whether each command that changes the unit needs its own `sudo`.
  */

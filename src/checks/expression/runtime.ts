@@ -5,7 +5,10 @@ import { Metric, Unknown } from './value.js';
 /** A part of an expression that is evaluated by Medic rather than by the CEL library. */
 export type Operation = (values: readonly unknown[], scope: Scope) => unknown;
 
-/** The operations and inputs of one evaluation, which the CEL library passes back to Medic in each operation call. */
+/**
+ * The context for evaluating one CEL expression: its inputs (`scope`), and callbacks for the parts that Medic evaluates
+ * itself (`operations`). The CEL library passes this object back whenever it reaches one of those parts.
+ */
 class Frame {
   constructor(
     readonly operations: readonly Operation[],
@@ -69,7 +72,10 @@ export const parseCel = (text: string): ASTNode => PARSER.parse(text).ast;
 export const formatOperationCall = (index: number, args: readonly string[]): string =>
   `_run(${['_frame', index, ...args].join(', ')})`;
 
-/** Compiles translated CEL code to a function. Throws the CEL library's `TypeError` if the code fails type checking. */
+/**
+ * Compiles the CEL code that Medic generated from a user's expression to a function. Throws the CEL library's
+ * `TypeError` if the code fails type checking.
+ */
 export function buildProgram(code: string, operations: readonly Operation[]): (scope: Scope) => unknown {
   const program = RUNTIME.parse(code);
   const { error } = program.check();

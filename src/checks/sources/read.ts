@@ -58,7 +58,7 @@ const tooLarge = (variant: RequestVariant): SourceResult => ({
   isTooLarge: true,
 });
 
-/** Reads a source once. Never throws. */
+/** Reads a health check's data source, such as a URL or a command, once. Never throws. */
 export async function readSource(request: ReadRequest, deps: ReadDeps): Promise<SourceResult> {
   const { variant, node } = request;
   const statusAddress = node ? deps.open.getStatusAddress?.(node.name) : undefined;

@@ -38,7 +38,7 @@ export interface LedgerTotals {
   readonly months: Readonly<Record<string, MonthAccount>>;
   /** Lifetime totals for the most recently active tickets. */
   readonly tickets: Readonly<Record<string, TicketAccount>>;
-  /** Spending by day of reservation, for the current and previous months. */
+  /** Daily spending in the current and previous months. A model call counts on the day its cost was reserved. */
   readonly days: Readonly<Record<string, Micros>>;
 }
 
@@ -80,8 +80,8 @@ const RETENTION_MONTHS = 12;
  */
 export const MAX_AGENTS = 16;
 /**
- * Maximum number of ticket accounts in the ledger. It must exceed the number of model calls that can be awaiting their
- * final cost, because the accounts of those calls cannot be evicted.
+ * Maximum number of tickets whose spending is tracked. It must exceed the number of model calls that can be awaiting
+ * their final cost, because a ticket with such a call cannot be evicted to make room.
  */
 export const MAX_TICKETS = 100;
 

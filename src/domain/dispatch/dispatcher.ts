@@ -70,7 +70,7 @@ export interface ResolvedTicket {
   readonly at: Instant;
 }
 
-/** Summary of the latest report. */
+/** Summary of the latest health check results that the monitoring workflow reported. */
 export interface LastReport {
   readonly watch: string;
   readonly seq: number;
@@ -184,7 +184,10 @@ export interface TicketClosure {
   readonly at: Instant;
   readonly fingerprints: readonly string[];
   readonly target: Target | null;
-  /** For a duplicate, the ticket that takes over the violations. Older versions omit it. */
+  /**
+   * If this ticket was closed as a duplicate, the original ticket, which takes over its failing health checks. Older
+   * versions of Medic omit this field.
+   */
   readonly duplicateOf?: TicketId;
 }
 
@@ -203,8 +206,8 @@ export function closeTicket(
   if (phase === 'resolved')
     return { ...dispatcher, tickets, resolved: [...dispatcher.resolved, { ticket, target, fingerprints, at }] };
   if (!closing || closing.active.length === 0 || duplicateOf !== undefined) return { ...dispatcher, tickets };
-  // A person who closes a ticket about a risk, such as too few replicas, accepts only the risk itself. Remove the
-  // failures that the risk caused from the closed ticket, so that they open a new ticket.
+  // Closing a ticket about a risk, such as too few replicas, should silence only the warning about that risk. Remove
+  // any actual failures from the closed ticket, so that they open a new ticket.
   const active = isAboutRisk(closing.active) ? closing.active.filter(({ risk }) => risk) : closing.active;
   return { ...dispatcher, tickets: [...tickets, { ...closing, active, quiet: true }] };
 }
@@ -216,8 +219,8 @@ export interface TicketReopening {
 }
 
 /**
- * Records a closed ticket as open again. The ticket keeps the violations that it was suppressing while closed
- * (`quiet`). Any other active violations already belong to other tickets.
+ * Records a closed ticket as open again. It keeps those of its health checks that have been failing ever since it was
+ * closed. Any other failing checks already belong to other tickets.
  */
 export function reopenTicket(dispatcher: DispatcherState, { ticket, openedAt }: TicketReopening): DispatcherState {
   const quiet = dispatcher.tickets.find((open) => open.id === ticket);

@@ -6,9 +6,9 @@ const MIN_REFRESH_MS = 45_000;
 const MAX_REFRESH_MS = 15 * 60_000;
 
 /**
- * Lists the violations on open tickets whose measured values or cause have changed. A changed cause is always listed.
- * Changed values are listed about once a minute at first, and less often as the ticket gets older, because each update
- * adds events to two workflow histories.
+ * Lists the failing health checks on open tickets whose measured values or cause have changed. A changed cause is
+ * always listed. Changed values are listed about once a minute at first, and less often as the ticket gets older,
+ * because each update adds to the Temporal histories of both the dispatcher and the ticket.
  */
 export function listRefreshes(
   tickets: readonly OpenTicket[],

@@ -1,4 +1,4 @@
-/** Per-ticket limits, set by the agent. Reaching one escalates the ticket and never throws. */
+/** Limits on the work and spending of one ticket. Each agent definition, such as `on-call-triage`, sets its own. */
 export interface Limits {
   readonly turns: number;
   readonly looks: number;
@@ -33,8 +33,8 @@ export function getRemainingLimits(limits: Limits, spent: TicketUsage): Limits {
 
 /**
  * Describes the limit that prevents another investigation round, or returns `null`. The action limit is ignored,
- * because a ticket can still query and explain. The cost and token limits are ignored too, because the built-in
- * diagnosis rules are free and use no tokens.
+ * because Medic can still diagnose a fault without repairing it. The cost and token limits are ignored too, because
+ * Medic can fall back from the model to its built-in diagnosis rules, which are free.
  */
 export function describeReachedLimit(limits: Limits, spent: TicketUsage): string | null {
   const reached = (['turns', 'looks', 'wallMs'] as const).find((name) => spent[name] >= limits[name]);

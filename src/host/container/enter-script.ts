@@ -43,8 +43,9 @@ const bash = (strings: TemplateStringsArray, ...values: readonly string[]): stri
   String.raw(strings, ...values).replaceAll('#{', '${');
 
 /*
- * The output of `inspect` is cached while the container's main process stays the same. The script saves itself as
- * `$state/enter`, so that an operator can enter the container in the same way.
+ * The script that enters a container. It builds a private mount of the container's files, called the view, and starts
+ * bash there. The output of `docker inspect` or `podman inspect` is cached while the container's main process stays the
+ * same. The script saves itself as `$state/enter`, so that an operator can enter the container in the same way.
  *
  * A mount in another namespace cannot be bind-mounted, so `find_root` looks for the engine's own mount of the
  * container's root. A stopped container has no such mount. Its layers are then opened read-only, because the engine may

@@ -42,12 +42,13 @@ const PID_LOOKUP = /\$\((?:pidof|pgrep)((?: -[onxs]+| -d,?)*) (?!medic|temporal|
 const DATE_SUBSTITUTION =
   /\$\(date(?: -u)?(?: -d '[\w ]+')? (?:'\+%-?[YmdHMSFTbeBajy](?:%-?[YmdHMSFTbeBajy]|[-:._T/ ])*'|\+%-?[YmdHMSFTbeBajy](?:%-?[YmdHMSFTbeBajy]|[-:._T/])*)\)/g;
 
-/** Checks whether text consists only of PID lookups, so that a loop over it iterates over processes. */
+/** Checks whether text consists only of substitutions that expand to PIDs, such as `$(pidof redis-server)`. */
 export const isPidLookup = (text: string): boolean => text.replace(PID_LOOKUP, '') === '' && text !== '';
 
 /**
- * Returns an example value for a word whose only expansions are PID lookups and dates. Returns `undefined` for any
- * other word.
+ * Returns an example of what a shell word could expand to, such as `/proc/1/status` for
+ * `/proc/$(pidof redis-server)/status`. Returns `undefined` unless the word's only expansions are PID lookups and
+ * dates.
  */
 export function getSampleValue(text: string): string | undefined {
   const sample = text.replace(PID_LOOKUP, '1').replace(DATE_SUBSTITUTION, '1');

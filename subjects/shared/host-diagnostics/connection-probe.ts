@@ -27,7 +27,8 @@ export const MAX_ATTEMPTS_PER_HOST = 128;
 const WAIT_TENTHS = 8;
 
 /**
- * Builds a bash command that makes all attempts concurrently. It needs no privileges and no program other than `sleep`.
+ * Builds a bash command that tries TCP connections to all the given ports concurrently. It needs no privileges and no
+ * program other than `sleep`.
  */
 export const buildProbeCommand = (probes: readonly Probe[]): string =>
   [

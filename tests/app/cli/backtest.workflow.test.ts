@@ -22,7 +22,7 @@ beforeAll(async () => {
 
 const { policyFile, systemPromptFile } = contentFiles();
 
-/** Returns the ticket under another number, with its history rewritten to match. */
+/** Builds a copy of the archived test ticket with the ID `tikv/<number>`, and a workflow history to match. */
 function buildNumberedTicket(number: number) {
   const id = ticketId('tikv', number);
   const kill = buildArchivedTicket({ history: renumberHistory(number) });

@@ -36,7 +36,7 @@ function buildFacts(state: TikvState, replies: readonly Reply[]): Facts<TikvStat
   };
 }
 
-/** Returns the lab host's commands for a node. */
+/** Returns the `labctl` commands that inspect and control a node in the test lab. */
 export const getHostCommands = (node: string) => LABCTL.commands(node)!;
 
 /** Builds the host's status reply for a node. The process is running unless `changes` says otherwise. */

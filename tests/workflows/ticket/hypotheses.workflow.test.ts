@@ -90,7 +90,7 @@ describe("a ticket's hypotheses", () => {
       const seen = await queryTimeline(ticket);
       await ticket.signal(MESSAGES.abort, { by: 'ana', reason: 'x' });
       await ticket.result();
-      // The ticket keeps running, so drop any later events.
+      // Drop the events after the first rejected proposal, because the ticket kept running until it was aborted.
       return seen.slice(0, seen.findIndex((e) => e.type === 'returned') + 1);
     });
     expect(listRejectionReasons(events)).toEqual([

@@ -32,7 +32,10 @@ interface PlaybookOutcome {
   readonly brief: string;
 }
 
-/** Has the ticket propose the playbook once. The ticket resolves if the playbook completes, and escalates otherwise. */
+/**
+ * Runs a ticket whose mock model proposes the playbook in `text` once. The ticket resolves if the playbook completes,
+ * and escalates otherwise.
+ */
 async function runPlaybookTicket(text: string, check: (ended: PlaybookOutcome) => void, isWhole = false) {
   await withFiles({ 'tidy.yaml': text }, async (folder) => {
     const playbook = await loadPlaybook(join(folder, 'tidy.yaml'));

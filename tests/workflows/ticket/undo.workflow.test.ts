@@ -315,8 +315,8 @@ describe('a multi-step plan that made things worse', () => {
   });
 
   /**
-   * Aborts during verification. `end` describes how the ticket closed. If the ticket escalates instead, it is closed
-   * manually.
+   * Aborts a ticket while its repair is being verified, and closes the ticket manually if it then escalates. Returns
+   * the commands that ran (`ran`), and the ticket's final phase and closing note (`end`).
    */
   async function abortDuringVerification(inverses: readonly Inverse[], abortOptions: { readonly undo?: boolean }) {
     const ran: string[] = [];

@@ -293,7 +293,7 @@ describe('the settings', () => {
 
 describe('the cloud SDKs', () => {
   it('are not loaded for another platform', async () => {
-    // Detect a loaded SDK by its CommonJS dependencies in the module cache. Opening a platform makes no connection.
+    // Detect a loaded SDK by its CommonJS dependencies in the module cache. `openPlatform` does not use the network.
     const script = `
       const { openPlatform } = await import(${JSON.stringify(compiledFile('src/reasoner/claude/platforms/open.ts'))});
       const { cache } = (await import('node:module')).createRequire(process.execPath);
