@@ -16,8 +16,8 @@ import { getSubjectContext } from './subject-context.js';
 export type ProbeRunner = (ticket: TicketId, id: EvidenceId, probe: Probe) => Promise<ProbeRun>;
 
 /**
- * Creates a runner that makes the probe's call like any other query, under the read-only policy. The condition is tested
- * on the redacted output, so that a probe cannot be used to guess a secret.
+ * Creates a function that runs a probe (a query that shows whether a fault is present). Like any query, it must be
+ * read-only. Its `faultWhen` condition is tested on the redacted output, so that it cannot be used to guess a secret.
  */
 export function createProbeRunner(deps: QueryDeps, { isPeerCheck = false } = {}): ProbeRunner {
   const { look } = createQueryActivities(deps);

@@ -31,8 +31,8 @@ export const openInstanceBudget = ({ home, claude }: BudgetOwner, client: Client
   });
 
 /**
- * Reads a home directory's budget from its spending journal alone, without Temporal. Returns `null` if the journal is
- * empty.
+ * Reports an instance's model spending and limits without using Temporal, by reading the spending journal in its home
+ * directory. Returns `null` if the journal is empty.
  */
 export const readJournalBudget = ({ home, claude }: BudgetOwner): Promise<BudgetView | null> =>
   readBudgetViewFromJournal({ home: resolve(home), budgetFile: getBudgetFile(claude), now: Date.now });

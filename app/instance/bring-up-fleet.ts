@@ -149,8 +149,8 @@ async function startOrJoinTemporal(
 }
 
 /**
- * Connects to an external Temporal cluster without changing its retention. The search attributes must exist before a
- * worker starts.
+ * Connects to an external Temporal cluster and ensures that Medic's search attributes exist, because workers need them.
+ * Leaves the namespace's retention period unchanged.
  */
 async function joinTemporal(endpoint: TemporalEndpoint): Promise<ConnectedClient> {
   const connected = await connectClient(endpoint);

@@ -50,7 +50,7 @@ export interface OpenIntakeOptions {
 }
 
 /**
- * Starts the configured intake server. Returns `null` if none is configured.
+ * Starts the HTTP server that receives alerts, webhooks and files. Returns `null` if `intake` is not configured.
  *
  * @throws `MEDIC_PORT_TAKEN` if the port is in use.
  */
@@ -80,7 +80,7 @@ export async function openIntake(options: OpenIntakeOptions): Promise<ListeningS
     subjects,
     report,
     ...routing,
-    // An error in an agent's definition must not stop alerts from reaching the services that they are about.
+    // If the agent definitions cannot be loaded, keep all alerts, so that they can still open tickets.
     filterServiceAlerts: (alerts) =>
       loadAgents().then(
         (agents) => filterServiceAlerts(alerts, agents),
@@ -197,8 +197,8 @@ function retargetAlerts(alerts: AlertReport, subjectContexts: SubjectContexts): 
 }
 
 /**
- * Builds the report that tells the dispatcher (the workflow that opens tickets) about a service's alerts. Alerts count
- * as a separate source of violations from the monitor.
+ * Builds the report that tells the dispatcher (the workflow that opens tickets) about a service's alerts. The
+ * dispatcher tracks alerts separately from failures of Medic's own health checks.
  */
 export const buildAlertReport = (subject: string, { active, cleared }: AlertUpdate, now: number): Report => ({
   subject,

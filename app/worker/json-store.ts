@@ -3,7 +3,8 @@ import { openHomeStore } from '../../src/evidence/home.js';
 import type { SubjectStateStore } from '../../src/subject/type.js';
 
 /**
- * Stores one JSON value in a home directory, visible to all workers that share its store.
+ * Opens the storage for one JSON value. The value is kept in Medic's home directory or, if several workers share a
+ * directory or bucket, in that shared store.
  *
  * @param name - For example `subjects/prod.json`.
  * @throws `MEDIC_STORE_UNREACHABLE` if the store cannot be reached.

@@ -22,8 +22,8 @@ const PEER_CHECK_INTERVAL_MS = 3_000;
 const SEARCH_INTERVAL_MS = { least: 10_000, perSubject: 100 };
 
 /**
- * Releases monitors that no live worker runs, so that Temporal assigns them again. It searches for them as soon as
- * another worker is lost, and also periodically, until the signal is aborted.
+ * Finds services that no live worker is monitoring, and makes Temporal reassign their monitoring tasks. It does this
+ * periodically and whenever another worker stops sending heartbeats, until `signal` is aborted.
  */
 export async function takeOverLostMonitors(options: TakeoverOptions, signal: AbortSignal): Promise<void> {
   const hasLostPeer = createPeerCheck(options);
@@ -62,9 +62,9 @@ function createPeerCheck({ client, taskQueue, worker }: TakeoverOptions): () => 
 }
 
 /**
- * Creates a function that releases the monitors of lost workers, so that Temporal reassigns them. It also releases a
- * monitor that Temporal assigned to this worker if the task never arrived. Since a task may just be delayed, that
- * happens only if it is missing in two consecutive searches.
+ * Creates a function that makes Temporal reassign the monitoring tasks of workers that have stopped sending heartbeats.
+ * It does the same for a task that was assigned to this worker but never arrived. Such a task may just be delayed, so
+ * it is reassigned only if two consecutive calls find it missing.
  */
 function createSearch({ client, worker, subjects, isWatchedHere }: TakeoverOptions) {
   let missing: readonly string[] = [];
@@ -100,7 +100,7 @@ async function isLost(client: Client, worker: string): Promise<boolean> {
     const { status, runId, raw } = await client.workflow.getHandle(workflowId).describe();
     if (status.name !== 'RUNNING') return true;
     if (raw.pendingActivities?.length) return false;
-    // No heartbeat activity is pending. Check the history to see whether it has ended or has not been scheduled yet.
+    // The worker's heartbeat activity has either ended or not been scheduled yet. The workflow history shows which.
     const { events } = await client.workflow.getHandle(workflowId, runId).fetchHistory();
     return (events ?? []).some(
       (event) => event.activityTaskTimedOutEventAttributes ?? event.activityTaskCompletedEventAttributes,

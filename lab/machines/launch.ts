@@ -29,7 +29,8 @@ export interface LaunchMachinesOptions {
 const READY_TIMEOUT_MS = 120_000;
 
 /**
- * Starts a new cluster on machines, deleting the data of any earlier cluster in the directory.
+ * Starts a test cluster whose hosts are systemd-nspawn containers ("machines"). Deletes the data of any earlier cluster
+ * in `dir`.
  *
  * @returns The lab, once the machines respond. The cluster may not be healthy yet.
  * @throws MedicError `MEDIC_LAB_NO_MACHINES`, `MEDIC_LAB_RUNNING` or `MEDIC_LAB_FAILED`.

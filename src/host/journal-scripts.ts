@@ -39,9 +39,9 @@ export const buildReaderScript = (input: { entry: string; headBytes: number; tai
   ].join('\n');
 
 /**
- * Builds the script that prevents a command from ever starting, unless it already has, and then prints its journal
- * entry. This stops a stalled or disconnected worker from running the command later. An unwritable journal is safe,
- * because no command can start without writing to it.
+ * Builds the script that blocks a command that has not started yet, so that a stalled or disconnected worker cannot run
+ * it later. The script then prints the command's entry in the journal (the host's record of commands). If the journal
+ * is not writable, the command cannot start anyway.
  */
 export const buildCloserScript = (input: Parameters<typeof buildReaderScript>[0]): string => {
   const preamble = [`entry=${quote(input.entry)}`, CLOCK_SCRIPT, SHARED_FUNCTIONS, CLOSER].join('\n');

@@ -7,7 +7,7 @@ export const PUBLIC_KEY = /^ed25519:[A-Za-z0-9_-]{43}$/;
 const PREFIX = 'ed25519:';
 const SIGNATURE = /^[A-Za-z0-9_-]{86}$/;
 
-/** A message to sign, and its context. For a ticket, `run` is the workflow run that made the request. */
+/** A message to sign, and its context. For an approval, `run` is the ID of the workflow run that asked for it. */
 export interface SigningInput<S extends UserMessage = UserMessage> {
   /** The kind of message that is signed. Defaults to `decision`. */
   readonly purpose?: SignaturePurpose;

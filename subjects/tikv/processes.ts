@@ -14,8 +14,8 @@ import { findHostWithFullVolume } from './state/volumes.js';
 import type { TikvState } from './state.js';
 
 /**
- * Returns the commands for a node's process. If its host is inaccessible, returns the commands that an operator would
- * run there.
+ * Returns the shell commands that inspect, start, resume and stop a node's process. If Medic cannot access the node's
+ * host, returns placeholders that show an operator what to run there.
  */
 export const getProcessCommands = (state: TikvState, node: Target): ProcessCommands =>
   getProcessManager(state).commands(node) ?? buildPlaceholderCommands(node);

@@ -79,7 +79,7 @@ const REGIONS = [
 
 /** Values that change constantly in a healthy test cluster. */
 const arbitraryActivity = fc.record({
-  /** Time offset of the cluster state, up to ten minutes. */
+  /** How far to advance the timestamps in the cluster state, up to ten minutes. */
   afterMs: fc.nat(600_000),
   heartbeatAgoMs: fc.nat(1_500),
   leaders: fc.array(fc.nat(2), { minLength: 3, maxLength: 3 }),

@@ -22,7 +22,7 @@ import { queryStatus, type TicketHandle, waitForPhase, withTicket } from './tick
 
 const temporal = withTemporal();
 
-/** Builds activities with real queries and archiving, both stored on the small disk. */
+/** Builds real query and archive activities that write to the test's small disk. The other activities are mocks. */
 function createDiskActivities({ home }: SmallDisk, doubles: AllActivities): AllActivities {
   const lamp = createLampContext({ on: false, serial: 's1' }, '/bin');
   const host = createLocalHost({ name: 'lab', path: '/usr/bin:/bin' });

@@ -6,7 +6,7 @@ import type { TestTemporal } from '../support/temporal.js';
 import { until } from '../support/until.js';
 import { type AllActivities, buildReasonerResult, createActivityCalls, createMockActivities } from './ticket-double.js';
 
-/** A running dispatcher, the workflow that opens tickets, and a mock monitor that reports to it. */
+/** A test's handle for inspecting a running dispatcher (the workflow that opens tickets) and sending it reports. */
 export interface DispatcherRun {
   readonly subject: string;
   /**

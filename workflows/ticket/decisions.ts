@@ -30,15 +30,18 @@ export const createDecisionState = (): DecisionState => ({
   ignored: 0,
 });
 
-/** An incoming decision, with a staleness check that is repeated after each wait. */
+/**
+ * An incoming approval or denial. It can become outdated while it waits to be processed, so `getStaleReason` checks
+ * whether it still applies.
+ */
 export interface IncomingDecision {
   readonly decision: Decision;
   readonly getStaleReason: () => Refusal | null;
 }
 
 /**
- * Handles a decision sent as an update. It first waits until no other decision is being validated. It then waits for
- * this decision to be validated, so that the reply tells the caller whether it was accepted.
+ * Handles an approval or denial sent as a Temporal update. These are validated one at a time. The reply is sent after
+ * validation, so that it tells the caller whether the decision was accepted.
  *
  * @throws ApplicationFailure with a code from the error registry if the decision is not accepted.
  */

@@ -9,7 +9,7 @@ import type { TicketRun } from './run.js';
 
 type Wait = Pick<Extract<NextStep, { kind: 'wait' }>, 'why' | 'forMs'>;
 
-/** Waits as the model or the rules requested, and records the wait. */
+/** Pauses the investigation after a round that chose to wait, and records the wait in the ticket's progress. */
 export async function runWaitStep(run: TicketRun, inbox: Inbox, wait: Wait): Promise<void> {
   await waitWithinLimits(run, inbox, wait);
   run.recordProgress(trackWait(run.ticket.progress));

@@ -12,12 +12,12 @@ export interface Evaluation {
   readonly campaign: Campaign;
   /** One line that says when the campaign ran, with which Medic version, and on what system. */
   readonly conditions: string;
-  /** Description of the programs that run in a local lab of the campaign's service type. */
+  /** Description of what the trials run against in a local test cluster, such as `simulated PD and TiKV`. */
   readonly localPrograms: string;
   readonly planned: number;
   readonly records: readonly TrialRecord[];
   readonly scores: Scores;
-  /** Tickets by trial number. The scored ticket comes first. */
+  /** The tickets opened in each trial, by trial number. The ticket on which the trial was scored comes first. */
   readonly stories: ReadonlyMap<number, readonly TicketNarrative[]>;
 }
 

@@ -48,7 +48,7 @@ export async function temporalCli(search: CliSearch = {}): Promise<TemporalCli> 
   );
 }
 
-/** Like {@link temporalCli}, but also records the result for later starts of this checkout. Used by setup. */
+/** Like {@link temporalCli}, but also records which CLI it found, so that Medic can reuse it later. Used by setup. */
 export async function setUpTemporalCli(search: CliSearch & { readonly root: string }): Promise<TemporalCli> {
   const cli = await temporalCli(search);
   recordCli(search.root, cli);

@@ -19,7 +19,10 @@ export interface RecordedContextOptions {
   readonly service: string;
 }
 
-/** Opens a service's context using one recorded cluster state in place of the live cluster. */
+/**
+ * Creates the `SubjectContext` through which activities access a service. It reads from one recorded cluster state
+ * instead of the live cluster.
+ */
 export async function openRecordedContext({
   stateJson,
   times,

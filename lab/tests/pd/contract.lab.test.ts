@@ -72,7 +72,10 @@ const AFTER_REPAIR: MatchRules = {
   pending_peer_count: 'free',
 };
 
-/** Scenarios in which PD moved replicas before or during the recording. No response lists all regions. */
+/**
+ * Scenarios in which the real PD moved replicas before or during the recording. They lack a full list of regions, so
+ * the simulator cannot reproduce their sizes, traffic rates or counts exactly.
+ */
 const SCENARIOS_WITH_MOVES: readonly Scenario[] = [
   'leader-concentration',
   'pd-member-removed',

@@ -10,7 +10,7 @@ export interface NamedBill extends Bill {
   readonly file: string;
 }
 
-/** The costs of all files, by service. */
+/** The combined costs from all billing files, by service. */
 export interface MergedCosts {
   readonly daily: readonly DailyCosts[];
   readonly monthly: readonly Pick<CostItem, 'name' | 'costs'>[];

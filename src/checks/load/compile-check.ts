@@ -10,7 +10,7 @@ import { type Entry, type LoadContext, rejectEntry, validatePlaceholders, valida
 
 export interface CheckContext extends LoadContext {
   readonly validSources: ReadonlyMap<string, Source>;
-  /** The traits of every defined data source, including sources whose definitions are invalid. */
+  /** The scope, polling interval and kind of data of every data source, even one whose definition is invalid. */
   readonly traits: ReadonlyMap<string, SourceTraits>;
 }
 

@@ -28,7 +28,7 @@ export interface Ledger {
   readonly done: readonly string[];
   readonly refused: readonly RefusedReservation[];
   readonly counts: LedgerCounts;
-  /** The ceilings used for the last reservation, or `null` before the first. */
+  /** The spending limits applied to the latest request to reserve money, or `null` before the first request. */
   readonly ceilings: Ceilings | null;
 }
 

@@ -10,12 +10,12 @@ export interface Evidence {
   readonly at: Instant;
   /** The source that was queried: a host name, `pd`, or `picture` for the cluster state. */
   readonly host: string;
-  /** The call, or `null` for a snapshot of the cluster state. */
+  /** The command or request that produced this evidence, or `null` for a snapshot of the cluster state. */
   readonly call: Call | null;
   /** Exit code or HTTP status, or `null` if there was no response. */
   readonly exit: number | null;
   readonly durationMs: number;
-  /** A redacted one-line summary for the model or the rules and for display, at most 200 characters. */
+  /** A redacted one-line summary of the output, at most 200 characters. It is used in diagnosis and shown to users. */
   readonly line: string;
   /**
    * The start and end of the redacted output. Together they are at most 1 KiB, or 6 KiB for the result of comparing a

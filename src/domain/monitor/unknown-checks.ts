@@ -47,23 +47,25 @@ export interface UnknownChecksInput {
 }
 
 /**
- * Number of consecutive unknown samples after which a required check becomes a violation. With 5 s samples this is 2
- * minutes, which is longer than a PD election plus the time that a new leader needs to hear from every region.
+ * Number of consecutive samples without a result after which a required health check is reported as failing. With 5 s
+ * samples this is 2 minutes, which is enough for PD to elect a new leader and for that leader to hear from every
+ * region.
  */
 const CORE_GRACE_SAMPLES = 24;
 /**
- * Number of consecutive unknown samples after which an optional check becomes a violation. With 5 s samples this is 3
- * minutes, because optional sources may be polled only once a minute.
+ * Number of consecutive samples without a result after which an optional health check is reported as failing. With 5 s
+ * samples this is 3 minutes, which allows for optional data sources that are polled only once a minute.
  */
 const OPTIONAL_GRACE_SAMPLES = 36;
 
 const NO_HISTORY: CheckHistory = { everKnown: false, everComplete: false, outage: null };
 
 /**
- * Records one sample, and returns a violation for each check that has been unknown for too long.
+ * Records one sample's health check results, and returns a violation for each check that has had no result for too
+ * long.
  *
- * The violations have no target, so they are gathered in one ticket. Each carries the name of its check, so
- * it clears only when that check has results again.
+ * These violations name no particular node, so they are all grouped into one ticket. Each one clears only when its own
+ * check has results again.
  */
 export function trackUnknownChecks(
   before: CheckHistories,

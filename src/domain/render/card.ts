@@ -10,8 +10,8 @@ import { formatEvidenceLine } from './narrative.js';
 import { describeJustification, describeRollback, formatAuthor, formatPolicyDecision } from './proposal-lines.js';
 
 /*
- * Builds the content of the decision card, except for time-dependent parts. The content is both displayed and hashed.
- * An approval refers to the hash, so it covers everything on the card.
+ * Builds the content of the decision card (the screen that shows a proposal to an approver), except for time-dependent
+ * parts. Each approval includes a hash of this content, so it applies only to what the approver saw.
  */
 
 /** One labelled section of an approval request or a ticket overview, such as `risk`, with its lines. */

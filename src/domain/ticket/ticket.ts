@@ -60,9 +60,12 @@ export interface Ticket {
   readonly evidence: readonly Evidence[];
   readonly proposals: readonly PastProposal[];
   readonly pending: PendingProposal | null;
-  /** The last ten messages that told the model or the rules why a result was rejected, newest last. */
+  /** The last ten messages explaining why Medic rejected a hypothesis or a suggested step, newest last. */
   readonly refusals: readonly string[];
-  /** Medic's unresolved reasons for rejecting earlier hypotheses and steps. Missing in tickets stored by Medic 0.1. */
+  /**
+   * Feedback for the next investigation round on why Medic rejected earlier hypotheses and steps. Outdated messages are
+   * dropped. Missing in tickets stored by Medic 0.1.
+   */
   readonly objections?: readonly Objection[];
   readonly hints: readonly { readonly by: string; readonly text: string; readonly at: Instant }[];
   /** Tracks whether the investigation rounds are still making progress. */
@@ -71,7 +74,10 @@ export interface Ticket {
   readonly causes: readonly string[];
   readonly limits: Limits;
   readonly spent: TicketUsage;
-  /** Time spent waiting for people or for clearance to run a step. It does not count against the wall-time limit. */
+  /**
+   * Time spent waiting for people, or waiting to run a step while repairs were blocked. It does not count against the
+   * ticket's time limit.
+   */
   readonly waitedMs: number;
   /**
    * Fingerprints of the violations that were active just before the first action. Any new violation after that point
@@ -91,8 +97,8 @@ export interface Ticket {
    */
   readonly permits?: readonly StepAuthorization[];
   /**
-   * Time of the first action that started or may have started. After this time, the ticket no longer closes just
-   * because its violations clear; their clearing only counts as evidence.
+   * Time of the first repair action that started or may have started. From then on, passing health checks are not
+   * enough to close the ticket: Medic must also verify the recovery.
    */
   readonly firstActAt: Instant | null;
   readonly lastActAt: Instant | null;
@@ -140,7 +146,10 @@ export interface SymptomLog {
   readonly reopenedAt?: Instant;
 }
 
-/** One agent run. Its input is the ticket's first piece of evidence. */
+/**
+ * One run of an agent on a file or event, such as an analysis of CI results. The file or event is stored as the
+ * ticket's first piece of evidence.
+ */
 export interface AgentRun {
   /**
    * The user who requested the run and reads the result, or `null` if an event was routed to the agent and no one is
@@ -169,10 +178,7 @@ export interface AppliedStep extends Step {
   readonly ran?: { readonly proposal: ProposalId; readonly step: number; readonly at: Instant };
 }
 
-/**
- * The authorisation to run a step. It also authorises the step's rollback, because the rollback was part of the plan
- * and of the facts on which approval was based.
- */
+/** The authorisation to run a step. It also covers the step's rollback, which was approved as part of the same plan. */
 export interface StepAuthorization
   extends Pick<PendingProposal, 'basis' | 'rate' | 'approvedBy' | 'approvals' | 'run'> {
   readonly proposal: Pick<Proposal, 'id' | 'number' | 'cause'>;
@@ -181,7 +187,7 @@ export interface StepAuthorization
 /** The proposal that is being evaluated, awaiting approval or running. */
 export interface PendingProposal {
   readonly proposal: Proposal;
-  /** The steps as originally requested, for re-evaluation if the facts change. */
+  /** The steps as originally requested, kept so that the policy can evaluate them again if the cluster changes. */
   readonly drafts: readonly StepDraft[];
   /** `null` until policy has evaluated the proposal. */
   readonly ruling: PolicyDecision | null;
@@ -207,7 +213,8 @@ export interface PendingProposal {
    */
   readonly usedSignatures?: readonly string[];
   /**
-   * Number of times that policy had to evaluate the plan again, because the facts had changed when it was about to run.
+   * Number of times that the plan had to be checked against the policy again, because the conditions under which it was
+   * approved had changed by the time it was due to run.
    */
   readonly rejudged: number;
   /** Number of steps that ran before the plan stopped, if any. Only the remaining steps are stored here. */
@@ -269,7 +276,7 @@ export interface PromptInputs {
   readonly hostQueries: readonly string[];
   readonly tools: readonly string[];
   readonly playbooks: readonly { readonly name: string; readonly cures: readonly string[] }[];
-  /** The text that follows the built-in description of the service. */
+  /** Deployment-specific text that is appended to the built-in description of the service in the model's prompt. */
   readonly extraContext: string;
 }
 

@@ -55,7 +55,7 @@ export interface Collection {
   readonly report: ManagerReport;
   readonly clock: HostClock;
   readonly notChecked: Comparison['notChecked'];
-  /** Why the script did not finish, or `null` if it did. */
+  /** Why the script that collects data on the node's host did not finish, or `null` if it did. */
   readonly failure: string | null;
 }
 

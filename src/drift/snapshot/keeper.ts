@@ -28,7 +28,10 @@ interface NodeProgress {
   /** Increases whenever the node fails or restarts, which invalidates a snapshot in progress. */
   generation: number;
   lastHealthyAtMs: number | null;
-  /** The time and log sizes of the first snapshot taken after the node's latest failure or restart. */
+  /**
+   * The time of the first snapshot after the node's latest failure or restart, and the sizes of its log files then.
+   * Used to skip errors that were logged before the node recovered.
+   */
   recovery: LogMark | null;
   recoveredGeneration: number;
   dueAtMs: number;

@@ -11,11 +11,11 @@ export interface ManagerReport extends Omit<ProcessState, 'runId'> {
   readonly properties: readonly (readonly [name: string, value: string])[];
   /** Describes the latest exit, if it was a failure. */
   readonly failure: string | null;
-  /** True if the manager is waiting to restart the process. */
+  /** True if the service manager, such as systemd, is waiting to restart the process. */
   readonly isRestartScheduled?: boolean;
-  /** When the manager began the commands that must finish before the process starts, if they are still running. */
+  /** When systemd began running the unit's `ExecStartPre` commands, if they are still running. */
   readonly preparingSinceMs?: number;
-  /** Directories that the manager removes when the process stops. */
+  /** Directories that systemd removes when the process stops. */
   readonly runtimeDirs?: readonly string[];
 }
 

@@ -11,8 +11,8 @@ export interface Snapshot {
   readonly at: Instant;
   readonly role: string | null;
   /**
-   * Names, addresses and ports that are specific to this node, keyed by label. Peers use the same labels for their
-   * corresponding values.
+   * Names, addresses and ports that are specific to this node, such as `{ name: 'tikv-0', 'port 0': '20160' }`. All
+   * nodes use the same keys, so their values can be matched up when nodes are compared.
    */
   readonly identity: Readonly<Record<string, string>>;
   readonly process: ProcessState;

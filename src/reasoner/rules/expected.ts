@@ -7,8 +7,8 @@ import { findMatchingRule } from './matching.js';
 import { listCandidateQueries } from './queries.js';
 
 /**
- * The parts of a service's definition that say which repairs scale the service or move replicas or leaders, and which
- * causes must be ruled out before such a repair.
+ * The parts of a service's definition that concern repairs by scaling or rebalancing. `actions` identifies those
+ * repairs, and `upstream` gives the causes that must be ruled out before one is used.
  */
 export type RepairCatalogue = Partial<Pick<Subject<never>, 'upstream'>> & {
   readonly actions?: readonly Pick<Subject<never>['actions'][number], 'name' | 'capacity'>[];

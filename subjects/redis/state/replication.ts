@@ -76,8 +76,8 @@ export function isInResyncLoop(state: RedisState, server: Server): boolean {
 }
 
 /**
- * Lists a server's replicas whose links are down, or went down within the last `SYNC_WINDOW_SAMPLES` samples. If the
- * server has only one replica, that replica is always listed.
+ * Lists the replicas that may be causing a server's repeated full syncs. If the server has only one replica, returns
+ * that one. Otherwise, returns those whose links are down or went down in the last `SYNC_WINDOW_SAMPLES` samples.
  */
 export function listUnstableFollowers(state: RedisState, server: Server): readonly Server[] {
   const drops = listEvents(state, 'link-down', SYNC_WINDOW_SAMPLES * getSampleMs(state));

@@ -23,9 +23,9 @@ const MAX_CONNECTIONS = 4_000;
 const ATTEMPTS_FOR_RANDOM_LOSS = 16;
 
 /**
- * Measures the effect of each host's firewall and traffic shapers on connections between members. Only connections that
- * a firewall rule may stop are tested. To save logins, packet counters are read a second time only on hosts with a
- * suspect rule or a shaper.
+ * Measures how each host's firewall and traffic shapers affect connections between cluster members. Only connections
+ * that a firewall rule may block are tested. Reading packet counters again afterwards takes another remote command, so
+ * this is done only on hosts that have such a rule or a shaper.
  */
 export async function measureTraffic(options: MeasureOptions): Promise<ReadonlyMap<string, HostTraffic>> {
   const { members, connections, readings } = options;

@@ -27,7 +27,7 @@ export interface RoundTrip {
 /** Command that lists TCP connections. On a host with thousands, the first 300 serve as a sample. */
 export const ROUND_TRIPS_COMMAND = 'ss -HOtin state connected exclude time-wait | head -n 300';
 
-/** Maximum number of problem peers stored per host in the cluster state. */
+/** Maximum number of slow or unreachable peers stored per host in the cluster state. */
 const MAX_PROBLEM_PEERS = 8;
 const SLOW_MS = 20;
 const SLOW_FACTOR = 3;

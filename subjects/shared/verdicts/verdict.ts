@@ -17,8 +17,9 @@ export function allOf(...parts: readonly CheckVerdict[]): CheckVerdict {
 }
 
 /**
- * Drops `verdicts` if Medic has no access to the data source that they need. If the source is accessible but failing,
- * they are kept. Because the list may be empty, pass it to `allOf` together with a verdict that is always present.
+ * Returns `verdicts`, or an empty list if Medic has no access to the data source that they need. A source that is
+ * merely failing still counts as accessible. When passing the result to `allOf`, include at least one other verdict,
+ * because `allOf` returns `unknown` for an empty list.
  */
 export const ifAvailable = (source: Reading<unknown>, ...verdicts: readonly CheckVerdict[]): readonly CheckVerdict[] =>
   isUnavailable(source) ? [] : verdicts;

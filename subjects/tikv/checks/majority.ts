@@ -25,9 +25,9 @@ export const regionsHaveMajorityCheck: HealthCheck<TikvState> = {
 };
 
 /**
- * Reports regions that have lost their majority, as the main symptom on the first down store's ticket. Other down
- * stores join that ticket if Medic cannot access their hosts. The rest keep their own tickets, so that Medic can repair
- * them in parallel.
+ * Reports regions that have lost their majority. This becomes the main symptom on the ticket for the first down store.
+ * Each other down store keeps its own ticket so that the stores can be repaired in parallel, unless Medic cannot access
+ * its host. In that case, it is added to the first store's ticket.
  */
 function describeLoss(state: TikvState, { regions, isPartial, stores }: MajorityLoss): CheckFailure {
   const [target = null, ...others] = stores;

@@ -186,7 +186,7 @@ const createArchiveActivity =
     return { path };
   };
 
-/** Runs `work` while `home` lists a running Medic instance that uses this file's Temporal server. */
+/** Registers a mock Medic instance in `home` while `work` runs, so that commands find this test's Temporal server. */
 async function withInstance(home: string, work: () => Promise<unknown>): Promise<void> {
   const instance = openInstance({ home });
   const { address } = temporal;

@@ -166,8 +166,9 @@ describe('every watch', () => {
 });
 
 /**
- * Models which violations the dispatcher keeps open. It opens each active violation. It closes a violation once the
- * check was evaluated and the violation is neither active nor suspected.
+ * Simulates the dispatcher (the workflow that opens tickets), and returns the violations left open after `reports`. A
+ * violation opens when it is reported as active. It closes when its check has a result and shows no failure, not even
+ * an unconfirmed one (`suspect`).
  */
 function simulateDispatcher(reports: readonly WatchFindings[]): string[] {
   const open = new Set<string>();
