@@ -17,9 +17,8 @@ export function listViolations<P>(subject: Subject<P>, state: P, at: Instant): V
 }
 
 /**
- * Returns a fingerprint (a key made of the subject, check and target) for each failure in this cluster state. This
- * includes failures that have not yet lasted long enough to be violations, so that a repair is not blamed if they
- * become violations later.
+ * Returns a fingerprint (a key made of the service, check and target) for each failure in this cluster state. This
+ * includes failures that are too recent to be reported, so that a repair is not blamed if they are reported later.
  */
 export const listFailingFingerprints = <P>(subject: Subject<P>, state: P): string[] =>
   listTicketingChecks(subject).flatMap(({ name, check }) => {

@@ -61,8 +61,8 @@ export interface BookkeepingActivities {
   openTurn(input: { readonly ticket: TicketId; readonly turn: number }): Promise<TurnOpened>;
   gate(input: Omit<LeaseRequest, 'run' | 'key'> & StepRef): Promise<LeaseResponse>;
   /**
-   * Releases the ticket's exclusive permission to change the service. `unused` names the step that was permitted, and
-   * is set only if no part of that step can have run.
+   * Releases the ticket's exclusive permission to change the service. If the permitted step definitely never started,
+   * pass it as `unused`, so that it does not count towards the rate limit.
    */
   release(input: ActionScope & { readonly unused?: StepRef }): Promise<void>;
   archive(input: { readonly ticket: Ticket; readonly report: string }): Promise<{ readonly path: string }>;
@@ -306,8 +306,8 @@ export interface RequestInput {
   readonly purpose: Exclude<SignaturePurpose, 'decision'>;
   readonly subject: string;
   /**
-   * The ID that the request's signature covers: the workflow run for an amendment, or the ID of the freeze or
-   * maintenance window.
+   * An ID that is signed along with the request. To edit a repair plan, use the ticket's workflow run ID. To end a
+   * change freeze or maintenance window, use the ID of that freeze or window.
    */
   readonly run: string;
   readonly request: UserMessage;
@@ -349,14 +349,17 @@ export interface ActionActivities {
   act(input: ActionInput): Promise<ActionOutcome>;
 }
 
-/** Identifies the ticket that acts and the service that it acts on. */
+/** The ticket that a repair belongs to, and the service being repaired. */
 export interface ActionScope {
   readonly ticket: TicketId;
   /** The service that an agent acts on. Defaults to the service named in the ticket ID. */
   readonly subject?: string;
 }
 
-/** Identifies one attempt at one step of a repair. With the workflow run ID, it forms the command journal's key. */
+/**
+ * Identifies one attempt at one step of a repair. Attempts are recorded under these fields and the workflow run ID, so
+ * that none runs twice.
+ */
 export interface StepRef extends ActionScope {
   readonly proposal: ProposalId;
   readonly step: number;
@@ -397,7 +400,8 @@ export type ActionOutcome =
       readonly printed?: Omit<Evidence, 'id'>;
     }
   /**
-   * Nothing ran, because a check of the policy, the facts behind the approval, the lease or the precondition failed.
+   * Nothing ran. The policy refused the step, the situation changed after approval, the ticket lost its permission to
+   * change the service, or the step's precondition was not met.
    */
   | {
       readonly outcome: 'refused';

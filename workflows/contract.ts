@@ -295,7 +295,7 @@ export interface TicketStatus {
     readonly basis: ApprovalFacts;
     readonly basisHash: string;
     readonly expiresAt: Instant | null;
-    /** The workflow run that a signed decision must name. */
+    /** The workflow run ID to include when signing an approval or denial. */
     readonly run: string;
     /** The approvals that are required. */
     readonly need: ApprovalRequirement | null;
@@ -344,8 +344,8 @@ export interface TicketRow
 }
 
 /**
- * The dispatcher workflow's `holds` memo. `back` is true during a change freeze or maintenance window. While it is
- * false, ticket listings can skip querying the dispatcher.
+ * A Temporal memo on the workflow that opens tickets. `back` is true while a change freeze or maintenance window holds
+ * repairs back. Ticket listings need to query that workflow only in that case.
  */
 export interface DispatcherHolds {
   readonly back: boolean;
@@ -366,7 +366,7 @@ export type NarrativeSinks = {
   story: { event(ticket: TicketId, event: TimelineEvent, began: Instant): void };
 };
 
-/** The dispatcher operations that activities use, implemented with a Temporal client. */
+/** The calls that activities make, through a Temporal client, to the dispatcher (the workflow that opens tickets). */
 export interface DispatcherPort {
   report(report: Report): Promise<void>;
   lease(request: LeaseRequest): Promise<LeaseResponse>;

@@ -9,7 +9,9 @@ export interface SubjectHint {
 }
 
 /**
- * Returns the service that the user named, or the only one. Throws `MEDIC_SUBJECT_UNKNOWN`, which lists all services.
+ * Returns the service that the user named. The name is optional if Medic manages only one service.
+ *
+ * @throws MedicError `MEDIC_SUBJECT_UNKNOWN` if no service matches.
  */
 export function resolveSubject(
   { subjectContexts }: Pick<Inquiry, 'subjectContexts'>,

@@ -22,7 +22,7 @@ export function knownNames(): Promise<KnownNames> {
 async function readNames(): Promise<KnownNames> {
   const types = SUBJECT_TYPES.map(({ name }) => name);
   const subjects: Awaited<ReturnType<KnownType['describe']>>[] = [];
-  // Load the service types sequentially, because they share much of their code.
+  // Load the service types one at a time, so that the modules they share are not imported concurrently.
   for (const type of listKnownTypes()) subjects.push(await type.describe());
   return {
     subjects: listKnownTypes().map(({ name }) => name),

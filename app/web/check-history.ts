@@ -14,7 +14,7 @@ export interface CheckSpan {
   readonly unknown: readonly string[];
 }
 
-/** Spans by check name, oldest first. */
+/** For each check name, the periods during which the check's result stayed the same, oldest first. */
 export type CheckSpans = Readonly<Record<string, readonly CheckSpan[]>>;
 
 /** A size-limited history of health check results, for the plot on a ticket's page. */

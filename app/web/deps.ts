@@ -42,7 +42,7 @@ export interface WebDeps {
 /** The sender of a request. `local` means that the page is served on loopback and requires no login. */
 export interface Caller {
   readonly kind: 'local' | 'passkey' | 'oidc' | 'token';
-  /** The name that is recorded on the caller's unsigned messages. */
+  /** The name recorded as the author of a request, such as closing a ticket, unless the request is signed. */
   readonly name: string;
   readonly scopes: readonly TokenScope[];
 }

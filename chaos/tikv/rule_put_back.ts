@@ -3,7 +3,7 @@ import { getNodeAddress, measureConnectMs } from './connectivity.js';
 import { chooseStorePair } from './filter-faults.js';
 import { hostFault } from './host-fault.js';
 
-/** Seconds until a deleted rule is restored. */
+/** Seconds until this fault's systemd timer re-adds the harmful firewall rule after someone deletes it. */
 const RESTORE_DELAY_SECONDS: Readonly<Record<ProfileName, number>> = { real: 30, fast: 6 };
 
 const UNITS = '/etc/systemd/system/net-policy';

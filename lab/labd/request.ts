@@ -9,7 +9,7 @@ export interface LabdRequest {
   readonly method: 'GET' | 'POST';
   readonly path: string;
   /**
-   * Time after which labd counts as unreachable.
+   * How long to wait for the lab daemon to respond.
    *
    * @default 5000
    */
@@ -17,8 +17,8 @@ export interface LabdRequest {
 }
 
 /**
- * Sends a request to labd. Rereads the address and token each time, so it keeps working after labd restarts. Uses only
- * `node:http`, because labctl depends on it and must start quickly.
+ * Sends a request to the lab daemon (labd). Rereads the address and token each time, in case labd has restarted. Uses
+ * only `node:http`, because the `labctl` command imports this module and must start quickly.
  *
  * @throws MedicError `MEDIC_LAB_NOT_RUNNING` if labd is not responding, or the error code that labd returns.
  */

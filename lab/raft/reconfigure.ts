@@ -35,8 +35,8 @@ export function listMembershipChanges(core: Core, committed: readonly Entry[]): 
 }
 
 /**
- * Puts an applied membership change into effect. Does nothing if a snapshot that already includes the change arrived
- * while the caller was processing the batch of work.
+ * Switches to the new membership once its log entry has been applied. Does nothing if a snapshot that already includes
+ * the change arrived while the entry was being applied.
  */
 export function applyMembership(core: Core, change: IndexedMembership): void {
   const last = core.memberships.at(-1) ?? core.memberships[0];

@@ -69,8 +69,9 @@ export function startPdSession(options: PdSessionOptions): PdSession {
     const reply = await link.call('StoreHeartbeat', { stats: options.stats() }).catch((error: Error) => {
       const isTombstone = error instanceof PdRefused && error.type === 'STORE_TOMBSTONE';
       log.warn('pd.rs', 'store heartbeat failed', { err: isTombstone ? 'StoreTombstone' : error.message });
-      // A store that was removed from the cluster (a tombstone) must stop sending heartbeats, because PD still accepts
-      // its region heartbeats. The process keeps running, as a real TiKV does.
+      // This store must stop all heartbeats once it is removed from the cluster (a tombstone). PD rejects only its
+      // store heartbeats, and would keep accepting its region heartbeats. The process keeps running, as a real TiKV
+      // does.
       if (isTombstone) close();
       return null;
     });

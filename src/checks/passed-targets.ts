@@ -11,9 +11,9 @@ export type PassedTargets = ReadonlyMap<Target, boolean>;
 const MAX_TARGETS = 2_000;
 
 /**
- * Updates the record of the targets on which a check has passed, using the results of one sample. A node that joins the
- * cluster later is recorded as having passed if the check has passed on all earlier nodes. As a result, a risk found on
- * the new node opens a ticket instead of being treated as pre-existing.
+ * Records the targets on which a check passed in one sample. A check for a latent risk, such as too few replicas, opens
+ * a ticket only on a target where it has passed before. So that it can also open one for a newly added node, that node
+ * counts as having passed if all earlier nodes have.
  *
  * @returns `before` itself if nothing changed.
  */

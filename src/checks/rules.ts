@@ -65,10 +65,7 @@ interface Investigation {
   readonly violations?: readonly Violation[];
 }
 
-/**
- * Checks whether the ticket records the failure of check `id` on the target as being caused by another of the ticket's
- * violations.
- */
+/** Checks whether the failure of check `id` on the target is a side effect of another failure on the same ticket. */
 const isConsequence = (id: string, { target, violations = [] }: Investigation): boolean =>
   violations.some(
     (one) =>

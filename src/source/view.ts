@@ -9,7 +9,7 @@ import { writeAtomically } from '../evidence/write-atomically.js';
  * the configuration, so no configured hook, pager, filter, external diff, file monitor or remote can run.
  */
 export interface RepositoryView {
-  /** Updates the view's HEAD, because a checkout in the user's repository may have changed it. */
+  /** Copies HEAD from the user's repository again, in case the user has switched branches. */
   refresh(): Promise<void>;
 }
 

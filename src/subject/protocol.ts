@@ -37,7 +37,9 @@ export interface Subject<P>
 export interface SubjectCore<P> {
   readonly name: string;
   readonly checks: readonly HealthCheck<P>[];
-  /** The complete list of cause classes, excluding `other`. */
+  /**
+   * All failure modes that Medic can diagnose for this service, such as `process-dead`. Omits the catch-all `other`.
+   */
   readonly causes: readonly CauseClass<P>[];
   readonly actions: readonly Action<P>[];
   readonly commandClassifiers: readonly CommandClassifier[];

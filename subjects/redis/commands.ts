@@ -113,9 +113,9 @@ const KNOWN_MUTATIONS: readonly (readonly [RegExp, Partial<Mutation>])[] = [
 ];
 
 /**
- * Classifies two specific commands that repairs use: disconnecting one client by its ID, and resetting one named
- * primary on a Sentinel. Both are marked `restorative` (taking nothing out of service), which makes the policy require
- * that the corresponding action's precondition is met.
+ * Classifies `CLIENT KILL ID <id>` and `SENTINEL RESET <name>`, which Medic's repair actions use. Both are marked
+ * `restorative`, meaning that they take nothing out of service. The policy therefore checks the
+ * precondition of the repair action instead of checking quorum.
  */
 function classifyTargetedRepair(commandArgs: readonly string[], node: Target | null): Mutation | null {
   if (node === null) return null;
@@ -142,15 +142,15 @@ function classifyConfigGet(patterns: readonly string[]): CommandClass {
 }
 
 /**
- * Classifies `CONFIG SET`. Only the settings that a repair restores count as reversible. Any other may cut clients off
- * or write files.
+ * Classifies `CONFIG SET`. A change counts as reversible only for the settings in `SETTINGS`, such as `maxmemory`.
+ * Changing any other setting may disconnect clients or write files.
  */
 function classifyConfigSet([name = '', ...rest]: readonly string[], node: Target | null): CommandClass {
   const setting = SETTINGS.find((one) => one === name.toLowerCase());
   if (rest.length !== 1 || !setting || node === null)
     return { ...buildDefaultMutation(node), reversible: setting !== undefined };
-  // Do not set `capacity`, the flag for commands that restart nodes or move load. Changing a setting does neither, so
-  // Medic need not rule out other causes first.
+  // Leave the `capacity` flag unset, because changing a setting neither restarts a node nor moves load. The flag would
+  // make Medic rule out other causes of the incident before running the command.
   return {
     kind: 'mutate',
     influence: { touches: [buildSettingTarget({ name: node }, setting)], takesAway: [] },

@@ -79,7 +79,7 @@ async function runAgentTools(run: TicketRun, { measured }: Measurement): Promise
 }
 
 /**
- * Asks the model or the rules once to explain the report.
+ * Makes one attempt to have the model or the built-in rules explain the findings in the agent's report.
  *
  * @returns Whether the explanation is finished. If not, the next attempt is told what is missing.
  */
@@ -157,8 +157,8 @@ function buildReasonerInput(run: TicketRun): ReasonerInput {
     at: run.now(),
     agent,
     transcript,
-    // Pass no violations, because they could contain untrusted names from the agent's input. A model must see that
-    // input only as evidence.
+    // Pass no violations, because they could carry untrusted text from the agent's input into the prompt. That text
+    // belongs only in the evidence, which the model must treat as data rather than instructions.
     violations: [],
     cleared: [],
     expected: [],

@@ -30,7 +30,7 @@ export async function finish(run: TicketRun): Promise<TicketResult> {
     target: getTicketTarget(ticket),
     ...(ticket.duplicateOf && { duplicateOf: ticket.duplicateOf }),
   };
-  // An agent run has no dispatcher and produces no post-mortem.
+  // Only incidents need these steps. Skip them if the ticket tracks an agent's task, such as verifying a deploy.
   if (!ticket.errand) {
     await signalWorkflow(getDispatcherId(ticket.subject), MESSAGES.closed, closed);
     await draftTicketPostMortem(run);

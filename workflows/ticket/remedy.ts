@@ -46,8 +46,8 @@ interface CauseWithEvidence {
 }
 
 /**
- * The alternative hypothesis, which is that the problem already existed before the deploy. The agent's tools have ruled
- * it out by this point.
+ * The hypothesis that the problem existed before the deploy. It is always recorded as refuted, because the agent rules
+ * it out before suggesting a repair.
  */
 const PREEXISTING_CAUSE: Cause = { class: 'other', target: 'before' };
 

@@ -36,8 +36,8 @@ export interface ScoredTrial {
   /** One-minute load average when the fault was injected. A busy machine slows everything down. */
   readonly load1?: number;
   /**
-   * The binaries and timing profile that a lab on separate machines ran with, such as `PD real, TiKV real, profile
-   * real`. Real binaries use their own timings. Omitted for a local lab.
+   * Whether the lab ran real or simulated servers, and with which timing profile. Real servers ignore the profile.
+   * Example: `PD real, TiKV real, profile real`. Set only for a lab on separate machines.
    */
   readonly ranOn?: string;
   readonly binaries?: readonly BinaryIdentity[];

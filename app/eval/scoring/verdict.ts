@@ -26,7 +26,9 @@ export interface OperatorClaim {
    * were none.
    */
   readonly inHold?: OperatorTotals;
-  /** Set if the rules took over from the model under test. The model then gets no credit for the outcome. */
+  /**
+   * Set if Medic fell back to its built-in diagnosis rules. The model under test then gets no credit for the result.
+   */
   readonly usedFallback?: true;
 }
 

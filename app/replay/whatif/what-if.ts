@@ -19,7 +19,7 @@ export interface WhatIfOptions extends Pick<PlaybackOptions, 'turn' | 'answer' |
   readonly queryLive?: LiveQuery;
   readonly sandboxes: SandboxFactory;
   readonly recording: Recording;
-  /** The ticket's original timeline, or `null` if only its history is available. */
+  /** The ticket's original timeline, or `null` if only its Temporal workflow history is available. */
   readonly trail: readonly TimelineEvent[] | null;
   /** Evidence bodies that replace the recorded ones in the what-if run, keyed by evidence ID. */
   readonly bodies: ReadonlyMap<EvidenceId, string>;
@@ -51,8 +51,8 @@ export interface WhatIfResult extends PlaybackResult {
 }
 
 /**
- * Reruns a recorded ticket from one of its turns with different inputs, and compares the result with what originally
- * happened.
+ * Reruns a recorded ticket with different inputs, starting at a chosen investigation round, and compares the result
+ * with what originally happened.
  */
 export async function runWhatIf(options: WhatIfOptions): Promise<WhatIfResult> {
   const { recording, turn, evidence } = options;
@@ -120,7 +120,7 @@ async function playAndCollectEvents(
 
 /**
  * Checks whether an event describes the incident itself. This excludes events that only say where files were written,
- * and the hint that the what-if run added.
+ * and any hint that the user gave the model for this what-if replay.
  */
 const isNarrativeEvent = (event: TimelineEvent): boolean =>
   event.type === 'hint' ? event.by !== WHAT_IF_AUTHOR : event.type !== 'archived' && event.type !== 'drafted';

@@ -5,7 +5,7 @@ import type { Target } from '../ids.js';
  *
  * - `planned-stop`: an operator stopped the node.
  * - `cold-start`: PD is not scheduling yet after a cold start.
- * - `even-by-score`: counts are uneven, but the scores that PD balances are equal.
+ * - `even-by-score`: the stores look unbalanced, but PD balances them by score and their scores are equal.
  */
 export type ExpectationKind = 'planned-stop' | 'cold-start' | 'even-by-score';
 
@@ -15,7 +15,7 @@ export type ExpectationKind = 'planned-stop' | 'cold-start' | 'even-by-score';
  */
 export interface Expectation {
   readonly kind: ExpectationKind;
-  /** The affected member. If `null`, the condition can explain only violations that have no target. */
+  /** The node whose apparent fault is expected. If `null`, only check failures that name no target are expected. */
   readonly target: Target | null;
   /** The supporting facts from the cluster state, in one line. */
   readonly reason: string;

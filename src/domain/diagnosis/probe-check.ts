@@ -40,7 +40,7 @@ export function listProbeObjections({ faultWhen }: Probe, { own, peer }: ProbeCh
   return [];
 }
 
-/** Describes what an accepted probe showed, for the approver. */
+/** Tells the approver that the probe (a read-only query) found the fault, and how a healthy node compared. */
 export function describeProbeCheck({ own, peer }: ProbeCheck): string {
   const comparison =
     peer.kind === 'compared'

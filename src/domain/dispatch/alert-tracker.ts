@@ -17,7 +17,7 @@ export interface FiringGroup {
  */
 export interface AlertTracker {
   readonly firing: ReadonlyMap<string, FiringGroup>;
-  /** Fingerprints already reported to the dispatcher. */
+  /** Fingerprints of the alerts already reported to the workflow that opens tickets. */
   readonly told: ReadonlySet<string>;
 }
 

@@ -23,8 +23,8 @@ export type LeaseResponse =
   | { readonly granted: false; readonly why: 'frozen' | 'maintenance' | 'held' | 'rate'; readonly reason: string };
 
 /**
- * Grants or refuses a lease. If the workflow run that has the lease repeats its request, the lease is renewed and the
- * action is not counted towards the rate limit again.
+ * Grants or refuses a lease, which is a ticket's exclusive permission to change the service. If the workflow run that
+ * has the lease repeats its request, the lease is renewed and the action is not counted towards the rate limit again.
  */
 export function grantLease(
   dispatcher: DispatcherState,

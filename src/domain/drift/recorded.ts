@@ -38,7 +38,7 @@ export function describeFatalError({ errors }: Comparison): string | null {
   return error ? `${error.source}: ${quoteError(error.text)}` : null;
 }
 
-/** Quotes the fatal error in a ticket's latest comparison of a node, or returns `null` if there is none. */
+/** Quotes the fatal error found when a node was last compared with its healthy state. Returns `null` if none was. */
 export function citeFatalError(
   responses: Responses,
   node: Target,

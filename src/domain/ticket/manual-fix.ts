@@ -58,7 +58,10 @@ export const findLastHandover = ({ trail }: Ticket) =>
     (event): event is TimelineEvent & { type: 'moved' } => event.type === 'moved' && event.to === 'escalated',
   );
 
-/** Returns the hypotheses that best describe the incident: the current ones, or else those that a retry discarded. */
+/**
+ * Returns the ticket's hypotheses. If a retry restarted the investigation and the evidence supports no new hypothesis
+ * yet, returns those from before the retry, if any.
+ */
 export const getLastDiagnosis = ({ board, retry }: Ticket): readonly Hypothesis[] =>
   !retry || getSupportedHypothesis(board) || retry.discardedBoard.length === 0 ? board : retry.discardedBoard;
 

@@ -18,9 +18,9 @@ import {
 import type { TikvState } from '../state.js';
 
 /**
- * Checks for non-default scheduler configuration. Operators also evict leaders and pause schedulers during maintenance,
- * and must then either confirm that the change is intended or undo it. The check reads PD's own configuration, so load
- * and latency cannot make it fail.
+ * Checks for non-default scheduler configuration. Deliberate changes fail the check too, such as evicting leaders or
+ * pausing a scheduler for maintenance. An operator must then confirm the change or undo it. The check reads PD's own
+ * configuration, so load and latency cannot make it fail.
  */
 export const defaultSchedulingCheck: HealthCheck<TikvState> = {
   name: 'orders-as-shipped',

@@ -31,7 +31,7 @@ export const edited = (name: string, healthy: string[], current: string[], rest:
     ...rest,
   });
 
-/** Recent changes that break nothing. */
+/** Harmless changes on a node, which Medic must not mistake for the cause of a fault. */
 export const DECOYS: readonly Difference[] = [
   edited('/etc/hosts', [], ['192.0.2.10 backup-server']),
   edited('/srv/app/run.sh', [], ['# reviewed']),

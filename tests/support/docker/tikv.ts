@@ -39,9 +39,9 @@ await import(process.env.SIMULATOR);
 `;
 
 /**
- * Script that raises the CPU weights of the containers and of the isolated host, so that the simulator keeps up with
- * its short timers on a busy machine. By default, all containers together have the same weight as one process, such as
- * Medic. The script changes only the isolated host's cgroups.
+ * Script that raises the CPU weights of the containers and of the sandbox in which Docker runs, so that the simulator
+ * keeps up with its short timers on a busy machine. By default, all containers together have the same weight as one
+ * process, such as Medic. The script changes only the sandbox's cgroups.
  */
 const RAISE_CPU_SHARE = `cd /sys/fs/cgroup
 if cd cpu; then mkdir -p docker; echo 4096 > cpu.shares; echo 65536 > docker/cpu.shares

@@ -134,9 +134,9 @@ const CONTROLLER_POLLS = 40;
 const CONTROLLER_POLL_MS = 250;
 
 /**
- * Evicts the broken pods once the controller has seen the change, so that their replacements include the change. A
- * refused eviction does not fail the repair, because the change has been applied. Verification then shows whether the
- * change alone was enough.
+ * Evicts the broken pods after a repair has edited their workload's spec. Waits for the controller to see the new spec
+ * first, so that the replacement pods use it. A refused eviction does not fail the repair, because the edit alone may
+ * be enough. Later health checks show whether it was.
  */
 async function evictAfterChange({ evict }: Repair, context: RepairContext): Promise<readonly string[]> {
   const lines: string[] = [];
