@@ -30,8 +30,8 @@ export interface ActDeps extends PolicyDecisionDeps {
 }
 
 /**
- * Interval between activity heartbeats, which let a cancellation reach the running command. It is the host's journal,
- * not the heartbeats, that prevents a step from running twice.
+ * Interval between activity heartbeats, which let a cancellation reach the running command. A missed heartbeat cannot
+ * make a repair step run twice, because each host records the steps that were started on it.
  */
 const HEARTBEAT_INTERVAL_MS = 1_000;
 

@@ -4,7 +4,7 @@ import { getLeadingCause } from '../src/domain/ticket/status.js';
 import type { Ticket } from '../src/domain/ticket/ticket.js';
 import type { TicketRow } from './contract.js';
 
-/** Builds a ticket's row for lists. */
+/** Summarises a ticket as one row of a ticket list. */
 export function buildTicketRow(ticket: Ticket): TicketRow {
   const { id, phase, symptom, openedAt, pending, severity, taken } = ticket;
   return {

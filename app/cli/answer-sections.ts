@@ -53,8 +53,8 @@ const NOT_UNDERSTOOD = [
 const isUnderstood = ({ intent, reasoner }: Answer): boolean => intent !== 'other' || reasoner !== 'rules';
 
 /**
- * Builds the opening sections of an answer. The diagnosis is normally shown as the answer. It is moved to a
- * separate section if the question is about taking nodes out of service, or if the question was not understood.
+ * Builds the opening sections of the output of `medic ask`. The `answer` section normally holds the diagnosis. The
+ * diagnosis gets its own section if the question is about taking nodes out of service, or was not understood.
  */
 function leadSections(answer: Answer): readonly Section[] {
   const { quorum, reasoner, broken } = answer;

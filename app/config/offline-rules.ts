@@ -19,9 +19,9 @@ export interface OfflineRulesOptions {
 }
 
 /**
- * Builds each host's command classification rules as a worker would, without contacting anything. Only cluster members
- * that medic.yaml lists or that were discovered earlier are known. The returned function defaults to the first host of
- * the first service, or to the lab if there are no services.
+ * Returns a function that looks up the rules for classifying commands on a host. Given no host, it uses the first
+ * service's first host, or the test lab if no service is configured. Nothing is contacted, so the rules cover only
+ * cluster members that medic.yaml lists or that were discovered earlier.
  */
 export async function loadOfflineRules({
   home,

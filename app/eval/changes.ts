@@ -34,8 +34,8 @@ export async function saveSnapshot(
 }
 
 /**
- * Waits for the service to settle after the fault is gone, then returns the remaining differences: changed snapshot
- * lines and restarts of processes that the fault did not target.
+ * Waits for the service to settle after the injected fault is gone, then lists how its state still differs from
+ * `before`. Restarted processes are listed too, except those that the fault targeted (`hit`).
  */
 export async function listChangesSince(
   before: ServiceSnapshot,
@@ -58,7 +58,10 @@ export async function listChangesSince(
   return found.slice(0, MAX_LINES);
 }
 
-/** Lists changed snapshot lines and restarts of processes that the fault did not target. */
+/**
+ * Returns a line-by-line diff of two snapshots of a service's state. Also lists the processes that restarted, except
+ * those that the injected fault targeted (`hit`).
+ */
 export function diffSnapshots(
   before: ServiceSnapshot,
   now: ServiceSnapshot,

@@ -16,7 +16,7 @@ import { runTrial } from './trial.js';
 /** Attempts per trial. A trial is retried if its lab did not start or did not become healthy. */
 const MAX_ATTEMPTS = 2;
 
-/** Creates the Temporal activity that runs a campaign's trials. */
+/** Creates the Temporal activity that runs one trial (a fault injection test) in an evaluation of Medic. */
 export function createTrialActivities({
   home,
   reportStep,

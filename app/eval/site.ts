@@ -8,7 +8,7 @@ import type { ProfileName } from '../../src/domain/profile.js';
 import type { ClusterSpec } from '../../src/subject/onboarding.js';
 import type { Campaign } from './scoring/campaign.js';
 
-/** A newly created service in which one trial runs. */
+/** A disposable cluster that is created for one evaluation trial, such as a test of how Medic handles a fault. */
 export interface TrialSite extends Partial<Pick<LaunchedMachines, 'binaries' | 'spreadData'>> {
   readonly type: LabSubjectType;
   readonly kind: LabType;
@@ -31,8 +31,8 @@ export interface SiteOptions {
 
 const STORES = 4;
 /**
- * Request rate of the test clients that report service quality to the operator. Separate clients, which score the
- * trial, send additional requests.
+ * Request rate of the test clients whose errors and latency Medic can see. Separate clients send additional requests,
+ * which are used to score Medic's handling of the fault.
  */
 const REQUESTS_PER_SECOND = { normal: 40, light: 4 };
 /** Starts one lab at a time. A starting lab uses all CPUs, and the labs of other trials must stay responsive. */
@@ -77,8 +77,8 @@ async function requireHealthy({ lab, profile }: OpenedLab, leaders: 'spread' | '
 }
 
 /**
- * Removes a trial's service. First stops any of its processes that are still running, because the process that created
- * it may have been killed.
+ * Removes the test cluster of an evaluation trial. First stops any nodes that are still running, which can happen if
+ * the evaluation was killed.
  */
 export async function removeSite({ type, campaign, folder }: Omit<SiteOptions, 'shape'>): Promise<void> {
   const dir = getLabDir(folder);

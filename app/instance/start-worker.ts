@@ -15,8 +15,8 @@ import { getWorkerV8Flags, MAX_TUNED_SUBJECTS } from './v8-flags.js';
 
 export const TASK_QUEUE = 'medic';
 /**
- * Worker start-up timeout, by timing profile. It is longer for `real`, because that profile is also used on busy
- * machines.
+ * Worker start-up timeout for a sped-up test cluster (`fast`) and at normal speed (`real`). The latter is longer,
+ * because it must also be enough on a busy machine.
  */
 const WORKER_START_TIMEOUT_MS = { fast: 45_000, real: 180_000 };
 

@@ -113,8 +113,8 @@ async function handleAlerts({ body }: IntakeRequest, options: IntakeOptions): Pr
         options.log('failed to record alerts, so they might not expire automatically', { error: String(error) }),
       );
   try {
-    // Create expiry records for firing alerts before delivering them, and delete the records of resolved alerts only
-    // after delivery. This order ensures that every alert in a ticket can expire, even if this request fails partway.
+    // An alert can expire only while it is recorded as firing. So record firing alerts before delivery, and remove
+    // resolved ones only after delivery. If this request fails partway, no alert is left firing forever in a ticket.
     await record('firing');
     const summary = await deliverAlerts(alerts, options);
     await record('resolved');

@@ -117,7 +117,7 @@ async function openSubject(fleetSubject: FleetSubject, settings: WorkerSettings,
 /** Limits how many background snapshots this process takes at once, across all services. */
 const limitSnapshots = pLimit(2);
 
-/** Adds the `diff` API to a service, along with the healthy-node snapshots that the API uses as its baseline. */
+/** Enables snapshots of a service's healthy nodes, and `diff` queries that show what has changed since then. */
 function attachDrift(
   open: OpenSubject,
   setting: string | undefined,

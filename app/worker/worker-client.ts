@@ -19,8 +19,8 @@ export const describeOverload = ({ busy, behind }: HealthyWorker): string | unde
   busy ? `${busy}. Timing-sensitive checks are paused` : behind;
 
 /**
- * Fetches the named lists from the worker that uses this home directory. Returns `null` if they are not available in
- * time, in which case the caller must query Temporal.
+ * Fetches status lists, such as the open tickets, from the worker that uses this home directory. Returns `null` if they
+ * are not available in time, in which case the caller must query Temporal.
  */
 export async function fetchWorkerLists<Name extends keyof WorkerLists>(
   home: string,

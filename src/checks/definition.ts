@@ -41,7 +41,7 @@ export interface CheckSupport {
  * connect to.
  */
 export interface SourceProtocol {
-  /** The YAML key that selects this kind in a source's definition. */
+  /** The YAML key that selects this protocol in a data source's definition. */
   readonly name: string;
   readonly description: string;
   readonly format: SourceEntry['format'];
@@ -71,8 +71,8 @@ export interface RequestVariant
   /** The URL, address, command or query, with its placeholders. */
   readonly template: string;
   /**
-   * The default interval between reads, as a number of monitor samples. If omitted, the interval depends on the kind of
-   * source.
+   * By default, the source is read once in this many polls of the service. If omitted, the interval depends on the kind
+   * of source.
    */
   readonly everySamples?: number;
   /**

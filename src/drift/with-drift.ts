@@ -29,8 +29,8 @@ const DEFAULT_INTERVAL_MS = 5 * 60_000;
  */
 const MIN_SPACING_MS = 6_000;
 /**
- * The number of samples within which a fault is expected to make a health check fail. This is two minutes at the usual
- * sampling rate.
+ * Number of polls (usually two minutes) for which a node must stay healthy before a new snapshot of it is trusted. A
+ * fault can take this long to make a health check fail.
  */
 const SETTLE_SAMPLES = 24;
 /** Maximum age of a cluster state, in sampling intervals, before it is read again. */
@@ -43,8 +43,8 @@ const MAX_STATE_AGE_SAMPLES = 3;
 const NO_BASELINES: BaselineStore = { read: async () => null, write: async () => {} };
 
 /**
- * Adds the `diff` API to a service whose hosts Medic can access, and takes snapshots of its healthy nodes during
- * monitoring.
+ * Takes snapshots of a service's healthy nodes during monitoring, and adds `diff` queries that show what has changed on
+ * a node since then. Does nothing if Medic cannot access the service's hosts.
  */
 export function withDrift(open: OpenSubject, deps: DriftDeps): OpenSubject {
   const { subject, observer, hosts } = open;

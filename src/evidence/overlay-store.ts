@@ -3,8 +3,8 @@ import { MedicError } from '../domain/errors.js';
 import type { EvidenceStore } from './store.js';
 
 /**
- * Creates an evidence store that keeps new bodies in memory, for exploring scenarios that differ from the recorded one.
- * Other bodies are read from the underlying store `below`, if one is given.
+ * Creates an evidence store that keeps new query output in memory, so that commands such as `medic whatif` leave the
+ * saved evidence unchanged. Anything that is not in memory is read from the store `below`, if one is given.
  */
 export function createOverlayStore({
   bodies = new Map(),

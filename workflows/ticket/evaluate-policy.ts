@@ -99,9 +99,8 @@ const getProposalForRun = (pending: PendingProposal, { proposal, run }: PolicyEv
 const MAX_RETRIES = 3;
 
 /**
- * Gets the policy decision. If the policy cannot yet prove that the plan is safe (`unproven`), this retries for up to
- * the length of the verification window before an operator is involved. Returns `null` if a stop request arrives in the
- * meantime.
+ * Gets the policy decision. If the policy cannot yet prove that the plan is safe (`unproven`), this waits and retries
+ * up to `MAX_RETRIES` times before an operator is involved. Returns `null` if a stop request arrives in the meantime.
  */
 async function evaluateWithRetries(
   run: TicketRun,
@@ -168,7 +167,10 @@ function recordPolicyDecision(run: TicketRun, { proposal, ruling, steps, basisHa
   run.recordEvent({ type: 'ruled', proposal: proposal.number, ruling, steps, basisHash, margin });
 }
 
-/** Lists the changes since the plan's previous policy decision. Returns `undefined` for a new plan. */
+/**
+ * Lists how the policy's decision on a plan, and the facts behind it, have changed since the plan was last evaluated.
+ * Returns `undefined` for a new plan.
+ */
 function listChanges(
   { ruling, basis, changes: reportedChanges = [] }: PendingProposal,
   evaluation: PolicyEvaluation,
@@ -192,8 +194,8 @@ export function listUpstreamObjections(
   if (isTyped && upstream.length > 0 && !patched('upstream-check-with-probe')) return [];
   const { board, evidence, pending } = run.ticket;
   const objections = listUnrefutedUpstream({ upstream, cause: proposal.cause, board, evidence });
-  // A plan's first steps can make a node healthy before its last step restarts that node. An approver then decides
-  // whether to continue, because dropping the plan would leave its changes unverified.
+  // Ignore the objections if the plan is partly done and its next step needs approval, and let the approver decide. The
+  // earlier steps may already have fixed the node, and dropping the plan would leave their changes unverified.
   const isUnderway = Boolean(pending?.ran) && pending?.proposal.id === proposal.id && ruling.kind === 'needs-approval';
   return objections.length > 0 && isUnderway && patched('started-plan-skips-upstream-check') ? [] : objections;
 }

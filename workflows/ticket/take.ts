@@ -38,8 +38,9 @@ const describeAppliedSteps = ({ ticket }: TicketRun): string[] =>
   ticket.applied.length > 0 ? [ticket.applied.map(({ describe }) => describe).join(', ')] : [];
 
 /**
- * Waits indefinitely while an operator owns the ticket, and only reports violations that appear or clear. A hint or a
- * retry from the owner hands the ticket back. A lasting recovery is verified and recorded as the owner's fix.
+ * Waits indefinitely while an operator owns the ticket, reporting when health checks fail or recover. The operator
+ * hands the ticket back with `medic hint` or `medic retry`. If the service recovers and stays healthy, Medic verifies
+ * the recovery and credits the operator with the fix.
  */
 export async function monitorWhileTaken(run: TicketRun, inbox: Inbox, { by }: Takeover): Promise<void> {
   const started = run.now();

@@ -11,7 +11,7 @@ export interface FaultScene {
   /** Name of the real cluster recording. */
   readonly scene: string;
   readonly fault: SceneFault;
-  /** Seconds from the injection of the fault to its removal, scaled to the `real` timing profile. */
+  /** How long the fault lasts, in seconds at a real cluster's speed. The simulator may run faster. */
   readonly heldS: number;
   /** Seconds to keep recording after the fault is removed. */
   readonly watchedS: number;

@@ -38,8 +38,8 @@ export function compileCheckSet(allEntries: Entries, fullContext: LoadContext): 
   }
   const known = [...definitions.keys(), ...context.codedChecks.map(({ name }) => name)];
   const named = new Set([...known, ...parsed.filter((one) => one.settings.when).map((one) => one.settings.id)]);
-  // Do not validate the `explains` lists of built-in checks if the team has replaced a built-in source. The built-in
-  // checks that use the replaced source were not loaded, but those lists may still refer to them.
+  // A check's `explains` list must name checks that exist. Skip this validation for built-in checks if the user has
+  // replaced a built-in data source, because the checks that used that source were dropped but may still be listed.
   for (const definition of definitions.values())
     if (entries === allEntries || definition.entry.origin !== 'shipped')
       collectMistakes(mistakes, () => validateExplains(definition, named));

@@ -13,7 +13,7 @@ export interface Alert {
   readonly since: Instant;
 }
 
-/** The firing and resolved alerts of one subject. */
+/** The firing and resolved alerts of one monitored service. */
 export interface AlertReport {
   readonly subject: string;
   readonly firing: readonly { readonly key: string; readonly violation: Violation }[];
@@ -114,7 +114,7 @@ function findSubject(alert: Alert, subjects: AlertMatchers): string | null {
 }
 
 /**
- * Checks whether the first words of an alert's name are a subject's name. For example, `PostgreSQLDown` matches
+ * Checks whether an alert's name starts with a service's name, as whole words. For example, `PostgreSQLDown` matches
  * `postgresql`.
  */
 function startsWithName(alertName: string, subject: string): boolean {
@@ -139,8 +139,8 @@ export const getAlertSeverity = ({ labels: { severity, level } }: Alert): Severi
   SEVERITIES[(severity ?? level ?? '').toLowerCase()] ?? 'medium';
 
 /**
- * Returns the reason why a firing alert opens no ticket, or `null`. A resolved alert is never ignored, because it may
- * have to clear a violation.
+ * Returns the reason why a firing alert opens no ticket, or `null`. A resolved alert is never ignored, because a ticket
+ * may still list it as firing.
  */
 function getReasonToIgnore(alert: Alert): string | null {
   if (alert.status === 'resolved') return null;

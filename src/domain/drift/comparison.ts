@@ -3,7 +3,8 @@ import type { Call, HttpCall } from '../diagnosis/query.js';
 import type { Instant, Target } from '../ids.js';
 
 /**
- * A kind of fact in a node's snapshot. Each item below has the form "`kind`: the fact's name; its value".
+ * A kind of property that Medic records about a node in order to detect changes. Each item below gives the kind, then
+ * what identifies the property, and after the semicolon its value.
  * - `file`: path; redacted text of a configuration file, unit file, drop-in, script or name resolution file.
  * - `program`: path; size and checksum of an executable or other binary file that the node needs.
  * - `entry`: path; `file`, `directory` or `symlink to TARGET`.
@@ -55,14 +56,14 @@ export interface Difference {
   readonly kind: FactKind;
   readonly name: string;
   /**
-   * The fact's healthy value. For a `file` fact, the healthy and current values are only short descriptions, and the
-   * changed text is in `hunks`.
+   * The value on a healthy node. If a file's content changed, `healthy` and `current` are only short descriptions, and
+   * the changed text is in `hunks`.
    */
   readonly healthy: string | null;
   readonly current: string | null;
   /** Where the healthy value comes from. */
   readonly basis: 'snapshot' | 'peers';
-  /** When the fact changed, if the host records that. */
+  /** When the value changed, if the host records that. */
   readonly changedAt?: Instant;
   /**
    * True if the node has been seen healthy while the current value was in effect. A value that still needed a restart
@@ -70,27 +71,27 @@ export interface Difference {
    */
   readonly wasHealthyWith?: true;
   /**
-   * For an `owner` fact, the number of files and directories under the path whose owner changed in the same way. They
-   * are not listed as separate differences.
+   * If a directory's owner changed, the number of files and directories under it whose owner changed in the same way.
+   * They are not listed as separate differences.
    */
   readonly descendants?: number;
-  /** For `owner` and `mode`, whether the change took access away from the node's user. Omitted if that is not known. */
+  /** Whether a change of owner or mode took access away from the user that runs the node. Omitted if unknown. */
   readonly isAccessLost?: boolean;
-  /** For `space`, the file or directory outside the node's data that used up the space or the inodes. */
+  /** If a file system is full, the file or directory outside the node's data that used up the space or inodes. */
   readonly filledBy?: SpaceUser;
-  /** For `file`, true if the service's own configuration check accepts the current content. */
+  /** True if a file has changed and the service's own configuration check accepts the new content. */
   readonly passesCheck?: true;
   /**
-   * For a `file` fact, the changed lines. If the file is missing or was replaced by something else, such as a
+   * If a file's content changed, the changed lines. If the file is missing or was replaced by something else, such as a
    * directory, there is a single hunk with all the lines of the healthy file.
    */
   readonly hunks?: readonly Hunk[];
   /**
-   * For a `file` fact, the first lines of each additional file that the process reads at startup only because the
-   * changed lines refer to it. Keyed by path.
+   * An edit can make the process read more files at startup, for example by adding an `include` line. This holds the
+   * first lines of each such file, keyed by path.
    */
   readonly includes?: Readonly<Record<string, readonly string[]>>;
-  /** For a missing or replaced `entry` or `file`, its healthy owner and mode. */
+  /** If a file or directory is missing or was replaced, the owner and mode that it has on a healthy node. */
   readonly permissions?: { readonly owner: string; readonly mode: string };
   /**
    * The new location of a file or directory that is missing or has been replaced, if it was moved. Medic finds the
@@ -127,8 +128,8 @@ export interface Notice {
 }
 
 /**
- * The value of an `entry` fact for a data directory that has been recreated and no longer has the data that it had when
- * the node was healthy.
+ * The text reported for a data directory that has been recreated and no longer has the data that it had when the node
+ * was healthy.
  */
 export const REPLACED_DATA = 'directory, recreated without its earlier data';
 
@@ -151,7 +152,7 @@ export interface ReportedError {
   readonly isFatal: boolean;
 }
 
-/** What a node needs in order to work, from its healthy snapshot or its peers. */
+/** The files, ports and other resources that a node needs, as recorded while it or its peers were healthy. */
 export interface Dependencies {
   readonly unit: string | null;
   /** The `user:group` that runs the process. */
@@ -227,12 +228,12 @@ export const buildDiffCall = (node: Target): HttpCall => ({
   path: `/nodes/${encodeURIComponent(node)}`,
 });
 
-/** Identifies a difference, such as `mode /etc/app.conf`. */
+/** Returns a key that identifies which property of a node changed, such as `mode /etc/app.conf`. */
 export const getDifferenceKey = ({ kind, name }: Pick<Difference, 'kind' | 'name'>): string => `${kind} ${name}`;
 
 /**
- * Builds the query that checks one fact on a node again. The response is `same` if the fact has its healthy value, and
- * `differs` otherwise. If the fact cannot be read, there is no response.
+ * Builds the query that rechecks one property of a node, such as a file's mode. The response is `same` if the property
+ * has its healthy value, and `differs` otherwise. If the property cannot be read, there is no response.
  *
  * @param line - Limits the comparison to one added or removed line of a file (given by its beginning), or to one option
  *   of a mount.
@@ -244,12 +245,15 @@ export function buildFactCall(node: Target, difference: Pick<Difference, 'kind' 
 }
 
 /**
- * Appended to the path of a query about one fact (see `buildFactCall`) if the node is being read as a healthy peer, for
+ * Path suffix that marks a query from `buildFactCall` as being about a healthy peer, which is queried only for
  * comparison with the failing node.
  */
 export const PEER_CHECK_SUFFIX = '&as=peer';
 
-/** Adds `PEER_CHECK_SUFFIX` to a query about one fact, or removes it. Any other query is returned unchanged. */
+/**
+ * Marks a query from `buildFactCall` as being about a healthy peer of the failing node, or removes that mark. Any other
+ * query is returned unchanged.
+ */
 export function setPeerCheck(call: Call, isPeerCheck: boolean): Call {
   if (call.kind !== 'http' || call.api !== DIFF_API || !call.path.includes('?fact=')) return call;
   return { ...call, path: call.path.replaceAll(PEER_CHECK_SUFFIX, '') + (isPeerCheck ? PEER_CHECK_SUFFIX : '') };

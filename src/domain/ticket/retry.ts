@@ -91,8 +91,8 @@ export function startOver(
     refusals: [],
     objections: [],
     progress: INITIAL_PROGRESS,
-    // Count the current violations as pre-existing, so that the next repair is not blamed for anything that the
-    // person's change broke.
+    // An operator may have changed the service by hand before retrying. Count the checks that fail now as already
+    // broken, so that Medic's next repair is not blamed for them.
     brokenBefore: [...new Set([...brokenBefore, ...violations.map(({ fingerprint }) => fingerprint)])],
     limits: renewLimits(ticket, at, allowance),
   };

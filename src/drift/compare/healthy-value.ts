@@ -12,7 +12,7 @@ import {
 } from '../snapshot/snapshot.js';
 import type { Baseline } from '../snapshot/store.js';
 
-/** Everything that one node is compared with. */
+/** A node's current snapshot, and the healthy snapshots to compare it with: its own and those of its peers. */
 export interface CompareInput {
   readonly current: Snapshot;
   readonly baseline: Baseline | null;
@@ -22,7 +22,7 @@ export interface CompareInput {
   readonly isHealthy: boolean;
 }
 
-/** The value that a fact should have, and the snapshots that show it. */
+/** The expected value of a node's property, such as a file's mode, and the snapshots that the value comes from. */
 export interface HealthyValue extends Pick<Difference, 'basis' | 'wasHealthyWith'> {
   readonly value: string | null;
   readonly sources: readonly Snapshot[];
@@ -31,13 +31,13 @@ export interface HealthyValue extends Pick<Difference, 'basis' | 'wasHealthyWith
 /** Unit properties whose changes systemd applies immediately, without a restart. */
 const LIVE_PROPERTY = /^(Memory|CPUQuota|AllowedCPUs|TasksMax|IO|IPAddress|FreezerState)/;
 
-/** Checks whether a change to this fact may take effect only when the process next starts. */
+/** Checks whether a change to this property of a node, such as a configuration file, may need a restart to apply. */
 export const appliesAtStart = ({ kind, name }: FactId): boolean =>
   PATH_KINDS.includes(kind)
     ? !HOST_FILES.includes(name)
     : kind === 'account' || (kind === 'unit' && !LIVE_PROPERTY.test(name));
 
-/** Finds the healthy value of a fact. Returns `null` if none is known. */
+/** Finds the expected value of a node's property, such as a file's mode. Returns `null` if none is known. */
 export function findHealthyValue(fact: FactId, value: string | null, input: CompareInput): HealthyValue | null {
   const own = input.baseline && findOwnValue(fact, value, input.baseline, input);
   if (own && !isSameValue(fact, own.value, value)) return isSharedByPeers(fact, value, input) ? { ...own, value } : own;
@@ -111,7 +111,10 @@ function findPeerValue(fact: FactId, value: string | null, { peers, current }: C
     : null;
 }
 
-/** Infers the owner, mode or attribute of an entry in a data directory that no healthy snapshot lists. */
+/**
+ * Infers the expected owner, mode or attribute of a new file or folder in a data directory, from what the directory
+ * held when the node was healthy.
+ */
 function inferUsualValue(fact: FactId, { current, baseline, peers }: CompareInput): HealthyValue | null {
   const { kind, name } = fact;
   const source = (baseline ?? peers[0])?.latest;

@@ -25,8 +25,8 @@ export interface Prompt {
 }
 
 /**
- * Builds the prompt from its most stable to its least stable part: tools, system text, service description, the
- * agent's runbook and the user's additions.
+ * Builds the prompt. To help prompt caching, the parts that change least come first: tools, system text, service
+ * description, the agent's runbook and the user's additions.
  */
 export function buildPrompt({
   system,

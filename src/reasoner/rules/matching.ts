@@ -3,15 +3,15 @@ import { listRootViolations } from '../../domain/monitor/consequences.js';
 import type { Violation } from '../../domain/monitor/violation.js';
 import type { DiagnosisRule } from '../../subject/diagnosis-rule.js';
 
-/** A matching rule and the target that it would explain. */
+/** A diagnosis rule that matches the failing health checks, and the node or component to investigate. */
 export interface RuleMatch<P> {
   readonly rule: DiagnosisRule<P>;
   readonly target: Target;
 }
 
 /**
- * Sets a violation's priority to the index of the first diagnosis rule that matches it. Violations with different
- * priorities match different rules, which helps a ticket to distinguish a new fault from a side effect.
+ * Sets a failing check's priority to the index of the first diagnosis rule that matches it. Medic compares priorities
+ * to decide whether a later failure is a new fault or a side effect of the one that it is already handling.
  */
 export function withPriority<P>(rules: readonly DiagnosisRule<P>[], violation: Violation): Violation {
   const priority = rules.findIndex((rule) => rule.matches([violation]) !== null);

@@ -9,13 +9,13 @@ export interface PlaybookSupport<P> {
    */
   getParameters?(state: P, target: Target): Readonly<Record<string, string>>;
   /**
-   * The installation's playbooks. Their steps are listed among the actions as `NAME/1`, `NAME/2` and so on. If omitted,
-   * there are none.
+   * The available playbooks, if any. Each step of a playbook is also listed as one of the service's repair actions,
+   * named `PLAYBOOK/1`, `PLAYBOOK/2` and so on.
    */
   readonly playbooks?: readonly Playbook[];
 }
 
-/** A repair plan for certain causes, defined in a file of the installation. */
+/** A reusable repair plan, loaded from a YAML file. */
 export interface Playbook extends Omit<RepairPlan, 'steps'> {
   readonly name: string;
   /** The cause classes that the playbook repairs. */
@@ -23,8 +23,8 @@ export interface Playbook extends Omit<RepairPlan, 'steps'> {
   readonly steps: number;
   readonly sha256: string;
   /**
-   * True for a built-in playbook, which is used only if the service's rules have no repair for the cause. A user's own
-   * playbook takes precedence over both built-in playbooks and the rules' repairs.
+   * True for a playbook that comes with Medic. To repair a cause, Medic prefers a user's own playbook, then the repair
+   * that its diagnosis rules define in code, and only then a built-in playbook.
    */
   readonly isShipped: boolean;
 }

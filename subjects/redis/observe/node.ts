@@ -150,8 +150,8 @@ export function createNodePoller({ kept, connection, times, clock }: NodePollerO
   }
 
   /**
-   * Asks the Sentinel for a set's replicas and Sentinels, and adds them to the set. Returns `null` if either request
-   * gets no reply, because a partial list would look as if nodes had been removed.
+   * Asks the Sentinel for a primary's replicas and other Sentinels, and returns `set` with them as its `members`.
+   * Returns `null` if either request gets no reply, because a partial list would look as if nodes had been removed.
    */
   async function addMembers(set: MonitoredSetByAddress, signal?: AbortSignal): Promise<MonitoredSetByAddress | null> {
     const [replicas, sentinels] = await Promise.all([

@@ -25,7 +25,7 @@ export const parseSentinelMasters = (reply: unknown, from: string): readonly Mon
     };
   });
 
-/** A node that another node reports. */
+/** What one Redis server or Sentinel reports about another node, such as a primary about its replica. */
 export interface ReportedNode {
   readonly address: string;
   /** Whether the reporting node considers this node down. */

@@ -10,8 +10,8 @@ export interface InspectionOptions {
 }
 
 /**
- * The cluster is read again only if the host inspection outlasts the first read by this fraction of `maxAgeMs`. After a
- * shorter wait, a second read would not be much fresher than the first.
+ * The cluster state is read while the hosts are inspected. It is read again only if the inspection ends at least this
+ * fraction of `maxAgeMs` after the first read ended. Otherwise, a second read would not be much fresher.
  */
 const MIN_WAITING_SHARE = 0.25;
 

@@ -49,8 +49,8 @@ const countPeriodicRequests = (members: number): number => members + 4;
  */
 const STORES_PER_SAMPLE = 60;
 /**
- * In a cluster with more stores than this, each sample checks only a quarter of `STORES_PER_SAMPLE`. That leaves
- * time to read the stores' metrics.
+ * In a cluster with more stores than this, each poll checks the ports of only `STORES_PER_SAMPLE / 4` stores. That
+ * leaves time to read the stores' metrics.
  */
 const MANY_STORES = 120;
 /** Number of stores checked per sample across all clusters that one Medic instance monitors. */
@@ -79,8 +79,8 @@ export function computePollingBudget(
   { members, stores = 0, clusters = 1, endpoints }: GroupSize,
 ): PollingBudget {
   const perSecond = Math.min(PD_REQUESTS_PER_SECOND, TOTAL_REQUESTS_PER_SECOND / clusters);
-  // Always calculate with the production polling interval. Faster timing profiles speed up the cluster as well as the
-  // polling, so they get the same number of requests per poll.
+  // Always calculate with the production polling interval, so that a sped-up test cluster gets the same number of
+  // requests per poll as a real cluster.
   const available = SAMPLE_BUDGET_RATIO * perSecond - countCheckRequestsPerMinute(members) / 60;
   const left = (available * PROFILES.real.watch.sampleMs) / 1_000 - countPerSampleRequests(members);
   const samples = left <= 0 ? Number.POSITIVE_INFINITY : Math.ceil(countPeriodicRequests(members) / left);

@@ -24,8 +24,8 @@ const LOSSY_RATIO = 0.4;
 const SLOW_FACTOR = 3;
 
 /**
- * Compares round trips using the hosts' kernel statistics, which a busy process does not affect. Returns `null` if too
- * few hosts report them.
+ * Compares the network round-trip time on a node's host with that on the other hosts. The times come from the kernel,
+ * so a busy process does not affect them. Returns `null` if too few hosts report them.
  */
 export function getNetworkQuality(clusterState: TikvState, node: Target): NetworkQuality | null {
   const host = clusterState.units?.find((unit) => unit.node === node)?.host;

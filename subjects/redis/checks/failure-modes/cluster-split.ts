@@ -3,8 +3,8 @@ import { findCommonView, getViewSignature } from '../../state/cluster-views.js';
 import { CLUSTER, type FailureMode, formatList } from './failure-mode.js';
 
 /**
- * Number of samples for which nodes may disagree, which is 45 s with the `real` timing profile. Gossip spreads a change
- * within `cluster-node-timeout`, which is 15 s by default.
+ * Number of polls for which cluster nodes may disagree before this is reported (45 s in production). Gossip spreads a
+ * change within `cluster-node-timeout`, which is 15 s by default.
  */
 const GOSSIP_SAMPLES = 9;
 
