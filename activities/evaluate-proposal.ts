@@ -37,7 +37,7 @@ export interface PolicyActivityDeps extends PolicyDecisionDeps {
   readonly onPolicyDecision: (kind: PolicyDecisionKind) => void;
   /** Values to redact wherever they appear. */
   readonly secrets: readonly string[];
-  /** The default journal directory, used for hosts that do not configure one. */
+  /** The directory in which Medic records the commands that it runs on a host, unless the host configures another. */
   readonly journalDir: string;
   /**
    * Builds the runnable steps for typed changes (structured changes, such as file edits). A what-if replay has no
@@ -172,7 +172,7 @@ const refuseProposal = ({ proposal }: PolicyEvaluationInput, refusal: Refusal): 
   upstream: [],
 });
 
-/** Expands a draft that names a playbook into all of the playbook's steps. */
+/** Replaces a proposed step that names a playbook with the playbook's individual steps. */
 function expandPlaybook({ subject }: SubjectContext, draft: StepDraft): readonly StepDraft[] {
   const playbook = draft.kind === 'action' && subject.playbooks?.find(({ name }) => name === draft.action);
   if (!playbook) return [draft];
@@ -205,7 +205,7 @@ function buildPolicyInputs(
 /** Timeout for an ad hoc call. Predefined actions set their own. */
 const CALL_TIMEOUT_MS = 30_000;
 
-/** Converts a draft to a step. Returns `null` if the draft names an unknown action. */
+/** Converts a proposed step to a runnable one. Returns `null` if it names an unknown action. */
 function toStep(
   { subject }: SubjectContext,
   { clusterState }: ObservedState,
@@ -233,7 +233,7 @@ function toStep(
   );
 }
 
-/** Builds the manual step for a code patch. Its call is the command that the user runs in their own repository. */
+/** Builds a step that gives the user a command for applying a code patch in their own repository. */
 const buildManualStep = (
   ticket: TicketId,
   { describe, patch, target }: Extract<StepDraft, { kind: 'patch' }>,

@@ -60,8 +60,8 @@ export function createOfflineBudget({
 }
 
 /**
- * The budget of one Medic instance: the spending ledger in Temporal, the spending journal in the home directory, and
- * the configured limits.
+ * One Medic instance's budget for model calls. It combines the configured limits, the running totals in Temporal (the
+ * ledger) and the log of spending on disk (the journal).
  */
 export interface InstanceBudget {
   readonly port: BudgetPort;

@@ -12,7 +12,10 @@ export interface PrompterStreams {
   readonly output: NodeJS.WritableStream;
 }
 
-/** Creates a prompt on two streams. The terminal is released between questions, so that an editor can use it. */
+/**
+ * Creates a prompter that writes questions to `output` and reads answers from `input`. It releases the terminal between
+ * questions, so that an editor can use it.
+ */
 export function createPrompter({ input, output }: PrompterStreams): Prompter {
   return {
     ask: (prompt) =>

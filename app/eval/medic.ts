@@ -36,7 +36,7 @@ const POLL_MS = 1_500;
 
 type ReasonerOptions = Pick<InstanceOptions, 'reasoner' | 'claude' | 'content'>;
 
-/** Creates an operator that runs a complete Medic instance. Its ticket records remain in `folder`. */
+/** Sets up a complete Medic instance as the system under test in an evaluation. Its tickets are kept in `folder`. */
 export const createMedicOperator = (folder: string, reasonerOptions: ReasonerOptions): Operator => ({
   async start(site) {
     const home = join(folder, 'medic');

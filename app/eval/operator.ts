@@ -35,9 +35,9 @@ export interface Outcome {
   readonly work: OperatorMetrics;
 }
 
-/** Number of samples within which a fault that warrants a ticket must be detected. */
+/** Time allowed for opening a ticket after a fault, as a number of health check intervals. */
 const DETECTION_SAMPLES = 60;
-/** Number of samples to wait when it is acceptable for no ticket to be opened. */
+/** Time to watch for a ticket after a fault that does not require one, as a number of health check intervals. */
 const QUIET_SAMPLES = 20;
 
 /** Returns how long to wait for a ticket, in ms. */

@@ -22,8 +22,8 @@ export async function findClaudeConfig({
   const named = config || process.env.MEDIC_CONFIG;
   const own =
     named || existsSync(DEFAULT_CONFIG_FILE) ? await loadClaudeConfig(resolve(named || DEFAULT_CONFIG_FILE)) : {};
-  // A running instance has no `claude` section at this point, so it uses the default spending limits. The command
-  // shares that instance's budget, so the local `budgetFile` applies only if Medic is not running.
+  // If Medic is running, this command shares its budget, so ignore the local `budgetFile`. The default limits then
+  // apply, because an instance with its own `claude` settings was handled by the early return above.
   const { budgetFile: _, ...withDefaultCeilings } = own;
   return running ? withDefaultCeilings : own;
 }

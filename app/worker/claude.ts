@@ -37,7 +37,7 @@ export interface LiveClaudeDeps {
   readonly hosts: readonly string[];
   readonly rules: Reasoner;
   /**
-   * Source of the prompt, as described in `ClaudeDeps`.
+   * Selects the prompt that the conversation started with (`conversation`) or the current prompt (`today`).
    *
    * @default 'conversation'
    */
@@ -50,8 +50,8 @@ export interface LiveClaudeDeps {
 }
 
 /**
- * Creates a Claude client that reloads the models, prices and agent scope on every call, so a change takes effect on
- * the next call. A changed prompt applies from the next ticket, because a conversation keeps its original prompt.
+ * Creates a Claude client that reloads the models, their prices and the agent's permitted actions on every call. A
+ * changed prompt applies only from the next ticket, because a conversation keeps its original prompt.
  */
 export function createLiveClaude(deps: LiveClaudeDeps): Reasoner {
   const resting = new Map<string, Cooldown>();

@@ -13,7 +13,8 @@ export type ReasonerDeps = Omit<LiveClaudeDeps, 'model' | 'subject' | 'rules'> &
 };
 
 /**
- * Creates what decides a ticket's next step: a model, the rules or a recording, as selected in the settings.
+ * Creates the reasoner, which decides a ticket's next step. Depending on the settings, it asks a language model,
+ * follows the built-in rules, or replays a recorded ticket's decisions.
  *
  * @throws `MEDIC_TICKET_UNKNOWN` if the recording is not archived.
  * @throws `MEDIC_MODEL_KEY_MISSING` if a model is selected but has no API key.

@@ -49,8 +49,8 @@ export function parseDiffPath(path: string): ({ readonly node: Target } & Partia
 export const isDiffCall = (call: Call): boolean => call.kind === 'http' && call.api === DIFF_API;
 
 /**
- * Adds support for the `diff` API to a service's definition: the policy rules for its calls, a ticket's initial query
- * and the formatting of responses. None of these does any I/O.
+ * Extends a service's definition with the `diff` API, which compares a node with its healthy state. Adds policy rules
+ * for the API's requests, a comparison at the start of a ticket, and response formatting. Does no I/O.
  */
 export function withDiffApi(subject: Subject<unknown>): Subject<unknown> {
   const render = (body: string, format: (comparison: Comparison) => string) => {

@@ -38,8 +38,9 @@ const CONNECTION_GRACE_MS = 2_000;
 const ESCAPE_TIMEOUT_MS = 500;
 
 /**
- * Creates a host that enforces each command's timeout and resource limits on the host itself, so the command ends even
- * if the caller is gone. The script is sent on standard input, so the user's login shell never parses it.
+ * Creates a `Host` that wraps each command in a supervisor script. The script enforces the timeout and resource limits
+ * on the target machine, so the command ends even if Medic disconnects. The script is sent on standard input, so the
+ * user's login shell never parses it.
  */
 export function createSupervisedHost({ name, journalDir, isRemote, ...transport }: Transport): Host {
   return {

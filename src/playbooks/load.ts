@@ -65,32 +65,32 @@ const listPlays = ({ play, undo }: PlaybookStep): string[] => [play, undo?.play]
  * released versions differ in nothing but descriptions, comments, and the names of plays and tasks.
  */
 const RELEASED_HASHES: ReadonlyMap<string, string> = new Map([
-  // free-disk-space.yaml
+  // Hashes of free-disk-space.yaml.
   [
     '37591c0b1a45e0ffa507ebb42e2eba5751f7f6cd7ef965ff004fa4720758b7b4',
     'f95c614b46c9fdf15eaa90c278c9754aae4fe9e52593649ddc25c7f3769bd2a2',
   ],
-  // reassert-network-settings.yaml
+  // Hashes of reassert-network-settings.yaml.
   [
     '33b1b0560c826a4d3723f99f6193304a06da212f546b0fb575f01411b8de9680',
     '25fd4194017d99af948c09ccc7112ec0735d160fdd806c1b8612089f183e87fa',
   ],
-  // restart-dead-store.yaml
+  // Hashes of restart-dead-store.yaml.
   [
     'f2d980bf4f5ec991d04fd244532aa3b760f73456a6649fc3e4d4fc2178b83baf',
     '873a92a1c51f3253b8f9ad3ccabe95faad4f3fb62a380b625c95298964abcfb8',
   ],
-  // restore-schedule-settings.yaml
+  // Hashes of restore-schedule-settings.yaml.
   [
     '478f9afc46ccdad59fcd25a14e12fec0d270971269ccf70fe1e0416251cceeb8',
     '0dcc28118b29c71d891f4b102dfdc45eef26908499191e39177b5e0c4e9e34fe',
   ],
-  // disk/
+  // Hashes of the Ansible folder disk/.
   [
     '5894d2d9aa3a4899b243f431418e6fe44bbf73fe0c77fbdb70cad57299b333c7',
     '743b96e416781bc8142690fc6605171af5f8a7d36d39c0b8d6190b9206938f94',
   ],
-  // network/
+  // Hashes of the Ansible folder network/.
   [
     '8e91d83887220e9591e8b1d2ad0af1243ef4f566b450d43443ceb725d895e068',
     '08b01241e5283e001f7a357d14589e94035cff9a1ba60a02a72d40f1107435a5',

@@ -11,7 +11,7 @@ export const getProbedFact = (call: Call): string | null =>
 
 /**
  * Searches the JSON response of a `diff` query, which lists how a node differs from its healthy state. Returns the
- * difference that `probe` uses to detect its fault.
+ * difference in the property that `call` asks about, such as a file's owner.
  */
 export function findProbedDifference({ call }: Probe, comparisonJson: string): Difference | undefined {
   try {

@@ -9,7 +9,7 @@ export interface Action<P> {
   readonly name: string;
   /** Describes the action, for example `start the store tikv-2`. */
   describe(target: Target): string;
-  /** The cause classes that the action repairs. */
+  /** The kinds of fault that the action repairs, such as `process-dead`. */
   readonly cures: readonly string[];
   /** Returns `yes` if the action may run. Checked during the policy decision and again just before running. */
   precondition(state: P, target: Target): CheckVerdict;
@@ -21,8 +21,8 @@ export interface Action<P> {
    */
   requiresApproval?(state: P, target: Target, runs: number): string | null;
   /**
-   * Builds the call. The cluster state only supplies values for it, such as IDs and previous settings. The precondition
-   * decides whether it may run.
+   * Builds the command or HTTP request that performs the action. Use `state` only to fill in values, such as IDs and
+   * previous settings. Checks on whether the action may run belong in `precondition`.
    */
   call(target: Target, state: P): Call;
   inverse(state: P, target: Target): Inverse;

@@ -44,7 +44,10 @@ export function openRecorded(state: ServiceState): OpenSubject<ServiceState> {
   };
 }
 
-/** Builds the command classifiers from medic.yaml alone. */
+/**
+ * Builds the rules that tell the policy whether a command or request is read-only or changes the service. Uses only
+ * medic.yaml, without contacting the service.
+ */
 export function loadOfflineRules(settings: ServiceSettings): SubjectRules {
   const layout = buildLayout(settings);
   const { commandClassifiers, httpClassifiers } = createServiceSubject(layout);

@@ -40,7 +40,8 @@ function readPdGroup(state: TikvState): Reading<unknown> {
 }
 
 function readRegions(state: TikvState): Reading<unknown> {
-  // Treat a count of zero from a new PD leader as unknown. It reports zero until the regions have sent it heartbeats.
+  // A new PD leader reports zero regions with missing peers until it has received their heartbeats, so treat that zero
+  // as unknown.
   const newLeader = explainNewPdLeader(state, getTimings(state).regionHeartbeatMs);
   const { total, missingPeer, pendingPeer, downPeer } = state.vitals.regions;
   if (newLeader !== null && getValueOrNull(missingPeer) === 0) return gap(newLeader, getOrigin(state));

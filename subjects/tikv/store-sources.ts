@@ -46,7 +46,8 @@ export const getStoreSources = (settings: TikvSettings | undefined): NonNullable
 });
 
 /**
- * Returns `true` if no store is down, slow or just started. Otherwise returns an unknown reading that names the store.
+ * Returns `true` if no store is down, slow or just started. Otherwise reports the value as unknown, with a reason such
+ * as "tikv-1 is down". Checks that depend on this value then do not report the same problem again.
  */
 function checkStoresStable(state: TikvState): Reading<true> {
   for (const store of state.vitals.stores) {

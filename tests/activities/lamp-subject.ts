@@ -14,7 +14,7 @@ export interface Lamp {
   serial: string;
   /** If true, the lamp goes out again as soon as it is switched on. */
   flickers?: boolean;
-  /** Other lamps in the house that are broken. */
+  /** Names of other mock lamps, which the quorum check sees as dead cluster members. */
   broken?: readonly string[];
 }
 

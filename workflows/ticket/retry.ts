@@ -28,9 +28,8 @@ export function requestRetry(run: TicketRun, answers: DecisionState, data: unkno
   if (refusal) return reject(refusal.message);
   const { retryRequest, phase } = run.ticket;
   const note = text || (retryRequest?.note ?? '');
-  // A retry request without a note gives no sign that a person fixed the fault. If Medic's repair is passing
-  // verification so far, postpone such a retry until verification ends, so that the repair can still resolve the
-  // ticket.
+  // A person who fixed the fault by hand would usually say so in the retry's note. If there is no note and Medic's own
+  // repair is passing verification so far, postpone the retry, so that the repair can still resolve the ticket.
   const awaitsVerification =
     retryRequest?.awaitsVerification === true || phase === 'remediating' || (note === '' && isPassing(run));
   run.updateState({ retryRequest: { by, note, awaitsVerification } });

@@ -10,8 +10,8 @@ export class Random {
   }
 
   /**
-   * Creates an independent generator for a named component. Removing an event from a schedule then leaves all other
-   * random choices unchanged, so a shrunk schedule fails in the same way.
+   * Creates an independent generator for a named component. When a failing simulation is minimised by removing events,
+   * the other components still get the same random numbers, so the failure stays reproducible.
    */
   static forComponent(seed: number, name: string): Random {
     let mixed = seed >>> 0;

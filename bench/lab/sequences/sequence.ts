@@ -53,7 +53,7 @@ export function extractEventSequence(recording: Recording): EventOccurrence[] {
 interface PhaseScanOptions {
   readonly phase: Phase;
   readonly events: readonly SequenceEvent[];
-  /** The last row before the phase. Events that are already true in it are ignored. */
+  /** The last observation of the cluster before the phase began. Events that it already shows are ignored. */
   readonly start: Row;
   readonly rows: readonly Row[];
   readonly look: Omit<RowContext, 'row' | 'last'>;

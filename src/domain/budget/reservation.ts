@@ -23,7 +23,7 @@ export type ReserveResult =
   | { readonly granted: false; readonly ceiling: CeilingKind; readonly reason: string };
 
 /**
- * The outcome of a reserved call.
+ * The outcome of a model call for which budget was reserved.
  *
  * - `used`: the API reported its usage.
  * - `released`: the call was rejected or never reached the API, so it cost nothing.

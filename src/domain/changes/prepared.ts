@@ -27,7 +27,10 @@ export type ServiceManager = 'systemd' | 'systemd-user' | 'docker' | 'podman' | 
 export interface ChangeSite {
   readonly host: string;
   readonly sudo: boolean;
-  /** The folder on the host that keeps the prior state. A relative path starts at the login directory. */
+  /**
+   * The folder on the host in which the original state is saved for rollback. A relative path starts at the login
+   * directory.
+   */
   readonly folder: string;
   /** The change's `path` and `to`, with symbolic links resolved. */
   readonly realPath?: string;

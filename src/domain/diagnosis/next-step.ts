@@ -96,8 +96,8 @@ export interface TokenCounts {
 /** Maximum number of attempts at one investigation round, for all models together. */
 export const MAX_REASONER_ATTEMPTS = 6;
 
-/** Maximum length of one wait. A longer wait needs a person's decision. */
+/** Longest pause in an investigation that the model or the rules may request. A longer one is up to a person. */
 export const MAX_WAIT_MS = 10 * 60_000;
 
-/** Maximum number of calls in one query step. */
+/** Maximum number of read-only commands or requests that the model or the rules may ask for in one step. */
 export const MAX_CALLS_PER_QUERY = 8;

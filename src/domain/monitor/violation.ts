@@ -50,8 +50,8 @@ export interface CheckResult {
   /** Targets for which the check is waiting for its first data. */
   readonly waiting?: readonly Target[];
   /**
-   * For a cluster-wide check that passed, the time at which its data was read. Set if that data may be older than the
-   * sample.
+   * For a cluster-wide check that passed, the time at which its data was read. Set if the check may have used cached
+   * data from an earlier poll.
    */
   readonly passedAt?: Instant;
   /**
@@ -63,7 +63,10 @@ export interface CheckResult {
    * failure.
    */
   readonly unavailable?: true;
-  /** Set if the check is unknown only for reasons that another violation explains, or because it needs more samples. */
+  /**
+   * Set if the check could not be evaluated for an expected reason, for example because it needs more samples or its
+   * node is already reported as down.
+   */
   readonly explained?: true;
   /**
    * Set if the check has never had a result. Such a check cannot have opened the ticket, so it does not prevent Medic
@@ -71,8 +74,8 @@ export interface CheckResult {
    */
   readonly neverKnown?: true;
   /**
-   * Time at which the underlying facts were reported. A repeated timestamp means a cached response, which is not a new
-   * sample. If omitted, the facts are current.
+   * Timestamp of the data on which the check was evaluated. Two results with the same timestamp come from one cached
+   * response, so they count as one sample. If omitted, the data is current.
    */
   readonly asOf?: Instant;
 }
@@ -189,8 +192,8 @@ export interface Report {
    */
   readonly judged: readonly string[];
   /**
-   * Fingerprints of violations that have recovered. The monitor never sets this field. It is for other sources, which
-   * report individual events as they start and end. A report from such a source clears only these violations.
+   * Fingerprints of violations that have ended. Set in reports about external alerts, which list only what changed, so
+   * only these violations are cleared. Medic's own monitor never sets this field.
    */
   readonly cleared?: readonly string[];
 }

@@ -19,7 +19,10 @@ export function normalisePath(path: string): string {
 export const isWithin = (inner: string, outer: string): boolean =>
   inner === outer || inner.startsWith(outer === '/' ? '/' : `${outer}/`);
 
-/** Returns the folder that contains every expansion of a word, or the path itself if it has no expansions. */
+/**
+ * Returns the folder that precedes the first glob or variable in a path, such as `/var/log` for `/var/log/app-*.log`. A
+ * literal path is returned whole.
+ */
 export function getStaticPathPrefix(word: Word): string {
   const special = isLiteral(word) ? -1 : word.text.search(/[*?[@+!{$`~]/);
   if (special < 0) return normalisePath(word.text);

@@ -63,7 +63,8 @@ const UNRESTRICTED_FOLDERS =
   /^\/(var\/log|etc\/(systemd|sysctl\.d|logrotate\.d|cron\.d)|usr\/(share|lib)|lib\/systemd)(\/|$)|\/(logs?|conf)(\/|$)/;
 
 /**
- * Access level of a path. `open` may be read, `secret` may reveal sensitive data, and `unknown` is decided at run time.
+ * Access level of a path. `open` may be read, and `secret` may reveal sensitive data. `unknown` means that the
+ * command's text does not identify the file, as with `$FILE` or a relative path.
  */
 export type PathAccess = 'open' | 'secret' | 'unknown';
 

@@ -21,8 +21,8 @@ export interface SelfScope {
 }
 
 /**
- * The depth of a path check. `named` covers only the paths that the words name. `below` also covers everything under a
- * named folder, for programs that recurse or whose behaviour is unknown (`rm -rf /home`).
+ * How far to look when checking whether a command touches Medic's own files. `named` covers only the paths in the
+ * command. `below` also covers everything under them, for programs that recurse (`rm -rf /home`) or are unknown.
  */
 export type Depth = 'named' | 'below';
 

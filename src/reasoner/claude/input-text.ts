@@ -178,8 +178,8 @@ function formatExcerpts(evidence: readonly Evidence[]): string {
 
 function formatExcerpt({ id, head, tail, bytes }: Evidence): string {
   const shown = tail === '' ? head.trimEnd() : `${head.trimEnd()}\n[...]\n${tail.trimEnd()}`;
-  // If `head` is at least as long as the original response, nothing was cut off. Escaping control characters can only
-  // lengthen `head`, and only trailing newlines are removed from it.
+  // An empty `tail` does not prove that `head` is the whole response, so also compare their sizes. Use `>=` because
+  // escaping control characters can make `head` longer than the response.
   const isWhole = tail === '' && Buffer.byteLength(head) >= bytes;
   return `${markUntrusted(shown, id)}${isWhole ? '' : `\n(truncated; read_evidence has all ${bytes} bytes of ${id})`}`;
 }

@@ -65,7 +65,7 @@ function findLinkEnds(target: Target, state: RedisState): { readonly replica: Ta
 
 const MAX_MESSAGE_CHARS = 200;
 
-/** Adds the last error in the replica's log to a candidate's explanation. */
+/** Extends a candidate cause so that its explanation quotes the last error in the replica's log. */
 const withLastError = (candidate: RedisCandidate, replica: Target, state: RedisState): RedisCandidate => ({
   ...candidate,
   queries: [...candidate.queries, getProcessCommands(state, replica).log],

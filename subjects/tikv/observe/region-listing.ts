@@ -29,8 +29,9 @@ export interface RegionListingQuery {
 const MAX_REGIONS_ALWAYS_LISTED = 5_000;
 const LIST_TIMEOUT_MS = 3_000;
 /**
- * Maximum number of regions in one response. PD does not paginate region checks or the regions of a store. Transferring
- * 10,000 regions (5 MB) takes 0.3 s, so at this limit checking whether a repair is safe still takes under a second.
+ * Maximum number of regions in one response. PD does not paginate its lists of unhealthy regions or of a store's
+ * regions. Transferring 10,000 regions (5 MB) takes 0.3 s, so at this limit a repair's safety check still takes under a
+ * second.
  */
 const MAX_REGIONS_PER_RESPONSE = 20_000;
 

@@ -24,9 +24,9 @@ function listPlannedStops({ vitals }: TikvState): Expectation[] {
 }
 
 /**
- * Reports a lack of scheduling as expected just after PD starts. PD's prepare checker holds off scheduling for up to
- * five minutes, until 80% of all regions, and 80% of each store's regions, have sent a heartbeat. The result does not
- * name PD as its target, because that would make a PD outage count as expected too.
+ * Reports that PD is not expected to schedule yet, if it has just started. PD waits for up to five minutes, until 80%
+ * of all regions, and 80% of each store's regions, have sent a heartbeat. The result has `target: null`, because naming
+ * PD there would let a real PD outage be dismissed as normal too.
  */
 function listColdStartExpectations(state: TikvState): Expectation[] {
   const { leadership } = state.vitals;
@@ -69,7 +69,10 @@ const BALANCED_RESOURCES: readonly {
   { what: 'regions', count: (store) => store.regions, score: (store) => store.regionScore },
 ];
 
-/** Scores within this fraction of each other count as equal. PD moves nothing for a difference below its tolerance. */
+/**
+ * Stores count as balanced if their leader or region scores are within this fraction of each other. PD does not
+ * rebalance stores to correct a small difference.
+ */
 const SCORE_TOLERANCE = 0.1;
 
 function areEqual(scores: readonly number[]): boolean {

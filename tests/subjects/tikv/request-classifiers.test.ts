@@ -7,7 +7,7 @@ import { HTTP_CLASSIFIERS } from '../../../subjects/tikv/http-classifiers.js';
 import { TIKV } from '../../../subjects/tikv/lab.js';
 import { healthy } from './states.js';
 
-/** Classifies a command given as unquoted words, as the policy engine passes them. */
+/** Splits a command line at spaces, without parsing quotes, and passes it to TiKV's command classifiers. */
 function command(line: string, marks: { dynamic?: string; multi?: string } = {}): CommandClass | null {
   const words = line.split(' ').map((text) => ({ text, dynamic: text === marks.dynamic, multi: text === marks.multi }));
   for (const row of TIKV.commandClassifiers.filter(({ program }) => program === words[0]!.text)) {

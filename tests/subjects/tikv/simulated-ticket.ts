@@ -24,7 +24,7 @@ export interface SimulatedOutcome {
   readonly kind: ExpectedOutcome['kind'] | 'stuck';
   /** Steps that were backed by evidence and accepted. */
   readonly steps: readonly string[];
-  /** Cause class of the leading hypothesis. */
+  /** The cause that the model rated most likely, such as `process-dead`. */
   readonly cause: string | null;
   readonly turns: number;
 }

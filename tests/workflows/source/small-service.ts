@@ -170,7 +170,7 @@ export async function setUpBadDeploy(options: ServiceOptions = {}): Promise<Smal
   };
 }
 
-/** Returns how many of ten simultaneous calls the code admits. */
+/** Runs `code` as a rate limiter and returns how many of ten simultaneous calls it allows. */
 function countAdmittedCalls(code: string): number {
   const mayPass = new Function(`return ${code}`)() as (calls: readonly number[]) => boolean;
   return Array.from({ length: 10 }).reduce<number[]>((calls) => (mayPass(calls) ? [...calls, 0] : calls), []).length;
