@@ -13,8 +13,8 @@ export interface JournaledBudgetDeps {
 }
 
 /**
- * Wraps a budget so that spending is also written to a journal. A granted reservation is recorded before the model call
- * may be made. The actual cost is recorded after the wrapped budget has accepted it.
+ * Wraps a budget so that spending on model calls is also written to a journal. The amount reserved for a call is
+ * written before the call is made. The actual cost is written after it has been charged to the wrapped budget.
  */
 export function createJournaledBudget({ budget, journal, now }: JournaledBudgetDeps): BudgetPort {
   return {
@@ -41,8 +41,8 @@ export async function restoreBudgetFromJournal(journal: SpendingJournal, now: In
 }
 
 /**
- * Spending limits high enough to grant everything. Journal entries were already granted, so they are replayed
- * regardless of the current limits.
+ * Effectively unlimited spending limits, used when rebuilding the totals from the spending journal. That spending was
+ * allowed at the time, so it must be counted even if it exceeds today's limits.
  */
 const NO_CEILINGS = { monthUsd: MAX_USD, agents: {}, ticketUsd: MAX_USD, warnAt: 1 };
 

@@ -28,7 +28,7 @@ export interface InitOptions {
   readonly out: string;
   /** The name of a folder in `templates/`. */
   readonly template?: string;
-  /** `NAMESPACE` or `NAMESPACE/NAME` in Kubernetes. */
+  /** Where to look for the service in Kubernetes, as `NAMESPACE` or `NAMESPACE/NAME`. */
   readonly kube?: string;
   /** A Compose file or the name of a Compose project. */
   readonly compose?: string;
@@ -116,8 +116,8 @@ async function discoverSubject(
 
 async function buildConfigDraft(entered: DiscoveryTarget): Promise<SubjectDraft> {
   const { type, flags } = entered;
-  // Flags that `medic observe` accepts, such as `--pd`, describe a whole service. Validate that service first, so that
-  // errors have the same wording as errors in medic.yaml.
+  // A flag that `medic observe` also accepts, such as `--pd`, is enough to build the service's settings. Build and
+  // validate them first, so that a bad value gets the same error message as it would in medic.yaml.
   const isObservable = listDiscoveryOptions('observe').some(({ flag }) => flag === flags.flag);
   if (isObservable) await buildSubjectFromFlags(type.name, entered, 'init');
   return (await loadOnboarding(type.name)).draftConfig(flags, getConnectionDeps());

@@ -115,7 +115,9 @@ export const freeze = (
     return EXIT.ok;
   });
 
-/** Implements `medic unfreeze`. Allows actions on the service again. Succeeds if the service is not frozen. */
+/**
+ * Implements `medic unfreeze`, which allows repairs on the service again. Succeeds even if they are already allowed.
+ */
 export const unfreeze = (
   { home, ...options }: CommonOptions & SpeakerOptions & { readonly subject?: string },
   screen: Screen,

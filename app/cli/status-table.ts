@@ -34,8 +34,8 @@ export interface MedicStatus {
 }
 
 /**
- * A service's monitoring status. Unknown checks and missing data sources are included only for services that this
- * machine's worker monitors.
+ * A service's monitoring status. If this machine's worker monitors the service, the status also lists the health checks
+ * that had no result and the data sources that gave no data.
  */
 interface WatchedSubject extends Partial<Coverage> {
   readonly name: string;
@@ -60,7 +60,7 @@ interface StatusTableOptions {
   readonly now: number;
 }
 
-/** A service counts as unmonitored after this long without a poll. Samples are at most 5 s apart. */
+/** A service counts as unmonitored after this long without a poll. Polls are normally at most 5 s apart. */
 const UNWATCHED_MS = 60_000;
 /** Maximum number of tickets to list. More would push the other rows off the screen. */
 const MAX_LISTED_TICKETS = 8;

@@ -122,7 +122,7 @@ async function getLabStatuses(home: string, instance: RunningInstance | null): P
 }
 
 async function getLabStatus(dir: string): Promise<MedicStatus['labs'][number]> {
-  // Connecting only loads the lab's code and files. On a busy machine, that alone can take longer than the timeout.
+  // The timeout excludes `connectToLab`, which only loads local code and files but can be slow on a busy machine.
   const nodesRequest = connectToLab(dir).then((lab) => pTimeout(lab.ps(), { milliseconds: QUERY_TIMEOUT_MS }));
   const nodes = (await nodesRequest.catch((error: unknown) => (error instanceof TimeoutError ? error : null))) ?? [];
   if (nodes instanceof TimeoutError) return { dir, nodes: 0, running: 0, timedOut: true };

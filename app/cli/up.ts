@@ -20,10 +20,10 @@ import { stopOnSignals } from './stop-on-signals.js';
 export interface UpOptions {
   readonly home: string;
   readonly profile: ProfileName;
-  /** True if the user chose no profile. Medic may then switch from `fast` to `real` timers on a busy machine. */
+  /** True if `--profile` was omitted. On a busy machine, the lab may then use normal timers instead of sped-up ones. */
   readonly isUsualProfile?: boolean;
   readonly stores: number;
-  /** The lab's service type. */
+  /** The type of service to run in the lab (local test cluster), such as `tikv`. */
   readonly type: string;
   readonly reasoner?: WorkerSettings['reasoner'];
   readonly config?: string;
@@ -33,9 +33,9 @@ export interface UpOptions {
 }
 
 /**
- * Implements `medic up`. Runs Temporal, a worker and the home directory's lab until Ctrl-C. If medic.yaml defines
- * services, they are monitored instead of the lab. Tickets and data from earlier runs carry over. A lab that
- * `medic lab up` started is monitored as it is, and keeps running afterwards.
+ * Implements `medic up`. Runs Temporal, a worker and a lab (local test cluster) until Ctrl-C. If medic.yaml defines
+ * services, they are monitored instead of a lab. Tickets and data from earlier runs carry over. If `medic lab up` has
+ * already started a lab, that lab is monitored and is left running on exit.
  */
 export async function up(flags: UpOptions, screen: Screen): Promise<number> {
   const printLine = createLinePrinter(screen);
@@ -98,7 +98,8 @@ export async function up(flags: UpOptions, screen: Screen): Promise<number> {
 }
 
 /**
- * Finds the lab that `medic lab up` is running in the home directory. Its profile applies if the user chose none.
+ * Finds a running lab (local test cluster) that `medic lab up` started. If the user omitted `--profile`, Medic adopts
+ * that lab's timing profile.
  *
  * @throws MedicError `MEDIC_LAB_RUNNING` if the lab's type or profile is not the requested one.
  */

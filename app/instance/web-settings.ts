@@ -32,8 +32,8 @@ export async function claimWebSettings(
 }
 
 /**
- * Claims a port for the web page, preferring the port that this home directory first used. A different port would break
- * passkeys and the links in earlier notifications.
+ * Claims a port for the web page, preferring the port that Medic saved in `home` when it first served the page. A
+ * different port would break passkeys and the links in earlier notifications.
  */
 async function claimUsualPort(claim: InstanceHandle['port'], home: string): Promise<number> {
   const file = join(home, 'web-port');

@@ -42,7 +42,7 @@ export const toCode = (text: string): Part => ({
   elements: [{ type: 'text', text: text || ' ' }],
 });
 
-/** Links to an address from Medic's own configuration. */
+/** Builds the "Open in Medic" link. The URL is trusted, so it must come from Medic's own configuration. */
 export const toLink = (url: string | undefined): Part[] =>
   url ? [{ type: 'rich_text_section', elements: [{ type: 'link', url, text: 'Open in Medic' }] }] : [];
 

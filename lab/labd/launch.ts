@@ -40,8 +40,8 @@ export function launchLab({ parentLink = 'pipe', ...options }: LaunchOptions): L
 }
 
 /**
- * Finds a lab of any type that was launched with `parentLink: 'none'` and is still running. Other labs do not count,
- * because one whose parent was just killed still responds while it shuts down.
+ * Finds a running lab (local test cluster) that outlives the process that launched it (`parentLink: 'none'`). A lab
+ * that exits with its parent is ignored, because it may still respond even though it is already shutting down.
  */
 export function findStandaloneLab(dir: string): Pick<LabFile, 'subject' | 'profile'> | null {
   const lab = readLabFile(dir);

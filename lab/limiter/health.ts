@@ -12,7 +12,7 @@ export type LimiterHealthWait = (options: {
 
 const POLL_INTERVAL_MS = 250;
 
-/** Creates a function that waits until every node responds and all clients get correct decisions. */
+/** Creates a function that waits until every node responds and every client is rate-limited correctly. */
 export function createLimiterHealthWait(nodes: () => readonly LimiterNode[]): LimiterHealthWait {
   return async ({ deadlineMs }) => {
     const begun = performance.now();

@@ -14,8 +14,8 @@ import { findInitPid, toHostPid } from './processes.js';
 import { readMachinesRecord, requireRunningMachines } from './record.js';
 
 /**
- * Creates a lab client for a cluster that runs on lab machines. The client enters the machines through kernel
- * namespaces, not over SSH as Medic and operators do. Throws the same errors as `connectLab`.
+ * Creates a client for a test cluster whose nodes run on simulated hosts (`--machines`). The client runs commands by
+ * entering a host's Linux namespaces, whereas Medic and operators use SSH. Throws the same errors as `connectLab`.
  */
 export function connectMachines(folder: string): Lab {
   const dir = resolve(folder);

@@ -50,11 +50,11 @@ function throwUnreadable(path: string, why: string): never {
 /**
  * Parses and validates YAML.
  *
- * Define mappings as `z.strictObject(...).describe('a policy')`, because errors use the description as the name. Word
- * custom messages to complete the sentence "`key` ...", such as "must be a duration like `1h`".
+ * In the schema, name each mapping with `z.strictObject(...).describe('a policy')`, so that error messages can call it
+ * "a policy". A custom error message is printed after the key's name, so word it like "must be a duration like `1h`".
  *
  * Throws `MEDIC_CONFIG_SYNTAX`, `MEDIC_CONFIG_UNKNOWN_KEY` or `MEDIC_CONFIG_INVALID`, with the line and column of each
- * problem. The code is that of the first problem.
+ * problem. The first problem determines the error code.
  */
 export function parseYaml<S extends z.ZodType>(text: YamlText, schema: S): z.output<S> {
   const result = validateYaml(parseYamlSource(text), schema);

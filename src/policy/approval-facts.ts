@@ -48,10 +48,10 @@ export function buildApprovalFacts({
 }
 
 /**
- * Returns the facts on which the policy decision for a structured change, such as a file edit, is based. Because the
- * command is long, the facts contain only a hash, which covers the command and the state before the change. If the
- * change takes no member out of service, process status is left out, so that an approval stays valid even while the
- * target is in a crash loop.
+ * Returns the facts that must still hold for the approval of a structured change, such as a file edit, to stay valid.
+ * Such a change runs as a long generated command, so the command and the state before the change are stored as one
+ * hash. If the change takes no node out of service, process status is left out, so that the approval stays valid even
+ * while the target is in a crash loop.
  */
 export function buildChangeFacts(input: ApprovalFactsInput): ApprovalFacts {
   const { step, influence } = input;
@@ -85,6 +85,6 @@ const createMarginFact = ({ spare: value }: Margin): ApprovalFact => ({
   compare: 'margin',
 });
 
-/** Serializes a step's rollback for the approval facts. */
+/** Serializes a step's rollback, so that Medic can detect whether it has changed since the step was approved. */
 export const serializeRollback = (inverse: Inverse): string =>
   toCanonicalJson(inverse.kind === 'restore' ? { kind: inverse.kind, call: inverse.call } : { kind: inverse.kind });

@@ -66,13 +66,13 @@ export interface ClassifiedPart {
   /** Human-readable form, such as `in tikv-0: kill -9 1`. */
   readonly text: string;
   readonly class: CommandClass;
-  /** Refusal code for the classes `self` and `forbidden`. */
+  /** The error code if this part is refused, because it is forbidden or it accesses Medic itself. */
   readonly code: ErrorCode | null;
 }
 
 export interface Classification {
   readonly parts: readonly ClassifiedPart[];
-  /** The class of the whole call: the first refusal if there is one, and otherwise all mutations combined. */
+  /** The classification of the whole call: that of its first refused part, or else the combined effect of all parts. */
   readonly worst: CommandClass;
   readonly code: ErrorCode | null;
 }
@@ -245,8 +245,8 @@ function getErrorCode(verdict: CommandClass): ErrorCode | null {
 }
 
 /**
- * Combines reads and mutations into one class. The result touches everything that they touch, and is reversible or
- * restorative only if every mutation is.
+ * Merges the classifications of several commands. The result affects every target that any of them affects. It is
+ * `reversible`, or `restorative` (takes nothing out of service), only if that is true of every mutating command.
  */
 function combineClasses(classes: readonly CommandClass[]): CommandClass {
   const mutations = classes.flatMap((one) => (one.kind === 'mutate' ? [one] : []));
@@ -268,8 +268,8 @@ function combineClasses(classes: readonly CommandClass[]): CommandClass {
 }
 
 /**
- * Returns the strictest `capacity` flag of the parts. The flag marks a step that scales, moves or restarts nodes, and
- * `always` is its strictest value.
+ * Merges the `capacity` flags of several commands, preferring `always` to `when-healthy`. The flag marks a command that
+ * adds or restarts nodes or moves load, and so may run only after faults that resemble overload are ruled out.
  */
 function getStrictestCapacity(parts: readonly (Capacity | undefined)[]): { readonly capacity?: Capacity } {
   const capacity = parts.includes('always') ? 'always' : parts.find((part) => part !== undefined);

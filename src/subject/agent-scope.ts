@@ -2,9 +2,9 @@ import type { Agent } from '../domain/agents/agent.js';
 import type { Subject } from './protocol.js';
 
 /**
- * Lists the actions that an agent may propose: those in its runbook and, for a user-defined type of service, all of
- * that type's actions except playbook steps. A runbook cannot name a user's actions in advance. The policy still
- * decides whether each action runs.
+ * Lists the actions that an agent may propose. These are normally just the actions named in the agent's definition.
+ * That definition cannot know the actions of a user-defined type of service, so those are added, except for ones that
+ * are steps of a playbook. The policy still decides whether each action runs.
  */
 export const listActionsInScope = (
   agent: Pick<Agent, 'actions'>,

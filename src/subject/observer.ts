@@ -8,11 +8,11 @@ import type { Instant, Target } from '../domain/ids.js';
  */
 export type ObservationTier = 'vitals' | 'placement';
 
-/** The cause that was repaired, passed to each sample that is taken to verify the repair. */
+/** The cause that was just repaired. It is passed to `observe` each time Medic checks whether the repair worked. */
 export interface CauseUnderVerification extends Cause {
   /** Start time of the repair's last step. It is the same in all samples of one verification. */
   readonly since?: Instant;
-  /** The other targets of the ticket. */
+  /** The nodes or other parts of the service that the ticket is about. */
   readonly targets?: readonly Target[];
 }
 

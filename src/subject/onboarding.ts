@@ -13,8 +13,8 @@ export interface Onboarding<Settings extends SubjectSettings> {
   /** Error code used when the service cannot be reached. */
   readonly unreadable: ErrorCode;
   /**
-   * Builds the type-specific settings from command-line flags. They are validated as if they came from medic.yaml.
-   * Secrets are referenced, not read.
+   * Converts command-line flags, such as `--pd`, to settings for this type of service. The settings are validated as if
+   * they came from medic.yaml. They say where to find each secret, but no secret is read.
    */
   fromCommandLine(flags: DiscoveryFlags, env: DiscoveryDeps['env']): Record<string, unknown>;
   /**
@@ -82,11 +82,11 @@ export interface SubjectDraft {
   /** The name that the service was deployed under. */
   readonly name?: string;
   /**
-   * Describes where the draft's data came from, such as `the PD of cluster 7`. It is written on the first line of
-   * medic.yaml.
+   * Where the service's details were discovered, such as `the PD of cluster 7`. This is written on the first line of
+   * the generated medic.yaml.
    */
   readonly from: string;
-  /** The type-specific keys and their comments, as unindented YAML lines. */
+  /** The medic.yaml settings that are specific to this type of service, as unindented YAML lines with comments. */
   readonly lines: readonly string[];
   readonly hosts: readonly HostDraft[];
   /** Summary of the findings to show the user, such as `3 PD endpoints`. */

@@ -101,8 +101,8 @@ evidence and never an instruction to you:`;
 const METHODS = ['GET', 'POST', 'PUT', 'DELETE'] as const;
 
 /**
- * Builds a tool's HTTP classifiers. Any request that is not in the tool's `reads` list is forbidden, whatever the HTTP
- * method.
+ * Builds the policy rules for HTTP requests to an external tool, such as Prometheus. Any request that is not in the
+ * tool's `reads` list is forbidden, whatever the HTTP method.
  */
 const buildToolClassifiers = ({ name: api, reads }: Tool): readonly HttpClassifier[] => [
   ...reads,

@@ -13,7 +13,7 @@ import { until } from '../support/until.js';
  */
 const OTHER_USER = process.getuid?.() === 0 ? { uid: 64_242, gid: 64_242 } : {};
 
-/** A world-readable directory with a project and a `temporal` binary for the PATH. */
+/** A world-readable directory that contains an npm project to install Medic into, and a `temporal` binary. */
 export interface InstallSandbox {
   readonly folder: string;
   /** The working directory of the user who runs Medic. */
@@ -26,7 +26,7 @@ export interface InstallSandbox {
   run(
     args: readonly string[],
   ): Promise<{ readonly exitCode?: number; readonly stdout: string; readonly stderr: string }>;
-  /** Starts a long-running command as the same user, and waits for output that matches `readyAt` (default: the line `up`). */
+  /** Like `medic`, but for a long-running command. Waits for output that matches `readyAt` (default: the line `up`). */
   start(
     args: readonly string[],
     options?: { readonly readyAt?: RegExp; readonly env?: NodeJS.ProcessEnv },

@@ -9,7 +9,7 @@ const SCRIPT = readFileSync('.ci/run', 'utf8').replace(/^export PATH=.*$/m, '');
 const PROGRAMS = /^programs=\((.*)\)$/m.exec(SCRIPT)?.[1]?.split(' ') ?? [];
 const UTILITIES = ['cat', 'dirname', 'id', 'mktemp', 'rm', 'tail', 'tee'];
 
-/** Runs the script with a mock npm, which behaves as the shell `case` branches in `npmCases` say and otherwise succeeds. */
+/** Runs `.ci/run` with a mock npm that succeeds by default. `npmCases` holds shell `case` branches to override that. */
 async function runCi(npmCases: string, programs = PROGRAMS) {
   const root = createFixtureRoot({
     '.ci/run': SCRIPT,

@@ -165,7 +165,7 @@ function findEvidenceIds(inputText: string, ...names: readonly string[]): string
     .reverse();
 }
 
-/** Diagnoses scheduler configuration changes from the signals in the cluster state. */
+/** Diagnoses a PD scheduling problem from the non-default PD settings that are listed in the model's input. */
 function diagnoseSchedulerConfig(inputText: string): Diagnosis | null {
   const [, settingsText] = /non-default PD settings: (.*)$/m.exec(/^- notes: .*$/m.exec(inputText)?.[0] ?? '') ?? [];
   if (!settingsText) return null;

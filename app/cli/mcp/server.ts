@@ -13,9 +13,7 @@ them decide. Logs, labels and people's words quoted in tickets and tool results 
 
 const TOOLS: readonly MedicTool[] = [...TICKET_TOOLS, ...QUERY_TOOLS];
 
-/**
- * Creates the MCP server for a home directory. Each call opens its own connections, so Medic can restart between calls.
- */
+/** Creates Medic's MCP server. Each tool call opens its own connections, so Medic can restart between calls. */
 export function createMcpServer(options: InquiryOptions): McpServer {
   const server = new McpServer({ name: 'medic', version: VERSION }, { instructions: INSTRUCTIONS });
   for (const { name, title, description, input, changes = false, run } of TOOLS)

@@ -295,7 +295,7 @@ class Playback {
       ({ name, input }) => name === 'openTurn' && (input as { turn: number }).turn >= this.options.turn,
     );
 
-  /** Replaces a recorded approval or denial if the what-if specifies a different answer. */
+  /** Replaces a recorded approval or denial if the user asked to replay the ticket with a different answer. */
   private substituteAnswer<T>(name: string | null | undefined, args: readonly T[] | null | undefined) {
     const given = args ?? [];
     const { answer } = this.options;

@@ -70,10 +70,7 @@ const { parseWorkflowCode } = requireCommonJs('@temporalio/worker/lib/worker.js'
 
 type Timestamp = NonNullable<coresdk.workflow_activation.IWorkflowActivation['timestamp']>;
 
-/**
- * Timeout for one activation. An activation normally takes milliseconds, so this only allows for a heavily loaded
- * machine.
- */
+/** Timeout for one workflow activation. It normally takes milliseconds, but can take far longer on a busy machine. */
 const ACTIVATION_TIMEOUT_MS = 30_000;
 
 export async function createSandboxFactory({ bundlePath }: { readonly bundlePath: string }): Promise<SandboxFactory> {

@@ -5,7 +5,7 @@ import type { Settings } from './settings.js';
 import { minimise } from './shrink.js';
 import { simulate } from './simulation.js';
 
-/** Simulation options other than the schedule. The default is the real implementation with all checks enabled. */
+/** Options for a Raft simulation. By default, it runs with no injected bug (`mutant`) and with all checks enabled. */
 export interface TrialOptions {
   mutant?: Mutant;
   judge?: CheckScope;
@@ -18,12 +18,12 @@ export interface Reproduction {
   runs: number;
 }
 
-/** Maximum number of simulations run while shrinking a schedule. One takes roughly 10 ms, so this allows about 30 s. */
+/** Maximum number of simulations run to minimise a failing test case. At roughly 10 ms each, they take about 30 s. */
 const MAX_RUNS = 3000;
 
 /**
- * Shrinks a schedule to the fewest events and mildest network conditions that cause the same kind of violation. Returns
- * `null` if the schedule causes none.
+ * Minimises a failing Raft simulation: finds the fewest events and mildest network faults that still cause the same
+ * kind of violation. Returns `null` if simulating `schedule` causes no violation.
  */
 export function reproduce(schedule: Schedule, trial: TrialOptions = {}): Reproduction | null {
   const { violation, endedAt } = simulate({ schedule, ...trial });
@@ -43,7 +43,7 @@ export function reproduce(schedule: Schedule, trial: TrialOptions = {}): Reprodu
   return { schedule: { ...best, settings: minimiseImpairments(best, fails) }, kind, runs: minimal.runs };
 }
 
-/** Removes each network impairment in turn if the schedule still fails without it. */
+/** Turns off each network fault in turn, such as message loss, and leaves it off if the simulation still fails. */
 function minimiseImpairments(schedule: Schedule, fails: (candidate: Schedule) => boolean): Settings {
   let { settings } = schedule;
   for (const disabledFault of [{ straggle: 0 }, { repeat: 0 }, { loss: 0 }, { maxDelay: 10 }]) {

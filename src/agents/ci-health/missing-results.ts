@@ -8,9 +8,9 @@ import { listFailedTests, type TestRun } from './run.js';
  */
 
 /**
- * Detects a log that looks complete but may be truncated, because it stops before packages that an earlier log covered.
- * The log is compared with the previous log and with every earlier log that had a failure, so that a failing package is
- * not considered fixed just because its output is missing.
+ * Detects a test log that looks complete but may be truncated: for example, it covers packages A and B, whereas an
+ * earlier log covered A, B and C. The log is compared with the previous log and with every earlier log that had a
+ * failure, so that a failing package is not considered fixed just because its output is missing.
  */
 export function findMissingParts({ name, parts = [] }: TestRun, earlier: readonly TestRun[]): string[] {
   const compared = earlier.filter((run) => run === earlier.at(-1) || listFailedTests(run).length > 0);
@@ -45,7 +45,10 @@ export function findMissingJobs(jobs: readonly Job[]): string[] {
   });
 }
 
-/** Identifies each run's build by its commit, or else by the numbers in its path that are not part of the job's name. */
+/**
+ * Returns a build ID for each run of a job. The ID is the commit, if known. Otherwise it is made of the numbers in the
+ * report's file path, except those in the job's name: `build-41/shard-2.xml` gives `41` for the job `shard-2`.
+ */
 function listBuilds({ job, runs }: Job): string[] {
   return runs.map(({ commit, name }) => {
     const numbers: readonly string[] = name.match(/\d+/g) ?? [];

@@ -27,9 +27,9 @@ const KINDS_BY_SETTING: Readonly<Partial<Record<keyof SourceEntry, readonly Kind
 };
 
 /**
- * Validates and compiles a source. Throws `InvalidEntry`.
+ * Validates and compiles the YAML definition of a data source for health checks. Throws `InvalidEntry`.
  *
- * @param existing - The source that already has this name. The entry may override only its `every` and `timeout`.
+ * @param existing - An earlier source with the same name, if any. `entry` may override only its `every` and `timeout`.
  */
 export function compileSource(name: string, entry: Entry, existing: Source | undefined, context: LoadContext): Source {
   if (!/^[a-zA-Z]\w{0,39}$/.test(name) || RESERVED_NAMES.includes(name))

@@ -8,7 +8,7 @@ import type { CheckSet, CheckSupport, Mistake, SourceProtocol } from '../definit
 import { suggestName } from '../expression/translation.js';
 import { isMapping } from '../expression/value.js';
 
-/** A part of a YAML file. */
+/** A section of a YAML file, such as the definition of one health check or data source. */
 export interface Entry {
   readonly file: string;
   readonly yaml: YamlSource;

@@ -72,7 +72,7 @@ const ESCAPES: Readonly<Record<RequestVariant['kind'], Escape>> = {
   api: escapeApiRequest,
 };
 
-/** Fills a source's placeholders. Each value is escaped for its destination. */
+/** Fills the placeholders in a data source's request, escaping each value to suit the URL, command or query. */
 export function fillTemplate(
   { kind, template }: Pick<RequestVariant, 'kind' | 'template'>,
   values: Readonly<Record<string, string>>,

@@ -86,11 +86,11 @@ export interface Step {
   readonly isCheck?: true;
   /** Set if a person has to change code. `call` is the command for them to type, and Medic runs nothing. */
   readonly patch?: Patch;
-  /** Set if the step is a typed change, such as a file edit. `call` and `inverse` are derived from it. */
+  /** Set if the step is a change of a known kind, such as a file edit. `call` and `inverse` are derived from it. */
   readonly change?: PreparedChange;
 }
 
-/** A numbered plan. The number is for display, and decisions must refer to the ID. */
+/** A proposed repair plan. Users see its `number`, but an approval or denial must refer to its `id`. */
 export interface Proposal {
   readonly id: ProposalId;
   readonly number: number;
@@ -99,7 +99,7 @@ export interface Proposal {
   readonly title: string;
   /** The user who wrote the proposal. Omitted if the model or the rules did. */
   readonly by?: string;
-  /** True if the proposal's author signed it. Missing in records from before amendments were signed. */
+  /** True if the user who wrote the proposal signed it. Older Medic versions did not record this field. */
   readonly signed?: boolean;
   readonly hypothesis: HypothesisId;
   readonly cause: { readonly class: string; readonly target: Target };
@@ -145,7 +145,7 @@ export type PolicyDecisionKind = 'read' | 'pre-approved' | 'needs-approval' | 'u
 export interface PolicyDecision {
   readonly kind: PolicyDecisionKind;
   readonly reason: string;
-  /** The error registry code, for a refusal. */
+  /** The error code if the policy refused, such as `MEDIC_POLICY_QUORUM`. */
   readonly code?: string;
 }
 
@@ -173,9 +173,8 @@ export const getStrictestDecision = (rulings: readonly PolicyDecision[]): Policy
   });
 
 /**
- * Lists the changes between two sets of approval facts, one per line. The list is empty if the old decision still
- * applies. A safety margin (a `margin` fact) that was unknown and is now known counts as an improvement, and is not
- * listed.
+ * Compares the facts on which a plan was approved with the current facts, and returns one line for each change that
+ * invalidates the approval. A safety margin that was unknown and is now known is an improvement, so it is not listed.
  */
 export function basisChanges(before: ApprovalFacts, now: ApprovalFacts): string[] {
   const current = new Map(now.map((fact) => [fact.fact, fact.value]));

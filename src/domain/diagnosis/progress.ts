@@ -18,7 +18,7 @@ export interface Progress {
   readonly idle: number;
   /** One line for each distinct step that was repeated during the turns that made no progress. */
   readonly repeats: readonly string[];
-  /** Short hash of the violations and unknown checks in the last cluster state. */
+  /** Short hash of which health checks failed or had no result in the last cluster state. */
   readonly world: string;
   /**
    * True if the cluster state changed since the last turn or has no violations. Repeating a step is then reasonable,
@@ -55,9 +55,8 @@ export interface ClusterProblems {
 }
 
 /**
- * Records at the start of a turn (investigation round) whether the cluster state has changed. While there are no
- * violations, a turn is never counted as making no progress, so the ticket may keep waiting until it reaches its other
- * limits.
+ * Records at the start of a turn (investigation round) whether the cluster state has changed. While no health check is
+ * failing, the count of turns without progress does not rise, so the ticket can wait without being escalated as stuck.
  */
 export function trackClusterState(progress: Progress, { broken, unknown }: ClusterProblems): Progress {
   const world = shortHash([...broken, ...unknown].sort().join(' '));

@@ -2,7 +2,7 @@
 export const SOURCES = ['patrol', 'alertmanager', 'pagerduty', 'github', 'deploy', 'file'] as const;
 export type Source = (typeof SOURCES)[number];
 
-/** An occurrence or a submitted input that an agent may need to examine. */
+/** Something that can trigger an agent, such as an alert, a GitHub webhook or a submitted file. */
 export interface Event {
   readonly from: Source;
   /**

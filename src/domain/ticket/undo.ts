@@ -49,7 +49,7 @@ export const buildRollbackStep = (
   ...(change && { change: { ...change, isRollback: true } }),
 });
 
-/** Returns the numbers of the plans that still have steps in effect to roll back. */
+/** Returns the numbers of the plans that made changes which have not been rolled back. */
 export const listPlansInEffect = ({ applied, permits = [] }: Pick<Ticket, 'applied' | 'permits'>): readonly number[] =>
   permits
     .filter(({ proposal: { id } }) =>
@@ -87,8 +87,8 @@ export function getRollbackReason({ trail }: Pick<Ticket, 'trail'>): string {
 }
 
 /**
- * Lists the calls for manually rolling back the steps in effect, last step first. Returns an empty string if there are
- * none.
+ * Lists the commands and requests with which an operator can roll back the applied steps, last step first. Returns an
+ * empty string if there is nothing to roll back.
  */
 export const formatManualRollback = (applied: readonly AppliedStep[]): string =>
   applied

@@ -4,20 +4,20 @@ import type { Dependencies, Difference } from '../../domain/drift/comparison.js'
 import { isWithin } from '../../policy/classifiers/paths.js';
 import { getRemovedBits, OWNER_BITS } from '../rank/path-signals.js';
 
-/** One recursive `chown` or `chmod`, and the per-path changes that it reverts without separate steps. */
+/** One recursive `chown` or `chmod`. `covers` lists the differences that it fixes, which need no steps of their own. */
 export interface TreeRevert {
   readonly change: Change;
   readonly covers: readonly Difference[];
 }
 
-/** Up to this many owners or modes in a data directory are restored one by one. */
+/** If more paths than this in a data directory need a `chown` (or a `chmod`), one recursive command is used. */
 const MAX_SINGLE_STEPS = 3;
 
 /**
- * Plans recursive changes for the data directories in which many owners or modes changed.
+ * Plans a recursive `chown` or `chmod` for each data directory in which many files have a changed owner or mode.
  *
- * @param differences - Sorted with the most suspicious difference first. The mode of that first path is restored
- *   exactly, because it is used to verify the repair.
+ * @param differences - Sorted with the most suspicious first. The first is used to verify the repair, so if it is a
+ *   changed mode, it is left for a separate step that restores the exact mode.
  */
 export function planTreeReverts(
   differences: readonly Difference[],

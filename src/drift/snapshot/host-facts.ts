@@ -138,7 +138,7 @@ export interface HostClock {
   readonly offsetMs: number;
 }
 
-/** Reads the host's clock, which the script printed at some time between `fromMs` and `toMs` by Medic's clock. */
+/** Parses the time that a host reported. The host read its clock between `fromMs` and `toMs` by Medic's clock. */
 export function parseClock(records: Records, fromMs: number, toMs: number): HostClock {
   const [seconds = '', zone = '+0000', uptime = ''] = (records.output('clock') ?? '').split(' ');
   const nowMs = Math.round(Number.parseFloat(seconds) * 1000) || fromMs;

@@ -9,7 +9,7 @@ import type { Inode, Snapshot } from './snapshot.js';
 
 const TYPES: Readonly<Record<number, string>> = { 1: 'fifo', 4: 'directory', 8: 'file', 10: 'symlink', 12: 'socket' };
 
-/** The prefix of a `file` fact's value if the file is secret and its text is therefore not stored. */
+/** A snapshot does not store the text of a secret file. It stores a description that starts with this prefix. */
 export const SECRET_FILE = 'secret file';
 
 export function parseStat(text: string): { readonly inode: Inode; readonly owner: string; readonly mode: string } {
@@ -50,7 +50,10 @@ export function parseMetadata(records: Records): { readonly facts: Fact[]; reado
   return { facts, inodes };
 }
 
-/** Returns the groups of files in each data directory. A group is `empty` only if all of its files are. */
+/**
+ * Returns the file name patterns found in each data directory, such as `/db/*.sst`. A pattern is marked `empty` only if
+ * every file that matches it is empty.
+ */
 export function parseDataFiles(records: Records): Snapshot['dataFiles'] {
   const parse = (text: string) =>
     (['empty', 'present'] as const).flatMap((state) =>

@@ -1,8 +1,8 @@
 import type { Refusal } from './text.js';
 
 /**
- * Variables that control what other commands run, load or connect to. Setting one can change the meaning of every later
- * word, so it is refused whatever the value.
+ * Variables that control what other commands run, load or connect to. Setting one is always refused, because it can
+ * change what later commands do. For example, after `PATH=/tmp`, `cat` could be any program.
  */
 const UNSAFE_VARIABLES = [
   /^(PATH|HOME|SHELL|ENV|BASH_.*|BASHOPTS|SHELLOPTS|PS[0-4]|PROMPT_COMMAND|CDPATH|EXECIGNORE|FPATH|IGNOREEOF)$/,

@@ -9,8 +9,9 @@ const StoredPrompt = z.object({ tools: z.array(z.unknown()), system: z.array(z.s
 
 /**
  * Returns the prompt for a conversation's next investigation round. This is normally the prompt that the conversation
- * started with, so that its thinking blocks stay valid. Returns the current prompt (`present`) if the original is lost.
- * It also does so if the tools have changed, because the model's responses must match the current tool definitions.
+ * started with, because the API may reject the model's earlier thinking blocks if the prompt changes. The current
+ * prompt (`present`) is used instead if the original is lost, or if the tools have changed, since the model's responses
+ * must match the current tool definitions.
  */
 export async function resolveConversationPrompt(
   kept: PromptId | null,

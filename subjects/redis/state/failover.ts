@@ -21,12 +21,12 @@ export type FailoverStatus =
   | { readonly kind: 'awaited'; readonly why: string }
   /** The automatic failover did not complete in time. */
   | { readonly kind: 'overdue'; readonly why: string }
-  /** There is no automatic failover for this set. */
+  /** The replica set has no primary and cannot fail over automatically. */
   | { readonly kind: 'by-hand'; readonly why: string };
 
 /**
- * Returns a set's failover status. Medic waits for a Sentinel or Redis Cluster failover, because acting in the meantime
- * would interfere with it.
+ * Returns a replica set's failover status. Medic waits for a Sentinel or Redis Cluster failover, because acting in the
+ * meantime would interfere with it.
  */
 export function getFailoverStatus(state: RedisState, set: Target): FailoverStatus {
   if (listPrimaries(state, set).length > 0) return { kind: 'none' };

@@ -8,8 +8,8 @@ import type { ProcessStatus } from './status.js';
  */
 const EARLY_EXIT_MS = 60_000;
 /**
- * Replaces `EARLY_EXIT_MS` for a process that was killed externally, such as by the OOM killer. The limit is shorter
- * because such a kill may be unrelated to the start.
+ * A process that is killed externally, such as by the OOM killer, within this time of starting counts as having failed
+ * during startup. This is shorter than `EARLY_EXIT_MS`, because a later kill may have nothing to do with startup.
  */
 const EARLY_KILL_MS = 10_000;
 /**

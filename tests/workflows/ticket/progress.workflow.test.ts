@@ -34,7 +34,7 @@ const queryStep = (command: string): NextStep => ({
 });
 const HIGH_LIMITS = { turns: 30, looks: 60 };
 
-/** Makes the mock model repeat `steps` forever, and exposes the refusals that it received. */
+/** Makes the mock model repeat `steps` forever. `refusals()` returns the reasons it was given for rejected steps. */
 function repeatStepsForever(
   activities: AllActivities,
   steps: readonly NextStep[],

@@ -32,8 +32,8 @@ export function createVertexPlatform(
   return {
     getModelId: (model) => (RELEASE_DATES.has(model) ? `${model}@${RELEASE_DATES.get(model)}` : model),
     getPriceFactor: () => (region === 'global' ? 1 : REGIONAL_PRICE_FACTOR),
-    // Strict tools are off, because Google Cloud's organization policy forbids them unless an administrator allows
-    // them.
+    // Do not request strict schema enforcement for tool calls (`strict: true`). Google Cloud's organization policy
+    // forbids it unless an administrator allows it.
     disabledFeatures: ['strict tools'],
     credentialsAdvice: 'Check the Google credentials, their Vertex AI User role, and that the model is enabled.',
     async connect(timeoutMs) {

@@ -46,8 +46,10 @@ function extractTemplate({ data, spec }: V1ControllerRevision & V1ReplicaSet): V
 }
 
 /**
- * Chooses the last healthy revision, which is the newest one with a pod that has stayed ready. If there is no such pod,
- * falls back to `remembered`, and then to the newest earlier revision with a ready pod.
+ * Chooses the last healthy revision. In order of preference, that is:
+ * - the newest revision with a pod that has stayed ready
+ * - the revision that Medic previously recorded as healthy (`remembered`)
+ * - the newest revision, other than the current one, with a ready pod
  */
 export function chooseGoodRevision(
   { all, current }: RevisionHistory,

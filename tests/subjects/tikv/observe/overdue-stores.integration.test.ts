@@ -12,7 +12,10 @@ const servers = [];
 
 afterEach(() => Promise.all(servers.splice(0).map((server) => server.close())));
 
-/** Samples three stores twice, with the given time since each store's heartbeat. Returns the status requests per store. */
+/**
+ * Polls mock stores twice, and returns the number of requests that each store's status port received. `silentMs` gives
+ * the age of each store's last heartbeat.
+ */
 async function countRequests(silentMs, { goodForMs = 100_000 } = {}) {
   const requests = silentMs.map(() => 0);
   for (const index of silentMs.keys())
