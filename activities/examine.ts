@@ -10,7 +10,7 @@ import { getCurrentRunId } from './run-id.js';
 import { withStorageErrors } from './storage-errors.js';
 
 export interface ExamineDeps {
-  /** Runs an agent's tools on its serialised input files without blocking other work. */
+  /** Analyses serialised input files, such as CI logs, with the named agent's tools. Does not block other work. */
   readonly run: (
     asked: { readonly agent: string; readonly packed: string },
     signal?: AbortSignal,
@@ -22,7 +22,8 @@ export interface ExamineDeps {
 }
 
 /**
- * Creates the activity that runs an agent's tools on stored evidence. The same input always produces the same report.
+ * Creates the activity that analyses stored input files, such as CI logs, with the tools of an agent such as
+ * `ci-health`. The same input always produces the same report.
  */
 export function createExamineActivities({ run, evidence, secrets, now }: ExamineDeps): ExamineActivities {
   return {

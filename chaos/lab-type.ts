@@ -89,8 +89,8 @@ export interface MachinesType {
   /** Stops the machines of the lab in a folder, whichever process started them. */
   stop(dir: string, how?: { readonly atOnce: boolean }): Promise<'ended' | 'not-running'>;
   /**
-   * Returns the service definition for a cluster on these machines. It includes only the health checks that can be
-   * evaluated in every sample.
+   * Returns the service definition for a cluster on these machines, with only the health checks that give a result
+   * every time Medic polls the cluster. An evaluation waits for these checks to pass before it injects a fault.
    */
   getSubject(): Subject<unknown>;
 }
@@ -100,7 +100,7 @@ export interface MachinesOptions {
   readonly stores: number;
   /** Request rate of the lab's clients. If omitted, the default rate is used. */
   readonly requestsPerSecond?: number;
-  /** Cluster sizes to override, other than the number of stores. */
+  /** Overrides the default counts of components other than stores, such as `{ pds: 5 }` for five PD members. */
   readonly shape?: LabShape;
   readonly profile: ProfileName;
   /** Paths of real binaries to run instead of the simulators, keyed by program name, such as `pd-server`. */
@@ -121,7 +121,7 @@ export interface MachinesOptions {
 
 export interface LaunchedMachines {
   readonly lab: Lab;
-  /** The timing profile of the programs. Real programs always use real timings. */
+  /** Whether the nodes' timers run at normal speed (`real`) or faster (`fast`). Real binaries always use `real`. */
   readonly profile: ProfileName;
   /** Describes which of PD and TiKV are real and which are simulated. */
   readonly programs: string;
@@ -142,6 +142,6 @@ export interface LabDescription {
   readonly kind: string;
   /** The client entry point, such as `PD http://127.0.0.1:1234`. */
   readonly endpoints: string;
-  /** Name that shell calls use for the host that runs all the nodes. */
+  /** Name of the host that runs all the nodes. Medic addresses its shell commands to this name. */
   readonly host: string;
 }

@@ -5,15 +5,15 @@ import type { Prompter } from './prompter.js';
 import type { Screen } from './screen.js';
 
 /**
- * Handlers for the keys on the decision card. A response is valid only for the proposal and the facts that the card
- * showed.
+ * Handlers for the keys on the screen that asks a user to approve a repair plan. A response is valid only for the plan
+ * and the facts that the screen showed.
  */
 export interface CardActions {
   decide(answer: 'approve' | 'deny', reason: string, seen: CardView): Promise<number>;
   amend(reason: string, seen: CardView): Promise<number>;
   hint(text: string): Promise<number>;
   takeOver(reason: string): Promise<number>;
-  /** Fetches the current card. */
+  /** Fetches the latest content for the approval screen. */
   reread(): Promise<CardView>;
 }
 
@@ -27,8 +27,8 @@ export interface CardPrompt {
 const KEY_PROMPT = '[a]pprove, [d]eny, a[m]end, [h]int, [t]ake over, show [e]vidence N, [q]uit > ';
 
 /**
- * Shows the decision card and handles input until the user responds. If the plan has changed in the meantime, the
- * response is not sent and the card is shown again with the changes.
+ * Shows a repair plan for approval and handles input until the user responds. If the plan has changed in the meantime,
+ * the response is not sent and the plan is shown again with the changes.
  *
  * @returns The exit code of the response, or `EXIT.pending` if the user postpones.
  */
@@ -56,8 +56,8 @@ function leavePending({ status }: CardView, screen: Screen): number {
 }
 
 /**
- * Checks whether an error means that the plan changed or that policy refused an amendment. In either case, there may be
- * a new decision card for the user to respond to.
+ * Checks whether an error means that the repair plan changed, or that the user's edit to the plan was refused. In
+ * either case, there may be a new approval request for the user to respond to.
  */
 const isStaleOrRefusedPlan = (error: unknown): error is MedicError =>
   error instanceof MedicError &&

@@ -26,8 +26,8 @@ export interface PlanOptions {
 }
 
 /**
- * Reads and validates a campaign and its dependencies before anything starts. Throws `MEDIC_CONFIG_*`, `MEDIC_EVAL_*`
- * or `MEDIC_MODEL_*`.
+ * Sets up a campaign (a set of fault-injection trials) from its file. Its binaries, prompts and model settings are
+ * validated first. Throws `MEDIC_CONFIG_*`, `MEDIC_EVAL_*` or `MEDIC_MODEL_*`.
  */
 export async function beginCampaign(
   file: string,
@@ -81,8 +81,8 @@ export async function knownFaults(): Promise<ReadonlyMap<string, KnownFaults>> {
 }
 
 /**
- * Checks that the service binaries named in a campaign can run, and makes their paths absolute so that the campaign can
- * be resumed from any folder.
+ * Checks that the binaries that an evaluation uses, such as `pd-server`, can run. Makes their paths absolute, so that
+ * the evaluation can be resumed from any folder.
  */
 async function resolvePrograms(campaign: Campaign, folder: string): Promise<Campaign> {
   if (campaign.lab === 'local') return campaign;
@@ -104,8 +104,9 @@ async function readPrompt(file: string): Promise<string> {
 }
 
 /**
- * Checks that each of a campaign's arms (the operator configurations being compared) can run: its model settings must
- * be valid, and any campaign that it refers to must exist. Throws `MEDIC_MODEL_*` or `MEDIC_EVAL_UNKNOWN`.
+ * Validates the configurations that an evaluation compares (its `arms`). Their model settings must be valid. If one
+ * replays model responses from an earlier evaluation, that evaluation must exist. Throws `MEDIC_MODEL_*` or
+ * `MEDIC_EVAL_UNKNOWN`.
  */
 export async function checkArms({ arms }: Campaign, home: string): Promise<void> {
   for (const { operator, model, answersOf } of arms) {

@@ -12,13 +12,17 @@ export interface NamedDispatcher {
 
 const QUERY_TIMEOUT_MS = 8_000;
 
-/** Returns all running dispatchers, sorted by service. Propagates client errors if there is no response. */
+/**
+ * Returns the state of every running dispatcher (the workflow that opens a service's tickets), sorted by service.
+ * Throws the Temporal client's error if there is no response.
+ */
 export const readDispatchers = (client: Client): Promise<readonly NamedDispatcher[]> =>
   readMatchingDispatchers(client, () => true);
 
 /**
- * Returns the dispatchers whose Temporal memo shows a freeze or a maintenance window. Dispatchers started by an older
- * version have no memo, so they are included too.
+ * Returns the dispatcher (ticket-opening workflow) of each service that has a `medic freeze` or a maintenance window,
+ * according to the workflow's Temporal memo. Dispatchers started by an older Medic have no memo, so they are included
+ * too.
  */
 export const readDispatchersWithHolds = (client: Client): Promise<readonly NamedDispatcher[]> =>
   readMatchingDispatchers(client, (memo) => (memo?.[MEMO_KEYS.desk] as DispatcherHolds | undefined)?.back !== false);

@@ -19,8 +19,8 @@ export async function findOpenRunId(client: Client, ticket: TicketId): Promise<s
 }
 
 /**
- * Checks whether an error means that the workflow does not exist. Temporal's client is imported lazily, so archive-only
- * readers do not wait for it.
+ * Checks whether an error means that the workflow does not exist. Temporal's client is imported lazily, so that
+ * commands that only read archived tickets do not have to load it.
  */
 export async function isNotFound(error: unknown): Promise<boolean> {
   const { WorkflowNotFoundError } = await import('@temporalio/client');

@@ -48,8 +48,9 @@ const superviseLocalHost = (from: LocalHost, shell: HostShell): Host =>
     : from;
 
 /**
- * Returns the hosts that have a transport, keyed by name. For a host that is a container, the machine that runs it is
- * included too. As a side effect, DNS lookups in this process start to resolve the host names of local containers.
+ * Returns the hosts on which Medic is configured to run commands, keyed by name. For a host that is a container, the
+ * machine that runs it is included too. As a side effect, DNS lookups in this process start to resolve the host names
+ * of local containers.
  */
 export function openHosts(hosts: readonly HostSettings[], env: TransportDeps['env']): ReadonlyMap<string, Host> {
   const path = env.PATH || '/usr/bin:/bin';

@@ -17,8 +17,9 @@ export interface Assignment {
 }
 
 /**
- * Returns the operator under test, together with the trial that it should run. A trial that replays a recording gets
- * the recorded seed, so that the fault is injected into the same target.
+ * Chooses the operator that responds to a trial's injected fault, such as Medic with rules or with a model. Also
+ * returns the trial to run. If it replays an earlier trial's model responses, it gets that trial's random seed, so that
+ * the fault hits the same target.
  */
 export async function assignOperator(
   trial: Trial,

@@ -23,8 +23,8 @@ const MAX_FILE_MIB = 64;
 const Share = z.number().min(0).max(1);
 
 /**
- * Schema of an exported campaign. It validates only the fields that determine the trial plan or are used as folder
- * names.
+ * Schema of the output of `medic eval export`. It validates only the fields that determine which fault-injection trials
+ * run, or that are used as folder names.
  */
 const ExportFileSchema = z.object({
   kind: z.literal('evaluation'),
@@ -45,8 +45,8 @@ const ExportFileSchema = z.object({
 });
 
 /**
- * Reads an exported campaign. Throws `MEDIC_EVAL_UNREADABLE` if the file cannot be read or its trials do not match the
- * campaign's plan.
+ * Reads the output of `medic eval export` from a file. Throws `MEDIC_EVAL_UNREADABLE` if the file cannot be read, or if
+ * its trial results do not match the trials that its settings define.
  */
 export async function readExportedCampaign(file: string): Promise<ExportedCampaign> {
   const refuse = (why: string): never => {

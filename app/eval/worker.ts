@@ -9,8 +9,8 @@ import { workflowBundlePath } from '../replay/replay.js';
 import { createTrialActivities } from './run-trial.js';
 
 /**
- * Worker that runs campaign trials, N at a time. It exits immediately with its parent or on SIGTERM, and everything it
- * started exits with it. The next worker restarts any interrupted trial.
+ * Worker that runs the fault-injection trials of `medic eval`, N at a time. It exits immediately with its parent or on
+ * SIGTERM, and everything it started exits with it. The next worker restarts any interrupted trial.
  *
  * Usage: eval/worker.js --home DIR --address HOST:PORT --queue NAME --parallel N
  */

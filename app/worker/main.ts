@@ -126,7 +126,7 @@ const outbox = createOutbox({
   webUrl: settings.web?.url,
 });
 const sharedStoreLocation = getSharedStoreLocation(settings.home);
-/** Checks that the shared store accepts writes. `undefined` if this is the only worker. */
+/** Checks that the directory or bucket that workers share is writable. `undefined` if none is configured. */
 const store =
   sharedStoreLocation === null
     ? undefined

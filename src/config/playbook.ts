@@ -93,7 +93,9 @@ const FactValue = z.string().max(MAX_VALUE_LENGTH).nullable();
 /** Detects the problem that a playbook repairs, with a read-only query and a condition on the query's result. */
 const Probe = z
   .strictObject({
-    /** `HOST$ COMMAND` or `API [NODE] GET /PATH`. */
+    /**
+     * A shell command (`kv-1$ df -h`) or an API request (`pd GET /pd/api/v1/stores`). A node name may precede `GET`.
+     */
     query: Text.max(MAX_QUERY_LENGTH).regex(/^(\S+\$ |\S+ (\S+ )?GET \/)/, {
       error: 'must be `HOST$ COMMAND` or `API GET /PATH`',
     }),
@@ -127,7 +129,7 @@ export const PlaybookSchema = z
         }),
       )
       .min(1),
-    /** For a playbook that has a `probe`, a sentence that states the cause. */
+    /** A sentence that describes the cause of the fault that `probe` detects. Allowed only with a `probe`. */
     claim: Text.optional(),
     refutedBy: Text,
     effect: Text,

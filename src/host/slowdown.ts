@@ -18,7 +18,7 @@ const MAX_SLOWDOWN: Readonly<Record<ProfileName, number>> = { fast: 2, real: 10 
 /** Minimum CPU time for a meaningful measurement. */
 const MIN_CPU_TIME_NS = 10e6;
 
-/** Reads the scheduling totals. Returns `null` where they are unavailable, which is everywhere except Linux. */
+/** Reads how long this process has run on a CPU and waited for one. Returns `null` on systems other than Linux. */
 export function readSchedulerStats(): SchedulerStats | null {
   try {
     const [ranNs = 0, waitedNs = 0] = readFileSync('/proc/self/schedstat', 'utf8').split(' ').map(Number);

@@ -16,7 +16,9 @@ export interface HealthyWorker {
   readonly behind?: string;
   /** Time of each service's last observation, or `null` if there has been none. */
   readonly watched?: Readonly<Record<string, Instant | null>>;
-  /** The readings missing from the last sample, for each service that this worker monitors. */
+  /**
+   * For each service that this worker monitors, the health checks and data sources that had no data in the last poll.
+   */
   readonly coverage?: Readonly<Record<string, Coverage>>;
 }
 

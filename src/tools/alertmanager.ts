@@ -64,7 +64,7 @@ export async function fetchAllAlerts(settings: WebTool, env: Env): Promise<reado
 
 const MAX_ALERTS_SHOWN = 4;
 
-/** One of the team's alerts. */
+/** An alert that Medic read from Alertmanager. */
 export interface TeamAlert {
   readonly labels: Readonly<Record<string, string>>;
   readonly summary: string;

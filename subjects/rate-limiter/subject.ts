@@ -48,8 +48,8 @@ export const RATE_LIMITER: Subject<LimiterState> = {
 };
 
 /**
- * Builds the quorum groups: one for the limiter, which needs only one live node, plus the groups of the Redis
- * deployment behind it.
+ * Describes how many nodes a repair must leave running: one rate limiter node, plus those that the Redis deployment
+ * behind it needs.
  */
 function buildQuorumState({ nodes, redis }: LimiterState): QuorumState {
   const ofRedis = REDIS.quorum(redis);

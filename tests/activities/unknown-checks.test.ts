@@ -22,7 +22,10 @@ const unavailable = gap(`${NOT_AVAILABLE}it has never answered`, { at: AT, sourc
 
 const repeat = <P>(state: P, samples: number): P[] => Array.from({ length: samples }, () => state);
 
-/** Runs one watch activity for each list of samples, in the same worker, and returns all reports. */
+/**
+ * Runs the monitoring activity once for each list of cluster states in `runs`, in the same worker. Returns all the
+ * health reports that it sent.
+ */
 async function watch<P>(subject: Subject<P>, ...runs: readonly P[][]): Promise<Report[]> {
   const reports: Report[] = [];
   let queue: P[] = [];

@@ -1,7 +1,6 @@
 /**
- * Prepares a recorded history for committing. Replaces local directories with `/medic` and removes the worker's
- * identity. Payloads in a JSON history are base64, so they are decoded for this. Nothing else changes, and the history
- * still replays.
+ * Prepares a Temporal workflow history for committing as a test fixture. Replaces local directories with `/medic`, also
+ * inside base64 payloads, and removes the worker's identity. Nothing else changes, and the history still replays.
  */
 export function scrubHistory(text: string, folders: readonly string[]): string {
   const plain = (value: string) =>

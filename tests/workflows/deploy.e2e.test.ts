@@ -116,7 +116,7 @@ describe('a successful deploy', () => {
         });
         return ticket;
       });
-      // The first worker stops during the wait, and another one continues.
+      // The first worker stopped while the ticket was waiting for post-deploy metrics. A second worker takes over.
       await working(async () => {
         expect(await waitForReport(slower)).toMatchObject({
           summary: 'roll back: latency{service="shop"} is worse since 9f2c1ab0e1d2c3b4a5968778695a4b3c2d1e0f9a',

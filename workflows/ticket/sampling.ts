@@ -11,7 +11,7 @@ import type { TicketRun } from './run.js';
 import { createVerificationClock } from './verification-clock.js';
 
 interface SamplingOptions extends Pick<VerificationRule, 'isCauseOptional' | 'endsAtFirstFailure'> {
-  /** Takes one verification sample. `number` is the sample's sequence number, starting at 1. */
+  /** Checks the service's health once, to verify a repair. `number` counts these checks, starting at 1. */
   readonly takeSample: (number: number) => Promise<VerificationSample>;
 }
 
@@ -23,14 +23,14 @@ export interface SampledVerification {
 }
 
 /**
- * Maximum time that one sample counts towards the verification deadline. A sample takes longer than this only during an
- * outage of Medic itself.
+ * Verifying a repair has a time limit, and one reading of the service's health uses up at most this much of it. A
+ * reading takes longer only if Medic itself is down, which should not fail the repair.
  */
 const MAX_SAMPLE_MS = 20_000;
 
 /**
- * Takes samples until there are enough to decide whether verification passes. Returns `null` if a stop request or a
- * retry interrupts sampling.
+ * Checks the service's health repeatedly, until there are enough results to decide whether the repair worked. Returns
+ * `null` if interrupted by `medic retry` or a request to stop the ticket.
  */
 export async function collectSamples(
   run: TicketRun,

@@ -5,7 +5,7 @@ import { MedicError } from '../../../src/domain/errors.js';
 const LOOPBACK = '127.0.0.1';
 const MAX_ATTEMPTS = 500;
 
-/** A port request: either a starting point for the search or a port that the user specified. */
+/** Says which port to claim: the one that the user `asked` for, or else the first free one from `preferred` upwards. */
 export interface PortRequest {
   /** The CLI option for this port, also used in messages, such as `--temporal-port`. */
   readonly option: string;

@@ -13,7 +13,7 @@ export interface ScheduledEvent {
   dice: number;
 }
 
-/** A complete, deterministic description of a run. */
+/** Everything needed to repeat one Raft simulation exactly. */
 export interface Schedule {
   seed: number;
   settings: Settings;

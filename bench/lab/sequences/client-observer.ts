@@ -16,7 +16,9 @@ const FAILURE_MESSAGES: Readonly<Record<FailureKind, string>> = {
 };
 
 /**
- * Creates a function that returns the load client's statistics since its previous call, as fields of a recording row.
+ * Creates a function that reports the load generator's statistics. `c` is
+ * `[successes, p50 ms, p99 ms, requests in flight]`, and `err` counts failures by message. Successes and failures are
+ * counted since the previous call.
  */
 export function createClientObserver(load: Load): () => Pick<Row, 'c' | 'err'> {
   let last = load.counters();

@@ -1,8 +1,9 @@
 import type { Call, TenantCounter } from './tally.js';
 
 /**
- * The clients' response to `POST /served`, covering the time since the previous such request. The call counts and the
- * latency cover only tenants that stay within their limits. The list of wrong decisions covers all tenants.
+ * Statistics that the rate limiter's load generator returns for `POST /served`, covering the time since the previous
+ * such request. The call counts and the latency cover only tenants that stay within their limits. `wrong` lists the
+ * wrongly allowed or refused calls of all tenants.
  */
 export interface ServedReport {
   readonly asked: number;

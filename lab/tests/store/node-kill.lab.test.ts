@@ -12,7 +12,7 @@ const TARGET = 'tikv-0';
 const SCALE = 5;
 /**
  * Maximum time between the store's last heartbeat and the kill. A recent heartbeat ensures that PD still considers the
- * store up while the other stores elect new leaders, which matches the recording.
+ * store up while the other stores elect new leaders, as it did in the real cluster that this test compares against.
  */
 const MAX_AGE_MS = 400;
 

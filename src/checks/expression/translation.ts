@@ -10,7 +10,7 @@ export type ParameterValue = string | number | boolean | readonly (string | numb
 export interface Vocabulary {
   readonly sources: ReadonlyMap<string, SourceTraits>;
   readonly params: Readonly<Record<string, ParameterValue>>;
-  /** The fields of `node`. */
+  /** The fields of the `node` variable in an expression, such as `name` in `node.name`. */
   readonly nodeFields: readonly string[];
   /**
    * The calls such as `rate()` that have been compiled so far for one check, keyed by their text. Identical calls in
@@ -43,24 +43,24 @@ export interface Translation {
   readonly vocabulary: Vocabulary;
   readonly operations: Operation[];
   /**
-   * Fast paths for pieces of CEL code that consist only of literals and Medic's operations. Each maps the code to a
-   * function that evaluates it directly, without the CEL library.
+   * Maps a piece of CEL code to a function that evaluates it without the CEL library, which is faster. Only code that
+   * consists of literals and calls to the functions in `operations` has an entry.
    */
   readonly shortcuts: Map<string, (scope: Scope) => unknown>;
-  /** The operator and the operands' code for each `&&` and `||`, keyed by its CEL code. */
+  /** Maps the CEL code of each `a && b` or `a || b` to its operator and the code of its two operands. */
   readonly logic: Map<string, { readonly operator: '&&' | '||'; readonly left: string; readonly right: string }>;
   readonly uses: SourceUse[];
   readonly terms: Term[];
   /** The variables of the enclosing loops. */
   readonly variables: string[];
   /**
-   * If this expression is the argument of a call such as `rate()`, the variables of the loops around that call. The
-   * argument is evaluated before the loops run, so it cannot use them.
+   * Loop variables that this expression cannot use. The argument of a call such as `rate()` is evaluated before any
+   * loop around that call runs, so the variables of those loops have no value yet.
    */
   readonly outerVariables: readonly string[];
   isPerNode: boolean;
   translate(node: ASTNode): string;
-  /** Compiles an argument that is evaluated separately from this expression. */
+  /** Compiles the argument of a call such as `rate()` as an expression of its own. */
   compileArgument(node: ASTNode): Expression;
 }
 

@@ -12,7 +12,7 @@ export interface SourceResponse {
   readonly kind: 'response';
   /** The parsed body. `undefined` if the body is not usable. */
   readonly value: unknown;
-  /** Set for an error status or a body that cannot be parsed, such as `HTTP 503`. */
+  /** Describes an error status, such as `HTTP 503`, or a failure to parse the body. */
   readonly problem?: string;
   /** The HTTP status or the exit code. */
   readonly status?: number;

@@ -35,7 +35,7 @@ function mapStrings(value: unknown, change: StringMapper, key: string | null = n
 }
 
 const secretKeyCache = new Map<string, boolean>();
-/** Maximum size of the key cache. Keys come from external labels as well as from code. */
+/** Maximum size of `secretKeyCache`. It needs a limit because external data, such as labels, can contain any key. */
 const MAX_CACHED_KEYS = 1_000;
 
 /** Checks whether a key names a secret, by testing whether the redaction patterns would mask `"key":"value"`. */

@@ -3,11 +3,14 @@ import type { PreparedChange } from '../changes/prepared.js';
 import type { ProposalId } from '../ids.js';
 import type { PendingProposal, Ticket } from './ticket.js';
 
-/** Adds a step's number to each fact that policy checked for it, so that all steps' facts can share one list. */
+/**
+ * Prefixes `step N: ` to each fact on which a step's approval depends, such as a process's state, so that the facts of
+ * all steps can share one list.
+ */
 export const prefixStepFacts = (number: number, approvalFacts: ApprovalFacts): ApprovalFacts =>
   approvalFacts.map((fact) => ({ ...fact, fact: `step ${number}: ${fact.fact}` }));
 
-/** Extracts the facts that policy checked for one step from the list for the whole plan. */
+/** Extracts the facts on which one step's approval depends, such as a process's state, from the whole plan's list. */
 export function getStepApprovalFacts(approvalFacts: ApprovalFacts, number: number): ApprovalFacts {
   const prefix = `step ${number}: `;
   return approvalFacts
@@ -16,9 +19,9 @@ export function getStepApprovalFacts(approvalFacts: ApprovalFacts, number: numbe
 }
 
 /**
- * Returns the remainder of a plan that stopped after `done` steps. Completed steps must not be evaluated again, because
- * the fault that they repair is gone. The remainder needs a new ID, because its steps are renumbered from 1 and the
- * host's journal identifies a step by plan ID and number.
+ * Returns the remainder of a plan that stopped after `done` steps. Completed steps are dropped, because their
+ * preconditions no longer hold. The remainder is renumbered from 1 and needs a new ID. Medic records finished steps by
+ * plan ID and number, so under the old ID, the new step 1 would appear to have run already.
  */
 export function getRemainingPlan(
   pending: PendingProposal,

@@ -5,14 +5,15 @@ import type { NextStep } from '../diagnosis/next-step.js';
 import { describeCall } from '../diagnosis/query.js';
 
 /**
- * The key used to compare the next steps that the model or the rules choose. It consists of a step's kind and target,
- * so differences in wording are ignored.
+ * Identifies an investigation step by its kind and target. It is used to check whether two investigations chose the
+ * same step, even if they worded it differently.
  */
 export interface StepKey {
   readonly kind: NextStep['kind'];
   /**
-   * A description of what the step applies to, such as `process-dead/tikv-2: start-store tikv-2`, the sorted calls of a
-   * query step, or a conclusion.
+   * The step's content as text. For a proposed repair, it is the cause and the actions, such as
+   * `process-dead/tikv-2: start-store tikv-2`. For queries, it is the sorted commands and requests. For a concluding
+   * step, it is the conclusion.
    */
   readonly target: string;
 }

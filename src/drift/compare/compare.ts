@@ -40,8 +40,8 @@ export interface CompareContext extends CompareInput {
 export type FactVerdict = Difference | 'same' | 'unread' | 'no-reference';
 
 /**
- * Lists the facts that differ from their healthy values. Differences that are merely a consequence of another
- * difference are left out.
+ * Lists the properties of a node, such as file owners and routes, that differ from their healthy values. Differences
+ * that are merely a consequence of another difference are left out.
  */
 export function listDifferences(context: CompareContext): readonly Difference[] {
   const { current, baseline, peers } = context;

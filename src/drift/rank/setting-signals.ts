@@ -27,8 +27,8 @@ export function listSettingSignals(
   const applies = isLimit || isDrasticCut(difference);
   return [
     ...findStrongest(clues, ({ text, label }) => {
-      // Match individual words only for the service's own settings, because its messages do not describe kernel
-      // parameters. A word such as `tcp` would match a kernel parameter only by chance.
+      // For a service setting, also look for the individual words of its name in the service's error messages. Do not
+      // do so for a kernel parameter, where a word such as `tcp` would match only by chance.
       const mention = measureMention(text, terms, kind === 'setting' ? listWords(shortName) : []);
       return mention === 0 ? null : { points: mention * POINTS.related, reason: `${label} is about this setting` };
     }),
@@ -71,7 +71,7 @@ function isDrasticCut({ kind, name, healthy, current }: Difference): boolean {
   const [before = '', after = ''] = [healthy, current].map((value) => value.split(' ').at(-1));
   if (!CAPACITY_NAME.test(name) || !SIZE.test(before) || !SIZE.test(after)) return false;
   const [from, to] = [parseAmount(before), parseAmount(after)];
-  // For a service, zero usually means that there is no limit.
+  // In a service's settings, 0 usually means unlimited. A change from 0 is drastic only if it sets a tiny byte size.
   if (kind === 'setting' && (from === 0 || to === 0)) return to > 0 && to <= MAX_TINY_BYTES && after.endsWith('B');
   return to * DRASTIC_FACTOR <= from;
 }

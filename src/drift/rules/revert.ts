@@ -70,7 +70,10 @@ function orderMembers(suspect: Suspect): readonly RankedDifference[] {
     );
 }
 
-/** Ranks the differences for one missing path. `file` comes first, because it includes the content to restore. */
+/**
+ * A deleted path can be reported as several kinds of difference, and only the one with the lowest rank is reverted.
+ * `file` has the lowest, because it includes the content to restore.
+ */
 const rank = ({ kind }: Difference): number => (kind === 'file' ? 0 : kind === 'entry' ? 1 : 2);
 
 const restoresDescendants = (outer: Difference, inner: Difference): boolean =>
@@ -205,8 +208,8 @@ function revertPath({ difference, lines }: RankedDifference, dataDirs: readonly 
     const edits = buildRevertEdits(lines);
     return edits ? { changes: [{ kind: 'edit-file', path, edits }] } : REDACTED;
   }
-  // A log file does not have to be restored. The process recreates it once the entry that replaced it has been moved
-  // away.
+  // If a log file was replaced by something else, such as a directory, just move that away. The process then recreates
+  // the log file.
   if (healthy === 'file' && current !== null && path.endsWith('.log')) return { changes: [{ kind: 'move', path }] };
   const restored = restorePath(difference);
   const isInTheWay = current !== null && !(current.startsWith('symlink') && healthy.startsWith('symlink'));

@@ -24,8 +24,8 @@ import { withPods } from './subject.js';
 const SAMPLE_REQUEST_MS = 3_000;
 
 /**
- * Opens a service whose nodes run in pods. Each sample queries Kubernetes first, so that the nodes' current addresses
- * are known when the service itself is queried.
+ * Connects to a service whose nodes run in pods. Each time Medic polls the service, it first asks Kubernetes for the
+ * nodes' current addresses.
  */
 export async function openInPods<P>(
   settings: SubjectKubernetesConfig,

@@ -22,8 +22,8 @@ const configSchema = z.object({
 });
 
 /**
- * Builds the spec for a lab that resembles this cluster, from its member and store counts, versions and PD settings.
- * Omits durations (the timing profile sets those), settings that stop scheduling, and anything that needs labels.
+ * Builds the spec for a test cluster that resembles this one in its member and store counts, versions and PD settings.
+ * Omits PD settings that are durations (a test cluster has its own timers), stop scheduling or depend on store labels.
  *
  * @throws MedicError `MEDIC_PD_UNREADABLE`.
  */

@@ -262,8 +262,9 @@ function assessWithHeartbeats(facts: TikvFacts, store: Target, port: ReportedFac
 }
 
 /**
- * Postpones ruling out `link-loss` if the store responds now but its client metrics still show failures, because the
- * link may have only just recovered. The wait is short, since clients soon stop using a store that lost its leaders.
+ * Postpones ruling out a network fault (`link-loss`) while the store responds but its client metrics still show failed
+ * requests. The network may have only just recovered. The failures do not last long, because clients soon stop sending
+ * requests to a store that has lost its region leaders.
  */
 function assessRecentlyRecovered({ vitals: { clients } }: TikvState, store: Target): Assessment | null {
   const served = clients?.known ? clients.value[store] : undefined;
@@ -282,8 +283,8 @@ function getRecentHeartbeatAgeMs(state: TikvState, store: Target, withinMs: numb
 }
 
 /**
- * Describes PD's view of a store whose heartbeats are missing. Returns `null` if the store is not Up for a reason other
- * than missing heartbeats.
+ * Describes PD's view of a store whose heartbeats are missing. Returns `null` if the store is not listed by PD, is
+ * being removed (`Offline`) or has been removed (`Tombstone`).
  */
 function describeMissingHeartbeats(pdView: PdStoreView): string | null {
   if (pdView.kind !== 'listed' || pdView.store.state === 'Offline' || pdView.store.state === 'Tombstone') return null;

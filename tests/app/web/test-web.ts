@@ -29,8 +29,8 @@ interface TestWebOptions {
   readonly settings?: WebSettings;
   readonly access?: () => Partial<AccessList>;
   /**
-   * The Temporal client. If omitted, only the archive is readable, and any attempt to send something to Temporal is
-   * recorded.
+   * The Temporal client. If omitted, the web app can read only archived tickets, and a mock records any attempt to send
+   * something to Temporal.
    */
   readonly client?: Client;
   readonly subjects?: readonly string[];

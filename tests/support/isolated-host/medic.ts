@@ -16,7 +16,10 @@ export interface IsolatedMedic extends ServicesMedic {
   killWorker(): Promise<void>;
 }
 
-/** Runs the built CLI inside the host, in `folder`, which holds medic.yaml, Medic's home and the approver's key. */
+/**
+ * Runs the compiled CLI on an isolated test host. The working directory, `folder`, holds medic.yaml, Medic's home
+ * directory and the key that signs approvals.
+ */
 export const runIsolatedCli = (
   host: IsolatedHost,
   folder: string,

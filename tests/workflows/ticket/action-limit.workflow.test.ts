@@ -13,7 +13,7 @@ import {
 
 const temporal = withTemporal();
 
-/** Builds activities whose policy decision expands the plan to one step per action and requires approval. */
+/** Builds mock activities that produce a repair plan with one step for each of `actions`. The plan needs approval. */
 function createPlanActivities(actions) {
   const counts = createActivityCalls();
   const activities = createMockActivities(counts);

@@ -60,7 +60,7 @@ describe('a verification', () => {
   describe('that fails although the cause is gone', () => {
     const stillFailing = { ...goodSample(), healthy: 'no' as const, broken: [violation().fingerprint] };
 
-    /** Makes the mock cluster state show no violations once the first verification sample has been taken. */
+    /** Makes the mock cluster report no failing checks once Medic has started to verify the repair. */
     function showRecovery(activities: AllActivities, onRecovery = () => {}) {
       const { lookAtPicture, sample } = activities;
       let hasSampled = false;

@@ -70,7 +70,7 @@ export function getPodHealth(pod: V1Pod, clock: PodClock): PodHealth {
 
 /**
  * Detects a container that keeps exiting. Its status cycles through waiting, running and terminated. This function
- * reports the same problem in all three states, so that a restart does not invalidate an approval.
+ * reports the same problem in all three states, because a repair has to be approved again if the problem changes.
  */
 function findCrashLoop(pod: V1Pod, status: V1ContainerStatus, { nowMs, stableMs }: PodClock): PodProblem | null {
   const { name, state = {}, lastState, restartCount } = status;

@@ -54,7 +54,7 @@ function* generateLeafMutations(value: unknown, path = ''): Generator<readonly [
       yield [at, Array.isArray(value) ? value.with(Number(key), changed) : { ...value, [key]: changed }];
 }
 
-/** Paths excluded from the hash: times, and comparisons with the facts of an earlier approval request. */
+/** Fields that an approval's hash does not cover: times, scheduled events, and what changed since the last request. */
 const UNHASHED_PATHS = /^\.(now|status\.(openedAt|ahead\..*|pending\.(expiresAt|changes\..*)))$/;
 
 describe('the hash that an approval refers to', () => {
