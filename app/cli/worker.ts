@@ -11,7 +11,7 @@ import type { Screen } from './screen.js';
 export interface WorkerOptions
   extends Omit<FleetUpOptions, 'profile' | 'reasoner' | 'temporalPort' | 'uiPort'>,
     ReasonerFlags {
-  /** The directory or bucket that all workers share. Defaults to the one that the home directory already uses. */
+  /** The directory or bucket that all workers share. Defaults to the location saved in Medic's home directory. */
   readonly store?: string;
 }
 

@@ -21,7 +21,7 @@ import type { TrialSite } from './site.js';
 export interface TrialDeps {
   readonly operator: Operator;
   readonly demand: LoadPattern;
-  /** Folder for the fault injector's records. The operator does not read them. */
+  /** Folder for the records of injected faults. The operator under test (such as Medic) does not read them. */
   readonly folder: string;
   readonly openSite: (fault: Fault) => Promise<TrialSite>;
   /** Receives a description of each step as it starts. */
@@ -36,8 +36,8 @@ const TRUTH_POLL_OPTIONS = { withinMs: 5_000, everyMs: 500 };
 const MAX_FAILED_PERCENT = 1;
 
 /**
- * Runs one trial: creates a service, waits until the operator considers it healthy, injects a fault and evaluates the
- * result. An error that prevents the trial from running makes it invalid rather than failed.
+ * Runs one trial: creates a service, waits until the operator under test (such as Medic) considers it healthy, injects
+ * a fault and evaluates the result. An error that prevents the trial from running makes it invalid rather than failed.
  */
 export async function runTrial(trial: Trial, parts: TrialDeps): Promise<TrialRecord> {
   const at = new Date().toISOString();
@@ -159,7 +159,10 @@ function addHoldActivity({ claim, work }: Outcome, { tickets, acts }: OperatorTo
   return inHold.tickets > 0 || inHold.acts > 0 ? { ...claim, acts, inHold } : claim;
 }
 
-/** Lists the service's current problems, and those that its clients saw after the operator finished. */
+/**
+ * Lists the service's current problems, and those that its clients saw after the operator under test (such as Medic)
+ * finished handling the fault.
+ */
 async function listProblems({ lab }: TrialSite, after: RequestStats, clients: LabClients): Promise<readonly string[]> {
   const lost = await clients.stop();
   const health = await lab.waitHealthy({ deadlineMs: HEALTH_TIMEOUT_MS, leaders: 'anywhere' });

@@ -18,7 +18,10 @@ interface EvidenceCheckStats {
   readonly messages: string[];
 }
 
-/** Evaluates the health checks that only provide evidence, at the monitor's sample interval, until `stop` is called. */
+/**
+ * Runs the health checks that help with diagnosis but never open tickets. Repeats at the monitor's sample interval
+ * until `stop` is called.
+ */
 export function watchEvidenceChecks(running: RunningMedic, profile: ProfileName) {
   const subjectContext = createSecondObserver(running, profile);
   const shown = EVIDENCE_CHECKS.map(

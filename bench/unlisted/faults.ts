@@ -3,7 +3,7 @@ import { parse } from 'yaml';
 import * as z from 'zod';
 import { getDeployment } from '../../lab/machines/cluster.js';
 
-/** A change to a node's host. `present` exits with 0 while the change is in place. */
+/** Shell scripts for a node's host. `inject` makes a change, and `present` exits with 0 while it is in place. */
 const Scripts = z.strictObject({ inject: z.string(), present: z.string() });
 
 const Fault = Scripts.extend({

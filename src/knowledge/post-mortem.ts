@@ -124,8 +124,8 @@ function listCures({ fixedBy, phase, applied }: Ticket): string[] | null {
  * this ticket.
  */
 function listContradictedIncidents({ memory, proposals }: Ticket, cause: Hypothesis | null): string[] {
-  // A plan with its own fault-detection query (`probe`) suggests a new kind of fault that merely shares the symptom.
-  // That does not show that the past incident was misdiagnosed.
+  // If the repair needed a custom query (`probe`) to detect the fault, this is probably a new kind of fault. Past
+  // incidents with the same symptom may still have been diagnosed correctly, so list none.
   if (proposals.findLast(({ end }) => end === 'ran')?.probe) return [];
   if (!memory?.likely || cause?.status !== 'confirmed' || cause.cause.class === memory.likely) return [];
   const misled = memory.hits.find((hit) => hit.cause.startsWith(`${memory.likely}/`) && !hit.contradicted);

@@ -19,7 +19,10 @@ const CONFIG_EVERY_SAMPLES = 12;
 const CONFIG_READS_PER_SECOND = 0.3;
 /** Number of monitoring cycles between reads of a store's metrics. This gives Prometheus's usual 15 s interval. */
 const STORE_METRICS_EVERY_SAMPLES = 3;
-/** Number of monitoring cycles between reads of a PD member's metrics. The reads count towards the PD request limit. */
+/**
+ * Number of monitoring cycles between reads of a PD member's metrics. The reads are infrequent, because Medic limits
+ * how many requests per second it sends to PD.
+ */
 const PD_METRICS_EVERY_SAMPLES = 12;
 
 /**

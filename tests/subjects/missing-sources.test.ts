@@ -22,7 +22,7 @@ function verify<P>(subject: Subject<P>, state: P, cause: string, target: string)
   return subject.causes.find((one) => one.class === cause)!.isGone(state, target);
 }
 
-/** Returns a healthy cluster as Medic sees it without host access or a probe. */
+/** Returns a healthy cluster as Medic sees it when it can neither access the hosts nor send test traffic. */
 function withoutHosts(): TikvState {
   const { pd, stores } = healthy().vitals;
   const state = healthy({

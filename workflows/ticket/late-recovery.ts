@@ -22,7 +22,7 @@ export function canVerifyAgain(run: TicketRun): boolean {
   return proof?.result === 'unhealthy' && proof.causeGone === true && patched('late-recovery-is-verified');
 }
 
-/** Starts the second verification of the last repair. Call it once the failing checks pass. */
+/** Verifies the last repair again. Call it when the service recovers after the first verification timed out. */
 export function verifyAgain(run: TicketRun): void {
   const repair = run.ticket.proposals.findLast(({ end }) => end === 'ran');
   run.updateState({ reverifiedProposal: repair?.number, brief: null });

@@ -37,8 +37,8 @@ export interface ModelCheckScope {
 }
 
 /**
- * Makes one paid call with the same tools, prompt and settings as a ticket, so that any API rejection shows up here.
- * The call counts against the home directory's budget.
+ * Makes one paid model call with the same tools, prompt and settings as a real investigation, to check that the API
+ * accepts them. The call counts against this Medic instance's budget.
  *
  * @param model - `null` selects the primary model of the models file.
  */

@@ -3,14 +3,14 @@ import type { EvidenceId } from '../../../src/domain/ids.js';
 import type { ActionInput, ActionOutcome } from '../../../workflows/activity-contract.js';
 import { type ActivityOutcome, decodePayload, type RecordedRun, readActivityOutcome } from './recorded-run.js';
 
-/** One recorded activity and its position in the ticket. */
+/** A Temporal activity from a ticket's workflow history, with details of when it was scheduled. */
 export interface RecordedActivity {
-  /** ID of the event that scheduled the activity, within this run of the ticket. */
+  /** ID of the history event that scheduled the activity. It is unique only within one workflow run. */
   readonly id: number;
   readonly run: string;
   readonly name: string;
   readonly input: unknown;
-  /** Number of the turn during which the activity was scheduled. */
+  /** Number of the investigation round in which the activity was scheduled. */
   readonly turn: number;
   /**
    * The actions that had run on the service before this activity. Two activities' results are comparable only if the

@@ -120,7 +120,7 @@ function collectItems(
   dated: DatedRows,
   costs: readonly NumberColumn[],
 ): CostItem[] {
-  // Group rows by the bill's own time zone. If every row starts at midnight UTC, group them by UTC day instead.
+  // Assign each row to a day in the bill's own time zone, or to a UTC day if every row starts at midnight UTC.
   const inUtc = dated.times.map(({ local, offsetMs }) => (local - (offsetMs ?? 0)) / DAY_MS);
   const days = inUtc.every(Number.isInteger) ? inUtc : dated.times.map(({ local }) => Math.floor(local / DAY_MS));
   const isMonthly = findMonthlyRows(dated, days, end);

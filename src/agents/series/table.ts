@@ -32,7 +32,10 @@ const TYPE_SAMPLE_SIZE = 200;
 const DATE_HEAD = /date|day|time|month|period|datum|zeit|monat|^(?:tag|ts)$/i;
 const MISSING_VALUE = /^(?:[-–—]|#?n\/?a|nan|null|none|undefined|no data)$/i;
 
-/** Parses a table with any delimiter and any rows above its header. Returns `null` if the text is not such a table. */
+/**
+ * Parses CSV or TSV text. Detects the delimiter and skips rows above the header, such as a title. Returns `null` if the
+ * text is not a table with a date column.
+ */
 export function parseTable(text: string): Table | null {
   const delimiter = detectDelimiter(text.slice(0, HEAD_CHARS));
   if (delimiter === null) return null;

@@ -18,7 +18,7 @@ export interface ReasonerInput {
   readonly environment: string;
   readonly turn: number;
   readonly at: Instant;
-  /** Violations that are active in the fresh cluster state or in the last report. */
+  /** Health check failures found in the cluster state that was just read, or in the latest monitoring report. */
   readonly violations: readonly Violation[];
   /**
    * This ticket's violations that have cleared, each with the time at which it cleared. They can be used as evidence,
@@ -35,14 +35,14 @@ export interface ReasonerInput {
     readonly by: string;
     readonly note: string;
     readonly at: Instant;
-    /** Number of turns before the retry. */
+    /** Number of investigation rounds before the user ran `medic retry`. */
     readonly turns: number;
     readonly earlier: readonly PastProposal[];
   };
   readonly picture: { readonly evidence: EvidenceId; readonly lines: readonly string[] };
   /**
-   * Conditions that explain an apparent fault, such as a planned stop. Medic's code detected them in this cluster
-   * state.
+   * Conditions that Medic found in the current cluster state that explain an apparent fault. For example, a node may be
+   * down because it was stopped on purpose.
    */
   readonly expected: readonly Expectation[];
   /** The other open tickets for the same service. */
@@ -63,8 +63,8 @@ export interface ReasonerInput {
    */
   readonly refusals: readonly string[];
   /**
-   * Number of responses from the model or rules that were recently rejected, including those since corrected. Inputs
-   * from version 0.1 lack this field, and the length of `refusals` is used instead.
+   * Number of recent steps that the model or the built-in rules proposed and Medic rejected. Unlike `refusals`, this
+   * includes steps that were later corrected. Version 0.1 omits this field, so `refusals.length` is the fallback.
    */
   readonly sentBack?: number;
   readonly hints: readonly { readonly by: string; readonly text: string; readonly at: Instant }[];
@@ -108,8 +108,8 @@ export interface PastProposal {
   /** The name of the playbook that the probe and the steps come from, if any. */
   readonly playbook?: string;
   /**
-   * The steps as the model or rules wrote them. Stored only if the proposal has a probe and every step is of the kind
-   * `change`.
+   * The proposal's steps, as the model or the built-in rules wrote them. Stored only if every step has the kind
+   * `change` (a file edit, for example) and the proposal has a `probe` (a query that detects the fault).
    */
   readonly changes?: readonly Extract<StepDraft, { kind: 'change' }>[];
 }

@@ -33,18 +33,18 @@ export interface Dispatch {
   readonly clear: readonly { readonly ticket: TicketId; readonly violations: readonly Violation[] }[];
 }
 
-/** A violation without a target is added to the oldest ticket that was opened no longer ago than this. */
+/** For this long after a ticket opens, new violations that name no target (such as a node) may be added to it. */
 export const SYMPTOM_WINDOW_MS = 60_000;
 
 /**
- * A ticket is considered to have an alert storm once it has this many violations without a target. Faults detected
- * during a storm may be unrelated to the storm.
+ * Number of active violations at which a ticket that is not about a specific node counts as an alert storm. A new
+ * violation on a specific node is not added to such a ticket, because it may be an unrelated fault.
  */
 const STORM_THRESHOLD = 10;
 
 /**
- * Controls whether a violation with a target may join a ticket that has an alert storm. With `apart`, it may not. With
- * `together`, it may, as in version 0.1.
+ * Controls whether a violation on a specific target, such as `tikv-2`, may be added to a ticket that is flooded with
+ * alerts (see `STORM_THRESHOLD`). `apart` forbids this. `together` allows it, as version 0.1 did.
  */
 export type StormRule = 'apart' | 'together';
 
@@ -52,8 +52,9 @@ export interface CorrelationRules {
   /** @default 'apart' */
   readonly storms?: StormRule;
   /**
-   * If true, an open ticket is notified when one of its violations becomes more severe, and a closed ticket does not
-   * suppress new tickets for more severe faults. This is `false` only while an older workflow history is replayed.
+   * If true, an open ticket is notified when one of its violations becomes more severe. A fault whose ticket was closed
+   * without a repair is also reported again if it gets worse. This is `false` only while an older workflow history is
+   * replayed.
    *
    * @default true
    */
@@ -64,7 +65,8 @@ export interface CorrelationRules {
  * Assigns the violations in a report to tickets. A report lists everything that is currently failing, not only the
  * changes.
  * - A cause and its consequences share a ticket, whichever is reported first.
- * - A risk, or a YAML check of the whole cluster, shares a ticket only with the same check on other nodes.
+ * - Risks (weaknesses that do no harm yet) get one ticket per health check, however many nodes are affected. So do
+ *   failures of cluster-wide checks that are defined in YAML files.
  * - Other violations with the same target share a ticket.
  * - Violations without a target join the oldest ticket opened in the last minute. If there is none, they get a new
  *   ticket. The first violation with a target to arrive within a minute then joins that ticket.
@@ -173,8 +175,8 @@ class DispatchBuilder {
   ) {}
 
   /**
-   * Adds the unassigned violations of each group to the group's ticket. If a group has no ticket yet, its first
-   * violation is left to be assigned later, and the rest of the group is then added to the same ticket.
+   * Assigns each group of violations that share a cause to one ticket. If a group has no ticket yet, its first
+   * unassigned violation is returned to the caller, and the rest are added to whichever ticket that violation gets.
    *
    * @returns The violations that still have to be assigned.
    */
@@ -259,8 +261,8 @@ class DispatchBuilder {
 
   /**
    * Lists the tickets to which the violations may be added. A closed (`quiet`) ticket is included only if the new
-   * violations are no more severe than its existing violations. A ticket that is reserved for one check, such as a
-   * ticket about a risk, is never included.
+   * violations are no more severe than its existing violations. A ticket that is reserved for one health check, such as
+   * certificate expiry, is never included.
    */
   private listCandidateTickets(violations: readonly Violation[]): readonly OpenTicket[] {
     const hides = ({ quiet, active }: OpenTicket) =>

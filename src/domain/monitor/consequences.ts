@@ -71,7 +71,7 @@ export function listRootViolations(violations: readonly Violation[]): readonly V
   return roots.length > 0 ? roots : violations;
 }
 
-/** The facts of one sample that are needed to relate its violations to each other. */
+/** Data from one monitoring cycle, used to work out which health check failures caused the others. */
 export interface SampleContext {
   readonly subject: string;
   readonly at: Instant;

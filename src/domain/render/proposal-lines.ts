@@ -2,7 +2,7 @@ import type { PolicyDecision, Proposal, Step } from '../approval/proposal.js';
 import { formatCause } from '../diagnosis/cause.js';
 import { describeProbeGoal } from '../diagnosis/probe.js';
 
-/** Returns `ana`, or `ana, unsigned` if the name is unverified. */
+/** Formats an author's name, and appends `, unsigned` if their identity was not verified. */
 export const formatAuthor = ({ by, signed }: { readonly by?: string; readonly signed?: boolean }): string =>
   signed === false ? `${by}, unsigned` : `${by}`;
 

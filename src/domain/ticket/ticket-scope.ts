@@ -20,8 +20,10 @@ export interface TicketScope {
 
 /**
  * Checks whether a violation is in a ticket's scope. It is in scope if it is on one of the ticket's targets, has no
- * target, or is critical (and so could be the cause of all the others). A risk (a weakness that does no harm yet) or a
- * failed cluster-wide YAML check is in scope only for its own ticket.
+ * target, or is critical (and so could be the cause of all the others).
+ *
+ * Two kinds of violation are in scope only if the ticket already covers their health check: a risk (a weakness that
+ * does no harm yet), and a failure of a cluster-wide check that is defined in a YAML file.
  */
 export function isInTicketScope(
   { targets, checks = [], onlyChecks }: Omit<TicketScope, 'before'>,

@@ -11,7 +11,7 @@ export interface EscalationLevel {
   readonly tell: readonly string[];
 }
 
-/** An event that is scheduled to happen if there is no response. */
+/** A reminder, expiry or escalation notice that is due if no one responds to a waiting ticket in time. */
 export type ScheduledWaitEvent =
   | { readonly what: 'remind' | 'expire'; readonly at: Instant }
   | { readonly what: 'tell'; readonly at: Instant; readonly who: readonly string[] };

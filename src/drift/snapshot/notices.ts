@@ -19,7 +19,7 @@ export function listNotices(records: Records, secrets: readonly string[]): reado
   const notes = [...records.all('note')].flatMap(([path, content]): Notice[] => {
     const lines = mayRead(records, path) ? redactMessage(content, secrets).split('\n') : [];
     const at = lines.findIndex(asksToKeep);
-    // Include the preceding line, which usually gives the reason for the operator's request.
+    // Line `at` asks for something to be left unchanged. Include the line before it, which usually says why.
     const text = lines.slice(Math.max(0, at - 1), at + 1).join(' ');
     return at < 0 ? [] : [{ kind: 'keep-note', source: posix.normalize(path), text }];
   });

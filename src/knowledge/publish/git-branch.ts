@@ -6,7 +6,7 @@ import { MedicError } from '../../domain/errors.js';
 import type { PublishResult } from './publication.js';
 
 export interface BranchCommitOptions {
-  /** Path of the file, relative to the folder. */
+  /** Path of the file to commit, relative to the `folder` argument of `publishOnBranch`. */
   readonly path: string;
   readonly branch: string;
   readonly message: string;

@@ -122,8 +122,8 @@ class PlayReader {
   }
 
   /**
-   * Rejects anything that could take effect on a host other than the target, after the plan has ended, or during a dry
-   * run.
+   * Rejects Ansible keywords that could make a task run on another host (such as `delegate_to`), keep running after the
+   * play ends (`async`), or make changes during a dry run (`check_mode: false`).
    */
   #staysThere(definition: Fields, at: DefinitionLocation, name: string): void {
     if (

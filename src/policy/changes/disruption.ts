@@ -20,7 +20,7 @@ interface HostMembers {
   readonly target: Target;
   /** The members on the host that are not known to be down. */
   readonly neighbours: readonly Target[];
-  /** The members in `neighbours` that are in service. */
+  /** The members in `neighbours` that are presumed to be running and have no known problem. */
   readonly unimpaired: readonly Target[];
 }
 

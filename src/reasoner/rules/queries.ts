@@ -14,7 +14,7 @@ export function listCandidateQueries<P>(candidates: readonly CandidateCause<P>[]
 
 /** Attempts per shell query. A host that fails to run a command may just be busy, so one failure is not final. */
 const MAX_ATTEMPTS = 2;
-/** Investigation rounds reserved for finishing the ticket, which are not spent on waiting. */
+/** With this many investigation rounds left, Medic stops waiting for more evidence and finishes the ticket. */
 const TURNS_IN_RESERVE = 3;
 
 export const hasTurnsToSpare = ({ left }: ReasonerInput): boolean => left.turns > TURNS_IN_RESERVE;
@@ -35,8 +35,8 @@ export function planNextQueries<P>({
 }
 
 /**
- * Number of times that Medic checks for an intermittent symptom during the period in which the symptom is expected to
- * return.
+ * How many times to check for an intermittent symptom while waiting for it to return. For example, if it is expected
+ * back within 60 s, Medic checks every 15 s.
  */
 const CHECKS_PER_RECURRENCE = 4;
 
@@ -58,10 +58,7 @@ function requeryIfUnknown(reasonerInput: ReasonerInput, calls: readonly Call[]):
   return buildQueryStep(calls, 'no failing checks in the cluster state, but some checks could not be evaluated');
 }
 
-/**
- * Reruns one candidate's queries. Returns `null` if the remaining investigation rounds are reserved for finishing the
- * ticket.
- */
+/** Reruns the queries that test one possible cause. Returns `null` if too few investigation rounds are left. */
 export function requeryCandidate<P>(
   reasonerInput: ReasonerInput,
   candidate: CandidateCause<P>,

@@ -11,7 +11,7 @@ export interface PagesOptions {
   readonly reader: PdReader;
   /** Version of the PD leader, or `null` if it reported none. */
   readonly version: string | null;
-  /** Time limit for fetching all pages. The safety check for a repair has to wait for them. */
+  /** Time limit for fetching all pages. A repair cannot start until Medic has listed the regions to check quorum. */
   readonly withinMs: number;
   readonly signal?: AbortSignal;
 }

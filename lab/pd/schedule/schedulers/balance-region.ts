@@ -22,8 +22,8 @@ const INFLUENCE_AMPLIFICATION = 100;
 const TOLERANCE_RATIO = 0.005;
 
 /**
- * Moves one peer from the fullest store to the emptiest store that does not reduce the region's isolation (PD:
- * `balance_region.go`). Followers are moved before leaders.
+ * Moves one peer from the fullest store to the emptiest suitable store (PD: `balance_region.go`). The region's replicas
+ * must stay at least as well spread across zones, racks and hosts. Followers are moved before leaders.
  */
 export function balanceRegions(round: SchedulingRound): OperatorDraft[] {
   const { survey, limits } = round;

@@ -84,8 +84,8 @@ describeContainers('Podman containers', () => {
     );
   }, 60_000);
 
-  // In Podman 5, `podman kill` marks the container as stopped by the user, which disables its restart policy. `docker
-  // kill` does the same. Podman 4.3 does not persist that mark.
+  // Medic must not send SIGCONT with `docker kill` or `podman kill`. In Docker and Podman 5, these commands mark the
+  // container as stopped by the user, which disables its restart policy. Podman 4.3 does not persist that mark.
   it('are still restarted by the engine after a resume from SIGSTOP', async () => {
     const name = 'tikv-20162';
     own.run(name, ['/bin/bash:/tikv-server:ro'], ['/tikv-server', '-c', serve], ['--restart=always']);
