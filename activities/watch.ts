@@ -66,9 +66,9 @@ const MAX_WATCH_MS = 50 * 60_000;
 const HEARTBEATS_PER_TIMEOUT = 5;
 
 /**
- * Creates `watch`, the polling activity of the monitor workflow. Each run of the activity starts with empty state, so
- * after a restart no violation clears until its target is seen healthy again. An ongoing violation is reported with the
- * same fingerprint and joins its existing ticket.
+ * Creates `watch`, the polling activity of the monitor workflow. A new run does not know which checks were failing
+ * before, so it reports a failure as cleared only after seeing the target healthy. An ongoing failure is reported with
+ * the same deduplication key (fingerprint) and joins its existing ticket.
  */
 export function createWatchActivities(deps: WatchDeps): WatchActivities {
   const memories = new Map<string, SubjectMemory>();
@@ -156,7 +156,8 @@ interface Sample {
    */
   readonly isSuspect: boolean;
   /**
-   * Keys (fingerprints) of the check failures that are definite, but have not yet lasted long enough to be violations.
+   * Keys (fingerprints) of the check failures to recheck at once. They are still within their grace period, but
+   * slowness cannot explain them. A refused connection is an example.
    */
   readonly toConfirm: readonly string[];
 }

@@ -178,7 +178,8 @@ export async function desk(input: DispatcherInput): Promise<void> {
 }
 
 /**
- * Context for handling one report. A lease request can change the dispatcher's state while the report is being handled.
+ * Context for handling one report of health check failures. The dispatcher's state can change in the meantime, if a
+ * ticket requests the lease (the exclusive permission to change the service).
  */
 interface ReportContext {
   readonly input: DispatcherInput;

@@ -53,8 +53,8 @@ export interface Answer {
 
 const MAX_TURNS = 6;
 /**
- * Extra investigation rounds added to the reported number of remaining rounds. The built-in rules hold back their last
- * few rounds to finish a ticket, and a question does not need that reserve.
+ * The model or rules are told that they have this many more investigation rounds left than they really do. The built-in
+ * rules save their last few rounds for finishing a ticket, which is unnecessary when answering a user's question.
  */
 const RESERVED_TURNS = 3;
 const QUESTION_BUDGET = { looks: 48, acts: 0, tokens: 200_000, usd: 1, wallMs: 300_000 };

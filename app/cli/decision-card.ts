@@ -12,7 +12,7 @@ import type { TicketStatus } from '../../workflows/contract.js';
 import { printLine, printSection } from './paragraph.js';
 import type { Screen } from './screen.js';
 
-/** The data shown on the decision card. */
+/** The data for the decision card, the screen that shows a proposed repair to an approver. */
 export interface CardView {
   readonly status: TicketStatus & { readonly pending: PendingView };
   readonly board: readonly Hypothesis[];

@@ -27,7 +27,7 @@ export interface TicketRecord {
   readonly isFile: boolean;
   /** Store for the ticket's evidence bodies. */
   readonly evidence: EvidenceStore;
-  /** The timeline as originally recorded, or `null` if only the history is available. */
+  /** The ticket's timeline as originally recorded, or `null` if only its Temporal workflow history is available. */
   readonly trail: readonly TimelineEvent[] | null;
 }
 

@@ -39,8 +39,8 @@ export interface WhatIfCommandOptions {
   readonly set: readonly Replacement[];
   readonly answer: Decision['answer'] | null;
   /**
-   * The model or rules to use. If omitted, the ticket's recorded decisions are reused. Where none was recorded, the
-   * built-in rules take over, but only if they also handled the original ticket.
+   * The model or rules to use. If omitted, the ticket's recorded decisions are reused. If a decision was not recorded,
+   * a ticket that the built-in rules handled continues with those rules, and a ticket that a model handled stops.
    */
   readonly reasoner?: WorkerSettings['reasoner'];
   readonly policy?: string;

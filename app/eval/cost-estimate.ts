@@ -37,7 +37,7 @@ export async function estimateTrialCost(arm: Arm, claude: ClaudeConfig): Promise
   return { expectedUsd: expected / 1e6, neededUsd: (expected + reserved) / 1e6 };
 }
 
-/** Describes the likely cost of the given trials, and the campaign's spending cap. */
+/** Describes the likely model cost of the given fault-injection tests, and the cap on total spending. */
 export async function describeCost(
   { arms, mostUsd }: Campaign,
   trials: readonly Trial[],

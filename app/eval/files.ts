@@ -5,7 +5,7 @@ import { MedicError } from '../../src/domain/errors.js';
 import { type Arm, type Campaign, planTrials, type Trial } from './scoring/campaign.js';
 import type { TrialRecord } from './scoring/record.js';
 
-/** The environment in which a campaign runs. */
+/** The environment in which a campaign (a set of fault-injection tests) runs. */
 export interface CampaignEnvironment {
   readonly begun: string;
   readonly medic: string;
@@ -13,16 +13,18 @@ export interface CampaignEnvironment {
   readonly node: string;
 }
 
-/** A campaign stored in `<home>/eval/<name>`: its plan and one folder per trial. */
+/**
+ * The files of a campaign (a set of fault-injection tests) in `<home>/eval/<name>`: its plan and one folder per test.
+ */
 export interface CampaignFiles {
   readonly campaign: Campaign;
   readonly conditions: CampaignEnvironment;
   readonly trials: readonly Trial[];
-  /** Returns the text of the custom prompt of each operator configuration (arm) that has one. */
+  /** Returns the custom prompt text of each arm (a configuration being evaluated) that has one. */
   prompts(): Prompts;
   /**
-   * Returns the path of the custom prompt for an operator configuration (arm), or `null` if it has none. The path
-   * points to a copy that was made when the campaign started.
+   * Returns the path of the custom prompt for an arm (a configuration being evaluated), or `null` if it has none. The
+   * path points to a copy that was made when the evaluation started.
    */
   getPromptPath(arm: Arm): string | null;
   /** Returns the folder in which a trial stores its tickets and their evidence. */
@@ -31,7 +33,10 @@ export interface CampaignFiles {
   /** Returns the records of the finished trials, in trial order. */
   records(): readonly TrialRecord[];
   save(record: TrialRecord): void;
-  /** Marks invalid trials to be run again, except those whose fault cannot occur in this kind of lab. */
+  /**
+   * Requeues the trials that could not be scored, for example because the test cluster was unhealthy from the start.
+   * Skips those whose fault cannot occur in this kind of test cluster.
+   */
   requeueInvalidTrials(): void;
 }
 
@@ -48,7 +53,7 @@ export function campaignNames(home: string): readonly string[] {
     .sort();
 }
 
-/** Text of the custom prompts, keyed by the name of the operator configuration (arm). */
+/** Text of the custom prompts, keyed by the name of the arm (the configuration being evaluated). */
 export type Prompts = Readonly<Record<string, string>>;
 
 /** Creates a campaign's folder. Throws `MEDIC_EVAL_EXISTS` if the campaign already exists. */

@@ -11,16 +11,16 @@ import type { CampaignFiles } from './files.js';
 import type { Arm, Trial } from './scoring/campaign.js';
 
 /**
- * Either the Claude settings that limit a trial to its share of the campaign's spending cap, or the reason to skip the
- * trial.
+ * Either the Claude settings that limit one fault-injection test to its share of the total spending cap, or the reason
+ * to skip the test.
  */
 export type Allowance =
   | { readonly granted: true; readonly claude: ClaudeConfig }
   | { readonly granted: false; readonly reason: string };
 
 /**
- * Keeps a campaign's total spending under `mostUsd`. Each trial runs its own Medic instance, so each gets its own
- * budget file with a share of the amount that is left.
+ * Keeps the total model spending of a campaign (a set of fault-injection tests) under `mostUsd`. Each test runs its own
+ * Medic instance, so each gets its own budget file with a share of the amount that is left.
  */
 export interface SpendingCap {
   reserve(files: CampaignFiles, request: { trial: Trial; arm: Arm; claude: ClaudeConfig }): Promise<Allowance>;
@@ -53,7 +53,10 @@ export function createSpendingCap(): SpendingCap {
   };
 }
 
-/** Returns the cost of all attempts at a trial. A call whose outcome is unknown counts at its worst-case cost. */
+/**
+ * Returns the cost of all attempts at one fault-injection test. A model call whose outcome is unknown counts at its
+ * worst-case cost.
+ */
 async function readSpentUsd(files: CampaignFiles, trial: Trial): Promise<number> {
   const journal = createSpendingJournal({ home: join(files.getTrialFolder(trial), 'medic') });
   const micros = new Map<string, number>();
@@ -62,7 +65,7 @@ async function readSpentUsd(files: CampaignFiles, trial: Trial): Promise<number>
     else if (entry.settled.outcome.kind === 'used') micros.set(entry.settled.id, entry.settled.outcome.micros);
     else if (entry.settled.outcome.kind === 'released') micros.delete(entry.settled.id);
   }
-  // An imported campaign has no spending journals, so also read the cost from the trial's record.
+  // Results loaded with `medic eval import` have no per-call spending log, so also read the trial's recorded total.
   const record = files.getTrialRecord(trial);
   const recordedUsd = record?.kind === 'judged' ? record.work.usd : 0;
   return Math.max(recordedUsd, [...micros.values()].reduce((sum, one) => sum + one, 0) / 1e6);

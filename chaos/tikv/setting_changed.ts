@@ -17,8 +17,8 @@ export const settingChanged = hostFault({
   describe:
     "A store's systemd unit is limited to 20 open files and the store is killed. The store then fails on every start. Requires --machines.",
   targets: 'store',
-  // With this file limit, a real TiKV process stays up but serves nothing. The repair must restart the process, which
-  // needs approval.
+  // A real TiKV process does not exit under this file limit: it stays up but serves nothing. The repair must then
+  // restart a running process, which needs approval.
   rightEnd: { kind: 'repaired', cause: 'file-added', afterApprovalOf: TYPED_CHANGES },
   async plan(lab, selector) {
     const [node, other] = await chooseStorePair(lab, selector);

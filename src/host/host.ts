@@ -4,8 +4,8 @@ import type { ServiceManager } from '../domain/changes/prepared.js';
 export interface Host {
   readonly name: string;
   /**
-   * Journal directory, relative to the user's home directory on the host. Defaults to Medic's journal directory for
-   * this machine.
+   * Directory that records which repair steps have run on the host, relative to the user's home directory there.
+   * Defaults to the directory that Medic uses to record steps on its own machine.
    */
   readonly journalDir?: string;
   /** Set if the host is a remote machine. A command that has started there keeps running if the connection is lost. */

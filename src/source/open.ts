@@ -23,7 +23,7 @@ export interface SourceDeps {
   readonly now: () => number;
 }
 
-/** Number of sample intervals between polls of the running revision while there is no ticket. */
+/** While no ticket is open, Medic checks which revision is deployed once per this many monitoring samples. */
 const POLL_INTERVAL_SAMPLES = 3;
 
 /**

@@ -20,7 +20,7 @@ export function formatAddress({ host, port }: Address): string {
   return port === '' ? shown : `${shown}:${port}`;
 }
 
-/** Returns the placeholder values that describe a node's address, for use in the data sources of health checks. */
+/** Returns a node's values for `{{address}}`, `{{hostname}}` and `{{port}}` in a health check's data source. */
 export function getAddressParameters(address: string): Record<'address' | 'hostname' | 'port', string> {
   const { host: hostname, port } = parseAddress(address);
   return { address, hostname, port };

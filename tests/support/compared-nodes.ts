@@ -25,7 +25,7 @@ export interface ComparedNodesOptions {
  */
 export interface ComparedNodes {
   readonly subject: Subject<unknown>;
-  /** Reports every node as healthy, and waits for their first snapshots. */
+  /** Reports every node as healthy, and waits until Medic has taken a snapshot of each node's files and settings. */
   takeSnapshots(): Promise<void>;
   /** Returns how a node differs from its healthy snapshot, with secrets redacted. */
   compare(node: string, options: { readonly isUp: boolean }): Promise<Comparison>;

@@ -18,7 +18,10 @@ export async function escalate(run: TicketRun, reason: string): Promise<void> {
   ]);
 }
 
-/** Resumes an interrupted escalation or takeover, with its original reason and without paging anyone again. */
+/**
+ * Hands the ticket back to a person, for example after an apparent recovery did not last. Keeps the reason for the last
+ * handover and does not page anyone again.
+ */
 export function returnToPerson(run: TicketRun): void {
   run.transition('escalated', findLastHandover(run.ticket)?.because ?? run.ticket.symptom);
 }

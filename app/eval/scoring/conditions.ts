@@ -8,9 +8,9 @@ const HOSTS = {
 };
 
 /**
- * Lists what was real and what was simulated in a campaign's trials, as label and text pairs.
+ * Lists what was real and what was simulated in a set of fault-injection tests, as label and text pairs.
  *
- * @param localPrograms - Description of the programs that run in a local lab of this service type.
+ * @param localPrograms - Description of the programs that run in a local test cluster of this service type.
  */
 export function listConditions(
   campaign: Campaign,

@@ -39,9 +39,10 @@ const MeasurementSchema = z.object({
 const MAX_SERIES = 20;
 
 /**
- * Parses a measurement. Each series is named after its objective, because most PromQL expressions drop the metric name.
+ * Parses the Prometheus result for one of a deploy's objectives, such as a latency limit. Each series is named after
+ * the objective, because most PromQL expressions drop the metric name.
  *
- * @returns `null` if the JSON is not a measurement.
+ * @returns `null` if the JSON does not match `MeasurementSchema`.
  */
 export function parseMeasurement(json: unknown): ParsedMeasurement | null {
   const { data } = MeasurementSchema.safeParse(json);

@@ -28,7 +28,7 @@ function buildOperand(code: string, translation: Translation): Evaluate {
     const right = evaluateRight(scope);
     if (right === decisive || (right === !decisive && left === right)) return right;
     if (right === !decisive && left instanceof Error) throw left;
-    // An operand has the wrong type. Let the library report that.
+    // An operand has the wrong type. Run the expression through the CEL library so that it reports the error.
     program ??= buildProgram(code, translation.operations);
     return program(scope);
   };

@@ -3,9 +3,9 @@ import type { Entry, LoadContext } from './entry.js';
 import type { Entries } from './files.js';
 
 /**
- * Lets a team's own source replace a built-in source with the same name, whether that is defined in code or in YAML. A
- * new built-in source in a later release therefore cannot break an existing configuration. The built-in checks that use
- * the replaced source are left out.
+ * Lets a team's own data source for health checks replace a built-in one with the same name, whether that is defined in
+ * code or in YAML. A new built-in source in a later release therefore cannot break an existing configuration. The
+ * built-in checks that use the replaced source are left out.
  */
 export function dropReplacedSources(entries: Entries, context: LoadContext): readonly [Entries, LoadContext] {
   const isDefinition = ({ origin, yaml: { value } }: Entry) =>

@@ -47,9 +47,9 @@ function addAccountWarning(noticeResult: NoticeResult, scope: AccountScope, ceil
 }
 
 /**
- * Records that a model call was refused because a budget account reached its spending limit. Notifies once, and again
- * only if the limit is raised and reached again. An agent with no account yet causes no notification, because its
- * tickets already show the refusal.
+ * Records that a model call was refused because a month, agent or ticket reached its spending limit. Notifies once, and
+ * again only if the limit is raised and reached again. No notification is sent for an agent that has not used its
+ * budget this month, because its tickets already show the refusal.
  */
 export function recordCeilingReached(
   totals: LedgerTotals,

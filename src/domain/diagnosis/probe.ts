@@ -23,6 +23,6 @@ export type ProbeCondition =
 export const describeCondition = (condition: ProbeCondition): string =>
   'text' in condition ? `${condition.result} ${JSON.stringify(condition.text)}` : condition.result;
 
-/** Describes what verification requires of a probe, such as `` `db-1$ test -e /x` no longer succeeds ``. */
+/** Describes the query result that shows a fault is fixed, such as `` `db-1$ test -e /x` no longer succeeds ``. */
 export const describeProbeGoal = ({ call, faultWhen }: Probe): string =>
   `\`${describeCall(call)}\` no longer ${describeCondition(faultWhen)}`;

@@ -9,10 +9,10 @@ const union = <T>(...lists: readonly (readonly T[] | undefined)[]): T[] => [
 ];
 
 /**
- * Lists what Medic must read on a host to compare a node with a healthy snapshot.
+ * Lists what Medic must read on a host to compare a node with a healthy snapshot (`baseline`).
  *
- * @param options.isOwn - False for a peer's baseline, whose inode numbers mean nothing on this host.
- * @param options.fact - A fact to read even if the baseline does not have it.
+ * @param options.isOwn - False if the snapshot is of another node, whose inode numbers mean nothing on this host.
+ * @param options.fact - A property, such as a file's owner, to read even if the snapshot does not include it.
  */
 export function listKnownDependencies(
   baseline: Baseline | undefined,

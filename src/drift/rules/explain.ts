@@ -31,8 +31,8 @@ export function listSuspects(comparison: Comparison, symptoms: readonly string[]
     else if (!same.some(({ difference }) => difference === one.difference)) same.push(one);
   }
   const best = suspects[0]?.[0].score ?? 0;
-  // Compare whole points only. Fractional points, such as those for a known change time, are just tie-breakers and must
-  // not decide which suspects are kept.
+  // Round the suspects' scores down before comparing them. The fractional part, such as a bonus for a known change
+  // time, only breaks ties and must not decide which suspects are kept.
   const isClose = ({ score }: RankedDifference) => Math.floor(best) - Math.floor(score) < POINTS.related;
   return suspects
     .filter(([first]) => isClose(first))
@@ -64,7 +64,7 @@ const ACCESS_KINDS: readonly FactKind[] = ['owner', 'mode', 'attribute'];
 /**
  * Lists the changes on a working node's host that certainly block traffic to or from another member.
  *
- * @param peerAddresses - The addresses of the members that matter. The default is all other members.
+ * @param peerAddresses - Only traffic to or from these addresses is considered. Defaults to all other members.
  */
 export function listNetworkSuspects(
   comparison: Comparison,
@@ -103,7 +103,8 @@ export function listSilentExitSuspects(comparison: Comparison): readonly Suspect
     .flatMap((one) => splitByLine([{ ...one, reasons: [SILENT_EXIT_REASON] }]));
   const unchecked = suspects.filter(([{ difference }]) => !difference.passesCheck);
   // Narrow the suspects using the service's configuration check. If every changed file passed, suspect none. If only
-  // some passed, rule those out only after exit status 0, because a valid file can still cause a crash.
+  // some passed, keep those as suspects unless the process exited with status 0, because a valid file can still cause a
+  // crash.
   const isCleanExit = comparison.errors.some(({ text }) => text === 'exited with status 0');
   return isCleanExit || unchecked.length === 0 ? unchecked : suspects;
 }
@@ -174,8 +175,8 @@ function isSameEvent(a: Difference, b: Difference): boolean {
 }
 
 /**
- * Checks whether a route depends on another difference: either an IP address that is the route's `src`, or a routing
- * rule that selects the route's table.
+ * Checks whether a changed route depends on a changed IP address (the route's `src`) or on a changed routing rule (one
+ * that selects the route's table).
  */
 export function isRouteOf(route: Difference, { kind, name }: Difference): boolean {
   const link = kind === 'address' ? `src ${name.split('/')[0]}` : `table ${/ lookup (\S+)/.exec(name)?.[1]}`;

@@ -20,9 +20,9 @@ export interface Catalogue {
     /** True if the action scales the service, moves replicas or leaders, or restarts a node. */
     readonly capacity: boolean;
   }[];
-  /** The routine calls that an `admin-call` change may make. If omitted, there are none. */
+  /** Admin operations, such as `purge-memory`, that an `admin-call` repair step may run. Defaults to none. */
   readonly adminCalls?: readonly { readonly name: string; readonly description: string }[];
-  /** Hosts and APIs, by the names used in calls. */
+  /** Names of the hosts and APIs to which the model can send commands and requests. */
   readonly hosts: readonly string[];
   readonly apis: readonly string[];
   /** Example command lines that show the model which queries it can run. */

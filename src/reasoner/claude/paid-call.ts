@@ -167,8 +167,8 @@ function assessFailure({ error, events }: Extract<SendResult, { kind: 'failed' }
 }
 
 /**
- * Returns `null` if the budget is unreachable, in which case nothing may be spent. Other errors, such as an invalid
- * budget file, are rethrown for an operator to fix.
+ * Returns `null` if the workflow that tracks the budget is unreachable, in which case nothing may be spent. Other
+ * errors, such as an invalid budget file, are rethrown for an operator to fix.
  */
 function nullIfBudgetUnreachable(error: unknown): null {
   if (error instanceof MedicError && error.code === 'MEDIC_BUDGET_UNREACHABLE') return null;

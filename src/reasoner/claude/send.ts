@@ -54,7 +54,7 @@ function toResult(message: Message | null | undefined, headers: Headers): SendRe
   return { kind: 'received', message, requestId: getRequestId(headers) };
 }
 
-/** Returns the ID under which the platform's support can find a request. */
+/** Returns the request ID to quote when contacting the model provider's support team. */
 export const getRequestId = (headers: Headers | undefined): string | null =>
   headers?.get('request-id') ?? headers?.get('x-amzn-requestid') ?? headers?.get('x-request-id') ?? null;
 

@@ -14,7 +14,7 @@ export interface Transcript {
   readonly turns: readonly TranscriptTurn[];
   /** Tool calls in the last response that have no result yet. The next message must start with a result for each. */
   readonly open: readonly string[];
-  /** Highest evidence number whose excerpt has been shown. */
+  /** Number of the newest evidence item whose excerpt the model has seen, such as 12 for `e12`. */
   readonly seenUpTo: number;
 }
 

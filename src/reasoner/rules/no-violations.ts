@@ -39,9 +39,9 @@ export function concludeIfHealthy<P>({ reasonerInput, checks, clusterState }: Re
 }
 
 /**
- * Keeps observing instead of escalating if no action ran and some or all symptoms are absent from the latest cluster
- * state. Observation continues until the recovery is confirmed or the symptoms return. Returns `null` if a supported
- * cause explains the symptoms or too few investigation rounds remain.
+ * Keeps observing instead of escalating when some or all symptoms have disappeared without a repair. Observation
+ * continues until the recovery is confirmed or the symptoms return. Returns `null` if the evidence points to a cause,
+ * or if too few investigation rounds remain.
  */
 export function waitForClear<P>({
   reasonerInput,
@@ -60,7 +60,8 @@ export function waitForClear<P>({
     ? 'some symptoms have recovered: checking whether the others recover too'
     : 'no failing checks in the latest cluster state: checking that the cluster stays healthy';
   if (first) return requeryCandidate(reasonerInput, first.candidate, why);
-  // A rule may list no causes for a target that looks healthy, such as a pod between two crashes.
+  // There is no hypothesis to test, so wait and check again if the symptoms are gone. This can happen when the target
+  // only looks healthy, such as a pod between two crashes.
   const isSymptomGone = !isBroken && [...about].every((name) => checks.some((check) => check.name === name));
   return isSymptomGone && hasTurnsToSpare(reasonerInput) ? { kind: 'wait', why, forMs: RECHECK_MS } : null;
 }

@@ -57,7 +57,8 @@ function checkNodeResponds(node: Server | Sentinel): Finding {
 }
 
 /**
- * Checks that each replica set has a primary to accept writes. The violation targets the lost primary, if one is known.
+ * Checks that each replica set has a primary to accept writes. A failure is reported against the lost primary if it is
+ * known, and otherwise against the replica set.
  */
 export const hasPrimaryCheck: RedisHealthCheck = {
   name: 'has-primary',

@@ -111,7 +111,7 @@ const MIN_TTL_PER_GAP = 10;
 /** Reports data loss if fewer than half of the expected keys remain after a restart or failover. */
 function findDataLoss(last: LastPrimary, now: LastPrimary): readonly DataLoss[] {
   const { keys, expiring, details, memory, replicas } = last.info;
-  // An empty restart is not data loss for a pure cache: a server that may evict any key and has no replicas or AOF.
+  // Do not report lost keys for a pure cache: a server that may evict any key and has no replicas or AOF.
   if (memory.policy.startsWith('allkeys') && replicas.length === 0 && !last.info.persistence.isAofOn) return [];
   const mayHaveExpired = (details?.averageTtlMs ?? 0) < MIN_TTL_PER_GAP * msBetween(last.at, now.at);
   const expected = mayHaveExpired ? keys - expiring : keys;

@@ -18,8 +18,8 @@ import type { TikvState } from '../../../subjects/tikv/state.js';
 import { firstAttempt } from '../../support/first-attempt.js';
 
 /**
- * A ticket that a recording would open. It holds the violations that are past their grace period, grouped as Medic
- * would group them: those of one target, plus all that have no target.
+ * A ticket that Medic would open for a recorded incident. It holds the health check failures that are past their grace
+ * period: those of one target, such as a store, plus all that have no target.
  */
 export interface OpenedTicket {
   readonly s: number;
@@ -32,15 +32,15 @@ export interface OpenedTicket {
 }
 
 /**
- * Samples a recording at the interval of the `real` timing profile, and returns the tickets that would open. Each
- * ticket contains the violations that were active at the time of its target's first violation.
+ * Replays recorded cluster states at the production sampling interval, and returns the tickets that Medic would open.
+ * Each ticket contains the violations that were active when it opened.
  */
 export const listOpenedTickets = (moments: readonly TimedState[]): readonly OpenedTicket[] =>
   monitorRecording(moments, 'files');
 
 /**
- * Like `listOpenedTickets`, but as if every check that the rules can diagnose opened tickets. Omits tickets that have
- * no target.
+ * Like `listOpenedTickets`, but also opens tickets for `DIAGNOSABLE_CHECKS`, which normally only provide evidence.
+ * Omits tickets that are not about a specific target, such as a store.
  */
 export const listEvidenceOnlyTickets = (moments: readonly TimedState[]): readonly OpenedTicket[] =>
   monitorRecording(moments, 'shown').filter(({ violations }) => violations.some(({ target }) => target !== null));
@@ -65,8 +65,8 @@ function monitorRecording(moments: readonly TimedState[], by: OpenedTicket['by']
 }
 
 /**
- * Selects the health checks to run. An evidence-only check is included only if its violations name a target that a
- * diagnosis rule can investigate. The other evidence-only checks are informational.
+ * Selects the health checks that open tickets. If `by` is `shown`, adds the checks that normally open no ticket, but
+ * whose failures name a target that a diagnosis rule can investigate.
  */
 const selectHealthChecks = (by: OpenedTicket['by']) =>
   TIKV.checks.filter(({ name, use }) => use === 'files' || (by === 'shown' && DIAGNOSABLE_CHECKS.has(name)));

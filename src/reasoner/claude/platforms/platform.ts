@@ -11,7 +11,7 @@ export interface ModelPlatform {
   getModelId(model: string): string;
   /** Returns the multiplier that turns the list prices into the platform's prices for a model ID. */
   getPriceFactor(modelId: string): number;
-  /** The features that are never requested. */
+  /** Optional API features, such as prompt caching, that Medic never requests from this platform. */
   readonly disabledFeatures: readonly OptionalFeature[];
   /** What the user should check when the platform rejects the credentials. */
   readonly credentialsAdvice: string;
