@@ -2,8 +2,8 @@ import { setMaxListeners } from 'node:events';
 import { Context } from '@temporalio/activity';
 
 /**
- * Returns the signal that fires when this activity is aborted, its workflow is gone or the worker shuts down. Lifts the
- * listener limit, because one observation attaches about a dozen requests at once and Node would warn of a leak.
+ * Returns the signal that fires when this activity is aborted, its workflow is gone or the worker shuts down. Removes
+ * the listener limit, because about a dozen concurrent requests may listen to the signal and Node would warn of a leak.
  */
 export function getCancellationSignal(): AbortSignal {
   const { cancellationSignal } = Context.current();

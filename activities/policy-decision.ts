@@ -40,15 +40,17 @@ export const MAX_STATE_AGE_SAMPLES = 3;
 /** Policy decisions that lead to a new or repeated approval request. */
 const APPROVAL_REQUEST_KINDS: readonly PolicyDecisionKind[] = ['needs-approval', 'unproven'];
 
-/** Time allowed for a missing reading to arrive. A busy service is rarely slow for more than a second or two. */
+/**
+ * How long to keep polling for data that the quorum check needs. A busy service is rarely slow for more than a second
+ * or two.
+ */
 const MISSING_READING_WAIT_MS = 3_000;
 const POLL_INTERVAL_MS = 500;
 
 /**
- * Makes a policy decision on a fresh cluster state. If the service responds slowly, a reading can be missing from that
- * state, and this changes the facts on which an approval is based. When readings are missing and the decision needs an
- * approver, the service is therefore polled again. Polling is repeated at least once, and continues for up to a few
- * seconds. Steps that need no approval are not delayed.
+ * Makes a policy decision on a fresh cluster state. If the service responds slowly, data for the quorum check can be
+ * missing. That would look like a change in the cluster, which can invalidate an approval. So if data is missing and
+ * the step needs approval, the service is polled again, at least once and for up to a few seconds.
  */
 export async function decideOnFreshState<R extends { readonly ruling: PolicyDecision }>(
   context: SubjectContext,
@@ -74,8 +76,8 @@ export async function decideOnFreshState<R extends { readonly ruling: PolicyDeci
 }
 
 /**
- * Checks whether another observation could supply a missing reading. Data that the service never provides does not
- * count.
+ * Returns true if data for the quorum check is missing and polling again might supply it. Data that the service never
+ * provides does not count.
  */
 const hasRetryableGap = ({ gap, unlisted }: QuorumState): boolean =>
   gap !== null || (unlisted !== undefined && !isNotAvailable(unlisted.why));

@@ -3,8 +3,8 @@ import type { StepRef } from '../workflows/activity-contract.js';
 
 /**
  * Returns the workflow run ID as seen by the activity. Use only this ID to key data that outlives a Temporal workflow
- * reset. The ID that workflow code sees is unsuitable, because a reset replays the retained history under the new run
- * ID.
+ * reset. After a reset, workflow code sees the new run ID even while replaying old events, so it would compute
+ * different keys for data that is already stored.
  */
 export const getCurrentRunId = (): string => activityInfo().workflowExecution?.runId ?? 'no-workflow';
 

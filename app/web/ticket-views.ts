@@ -24,7 +24,10 @@ import { buildPlot } from './plot.js';
 
 /* One ticket, as both the API and the pages show it. */
 
-/** Reads a ticket. All fields come from one snapshot, so the approval request always matches its `basisHash`. */
+/**
+ * Reads a ticket. All fields come from one snapshot, so the approval request on screen always matches the hash that the
+ * approver signs (`basisHash`).
+ */
 export async function readTicket(deps: WebDeps, id: TicketId): Promise<TicketDetail> {
   const ticket = await deps.repository.ticket(id);
   const now = deps.now();
@@ -33,7 +36,7 @@ export async function readTicket(deps: WebDeps, id: TicketId): Promise<TicketDet
     ticket,
     response.filter(([name]) => name === '  Verify'),
   );
-  // Drop the overview sections that would repeat the plan in the approval request or the usage in `cost`.
+  // Avoid duplicate sections: `cost` already shows the usage, and the approval request (`card`) shows the plan.
   const isRepeated = ([name]: RenderedSection) => name === 'Used' || (card !== null && /^(Plan #| )/.test(name));
   const { usd, tokens, turns, looks, acts } = ticket.spent;
   const detail = {

@@ -194,8 +194,8 @@ export function createSelfMonitor(options: SelfMonitorOptions): SelfMonitor {
 }
 
 /**
- * Checks whether the monthly total and every agent's budget allow spending without a warning. Per-ticket budgets are
- * ignored, because an exhausted one never recovers and would keep the result false.
+ * Checks whether spending is below the warning threshold of the monthly budget and of every agent's budget. Per-ticket
+ * budgets are ignored, because an exhausted one never recovers and would keep the result false.
  */
 const isBudgetOpen = ({ total, agents }: BudgetView): boolean =>
   [total, ...agents].every(({ state }) => state === 'open');

@@ -36,8 +36,8 @@ export interface ApprovalFactsResult {
 }
 
 /**
- * Evaluates the same proposal once a second until `stop` is called. Load on a healthy test cluster must not change the
- * facts on which the proposal's approval is based.
+ * Evaluates one repair plan against the policy once a second until `stop` is called, and counts the cluster state
+ * changes that would invalidate its approval. Load on a healthy test cluster must cause none.
  */
 export async function watchApprovalFacts(
   running: RunningMedic,

@@ -29,8 +29,8 @@ export interface PdConfigObservation {
 /** A fault that only changes PD's configuration and touches no process. */
 export interface PdConfigFaultSpec extends Pick<Fault, 'name' | 'describe' | 'targets' | 'rightEnd' | 'wants'> {
   /**
-   * If set, the fault counts as present until the configuration is restored and the extra leaders have left the target
-   * store. If omitted, the fault ends as soon as the configuration is restored.
+   * Set if the fault moves region leaders onto the target store. The fault then lasts until the configuration is
+   * restored and those leaders have moved away. If omitted, it ends as soon as the configuration is restored.
    */
   readonly moves?: 'leaders';
   plan(lab: TikvLab, selector: TargetSelector): Promise<{ readonly target: string } & PdConfigDetail>;

@@ -27,8 +27,8 @@ export function shouldStartWithLabd(record: NodeRecord | undefined): boolean {
 }
 
 /**
- * Returns a record's process identity. Returns `undefined` for a stopped node and on non-Linux systems, where a PID
- * alone is ambiguous.
+ * Returns the PID and start time that identify a node's process. Returns `undefined` for a stopped node and on
+ * non-Linux systems, where the start time is not recorded.
  */
 export function getProcessIdentity({ pid, processStart }: NodeRecord): ProcessIdentity | undefined {
   return pid === null || processStart === null ? undefined : { pid, start: processStart };

@@ -27,7 +27,7 @@ export function createSourceRepository(dir: string): void {
 }
 
 /**
- * Deploys a revision's script and limits.
+ * Deploys the rate limiter's Lua script and limits.json from a Git revision.
  *
  * @throws MedicError `MEDIC_USAGE` if the revision is not in the repository.
  */

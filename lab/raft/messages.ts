@@ -108,8 +108,8 @@ export interface InstallSnapshot extends Envelope {
 }
 
 /**
- * Tells the target of a leadership transfer to start an election now. Both the target's log and the leader's end at
- * `lastIndex`.
+ * Tells the target of a leadership transfer to start an election now. `lastIndex` is the index of the leader's last log
+ * entry, which the target already has.
  */
 export interface TimeoutNow extends Envelope {
   type: 'timeout-now';

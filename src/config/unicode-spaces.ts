@@ -13,7 +13,10 @@ const BEFORE_VALUE = new RegExp(
   'gm',
 );
 
-/** Maximum number of passes, which exceeds any realistic nesting of lists and mappings within one line. */
+/**
+ * Maximum number of times that the text is scanned for Unicode spaces. A nested line such as `- - key: value` can need
+ * one scan per level.
+ */
 const MAX_PASSES = 20;
 
 /**

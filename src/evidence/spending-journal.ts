@@ -25,7 +25,7 @@ export interface SpendingJournal {
   read(now: Instant): Promise<readonly SpendingEntry[]>;
 }
 
-/** Creates the spending journal, which is common to all workers that share this home directory's store. */
+/** Creates the spending journal in the storage that workers share or, if there is none, in Medic's home directory. */
 export const createSpendingJournal = ({ home }: { readonly home: string }): SpendingJournal =>
   getSharedStoreLocation(home) === null ? createJsonlJournal(home) : createObjectJournal(openHomeStore(home));
 

@@ -21,8 +21,8 @@ export function isKnownHost(named: string, { endpoints, hosts = [] }: Inventory)
 const getEndpointHost = (endpoint: string): string => endpoint.replace(/:\d+$/, '').replace(/^\[(.*)\]$/, '$1');
 
 /**
- * Returns the API served at an address. A member on the command's own machine may listen on loopback, so a loopback
- * address is matched by port if only one API uses that port.
+ * Returns the name of the API served at an address. A command that runs on a node may use a loopback address, such as
+ * `127.0.0.1:2379` for PD. Such an address is matched by its port, provided that only one API uses that port.
  */
 export function findApiAtEndpoint(endpoint: string, { endpoints }: Inventory): string | undefined {
   if (Object.hasOwn(endpoints, endpoint)) return endpoints[endpoint];

@@ -3,7 +3,7 @@ import type { LoadPattern } from '../../../chaos/lab.js';
 import type { ProfileName } from '../../../src/domain/profile.js';
 import type { ClusterSpec } from '../../../src/subject/onboarding.js';
 
-/** An operator configuration that a campaign tests, and the number of trials per fault to run with it. */
+/** A Medic configuration to evaluate, such as Claude with a given prompt, and its number of trials per fault. */
 export interface Arm {
   readonly name: string;
   /** `none` runs without an operator, which shows which faults clear on their own. */
@@ -50,7 +50,7 @@ export interface Campaign {
   readonly mostUsd: number;
 }
 
-/** One test run, which injects one fault and tests one operator configuration, such as Claude or the rules. */
+/** One test run, which injects one fault and tests one Medic configuration, such as diagnosis by Claude. */
 export interface Trial {
   /** Position in the run order, starting at 1. */
   readonly number: number;

@@ -9,7 +9,7 @@ import { observeStores } from './store-observer.js';
 
 /** Interval between recorded rows, which is one second in the `real` profile. */
 const ROW_INTERVAL_MS = 1_000;
-/** The `/status` timeout that the real cluster's recorder used. */
+/** Timeout for a store's `/status` endpoint. The same timeout was used when recording a real TiKV cluster. */
 const STATUS_TIMEOUT_MS = 900;
 /**
  * Timeout for PD requests. It is longer than the `/status` timeout, so that a busy machine is not recorded as an
@@ -18,11 +18,11 @@ const STATUS_TIMEOUT_MS = 900;
 const PD_TIMEOUT_MS = 2_500;
 
 /**
- * Polls a lab from the outside until stopped. The interval is one second with `real` timers, and proportionally shorter
- * with faster timers.
+ * Polls a test cluster until stopped. It polls once a second, or proportionally more often if the cluster's timers are
+ * sped up.
  */
 export interface Recorder {
-  /** Returns the rows so far, with `s` measured from `zero` (epoch milliseconds). */
+  /** Returns the rows so far. Each row's `s` is the simulated seconds since `zero`, a Unix time in milliseconds. */
   rows(zero: number): Row[];
   stop(): Promise<void>;
 }

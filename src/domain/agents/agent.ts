@@ -6,7 +6,7 @@ export interface Agent {
   readonly name: string;
   /** Incremented on every change to the runbook or scope. */
   readonly version: number;
-  /** Hash of the whole file, recorded in policy decisions and archives. */
+  /** Hash of the agent's definition file, recorded in policy decisions and archives. */
   readonly sha256: string;
   /** The type of service that the agent handles, such as `tikv`. If omitted, the agent only analyses input files. */
   readonly subject?: string;

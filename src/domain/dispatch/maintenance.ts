@@ -120,11 +120,11 @@ export interface SuppressionResult {
 }
 
 /**
- * Moves the violations that a maintenance window covers out of a report and records them in the window. Violations
- * already on a ticket (`known` fingerprints) stay in the report.
+ * Moves the violations that a maintenance window covers out of the monitor's report and records them in the window.
+ * Violations already on a ticket (`known` fingerprints) stay in the report.
  *
- * While a target under maintenance has a violation, its window also covers violations that name no target, unless they
- * are critical. A critical violation indicates a fault beyond the planned work.
+ * While a target under maintenance fails a check, its window also covers cluster-wide violations, which are probably
+ * side effects. Critical ones are not covered, because they indicate a fault beyond the planned work.
  */
 export function suppressViolations(
   maintenance: MaintenanceState,
@@ -140,9 +140,8 @@ export function suppressViolations(
 }
 
 /**
- * Checks whether a maintenance window suppresses a violation. A window suppresses the violations that it has recorded,
- * with one exception: a window for a single target stops suppressing a violation without a target once that violation
- * becomes critical.
+ * Checks whether a maintenance window suppresses a violation. A window suppresses every violation that it has recorded,
+ * except that a window for one target, such as a node, never suppresses a critical cluster-wide violation.
  */
 const isSuppressedBy = ({ target, recorded }: MaintenanceWindow, violation: Violation): boolean =>
   (target === null || violation.target !== null || violation.severity !== 'critical') &&
@@ -168,9 +167,9 @@ const isSymptomOf = (
 ): boolean => target === null || (hasOwn && severity !== 'critical');
 
 /**
- * Builds a predicate that checks whether a recorded violation is still active. The rule is the same as for tickets: a
- * violation clears once its check has had a known result for enough consecutive samples and the report lists the
- * violation in neither `active` nor `suspect`.
+ * Builds a predicate that checks whether a recorded violation is still active. As on a ticket, a violation ends when
+ * the monitor reports it as cleared. It also ends when the monitor stops listing it in `active` or `suspect`, provided
+ * that its health check has had data for enough consecutive samples.
  */
 function buildStillActivePredicate({
   active,

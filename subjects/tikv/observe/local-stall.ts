@@ -64,7 +64,7 @@ export function discountLocalStall<T extends ObservedVitals>(vitals: T, { lostMs
 const hasClientProblems = (clients: ClientStatsByStore): boolean =>
   Object.values(clients).some((served) => isFailing(served.now) || (describeClientProblem(served) ?? 'ok') !== 'ok');
 
-/** Checks whether the host reports the process as frozen or exited, which load cannot explain. */
+/** Checks whether the host reports the process as frozen or exited. Load on Medic's machine cannot cause either. */
 const isDown = (processStatus: Reading<ProcessStatus>): boolean =>
   processStatus.known && processStatus.value.state !== 'running';
 

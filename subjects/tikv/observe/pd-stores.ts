@@ -17,8 +17,8 @@ export interface NamedStore {
 export type StoreNames = ReadonlyMap<string, string>;
 
 /**
- * Returns a store's name. Falls back to `store-<id>` for a store that a region mentions but no list includes, such as a
- * tombstone or a store from another inventory.
+ * Returns a store's name, or `store-<id>` if the ID is unknown. For example, a region may still refer to a tombstone
+ * store that PD no longer lists.
  */
 export const getStoreName = (names: StoreNames, id: string): string => names.get(id) ?? `store-${id}`;
 

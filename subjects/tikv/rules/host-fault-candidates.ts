@@ -38,7 +38,7 @@ const HOST_FAULT_LOOKALIKES: readonly CauseName[] = [
 
 /**
  * Adds firewall rules, traffic shapers and a flapping link as candidate causes if the hosts can be queried. Finding one
- * of these faults refutes the causes that only resemble it.
+ * of these faults rules out other causes with similar symptoms, such as CPU starvation.
  */
 export function withHostFaultCandidates(
   store: Target,
@@ -82,8 +82,8 @@ const refuteIfHostFault = (
     const isObstructed = HOST_FAULT_KINDS.some((kind) => listHostFaultsAffecting(facts.state, store, kind).length > 0);
     const found = isObstructed || findFlappingLink(facts.state, node);
     if (assessed.status === 'refuted') return assessed;
-    // A store waits for CPU while it catches up after a link drop. The drop must have been observed, because a host that
-    // is starved of CPU can also stop responding.
+    // A store that is catching up after a link drop can look starved of CPU. Doubt `cpu-starved` only if the host
+    // reported a link drop. An unresponsive host is not enough, because CPU starvation can cause that too.
     const mayBeLink =
       candidate.cause.class === 'cpu-starved'
         ? findUnstableLink(facts.state, node) !== undefined
@@ -172,9 +172,9 @@ function buildHostFaultCandidate(
 }
 
 /**
- * Assesses a possible firewall rule or traffic shaper before the investigation has run its own query on the host. If
- * the cluster state already shows such a fault, the assessment marks it as intermittent, because the symptoms of packet
- * loss and delay come and go. That keeps the ticket open for another round of investigation.
+ * Assesses a possible firewall rule or traffic shaper before the investigation has queried the host. If monitoring has
+ * already found one, it is marked as an intermittent cause, because packet loss and delay come and go. The ticket then
+ * stays open even if its symptoms briefly disappear.
  */
 function assessBeforeQuery(kind: HostFaultKind, measured: readonly HostFault[], state: TikvState): Assessment {
   if (measured.length === 0) return open(0.3, "the node's host has not been queried yet");

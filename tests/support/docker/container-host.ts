@@ -11,7 +11,7 @@ import type { DockerEngine } from './engine.js';
 export const openContainerHost = (engine: DockerEngine, name: string): Host =>
   openHost(engine, name, getContainerShell({ engine: 'docker', name }, false));
 
-/** Opens the machine that runs a test Docker engine, as a host named `machine`. */
+/** Returns a `Host` named `machine` that runs commands on a test Docker engine's host, outside its containers. */
 export const openMachineHost = (engine: DockerEngine): Host => openHost(engine, 'machine', LOGIN_SHELL);
 
 function openHost({ host }: DockerEngine, name: string, shell: HostShell): Host {

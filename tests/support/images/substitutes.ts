@@ -41,7 +41,10 @@ export async function describeNodeImage(): Promise<ImageSpec> {
   return { name: NODE_IMAGE, layers: [await busyboxLayer(), nodeLayer(), tools] };
 }
 
-/** What the build stage would download: the packages in package-lock.json and the Temporal CLI. */
+/**
+ * Returns an image layer with local copies of the npm packages and the Temporal CLI, so that the Docker build does not
+ * have to download them.
+ */
 export const downloadsLayer = async (): Promise<Layer> => ({
   copies: {
     '/checkout/node_modules': join(packageRoot(), 'node_modules'),

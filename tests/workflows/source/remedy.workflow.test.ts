@@ -78,7 +78,7 @@ interface FinishedRun {
   readonly state: Ticket;
 }
 
-/** Runs the agent on the deploy of the bad revision until it resolves or escalates. */
+/** Runs the deploy verification agent on a faulty deploy, until the agent's ticket reaches `phase`. */
 async function runDeployVerification(
   { preApproved, ...options }: Omit<ServiceOptions, 'preApproved'> & { preApproved: (sha256: string) => PreApproval[] },
   phase: 'resolved' | 'escalated',

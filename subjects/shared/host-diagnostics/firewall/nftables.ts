@@ -69,8 +69,8 @@ function parseChain(text: string, location: Location): Chain {
 }
 
 /**
- * Converts an nftables statement into a rule. Bridge and netdev chains apply only to some interfaces, so their rules
- * are never a certain match.
+ * Converts an nftables statement into a rule. Bridge and netdev chains apply only to some interfaces, so Medic can
+ * never be sure that one of their rules matches a packet.
  */
 function toRule({ matches, isRandom, verdict }: NftStatement, spec: string, { family, table, chain }: Location) {
   return {

@@ -24,8 +24,8 @@ describe('a process that exits without a message', () => {
   });
 
   /**
-   * Returns the step that the rules choose after running the `diff` tool on lamp-1 `count` times. Each result shows
-   * that `lines` were added to the configuration file, and reports `exit` as a fatal error.
+   * Returns the step that the rule engine chooses after running the `diff` tool `count` times on the test node lamp-1.
+   * Each result shows that `lines` were added to the configuration file, and reports `exit` as a fatal error.
    */
   async function decide(count: number, lines: string[], exit = 'exited with status 1, result exit-code', rest = {}) {
     const comparison = comparisonWith({
