@@ -9,13 +9,13 @@ import type { Checkouts, Figures } from './compare/figures.js';
 import { measureObserve } from './compare/observe.js';
 
 /*
- * Compares this checkout with another one in the same run, through their command lines. Run `npm run setup` in both
- * first. The clusters are simulated. Each total is also broken down, by phase or by process.
+ * Benchmarks this checkout of Medic against another one, by running the CLI of each. Run `npm run setup` in both
+ * first. The clusters are simulated. Each measurement is also broken down, by phase or by process.
  *
  *     node dist/bench/compare.js --against DIR [--parts start,observe,proposal] [--runs 3] [--out FILE] [--note TEXT]
  *
- * The part `proposal` needs root, because it runs test hosts in local Linux containers. The results file keeps the
- * parts that are not run.
+ * The part `proposal` needs root, because it runs test hosts in local Linux containers. Parts left out of
+ * `--parts` keep their earlier results in the output file.
  */
 
 const PARTS: Readonly<Record<string, (checkouts: Checkouts) => Promise<Figures>>> = {

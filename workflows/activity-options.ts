@@ -123,8 +123,9 @@ export const selectPolicyActivities = (drafts: readonly StepDraft[]): typeof pol
   drafts.some(({ kind }) => kind === 'patch') ? patchPolicyActivities : policyActivities;
 
 /**
- * Calls to the model or the rules. A model call can take minutes, and one investigation round can need up to twelve
- * calls. Retries are limited so that the ticket reports a model outage instead of waiting indefinitely.
+ * Activities that ask the model or the built-in diagnosis rules what to do next. A model call can take minutes, and one
+ * investigation round can need up to twelve calls. Retries are limited so that the ticket reports a model outage
+ * instead of waiting indefinitely.
  */
 export const reasonerActivities = proxyActivities<ReasonerActivities>({
   startToCloseTimeout: '30m',

@@ -24,7 +24,7 @@ export interface AmendOptions extends SpeakerOptions {
   readonly file?: string;
   /** Approves the amended plan immediately if it needs approval. */
   readonly approve?: boolean;
-  /** The plan that was shown on the decision card. Defaults to the current plan. */
+  /** The plan that the user reviewed on the approval screen. Defaults to the current plan. */
   readonly seen?: ReviewedProposal;
 }
 

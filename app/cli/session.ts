@@ -34,9 +34,9 @@ export interface SessionOptions {
 }
 
 /**
- * Runs a read-only command against a home directory. Falls back to the archive if no instance is running, or if
- * Temporal or the worker is not responding. In the latter case, prints a notice at the end. After a fallback, an
- * unknown-ticket error says that only the archive was read, since the ticket may still exist.
+ * Runs a read-only CLI command. If Medic is stopped or not responding, the command reads only the tickets archived on
+ * disk. An unknown-ticket error then mentions this, since the ticket may still exist. If Medic is running but not
+ * responding, a notice is also printed at the end.
  */
 export async function withSession<T>(options: SessionOptions, use: (session: Session) => Promise<T>): Promise<T> {
   const reached = await openSession(options.home);
@@ -81,7 +81,7 @@ async function openSession(home: string): Promise<ClosableSession<Session>> {
   }
 }
 
-/** Creates the archive-only session that is used when the instance is unavailable. */
+/** Creates a session that reads only the tickets archived on disk, for when Medic is stopped or not responding. */
 function createArchiveSession(home: string, { code, message: why }: MedicError): Session {
   return {
     client: null,

@@ -12,7 +12,7 @@ const SHARE_ERROR = 'must be a percentage below 100%, such as `20%`';
 
 const Arm = z
   .strictObject({
-    /** Name of this operator configuration (arm). Defaults to the name of the operator. */
+    /** Name of this arm (one of the setups being compared). Defaults to the value of `operator`. */
     name: shortNameSchema('claude-small').optional(),
     operator: z.enum(['none', 'rules', 'claude', 'recorded']),
     model: z.string().min(1).optional(),
@@ -77,7 +77,7 @@ export interface KnownFaults {
 }
 
 /**
- * Parses a campaign. Throws `MEDIC_CONFIG_*` with line and column.
+ * Parses a campaign file, which defines a set of fault-injection trials. Throws `MEDIC_CONFIG_*` with line and column.
  *
  * @param known - Available faults, keyed by service type.
  */

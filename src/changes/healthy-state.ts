@@ -24,7 +24,7 @@ export async function readDifferences(
 const listAtPath = (change: Change, { realPath }: Paths, differences: readonly Difference[]) =>
   differences.filter(({ name }) => isPathChange(change) && (name === change.path || name === realPath));
 
-/** For the file that a change writes, lists the lines that are known to be in the file's healthy version. */
+/** Lists the lines that the file being changed is known to have contained when the node was healthy. */
 export const listHealthyLines = (change: Change, site: Paths, differences: readonly Difference[]): readonly string[] =>
   listAtPath(change, site, differences)
     .flatMap(({ hunks = [] }) => hunks)
@@ -37,8 +37,8 @@ export const listHealthyLines = (change: Change, site: Paths, differences: reado
 export function restoresHealthyValue(change: Change, site: Paths, differences: readonly Difference[]): boolean {
   const has = (kind: FactKind, name: string, value: string | null) =>
     differences.some((one) => one.kind === kind && one.name === name && one.healthy === value);
-  // A recursive change counts as restoring the files under its path only if the path is within a data directory, where
-  // all files should have the same owner.
+  // Lists the differences under `path` that a recursive owner or permission change could revert. This applies only
+  // within a data directory, where all files should have the same owner.
   const listBelow = (kind: FactKind, path: string) =>
     site.dataDirs?.some((directory) => isWithin(path, directory))
       ? differences.filter((one) => one.kind === kind && isWithin(one.name, path))
@@ -92,8 +92,8 @@ export function restoresHealthyValue(change: Change, site: Paths, differences: r
 }
 
 /**
- * Checks whether every step of a plan either restores a healthy value, or restarts a node so that its restored files
- * take effect.
+ * Checks whether every step of a plan either restores a file or setting to how it was when the node was healthy, or
+ * restarts a node so that its restored files take effect.
  */
 export async function onlyRestoresHealthyValues(
   observer: Pick<Observer, 'http'>,

@@ -16,7 +16,10 @@ const PARAMETER_PATTERNS: Readonly<Record<Exclude<PlaybookParameter['type'], 'te
 /** Checks whether text is a valid value for a `name` parameter. Such a value needs no shell quoting. */
 export const isName = (text: string): boolean => PARAMETER_PATTERNS.name.test(text);
 
-/** Sets each parameter to the target node's property that its `from` field names, or otherwise to its default. */
+/**
+ * Fills in a playbook's parameters from the target node's properties. For example, a parameter with `from: address`
+ * gets the node's address. If there is no such property, the parameter's default is used.
+ */
 export function resolveParameters(
   parameters: Readonly<Record<string, PlaybookParameter>>,
   facts: Readonly<Record<string, string>>,

@@ -29,7 +29,7 @@ export const getPasskeyChallenge = ({ purpose = 'decision', run, answer }: Signi
     .update(buildTextToSign(purpose, run, answer))
     .digest('base64url');
 
-/** Encodes an assertion as the `signature` of a message. */
+/** Encodes a passkey's WebAuthn response as a string, for the `signature` field of a message such as an approval. */
 export const formatPasskeySignature = ({
   id,
   authenticatorData,
@@ -61,8 +61,8 @@ export async function isValidAssertion(
     expectedChallenge: challenge,
     expectedOrigin: passkey.origin,
     expectedRPID: new URL(passkey.origin).hostname,
-    // The authenticator's signature counter is not tracked, because the same assertion is verified again before each
-    // step.
+    // `counter: 0` disables WebAuthn's signature counter check. Medic verifies the same signed approval before each
+    // repair step, and that check would reject the repeats as replays.
     credential: { id: passkey.id, publicKey: new Uint8Array(Buffer.from(passkey.key, 'base64url')), counter: 0 },
     requireUserVerification: true,
   }).then(

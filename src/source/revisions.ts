@@ -59,7 +59,7 @@ async function resolveCommits(names: readonly string[], git: Host): Promise<Read
   return new Map(names.flatMap((name, at) => (commits[at] ? [[name, commits[at]] as const] : [])));
 }
 
-/** Lists the configuration and schema files that differ between two revisions. Rejects like `fetchRunningRevisions`. */
+/** Lists the configuration and schema files that differ between two revisions. Throws if git fails. */
 export async function fetchChangedFiles(
   source: Pick<SourceSettings, 'within' | 'configuration' | 'schema'>,
   [from, to]: readonly [string, string],
@@ -73,11 +73,11 @@ export async function fetchChangedFiles(
   return { configuration: await between(source.configuration), schema: await between(source.schema) };
 }
 
-/** Returns the commit that HEAD points to. Rejects like `fetchRunningRevisions`. */
+/** Returns the commit that HEAD points to. Throws if git fails. */
 export const fetchHeadCommit = async (git: Host): Promise<string> =>
   (await runCommand(git, 'git rev-parse HEAD')).trim();
 
-/** Lists the configured paths that do not exist in a revision. Rejects like `fetchRunningRevisions`. */
+/** Lists the configured paths that do not exist in a revision. Throws if git fails. */
 export async function fetchMissingPaths(
   source: SourceSettings,
   revision: string,

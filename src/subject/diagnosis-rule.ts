@@ -84,7 +84,8 @@ export interface RepairPlan {
 export interface Assessment {
   /**
    * If the evidence shows a crash loop, the time of the last crash. Set only if nothing will restart the process. If a
-   * person reports a change after this time, the rules propose starting the process once more.
+   * person runs `medic retry` after this time, for example after a manual fix, Medic proposes starting the process once
+   * more.
    */
   readonly downSince?: Instant;
   readonly status: HypothesisStatus;
@@ -115,7 +116,7 @@ export interface Facts<P> {
   readonly state: P;
   /** Evidence ID of the cluster state in `state`. */
   readonly stateId: EvidenceId;
-  /** Returns this ticket's latest response to a call, with its full body, or `null` if the call has not been made. */
+  /** Returns the latest full response to a query, or `null` if the query has not been run for this ticket. */
   getResponse(call: Call): QueryResponse | null;
 }
 

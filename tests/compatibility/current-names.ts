@@ -17,7 +17,10 @@ import * as workflows from '../../workflows/all.js';
 import { MESSAGES, QUERIES, SEARCH_ATTRIBUTES } from '../../workflows/contract.js';
 import { WORKFLOW_BUNDLE } from './fixtures.js';
 
-/** Lists the public names of the current build. The keys match those of `names.json`. */
+/**
+ * Lists this build's names that must stay backward compatible, such as commands, error codes and metrics. The keys
+ * match those of `names.json`.
+ */
 export const CURRENT_NAMES = {
   commands: () => listCommands(createProgram(unusedDependency()), 'medic'),
   exitCodes: () => Object.values(EXIT).map(String),

@@ -36,7 +36,7 @@ const medic = (args: readonly string[], env: NodeJS.ProcessEnv = {}) =>
     env,
   });
 
-/** Runs Medic with a medic.yaml that selects the mock Messages API as a gateway. */
+/** Runs Medic with a medic.yaml that sends model requests to the mock Claude API. */
 const medicWithKey = (...args: string[]) => medic(args, { MEDIC_CONFIG: configFile });
 
 /** Runs a demo, asserts that it exits with 0 and an empty stderr, and returns its output and summary. */

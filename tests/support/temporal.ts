@@ -50,7 +50,7 @@ const FAST_SERVER_CONFIG = {
   'history.timerProcessorMaxTimeShift': '"10ms"',
 };
 
-/** Workers use gzip by default, which only costs CPU time on loopback. */
+/** Turns off the workers' default gzip compression, which wastes CPU time on a loopback connection. */
 const NO_COMPRESSION: NativeConnectionPlugin = {
   name: 'no-compression',
   configureNativeConnection: (options) => ({ ...options, grpcCompression: { codec: 'none' } }),

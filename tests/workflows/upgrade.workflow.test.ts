@@ -20,7 +20,8 @@ const temporal = withTemporal();
 /** Matches the line in the bundle where a ticket starts waiting for approval. */
 const APPROVAL_WAIT_LINE = /^ *run\.publishStatus\(`waiting for you: .*$/gm;
 /**
- * Matches the bundle's `require` of the Temporal SDK. Injected code reuses it, as its module may not import the SDK.
+ * Matches the expression that loads the Temporal SDK in the workflow bundle. The test copies it into the code that it
+ * injects, because the surrounding module might not import the SDK.
  */
 const SDK_IMPORT = /__webpack_require__\("[^"]*@temporalio\/workflow\/lib\/index\.js"\)/;
 

@@ -17,8 +17,8 @@ export interface Measurement {
 const EMPTY_MEASUREMENT: Measurement = { measured: [] };
 
 /**
- * Measures the service objectives for the deploy that the agent's input describes, once enough time has passed since
- * the deploy. Does nothing if the agent is not allowed to run queries.
+ * Measures a service's objectives (SLOs) once enough time has passed since a deploy. `inputHash` identifies the file or
+ * event that describes the deploy. Does nothing if the ticket is not allowed to run queries.
  */
 export async function measure(run: TicketRun, inputHash: string): Promise<Measurement> {
   if (run.ticket.limits.looks === 0) return EMPTY_MEASUREMENT;

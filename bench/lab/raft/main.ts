@@ -9,10 +9,10 @@ import { simulate } from './simulation.js';
  * Runs the Raft core under simulated faults.
  *
  * - `npm run raft -- --seed N [--mutant NAME]` traces one seed, and shrinks it to the fewest events if it fails.
- * - `npm run raft -- [--from 1] [--seeds 2000]` runs many seeds and reports the rate.
+ * - `npm run raft -- [--from 1] [--seeds 2000]` runs many seeds and reports the failures and seeds per second.
  * - `npm run raft -- --mutants [--seeds 2000]` reports how many seeds it takes to detect each broken implementation.
  *
- * `--clients` checks only the client history and whether the group is serving at the end.
+ * `--clients` checks only the results that clients saw, and whether the Raft group is serving at the end.
  *
  * Exits with 1 if a seed fails or a mutant goes undetected. Exits with 2 for an invalid number or an unknown mutant.
  */

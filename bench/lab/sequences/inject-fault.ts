@@ -26,8 +26,8 @@ export interface InjectFaultOptions {
 const noop = async () => {};
 
 /**
- * Ignores the error from trying to restore a Tombstone (permanently removed) store. The error is expected, because the
- * same attempt failed on the real cluster, with HTTP 410.
+ * Ignores the error from trying to restore a Tombstone (permanently removed) store. The error is expected, because a
+ * real TiKV cluster also refuses this, with HTTP 410.
  */
 function ignoreTombstoneError(error: unknown): void {
   if (!(error instanceof MedicError && error.code === 'MEDIC_CHAOS_TARGET')) throw error;

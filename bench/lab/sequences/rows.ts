@@ -17,7 +17,7 @@ export const NO_ANSWER = 'no answer';
 
 /** One external observation of a cluster. */
 export interface Row {
-  /** Seconds after the fault, scaled to a real cluster's speed. */
+  /** Seconds after the fault. If the simulator runs at five times normal speed, each elapsed second counts as five. */
   readonly s: number;
   /** Stores keyed by ID. */
   readonly stores: Readonly<Record<string, StoreCell>> | typeof NO_ANSWER;
@@ -57,7 +57,7 @@ export interface Recording {
   /** Store names by id. */
   readonly stores_by_id: Readonly<Record<string, string>>;
   readonly pd_leader_before: string;
-  /** Second at which PD stopped listing each store, keyed by store ID. */
+  /** When each store disappeared from PD's store list, in seconds after the fault, keyed by store ID. */
   readonly unlisted_from_s?: Readonly<Record<string, number>>;
   readonly rows: readonly CompressedRow[];
 }
@@ -109,7 +109,10 @@ function dropUnlistedStores(
   );
 }
 
-/** Returns the second at which PD stopped listing each store, keyed by ID. Ignores rows in which PD did not respond. */
+/**
+ * Returns when each store disappeared from PD's store list, in seconds after the fault, keyed by store ID. Ignores rows
+ * in which PD did not respond.
+ */
 export function findUnlistedTimes(rows: readonly Row[]): Record<string, number> {
   const answered = rows.filter(({ stores }) => stores !== NO_ANSWER);
   const listedIn = (row: Row) => Object.keys(row.stores);

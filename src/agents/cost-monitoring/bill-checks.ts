@@ -25,7 +25,8 @@ export const checkBill = (
 
 /**
  * Detects a bill whose last rows may have been cut off. For example, the last day lists only the first few of the
- * services that the two previous days listed. A bill that is grouped by service gets the equivalent check.
+ * services that the two previous days listed. In a bill that is sorted by service, the sign is that the last service
+ * lacks the final days.
  */
 function findMissingEnd({ date, service }: BillColumns, { rows, times }: DatedRows): string[] {
   const isOldestFirst = (times[0]?.local ?? 0) < (times.at(-1)?.local ?? 0);

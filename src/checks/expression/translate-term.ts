@@ -25,8 +25,8 @@ const MIN_WINDOW_MS = 1_000;
 const MAX_WINDOW_MS = 24 * 3_600_000;
 
 /**
- * Translates a call of a function that works over time or across nodes, such as `rate()` or `peers()`. The caller has
- * already checked the number of arguments.
+ * Generates the CEL (Common Expression Language) code for a health check's call to a function that works over time or
+ * across nodes, such as `rate()` or `peers()`. The caller has already checked the number of arguments.
  */
 export function translateTerm(translation: Translation, kind: TermKind, args: readonly ASTNode[]): string {
   const text = JSON.stringify([kind, ...args.map(({ input, start, end }) => input.slice(start, end))]);

@@ -7,7 +7,7 @@ import type { OtherTicket } from './reasoner-input.js';
 
 type ConcludeStep = Extract<NextStep, { kind: 'conclude' }>;
 
-/** The facts that Medic uses to check a claim, by the model or the rules, that a ticket needs no repair. */
+/** The facts that Medic uses to check an investigation's conclusion that a ticket needs no repair. */
 export interface ConclusionContext {
   readonly ticket: TicketId;
   /** The ticket's target, or `null` if none was declared. */
@@ -25,19 +25,19 @@ export interface ConclusionContext {
   readonly expected: readonly Expectation[];
   /** The service's other open tickets. */
   readonly others: readonly OtherTicket[];
-  /** The targets of the causes that the ticket's evidence supports. */
+  /** The nodes or other components that the evidence points to, such as `tikv-2` for `process-dead/tikv-2`. */
   readonly causeTargets?: readonly Target[];
 }
 
 export type ConclusionVerdict =
   | { readonly accepted: true; readonly because: string }
-  /** `reason` is a message for the model or the rules. */
+  /** `reason` tells the model (or the built-in diagnosis rules) why the ticket cannot be closed. */
   | { readonly accepted: false; readonly reason: string };
 
 /**
- * Checks whether the ticket may close without a repair. A conclusion from the model or the rules is accepted only if
- * Medic's own checks confirm it independently. Once a repair action has run, only verification can close the ticket.
- * All objections are returned together.
+ * Checks a claim, by the model or the built-in diagnosis rules, that the ticket can close without a repair. The claim
+ * is accepted only if Medic's own checks confirm it independently. Once a repair has started, the ticket can close only
+ * by verifying that repair. A refusal lists all of its reasons.
  */
 export function validateConclusion(step: ConcludeStep, seen: ConclusionContext): ConclusionVerdict {
   // Once a repair has started, the ticket can close only by verifying that repair. Refuse the conclusion even if no

@@ -109,7 +109,7 @@ function formatOrdinal(number: number): string {
   return `${number}${suffix && Math.floor(number / 10) % 10 !== 1 ? suffix : 'th'}`;
 }
 
-/** Formats the recalled knowledge, one item per line, with recurring causes first. */
+/** Formats recurring causes, related incidents and runbooks, and non-default settings, one per line. */
 export function formatRecalledKnowledge({ hits, recurring, settings }: RecalledKnowledge): string[] {
   return [...recurring.map(describeRecurrence), ...hits.map(formatHit), ...settings.map(formatSetting)];
 }

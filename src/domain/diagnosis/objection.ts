@@ -1,12 +1,12 @@
 import type { NextStep } from './next-step.js';
 
-/** A message that tells the model or the rules why part of their result was rejected. */
+/** Feedback that tells the model (or the built-in diagnosis rules) why a result, such as a proposal, was rejected. */
 export interface Objection {
   readonly about: 'proposal' | 'hypothesis' | 'conclusion' | 'repetition' | 'look';
   readonly words: string;
 }
 
-/** Maximum number of rejection messages kept as feedback for the model or the rules. The oldest are dropped first. */
+/** Maximum number of objections (explanations of why a result was rejected) to keep. The oldest are dropped first. */
 const MAX_OBJECTIONS = 20;
 
 /** Appends new objections, skipping duplicates. */
@@ -19,8 +19,9 @@ export function addObjections(openObjections: readonly Objection[], added: reado
 }
 
 /**
- * Drops rejection messages that are outdated once the model or the rules choose a new step: those about hypotheses and
- * about earlier steps of the same kind. A new proposal also clears messages about a rejected conclusion.
+ * Drops outdated objections (explanations of why a result was rejected) once the investigation's next step is chosen.
+ * Objections to hypotheses and to earlier steps of the same kind are dropped. A new proposal also clears objections to
+ * a conclusion.
  */
 export const filterActiveObjections = (openObjections: readonly Objection[], answer: NextStep): readonly Objection[] =>
   openObjections.filter(({ about }) => isStillActive(about, answer));

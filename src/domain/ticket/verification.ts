@@ -3,8 +3,8 @@ import { msBetween } from '../ids.js';
 import type { Verdict } from '../monitor/reading.js';
 
 /**
- * One verification sample after an action. It comes from Medic's own client and the host's process status, not from the
- * model or the rules.
+ * One reading of a service's health after a repair. Medic takes it directly from the service and its hosts, and does
+ * not rely on the model's judgement.
  */
 export interface VerificationSample {
   readonly at: Instant;
@@ -12,7 +12,7 @@ export interface VerificationSample {
   readonly healthy: Verdict;
   /** Fingerprints of the violations in this sample. */
   readonly broken: readonly string[];
-  /** Whether the diagnosed cause is gone. It is `unknown` for the cause `other`. */
+  /** Whether the diagnosed cause is gone, or `unknown` if Medic could not check. */
   readonly causeGone: Verdict;
   /** The reason for a negative or unknown result, in one line. */
   readonly reason: string;
@@ -47,7 +47,10 @@ export interface VerificationRule {
    * it shows that the cause is still present.
    */
   readonly isCauseOptional?: boolean;
-  /** Ends at the first failing health check, instead of waiting until the deadline for the service to recover. */
+  /**
+   * If true, verification ends at the first failing health check, instead of waiting until the deadline for the service
+   * to recover.
+   */
   readonly endsAtFirstFailure?: boolean;
 }
 
@@ -62,9 +65,9 @@ export interface VerificationState {
 }
 
 /**
- * Evaluates the samples so far. A healthy result needs enough consecutive good samples to span the window, with the
- * cause gone in each. At the deadline, the result is unhealthy if the last sample shows a known failure, and otherwise
- * unknown.
+ * Decides from the health samples so far whether a repair worked. A healthy result needs `rule.samples` consecutive
+ * good samples that span at least `rule.windowMs`, with the cause gone in each. At the deadline, the result is
+ * unhealthy if the last sample shows a known failure, and otherwise unknown.
  */
 export function evaluateVerification(
   samples: readonly VerificationSample[],

@@ -7,8 +7,8 @@ const MAX_INCLUDED_LINES = 40;
 const MAX_INCLUDED_LINE_CHARS = 200;
 
 /**
- * Looks up a value in a snapshot. Unlike `getFact`, it also finds a text file that has become binary, or a binary that
- * has become a text file.
+ * Looks up a value in a node's snapshot, like `getFact`. Snapshots record text files as `file` and binaries as
+ * `program`. If a path is missing under one kind, this function tries the other, in case the file changed type.
  */
 export function getContentFact(snapshot: Snapshot, { kind, name }: FactId): FactValue {
   const value = getFact(snapshot, { kind, name });
@@ -17,7 +17,10 @@ export function getContentFact(snapshot: Snapshot, { kind, name }: FactId): Fact
   return other ? `${kind === 'file' ? 'binary or very large' : 'text'}, ${other}` : undefined;
 }
 
-/** Returns the healthy text of a file that was replaced by something that has no text, such as a broken link. */
+/**
+ * If a text file was replaced by something that has no text, such as a broken symlink, returns a diff that shows the
+ * lines that the file had when the node was healthy.
+ */
 export function listReplacedLines({ kind, name }: FactId, healthy: Snapshot, current: Snapshot): Difference['hunks'] {
   const lines = healthy.lines[name];
   return kind === 'entry' && lines && current.inodes[name] && !current.lines[name]
@@ -26,8 +29,8 @@ export function listReplacedLines({ kind, name }: FactId, healthy: Snapshot, cur
 }
 
 /**
- * Finds the files that the node reads only because an edit now includes them. These files have no healthy version to
- * compare with, so they are not reported as differences.
+ * Finds the files that are referenced by new lines in a configuration file, such as an added `include` directive. The
+ * snapshot of the healthy node has no copy of them to compare with, so they are not reported as differences.
  */
 export function findIncludedFiles(
   hunks: readonly Hunk[],

@@ -32,8 +32,8 @@ export const MACHINE_FOLDERS = [
 ];
 
 /**
- * Container files that are hidden in Medic's mount of the container, because they would change which libraries the
- * machine's programs load.
+ * Files that Medic hides when it mounts a container's file system. Medic runs the host's programs inside that mount,
+ * and these files would change which libraries those programs load.
  */
 export const MASKED_FILES = ['/etc/ld.so.preload', '/etc/ld.so.cache', '/etc/nsswitch.conf', '/etc/sudo.conf'];
 

@@ -6,7 +6,10 @@ import { BYTES_PER_TOKEN } from './token-counts.js';
 import type { Transcript, TranscriptTurn } from './transcript.js';
 
 export interface Context {
-  /** The conversation so far, as it will be sent. Dropped turns have no messages. */
+  /**
+   * The conversation to send to the model. Turns that were dropped to fit the context limit stay in the list, with
+   * empty `messages`.
+   */
   readonly turns: readonly TranscriptTurn[];
   /** The message that opens this turn. */
   readonly opening: MessageParam;

@@ -17,7 +17,7 @@ const ROW = {
 };
 const listManyTickets = async () => Array.from({ length: 5_000 }, (_, at) => ({ ...ROW, ticket: `tikv/${at + 1}` }));
 
-/** Runs `use` with a home directory whose worker lists these tickets, without Temporal. */
+/** Runs `use` with a temporary Medic home directory and a mock worker that serves the tickets from `running`. */
 const withWorker = (running: typeof listManyTickets, use: (home: string) => Promise<void>) =>
   withHome(async (home) => {
     const instance = openInstance({ home });

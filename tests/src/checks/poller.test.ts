@@ -6,7 +6,7 @@ import { loadChecks } from './fixtures.js';
 const SAMPLE_MS = 5_000;
 const NODES = Array.from({ length: 6 }, (_, index) => ({ name: `n${index}`, role: 'primary', parameters: {} }));
 
-/** Polls for ten minutes, and returns the number of reads in each sample. */
+/** Simulates ten minutes of polling, and returns how many times the data source was read in each polling round. */
 async function countReads(settings: string, bytes: number): Promise<number[]> {
   const set = await loadChecks(`sources: { s: { http: "http://db/"${settings} } }\nchecks: [{ id: a, when: s > 1 }]`);
   const reads: number[] = [];

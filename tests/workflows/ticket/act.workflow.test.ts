@@ -20,7 +20,10 @@ import { withVirtualTicket } from '../virtual-ticket.js';
 
 const temporal = withTemporal();
 
-/** Makes the mock policy check return a step for each proposed step. Records the targets in `evaluatedTargets`. */
+/**
+ * Wraps the mock policy check to support multi-step plans, by copying its canned step for each proposed target. Records
+ * the targets in `evaluatedTargets`.
+ */
 const withStepPerDraft =
   (originalJudge: AllActivities['judge'], evaluatedTargets: string[][]): AllActivities['judge'] =>
   async (input) => {
@@ -156,7 +159,7 @@ describe('a ticket whose facts or gate change', () => {
       events: await queryTimeline(ticket),
     }));
     expect(result.phase).toBe('resolved');
-    // Step 2 was refused, so its permission to act is returned unused and the step does not count as an action.
+    // Step 2 was refused before it ran, so the ticket reports it as unused and it does not count as an action.
     expect(unused[0]).toBe(2);
     expect(evaluatedTargets).toEqual([stores, ['tikv-2', 'tikv-3']]);
     expect(ran).toEqual(stores);

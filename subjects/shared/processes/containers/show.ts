@@ -19,7 +19,7 @@ interface Container {
   readonly policy: { readonly Name: string; readonly MaximumRetryCount?: number };
 }
 
-/** Parsed status output, which has a `ps` line for each process followed by the engine's container data. */
+/** A host's containers as reported by Docker or Podman, and each process's `ps` state letter, keyed by PID. */
 export interface ContainerListing {
   readonly containers: readonly Container[];
   readonly letters: ReadonlyMap<number, string>;

@@ -71,7 +71,7 @@ const scaleCeilings = (factor: number): Ceilings => ({
   warnAt: 0.8,
 });
 
-/** Reference record of a call's cost, stored without size limits, to compare the ledger against. */
+/** The test's own record of a model call and its cost. The budget ledger is checked against these records. */
 interface Call {
   readonly ticket: string;
   readonly agent: string;
