@@ -4,14 +4,15 @@ import { toCanonicalJson } from '../src/domain/canonical.js';
 import { buildPlanSections, type EvaluatedPlan, formatCardTitle, type Section } from '../src/domain/render/card.js';
 
 /**
- * Hashes what an approver agrees to: the observed facts, the commands, their rollbacks and everything on the decision
- * card. An approval includes this hash in its signed content.
+ * Hashes what an approver agrees to: the observed facts, the commands, their rollbacks and everything on the approval
+ * screen. An approval includes this hash in its signed content.
  */
 export const hashApprovalFacts = (approvalFacts: ApprovalFacts): string =>
   sha256(serializeApprovalFacts(approvalFacts));
 
 /**
- * Returns the facts on which a plan's approval is based, plus a hash of its decision card.
+ * Returns the facts on which a plan's approval is based, plus a hash of the decision card (the screen that shows the
+ * plan to the approver).
  *
  * @param why - Card sections that precede the plan.
  */

@@ -9,8 +9,8 @@ export interface MemoryRun {
 }
 
 /**
- * Results for one fault with no earlier post-mortem, with the correct post-mortem, and with one that names a different
- * cause.
+ * Results of three benchmark runs of one fault. Medic has no earlier post-mortem in `first`, the correct one in
+ * `again`, and one that names a different cause in `other`.
  */
 export interface MemoryRow {
   readonly fault: string;

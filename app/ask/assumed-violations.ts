@@ -21,8 +21,8 @@ export interface AssumptionInput<P> {
 }
 
 /**
- * Builds a hypothetical violation for the problem that a user asks about, as in "why is tikv-2 slow?". Returns an empty
- * list if the subject's `checkAliases` suggests no health check for the member in question.
+ * Turns a user's question, such as "why is tikv-2 slow?", into a hypothetical health check failure to investigate.
+ * `checkAliases` lists the candidate checks for the node and their keywords. Returns an empty list if there are none.
  */
 export function buildAssumedViolations<P>(
   { name, checkAliases }: Pick<Subject<P>, 'name' | 'checkAliases'>,

@@ -57,7 +57,7 @@ export function printSection(screen: Screen, name: string, lines: readonly strin
     });
 }
 
-/** Returns the number of columns available for text next to the tag. */
+/** Returns the number of columns available for a paragraph's text, to the right of its label. */
 export const textWidth = ({ columns }: Screen): number => Math.min(columns, MAX_WIDTH) - MARGIN.length;
 
 /** Returns the padded tag that starts a line of a paragraph. */

@@ -39,9 +39,9 @@ export const printTimeline = (text: string, options: TimelineOptions, screen: Sc
 const SUCCESS_PHASES: ReadonlySet<Phase> = new Set(['resolved', 'self-cleared', 'no-fault']);
 
 /**
- * Implements `medic watch T`. Follows a ticket until it closes. A terminal starts from the ticket's current state, and
- * piped output includes the whole timeline. Exits with 6 unless the ticket ended successfully. Ctrl-C does not affect
- * the ticket.
+ * Implements `medic watch T`, which follows a ticket until it closes. On a terminal, it prints the ticket's current
+ * state and then each new event. Piped output includes the earlier events too. Exits with 6 unless the ticket ended
+ * successfully. Ctrl-C does not affect the ticket.
  */
 export const watchTicket = (text: string, options: TimelineOptions, screen: Screen): Promise<number> =>
   withSession({ home: options.home, screen }, async ({ repository, client }) => {
@@ -78,7 +78,7 @@ export interface FollowOptions {
    * closes.
    */
   readonly until?: (phase: Phase) => boolean | Promise<boolean>;
-  /** Called once for each outage of the server or of the worker. */
+  /** Called once each time the Temporal server or Medic's worker becomes unavailable. */
   readonly onOutage?: () => void;
 }
 

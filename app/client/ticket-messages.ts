@@ -13,7 +13,7 @@ interface TicketAccess {
 
 type Pending = NonNullable<TicketStatus['pending']>;
 
-/** Identifies the proposal and the supporting facts that the user saw on the decision card. */
+/** Identifies the proposal and the supporting facts that the user saw when asked for approval. */
 export interface ReviewedProposal {
   readonly proposal: { readonly id: Decision['proposal'] };
   readonly basisHash: string;
@@ -55,7 +55,7 @@ export async function getPendingProposal(
   );
 }
 
-/** Sends a decision and returns the ticket's reply. Throws `MEDIC_DECIDE_*` if the ticket rejects it. */
+/** Sends an approval or denial to a ticket and returns the reply. Throws `MEDIC_DECIDE_*` if it is not accepted. */
 export const sendDecision = (
   { client }: Pick<TicketAccess, 'client'>,
   id: TicketId,
@@ -68,8 +68,8 @@ export const sendDecision = (
 
 const DEFAULT_VALIDITY_MS = 15 * 60_000;
 /**
- * Upper limit on how long a decision is valid by default. It is slightly below the longest validity that Medic accepts,
- * to allow for clock skew.
+ * Upper limit on how long an approval or denial is valid by default. It is slightly below the longest validity that
+ * Medic accepts, to allow for clock skew.
  */
 const MAX_VALIDITY_MS = 23 * 3_600_000;
 
@@ -77,8 +77,8 @@ const MAX_VALIDITY_MS = 23 * 3_600_000;
 export const getShortExpiry = (now: number): string => instant(now + DEFAULT_VALIDITY_MS);
 
 /**
- * Returns the default expiry time of a decision. A decision stays valid for as long as the proposal is pending, because
- * it may have to wait for a second approver. The minimum validity is 15 minutes.
+ * Returns the default expiry time of an approval or denial. It lasts as long as the proposal is pending, because an
+ * approval may have to wait for a second approver. The minimum validity is 15 minutes.
  */
 export function getDecisionExpiry({ expiresAt }: Pick<Pending, 'expiresAt'>, now: number): string {
   const waitsMs = Date.parse(expiresAt ?? '') - now;

@@ -62,7 +62,8 @@ export const buildMedicConfigSchema = () =>
       tools: Tools.optional(),
       deploys: Deploys,
       web: Web,
-      // Top-level `sources` and `checks`. They apply to the lab, which is monitored if there are no services.
+      // Top-level `sources` and `checks`. They apply to the local practice cluster (the lab), which Medic monitors if
+      // medic.yaml lists no services.
       ...CHECK_FIELDS,
     })
     .describe('medic.yaml')
@@ -77,9 +78,12 @@ export interface MedicConfig {
   /** The approvers, and the autonomy level that determines what runs without approval. */
   readonly authority: Authority;
   readonly waits: WaitsConfig;
-  /** The model platform and the user's own model files. If omitted, the environment and the bundled files apply. */
+  /**
+   * The platform that serves Claude, such as Amazon Bedrock, and any replacements for bundled files such as the list of
+   * models. If omitted, Medic uses environment variables and the bundled files.
+   */
   readonly claude?: ClaudeConfig;
-  /** The monitored clusters. If empty, the lab in the home directory is monitored. */
+  /** The monitored clusters. If empty, Medic monitors its local practice cluster (the lab). */
   readonly subjects: readonly FleetSubject[];
   /** Settings of the HTTP endpoint that receives alerts. If omitted, no alerts are accepted. */
   readonly intake?: IntakeConfig;
@@ -94,7 +98,7 @@ export interface MedicConfig {
   readonly knowledge?: KnowledgeConfig;
   /** Additional data sources for all services. A service's own tools apply only to that service. */
   readonly tools?: ToolsConfig;
-  /** Objectives for verifying deploys. If omitted, there are none. */
+  /** The objectives, such as a maximum error rate, that a service must meet after a deploy. Defaults to none. */
   readonly deploys?: readonly DeployRule[];
   /** Settings of the web page and the HTTP API. If omitted, the defaults apply. */
   readonly web?: WebConfig;
@@ -103,8 +107,8 @@ export interface MedicConfig {
 }
 
 /**
- * Loads an installation's `medic.yaml`. Without the file there are no notification targets or known people, and only
- * the lab in the home directory is monitored.
+ * Loads an installation's `medic.yaml`. Without the file there are no notification targets or named approvers, and
+ * Medic monitors only its local practice cluster (the lab).
  *
  * @param path - `null` if there is no file.
  * @param known - Externally defined names to check references against.

@@ -79,7 +79,7 @@ interface StoreList {
   }[];
 }
 
-/** A store as reported by PD, with its lab name. */
+/** A store as reported by PD, with its node name, such as `tikv-2`. */
 export interface PdStoreInfo {
   readonly name: string;
   readonly id: number;

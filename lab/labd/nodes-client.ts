@@ -25,7 +25,7 @@ export interface LabNodes<Role extends string = NodeRole> {
   inspect(node: string): Promise<NodeReport<Role>>;
   /** Starts a node. Does nothing and reports `already-running` if it is running. */
   start(node: string): Promise<NodeStartResult<Role>>;
-  /** Sends SIGTERM, then SIGKILL after `graceMs` (10 s by default). The exit counts as stopped by request. */
+  /** Sends SIGTERM, then SIGKILL after `graceMs` (10 s by default). The exit is recorded as a deliberate stop. */
   stop(node: string, options?: { graceMs?: number }): Promise<NodeStopResult<Role>>;
   /** Resumes a process that was frozen with SIGSTOP. */
   unpause(node: string): Promise<NodeUnpauseResult<Role>>;
@@ -39,7 +39,7 @@ export interface LabNodes<Role extends string = NodeRole> {
 
 const MAX_GRACE_MS = 10_000;
 
-/** Connects to a directory's labd, which does not need to be running yet. */
+/** Creates a client for labd, the daemon that manages the lab in `folder`. The daemon need not be running yet. */
 export function connectNodes<Role extends string>(folder: string): LabNodes<Role> {
   const dir = resolve(folder);
   const get = <T>(path: string, timeoutMs?: number) =>

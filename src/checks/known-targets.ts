@@ -18,10 +18,13 @@ import { type PassedTargets, recordPasses } from './passed-targets.js';
  */
 export interface KnownTargets {
   has(check: Check, evaluation: Evaluation): boolean;
-  /** For a check that detects a latent risk, returns whether the check has ever passed on the target. */
+  /**
+   * Returns whether the check has ever passed on the target. This is tracked only for checks that detect a latent risk,
+   * such as too few replicas.
+   */
   hasPassed(check: Check, evaluation: Evaluation): boolean;
   add(check: Check, evaluations: readonly Evaluation[]): void;
-  /** Persists the record if it has changed since the last save. */
+  /** Saves the known targets if they have changed since the last save. */
   save(): Promise<void>;
 }
 
@@ -38,8 +41,8 @@ const getPassesKey = (check: Check): string => `${getKey(check)} passed`;
 
 export async function loadKnownTargets(checks: readonly Check[], store: SubjectStateStore): Promise<KnownTargets> {
   const stored = Stored.safeParse(await store.read()).data ?? {};
-  // Each target is stored with its role, and counts as unseen once that role changes. After a failover, it may be
-  // normal for the node to lack a value that it had in its old role.
+  // Store each target with its role, and treat it as a new target if the role changes. After a failover, it may be
+  // normal for a node to stop reporting a value that it reported in its old role.
   const roles = new Map(checks.map((check) => [check, new Map(Object.entries(stored[getKey(check)] ?? {}))]));
   const loadPasses = (check: Check): PassedTargets =>
     new Map(Object.entries(stored[getPassesKey(check)] ?? {}).map(([target, value]) => [target, value === 'true']));

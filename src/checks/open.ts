@@ -29,8 +29,8 @@ export interface ChecksDeps extends Omit<SamplerDeps, 'open'> {
 }
 
 /**
- * Attaches YAML checks to a subject, so that each cluster state includes their results. If there are no YAML checks,
- * the subject is returned unchanged.
+ * Adds YAML checks to a monitored service, so that each cluster state includes their results. If there are no YAML
+ * checks, `open` is returned unchanged.
  */
 export async function openChecks(open: OpenSubject, set: CheckSet, deps: ChecksDeps): Promise<OpenSubject> {
   const checks = listEnabledChecks(set);
@@ -52,7 +52,7 @@ export async function openChecks(open: OpenSubject, set: CheckSet, deps: ChecksD
   };
 }
 
-/** The longest time that a check query waits for its sources. A query on a host has the same timeout. */
+/** How long a check that is run on demand waits for its data sources. A query on a host has the same timeout. */
 const QUERY_WAIT_MS = 10_000;
 const MAX_REMEMBERED_VERIFICATIONS = 100;
 /**
@@ -69,7 +69,7 @@ class CheckMonitor {
   private readonly redactor: Redactor;
   private readonly rotation: Rotation;
   private readonly recordTunings: (state: unknown, nowMs: number) => readonly RecordedTuning[];
-  /** The time at which each verification began on this worker, and the sources that it needs fresh readings of. */
+  /** For each repair being verified: when this worker began verifying it, and which data sources to read again. */
   private readonly verifications = new Map<
     string,
     { readonly fromMs: number; readonly sources: ReadonlySet<string> }

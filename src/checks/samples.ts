@@ -68,7 +68,7 @@ const Envelope = z.strictObject({
   $error: z.string().optional(),
 });
 
-/** Converts a response in a test to what reading the source would have returned. */
+/** Converts a mock response from a check's test file to the result that the real data source would have produced. */
 export function fromSample(written: unknown, source: Source, node: SubjectNode | null): SourceResult {
   const isEnvelope = isMapping(written) && Object.keys(written).some((key) => key in Envelope.shape);
   const {
@@ -105,7 +105,7 @@ function toQueryResult(body: unknown): unknown {
   return series.length === 0 ? undefined : new Metric(series);
 }
 
-/** Converts a source's result to the format in which a test file gives a response, with secrets masked. */
+/** Converts a data source's result to a mock response for a check's test file, with secrets masked. */
 export function toSample(result: SourceResult, redactor: Redactor): unknown {
   if (result.kind !== 'response') return { $error: redactor.redact(result.reason) };
   const { value, text, status, problem, latencyMs } = result;

@@ -101,8 +101,9 @@ async function decide(
 }
 
 /**
- * Returns the query that tests for a playbook's fault. If the playbook expects a specific faulty value, returns the
- * node's full `diff` query, because `probe.call` shows only that a value has changed and not what it is now.
+ * Returns the query that tests for a playbook's fault. This is usually `probe.call`, but that shows only whether a
+ * value has changed. If the playbook expects a specific faulty value, the query instead lists all of the node's
+ * differences from its healthy state, which include the current values.
  */
 const getQuery = ({ difference, node, probe }: FilledPlaybook): Call => (difference ? buildDiffCall(node) : probe.call);
 

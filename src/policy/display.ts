@@ -12,7 +12,7 @@ export function describeArgv({ where, words, reads, writes, env }: FlatArgv): st
   return locationPrefix + [...command, ...files].join(' ');
 }
 
-/** Formats one part of a classified call, adding a warning if it could act on any cluster member. */
+/** Formats a single command or request for display, adding a warning if it could act on any cluster member. */
 export const describePart = ({
   text,
   class: verdict,

@@ -203,7 +203,10 @@ function checkForbidden({ worst: verdict, code }: Classification): PolicyDecisio
 const checkReadOnly = ({ worst: verdict }: Classification): PolicyDecision | null =>
   verdict.kind === 'read' ? { kind: 'read', reason: 'the command is read-only' } : null;
 
-/** Explains why a call is not read-only. A query that needs approval can still be proposed as a step. */
+/**
+ * Explains why a call cannot run as an ordinary read-only query. If it only reads but needs approval, for example
+ * because it may reveal secrets, the message suggests proposing it as a step in a plan.
+ */
 const explainNotReadOnly = (found: Classification): string =>
   found.worst.kind === 'mutate' && found.worst.query
     ? `the query needs approval (${found.worst.query}): propose it as a step in a plan`
@@ -261,9 +264,8 @@ const isRestorative = (verdict: CommandClass): boolean =>
   verdict.kind === 'mutate' && verdict.restorative && verdict.influence.takesAway.length === 0;
 
 /**
- * Checks that a step would not break quorum. The step is forbidden if the members that it is known to stop would break
- * quorum. If quorum depends on members that a command of unknown effect merely might stop, the decision is `unproven`,
- * which needs two approvers.
+ * Forbids a step that is known to stop enough members to break quorum. If a command's effect is unknown and it might
+ * break quorum, the decision is `unproven`, which needs two approvers.
  */
 function checkStepQuorum(verdict: CommandClass, assumed: Influence, input: StepPolicyInput): PolicyDecision | null {
   const declared = verdict.kind === 'mutate' ? verdict.influence : assumed;
@@ -310,8 +312,8 @@ const createDecision = (kind: PolicyDecisionKind, code: ErrorCode, reason: strin
 });
 
 /**
- * Translates member aliases into the names used in the cluster state. A classifier sees only the call, and an API may
- * use a different name for a member. Unrecognized names are left unchanged.
+ * Replaces the member aliases in a classified command with the names used in the cluster state. For example, a PD
+ * request identifies a store by ID, so `store-4` may become `tikv-2`. Unrecognized names are left unchanged.
  */
 export function resolveMemberAliases(found: Classification, { members }: QuorumState): Classification {
   const own = new Map(members.flatMap(({ id, aka = [] }) => aka.map((other): [Target, Target] => [other, id])));

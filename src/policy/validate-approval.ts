@@ -115,8 +115,7 @@ const getApproverKey = ({ by, signature }: ProposalResponse): string =>
   signature === undefined ? 'anonymous' : `person ${by}`;
 
 /**
- * Checks whether the valid approvals meet the required number of approvers. An accepted unsigned approval counts as
- * one.
+ * Checks whether enough people have approved. Where unsigned approvals are allowed, they together count as one person.
  */
 export const hasEnoughApprovals = (
   { authority, approvalRequest }: ApprovalContext,

@@ -6,9 +6,9 @@ export interface HealthCheck<P> {
   readonly name: string;
   readonly title: string;
   /**
-   * How a violation of this check is used. With the value `files`, it opens a ticket. With `evidence`, it is only shown
-   * and passed to the model or the rules. Keep a new check on `evidence` until it has been shown to raise no false
-   * alarms on a healthy lab under load.
+   * What happens when this check fails. With `files`, Medic opens a ticket. With `evidence`, the failure is only
+   * displayed and used in diagnosis. Keep a new check on `evidence` until it has been shown to raise no false alarms on
+   * a healthy test cluster under load.
    */
   readonly use: 'files' | 'evidence';
   /**

@@ -74,6 +74,6 @@ export function createRedisSubject(name: string, manager: ProcessManager): Subje
   };
 }
 
-/** Lists planned stops, which are processes that their host reports as stopped by request. */
+/** Lists the servers and Sentinels that are expected to be down because they were stopped on purpose. */
 const listExpectations = ({ servers, sentinels }: RedisState): readonly Expectation[] =>
   [...servers, ...sentinels].flatMap(({ name, witness }) => listPlannedStop(name, witness));

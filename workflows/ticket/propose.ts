@@ -89,8 +89,8 @@ function returnDraft(run: TicketRun, draft: ProposalDraft, { missing, also }: Dr
 }
 
 /**
- * Returns the objections that policy would raise to a draft's steps if the draft had enough evidence. Reporting them
- * now saves an investigation round.
+ * Lists the policy objections to a draft repair that is already being rejected for lack of evidence. Reporting both
+ * kinds of problem at once saves an investigation round.
  */
 async function listStepObjections(run: TicketRun, draft: ProposalDraft): Promise<readonly string[]> {
   if (draft.steps.length === 0 || !patched('all-objections-at-once')) return [];

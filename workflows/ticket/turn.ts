@@ -53,16 +53,16 @@ export async function runTurn(run: TicketRun, inbox: Inbox): Promise<void> {
   if (observation.broken.length === 0 && canVerifyAgain(run)) return verifyAgain(run);
   if (patched('first-looks')) await runInitialQueries(run, observation.firstLooks ?? []);
   const seen: TurnObservation = { observation, others };
-  // The model or the rules are about to read any pending hint, so mark the hint as handled. Otherwise the hint would
-  // still look new, and would cause the proposal made in response to it to be withdrawn.
+  // Mark any advice sent with `medic hint` as handled, because the model or the rules are about to read it. A new hint
+  // withdraws the pending proposal, so an unmarked hint would withdraw the very proposal that it led to.
   if (patched('hint-read-by-the-turn')) inbox.hinted = false;
   if (run.ticket.board.length === 0)
     run.updateState({ symptomLog: markHandled(run.ticket, [...run.ticket.violations, ...observation.broken]) });
   const reasonerResult = await callReasoner(run, number, seen);
   if (typeof reasonerResult === 'string') return escalate(run, `the diagnosis failed: ${reasonerResult}`);
   applyReasonerResult(run, reasonerResult);
-  // If a retry has arrived, skip the step that was just chosen, because it is based on evidence that the retry will
-  // discard.
+  // If someone has run `medic retry` in the meantime, skip the step that was just chosen. The retry discards the
+  // evidence on which that step is based.
   if (run.ticket.retryRequest) return;
   await runNextStep(run, inbox, { step: reasonerResult.nextStep, seen });
 }
@@ -111,7 +111,8 @@ async function observeState(
   run.recordEvent({ type: 'picture', evidence: id, lines: seen.lines, ...(clients === undefined ? {} : { clients }) });
   const { broken, unknown } = seen;
   run.recordProgress(trackClusterState(run.ticket.progress, { broken: broken.map((v) => v.fingerprint), unknown }));
-  // A cluster state collected by an older version has no list of expected conditions.
+  // Older Medic versions did not record `expected`, which lists explanations for apparent faults, such as planned
+  // stops.
   return { ...seen, expected: seen.expected ?? [] };
 }
 

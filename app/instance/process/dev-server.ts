@@ -9,8 +9,8 @@ const LOOPBACK = '127.0.0.1';
 const START_TIMEOUT_MS = 30_000;
 const PROBE_TIMEOUT_MS = 1000;
 /**
- * Delay between SIGTERM and SIGKILL. It is shorter than the timeouts of `dieWithParent` and the supervisor, because the
- * server must exit before its wrapper does.
+ * How long the wrapper process (keeper.ts) waits between sending SIGTERM and SIGKILL to the Temporal server. The server
+ * must exit first, so this is shorter than the time that the wrapper itself is given to shut down.
  */
 const TERM_TO_KILL_MS = 1000;
 

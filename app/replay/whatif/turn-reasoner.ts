@@ -20,8 +20,8 @@ export interface TurnReasonerOptions {
 }
 
 /**
- * Supplies the decision of the model or rules for each turn of a what-if run. `recorded` is the recorded result for the
- * same input, if there is one.
+ * Chooses the next step in each investigation round when `medic whatif` replays a ticket. `recorded` is what the model
+ * or rules returned for the same input in the original run, if anything.
  */
 export interface TurnReasoner {
   think(reasonerInput: ReasonerInput, recorded: ReasonerResult | null): Promise<TurnReasonerResult>;

@@ -59,7 +59,10 @@ export async function getEnrolmentOptions(objects: ObjectStore, { code, origin }
   return { name, options };
 }
 
-/** Stores the browser's response, which uses up the link. Returns the person's name. Throws `MEDIC_WEB_ENROLMENT`. */
+/**
+ * Verifies and stores the browser's passkey registration, after which the enrolment link cannot be used again. Returns
+ * the invited person's name. Throws `MEDIC_WEB_ENROLMENT`.
+ */
 export async function submitEnrolment(
   objects: ObjectStore,
   { response, ...link }: EnrolmentLink & { readonly response: unknown },

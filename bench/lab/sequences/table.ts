@@ -7,7 +7,10 @@ export interface FaultComparison {
   readonly known: readonly KnownDifference[];
 }
 
-/** Renders the section of lab/docs/sequences.md that is generated from the recordings. */
+/**
+ * Renders the generated section of lab/docs/sequences.md, which compares each fault's effects on the simulator and on a
+ * real cluster.
+ */
 export function renderSequencePage(faults: readonly FaultComparison[]): string {
   return faults.map(renderFaultSection).join('\n');
 }

@@ -21,7 +21,7 @@ import { listClusterNodes } from '../../../subjects/tikv/state/node-descriptions
 import type { TikvState } from '../../../subjects/tikv/state.js';
 import { getLabControl } from '../../lab-control.js';
 
-/** Number of regions in the lab's initial layout. The probe has one key in each. */
+/** Number of regions in the lab's initial layout. Medic's test requests use one key in each region. */
 const REGION_COUNT = 24;
 const PROBE_ATTEMPT_MS = 500;
 const NO_TIDB = { status: null, body: '', node: null, failure: `${NOT_AVAILABLE}the lab has no TiDB servers` };

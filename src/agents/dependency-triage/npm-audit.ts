@@ -187,8 +187,8 @@ function parseV1Report({ actions, advisories }: AuditReportV1, json: unknown): A
   // pnpm's dependency paths start with `.`, the project itself. A pnpm project has no `package-lock.json`, so use the
   // kind `scan`, which makes Medic take the installed versions from the report.
   const isPnpm = entries.some(({ findings }) => findings.some(({ paths }) => /^\. ?>/.test(paths[0] ?? '')));
-  // The totals in this format count dependency paths, so they cannot be compared with the number of advisories. Only
-  // check for a non-zero total in a report from which no advisory was parsed.
+  // The totals in this format count dependency paths, so they cannot be compared with the number of advisories. Report
+  // missing advisories only if the total is above zero and none were parsed.
   return {
     kind: isPnpm ? 'scan' : 'audit',
     advisories: parsed,

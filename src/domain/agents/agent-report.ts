@@ -62,7 +62,7 @@ export const truncateReport = (report: AgentReport): AgentReport => ({
 export const truncateLines = (lines: readonly string[], limit: number): readonly string[] =>
   lines.length > limit ? [...lines.slice(0, limit - 1), `and ${lines.length - limit + 1} more`] : lines;
 
-/** Formats the findings, plan and unread inputs, one per line. */
+/** Formats a report as lines, each prefixed with the name of its section, such as `plan: `. */
 export const formatReportLines = (report: AgentReport): readonly string[] =>
   formatReportSections(report).flatMap(([name, lines]) => lines.map((line) => `${name}: ${line}`));
 

@@ -43,7 +43,7 @@ export interface SamplingOptions {
   readonly clearSamples: number;
 }
 
-/** The part of a report that is derived from the samples. */
+/** The fields of the monitor's health report that are computed from health check results. */
 export type WatchFindings = Pick<Report, 'active' | 'suspect' | 'judged'>;
 
 /** Initial state before the first sample, in which no health check has been evaluated. */
@@ -85,8 +85,8 @@ export const listUnconfirmedViolations = ({ tracks }: WatchState): readonly Viol
   Object.values(tracks).flatMap(({ bad, filed, violation }) => (bad > 0 && !filed ? [violation] : []));
 
 /**
- * Applies an extra sample, taken to confirm the violations with these fingerprints. The sample is ignored for all other
- * violations, so that it does not shorten their grace periods.
+ * Applies an extra sample, taken to confirm the violations with these fingerprints. Other violations ignore it. Grace
+ * periods are counted in samples, so an extra sample would end theirs early.
  */
 export function confirmViolations(
   state: WatchState,
@@ -103,7 +103,7 @@ export function confirmViolations(
   return { state: next, findings: buildFindings(next, sampling) };
 }
 
-/** The new results in a sample, and the health checks for which it only repeats an earlier result. */
+/** A sample's new health check results. `repeated` names the checks that reused the same cached data as last time. */
 interface SampleResults {
   readonly checks: readonly CheckResult[];
   readonly repeated: ReadonlySet<string>;

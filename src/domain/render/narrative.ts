@@ -22,7 +22,7 @@ export interface Paragraph {
    * the same information.
    */
   readonly lines: readonly string[];
-  /** Additional lines for the full record. */
+  /** Additional lines that appear only in detailed output, such as that of `medic timeline`. */
   readonly details: readonly string[];
 }
 
@@ -285,7 +285,10 @@ function describeSampleEvent({
     : { tag: 'verify', lines: [...lines, ...clients], details };
 }
 
-/** Lists a bad sample's violations by name, and puts the full reason in the details. */
+/**
+ * Formats a health sample taken after a repair. If any checks failed, `lines` names them and `details` gives the full
+ * reason.
+ */
 function describeSample(
   { broken, causeGone, reason }: VerificationSample,
   row: string,

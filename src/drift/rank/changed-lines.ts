@@ -18,7 +18,7 @@ import { listSettingNames, subtractAssignments } from './setting-names.js';
 import { type HunkPart, hasNewLineEndings, splitHunk } from './split-hunk.js';
 import { listValueSignals } from './value-signals.js';
 
-/** One independent edit of a file, and its links to the failure. */
+/** One independent edit of a file. `signals` lists the reasons to suspect that this edit caused the failure. */
 export interface LineChange extends HunkPart {
   readonly signals: readonly Signal[];
 }

@@ -12,7 +12,7 @@ import { buildCauseSchema, buildQuerySchema, Confidence, EvidenceIdText, Line, T
 
 /** The request in a model's tool call, after schema validation. */
 export type ToolRequest =
-  /** `update` is the hypothesis that came with the step, if any. */
+  /** The model chose the investigation's next step. `update` is set if the same tool call also gave a diagnosis. */
   | { readonly kind: 'next'; readonly step: NextStep; readonly update?: HypothesisUpdate }
   | { readonly kind: 'update'; readonly updates: readonly HypothesisUpdate[] }
   | { readonly kind: 'read'; readonly read: EvidenceRead };
@@ -71,7 +71,10 @@ export function createToolbox(catalogue: Catalogue): Toolbox {
 /** Maximum number of locations listed for one validation error. */
 const MAX_ERROR_PATHS = 3;
 
-/** Lists each distinct validation error once, with its locations, because many updates often share the same mistake. */
+/**
+ * Lists each distinct validation error once, with its locations, because a model often repeats a mistake within one
+ * tool call.
+ */
 function formatValidationErrors({ issues }: z.ZodError): string {
   const locations = new Map<string, string[]>();
   for (const { message, path } of issues)

@@ -4,8 +4,8 @@ import { hasActed } from './has-acted.js';
 import type { Hypotheses, ScoredCause } from './hypotheses.js';
 
 /**
- * Changes the diagnosis from a crash loop to a dead process if the last crash happened before a person reported a
- * change. Only starting the process again can show whether that change stopped the crashes.
+ * Changes the diagnosis from a crash loop to a dead process if there has been no crash since a person ran `medic retry`
+ * to report a fix. Only starting the process again can show whether the fix worked.
  */
 export function discountEarlierCrashes<P>(hypotheses: Hypotheses<P>, input: ReasonerInput): Hypotheses<P> {
   const { retry } = input;

@@ -18,7 +18,10 @@ import { getWriteRefusal } from './refusals.js';
 
 const MAX_LINES = 12;
 
-/** Summarises the state in at most 12 lines: how many nodes respond, any problems, then each set's roles and data. */
+/**
+ * Summarises the state in at most 12 lines: how many nodes respond, any problems, then the primary and replicas of each
+ * replica set.
+ */
 export function summarizeRedisState(state: RedisState): readonly string[] {
   const { servers, sentinels } = state;
   const amiss = [...servers, ...sentinels].filter((node) => !isResponding(node)).map(describeUnresponsiveNode);
@@ -69,7 +72,7 @@ function describeCluster({ cluster }: RedisState): readonly string[] {
   return [`the cluster is ${isOk ? 'ok' : 'down'}, ${uncoveredSlots} slots have no owner`];
 }
 
-/** Describes a set's primary with its key count and memory, its replicas, and its Sentinel name. */
+/** Describes a replica set: its primary (with key count and memory), its replicas, and its name in Sentinel. */
 function describeReplicaSet(state: RedisState, set: Target): string {
   const primaries = listPrimaries(state, set).map(
     (server) => `${server.name} is the primary (${describeServerData(server)})`,

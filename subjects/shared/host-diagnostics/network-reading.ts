@@ -13,13 +13,13 @@ export const NFT_FOLLOWS = 'start of nftables listing';
 export const isComplete = (output: string): boolean => output.trimEnd().endsWith(END_OF_READING);
 
 /**
- * Matches the rules that redirect a container's DNS queries to Docker's DNS server. These rules are ignored because
- * they never affect traffic between members. A stopped container has no known address, so they would wrongly appear to
- * match its traffic.
+ * Matches the iptables rules that redirect a container's DNS queries to Docker's DNS server. They never affect traffic
+ * between members, so Medic ignores them. Otherwise they would appear to match a stopped container's traffic, because
+ * its address is unknown and cannot be used to rule them out.
  */
 const DOCKER_DNS_RULE = /^\S+ -A DOCKER_(OUTPUT|POSTROUTING) -[sd] 127\.0\.0\.11\/32 .*\n/gm;
 
-/** Checks whether the output of the host state command shows that `nft` is installed. */
+/** Checks whether `nft` is installed on a host, given the output of a command that includes `ls /usr/sbin/nft`. */
 export const hasNft = (output: string): boolean => output.split('\n').includes(NFT);
 
 /**

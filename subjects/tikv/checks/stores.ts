@@ -74,7 +74,8 @@ export const storeUpCheck: HealthCheck<TikvState> = {
         formatMessage: (count) => describeDisconnectedStores(state, count),
       },
     ),
-  // A removal can be cancelled only until PD has moved the store's last region, which takes seconds for a small store.
+  // Report a store that is being removed (`Offline`) without delay. The removal can be cancelled only until PD has
+  // moved the store's last region, which takes seconds for a small store.
   isDefinite: ({ vitals }, target) =>
     vitals.stores.some(({ name, pd }) => name === target && pd.known && pd.value?.state === 'Offline'),
 };

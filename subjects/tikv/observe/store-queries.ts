@@ -30,7 +30,7 @@ export interface StorePortOptions {
   readonly goodForMs?: number;
 }
 
-/** Results of checking a store's two ports from Medic's own client. */
+/** Results of connecting to a store's status port and client port from Medic's machine. */
 export interface StorePorts {
   readonly reach: Reading<Reachability>;
   readonly clientPort: Reading<ClientPort>;

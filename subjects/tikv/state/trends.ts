@@ -9,16 +9,19 @@ import { getPdStoreView, isUpWithFreshHeartbeat } from './pd-store-view.js';
 export interface NetworkProblems {
   /** Elevated scores that other stores report about this one. */
   readonly about: readonly ScoreRise[];
-  /** Elevated scores that this store reports about others. */
+  /** Elevated network slow scores that this store reports about other stores. */
   readonly by: readonly ScoreRise[];
   /** The other stores that appear in `about` or `by`. */
   readonly with: ReadonlySet<string>;
   /**
-   * The other stores whose network slow score for this store started to decrease during the last region heartbeat
-   * interval. They still matter, because scores rise and fall repeatedly under packet loss.
+   * Stores that gave this store an elevated network slow score, but began to lower it within the last region heartbeat
+   * interval. The link may still be faulty, because scores rise and fall repeatedly under packet loss.
    */
   readonly lately: ReadonlySet<string>;
-  /** True if at least one store rates this one as clearly slow. A lossy link starts with only small rises. */
+  /**
+   * True if a score in `about` has reached the `networkScore` threshold. It may still be false just after packet loss
+   * starts, because the scores rise only slightly at first.
+   */
   readonly isSlow: boolean;
 }
 
@@ -93,8 +96,8 @@ function getStoreLinks(store: Target, scoreRises: readonly ScoreRise[]) {
   return {
     store,
     to: [...new Set(own.map(({ reporter, about }) => (reporter === store ? about : reporter)))].sort(),
-    // Ignore scores that have not doubled. One brief spike can push a score that is still high from an earlier problem
-    // to the maximum.
+    // Count only slow scores that have at least doubled. A high score alone proves little: if it is still elevated from
+    // an earlier problem, one brief spike can take it to the maximum.
     worst: Math.max(0, ...own.flatMap(({ from, to }) => (to >= 2 * from ? [to] : []))),
     /** Time at which another store first reported this store as slow, in epoch milliseconds. */
     blamedAt: Math.min(...own.flatMap(({ about, since }) => (about === store ? [Date.parse(since)] : []))),

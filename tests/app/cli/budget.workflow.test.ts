@@ -67,7 +67,7 @@ describe('medic budget on a terminal', () => {
 describe('medic budget on a running instance', () => {
   const temporal = withTemporal();
 
-  /** Runs `work` with a home directory whose instance file names only the test Temporal server. */
+  /** Runs `work` with a temporary Medic home directory that points CLI commands at the test Temporal server. */
   async function withInstance(work: (home: string) => Promise<void>) {
     const instance = openInstance({ home: createTemporaryFolder() });
     const { address } = temporal;

@@ -35,7 +35,7 @@ let started: AgentRunRequest[] = [];
 let reported: Alert[] = [];
 let ended: Set<string>;
 let isForeign: boolean;
-/** Extra triggers that the owner configures for agents, in addition to their built-in ones. */
+/** Extra triggers that a user configures for agents, in addition to their built-in ones. */
 let extraTriggers: readonly (readonly [agent: string, trigger: Trigger])[];
 let deploys: readonly DeployRule[];
 let routing: Routing;
