@@ -23,8 +23,8 @@ const PERMISSION_QUESTION_PATTERN = anyOf(
 );
 
 /**
- * Matches questions that ask for a diagnosis rather than for permission, such as "why did tikv-1 restart?" and "is
- * tikv-1 stopped?".
+ * Matches questions about what happened or is happening, such as "why did tikv-1 restart?" and "is tikv-1 stopped?".
+ * Does not match questions about a planned action, such as "is it safe to restart tikv-1?".
  */
 const EVENT_QUESTION_PATTERN =
   /^\W*(?:why|who|when did|what (?:happened|made|caused)|did|has|have|was|were|is(?! it| \w+ing\b)|are)\b/i;

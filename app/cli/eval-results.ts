@@ -141,7 +141,7 @@ export async function exportEval(
   return EXIT.ok;
 }
 
-/** Implements `medic eval import FILE`. Imports an exported campaign so that it can be read, compared or resumed. */
+/** Implements `medic eval import FILE`. Imports an evaluation run so that it can be read, compared or resumed. */
 export async function importEval(file: string, { home }: EvalOptions, screen: Screen): Promise<number> {
   const { campaign, conditions, prompts, trials } = await readExportedCampaign(file);
   const files = createCampaign(home, campaign, { conditions, prompts });

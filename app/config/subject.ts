@@ -165,7 +165,7 @@ export async function addSubjectType(type: SubjectType): Promise<void> {
 
 const buildSubjectSchema = () => z.discriminatedUnion('type', [...typeSchemas]) as unknown as z.ZodType<FleetSubject>;
 
-/** Builds the schema of `subjects` in medic.yaml, for the types that are registered now. */
+/** Builds the schema of `subjects` in medic.yaml. It accepts only the service types registered before this call. */
 export const buildSubjectsSchema = () =>
   z.array(buildSubjectSchema()).default([]).superRefine(checkUniqueNames).superRefine(validateContainerAddresses);
 

@@ -81,8 +81,8 @@ function createSubjectTracker(subject: string, options: AlertTrackerOptions): (r
 }
 
 /**
- * Lists a service's firing alerts. PagerDuty incidents are left out: they never need to expire, because PagerDuty
- * always reports their resolution.
+ * Lists a service's firing alerts, so that Medic can expire those whose sender never reports them as resolved.
+ * PagerDuty incidents are left out, because PagerDuty always reports their resolution.
  */
 export async function listTrackedAlerts(subject: string, store: SubjectStateStore) {
   return [...restoreAlertState(await store.read()).firing]

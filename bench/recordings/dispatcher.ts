@@ -11,14 +11,14 @@ import { PROFILES } from '../../subjects/tikv/profiles.js';
 import { createFleetTikv } from '../../subjects/tikv/subject.js';
 import type { TimedState } from './states.js';
 
-/** A ticket that Medic would have opened during a recording. */
+/** A ticket that Medic would have opened if it had been monitoring the cluster during a recorded fault. */
 export interface SimulatedTicket {
   readonly target: string | null;
   /** Time at which the ticket opened, in seconds after the fault. */
   readonly fromS: number;
   /** Time at which all the ticket's violations had cleared, or `null` if they did not clear during the recording. */
   readonly untilS: number | null;
-  /** Violations reported to the ticket, in order, such as `+25 store-up tikv0: ...`. */
+  /** The ticket's failing checks in order, each with its seconds since the fault: `+25 store-up tikv0: ...`. */
   readonly told: readonly string[];
 }
 

@@ -40,8 +40,8 @@ const getPauseSeconds = (selector: TargetSelector): number =>
   selector.pick === 'seeded' ? MIN_PAUSE_SECONDS + (Math.abs(selector.seed) % DURATION_COUNT) : DEFAULT_PAUSE_SECONDS;
 
 /**
- * Schedules SIGCONT from a detached process before the freeze, so that the store resumes even if the injector dies. The
- * PID will not be reused within seconds, and a stray SIGCONT is harmless.
+ * Starts a detached process that sends SIGCONT after `seconds`. Call this before freezing the store, so that the store
+ * resumes even if the fault injector dies. The PID will not be reused within seconds, and a stray SIGCONT is harmless.
  */
 function scheduleResume({ detail: { process: hit } }: Injection<NodeProcessDetail>, seconds: number): void {
   const child = spawn('sh', ['-c', `sleep ${seconds}; kill -CONT ${hit.pid}`], { detached: true, stdio: 'ignore' });

@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import type { ProcessIdentity } from './process-status.js';
 
-/** A watchdog that outlives labd by two seconds and kills any nodes left behind. */
+/** A process that outlives the lab daemon (labd) by two seconds and kills any nodes left behind. */
 export interface Watchdog {
   watch(process: ProcessIdentity): void;
   /** Stops the watchdog after labd has stopped its own nodes. */

@@ -35,15 +35,15 @@ export async function resolveSeed({ directory, seeds, regions, retryMs }: Resolv
 }
 
 /**
- * Raft log index at which a new region starts, as in TiKV. Because it is above 0, a new leader reports each follower as
- * lagging until that follower responds.
+ * Raft log index at which a new region starts, as in TiKV. A new leader assumes that a follower is at index 0 until it
+ * responds. That is below this index, so the leader reports the follower to PD as lagging in the meantime.
  */
 const INITIAL_INDEX = 5;
 
 /**
- * Writes an empty log for each region, including the region's metadata and the ID of this store's peer.
+ * Writes an empty Raft log for each region, including the region's metadata and the ID of this store's peer.
  *
- * @returns The groups as they would be read back from disk, keyed by region ID as a string.
+ * @returns Each region's Raft state as it would be read back from disk, keyed by region ID as a string.
  */
 export async function writeSeedLogs(
   storage: Pick<RaftStorage, 'save'>,

@@ -48,7 +48,10 @@ export interface HostChangeRequest {
   readonly confirmSeconds?: number;
 }
 
-/** Reads the prior state from the host and builds the step. A forbidden path is refused before the host reads it. */
+/**
+ * Turns a requested change on a host into a repair step, after reading the current state of what it will change. A
+ * change to a forbidden path is refused before that path is read.
+ */
 export async function prepareHostChange(request: HostChangeRequest, signal?: AbortSignal): Promise<Step | Refusal> {
   const { change, target, host, data, folder, earlier, self } = request;
   const limits = { self, confinedTo: host.control?.confinedTo };
@@ -71,8 +74,8 @@ export async function prepareHostChange(request: HostChangeRequest, signal?: Abo
   const site = completeSite(draft, inspection, request);
   const refusal = checkHostChange(change, site, limits);
   if (refusal) return refusal;
-  // Resolving symbolic links and unit aliases may reveal that this step depends on an earlier one. The step's starting
-  // state then does not exist yet, so repeat the inspection without reading that state.
+  // Resolving symbolic links and unit aliases may reveal that an earlier step changes the same file or unit. The state
+  // that was just read will then be out of date when this step runs, so inspect again without reading it.
   if (follows(site) && !follows(draft)) inspection = await inspect(true);
 
   const input = { change, site, before: follows(site) || follows(draft) ? null : (inspection.state ?? '') };

@@ -30,7 +30,10 @@ function listTargets(state: unknown, { scope, roles }: RecordedCheck): readonly 
 const getGenericTitle = ({ id, title = id }: RecordedCheck): string =>
   title.replace(/\{\{\s*node\s*\}\}/g, 'a node').replace(/\{\{\s*(\w+)\s*\}\}/g, '$1');
 
-/** Builds the health check that reads a YAML check's result from the cluster state. */
+/**
+ * Adapts a check defined in YAML to the `HealthCheck` interface. The check has already been evaluated, so the adapter
+ * only looks up its result in the cluster state.
+ */
 export const buildHealthCheck = (check: RecordedCheck): HealthCheck<unknown> => ({
   name: check.id,
   title: getGenericTitle(check),
@@ -53,8 +56,8 @@ function toCheckResult(state: unknown, invariant: string): CheckResult {
     ...(recorded.scope === 'cluster' && { separate: true as const }),
   }));
   if (unknown.length + pending.length === 0) return { invariant, known: true, broken, ...(passedAt && { passedAt }) };
-  // Leave out targets on which the check has never had a result. Such targets have no ticket of their own, and
-  // reporting them as unknown would keep the tickets of other targets open forever.
+  // Leave out targets on which the check has never had a result. Medic confirms a recovery only when no target is
+  // unknown, so one such target would keep the tickets of other targets open forever.
   const lost = unknown.filter(({ neverKnown }) => !neverKnown);
   // Restarting Medic resets the check's `for` timer, so a failing target becomes pending again. Treat such a target as
   // unknown, so that its ticket is not cleared while the timer runs.
@@ -126,8 +129,8 @@ export function listCheckGaps(state: unknown): readonly MissingSource[] {
 }
 
 /**
- * Combines all built-in checks that lack data into one coverage gap, because a node that runs a different version may
- * lack many metrics.
+ * Reports all built-in checks that lack data as a single entry. A node that runs a different version may lack many
+ * metrics, and one entry per check would be noisy.
  */
 function summarizeShippedGaps(results: readonly RecordedCheck[]): readonly MissingSource[] {
   const uncovered = results.filter((check) => check.uncovered?.reason !== undefined);

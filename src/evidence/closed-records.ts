@@ -25,8 +25,8 @@ export const openClosedRecordsCache = (objects: ObjectStore) => ({
     }
   },
   /**
-   * Writes the cache, ignoring errors. With read-only access, or after a concurrent write, the closed tickets are
-   * simply read again.
+   * Writes the cache, ignoring errors such as a lack of write access. If this write fails or is overwritten, the only
+   * cost is that the next reader loads the uncached tickets from the archive.
    */
   write: (closed: ClosedRecords): Promise<void> =>
     objects.write(CACHE_OBJECT_NAME, JSON.stringify(Object.fromEntries(closed))).catch(() => undefined),

@@ -1,9 +1,9 @@
 /**
- * Stores evidence bodies: transcripts, command output and HTTP responses, all already redacted. The store is
- * content-addressed, so a retried activity creates no duplicates and a hash in the history is enough to find a body.
+ * Stores the content of evidence: transcripts, command output and HTTP responses, all already redacted. Content is
+ * addressed by its hash, so a retried activity creates no duplicates and a Temporal history needs only the hash.
  */
 export interface EvidenceStore {
-  /** Stores a body. This is idempotent. Text is stored as UTF-8. */
+  /** Stores the content of one piece of evidence. This is idempotent. Text is stored as UTF-8. */
   put(body: string | Uint8Array): Promise<StoredBody>;
   /**
    * Returns the body as text. Throws `MEDIC_EVIDENCE_MISSING`, or `MEDIC_EVIDENCE_CORRUPT` if the body no longer

@@ -94,9 +94,9 @@ const WRAPPER_GRACE_MS = 5_000;
 const READ_TIMEOUT_MS = 10_000;
 
 /**
- * Creates the journal for a host.
+ * Creates a host's journal, which records started and finished commands so that none runs twice.
  *
- * @param dir - The journal directory on this machine. A host may specify its own.
+ * @param dir - The directory for the records, unless the host sets its own `journalDir`.
  * @throws `MEDIC_JOURNAL_UNREADABLE` from `read` and `close` if the host is not responding. The error does not indicate
  *   whether the command ran.
  */

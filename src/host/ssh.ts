@@ -19,7 +19,10 @@ export interface SshHostOptions {
   readonly from: LocalHost;
   /** @default The login user's bash. */
   readonly shell?: HostShell;
-  /** Environment of the `ssh` process that holds the shared connection. If omitted, Medic opens no such connection. */
+  /**
+   * Environment of the background `ssh` process whose connection other commands reuse (ControlMaster). If omitted,
+   * Medic starts no such process.
+   */
   readonly sharingEnv?: Readonly<Record<string, string>>;
 }
 
@@ -30,7 +33,7 @@ export interface SshHostOptions {
 const OPTIONS =
   '-T -o BatchMode=yes -o ConnectTimeout=5 -o StrictHostKeyChecking=yes -o ServerAliveInterval=3 -o ServerAliveCountMax=2';
 
-/** Journal location on remote hosts, in the XDG base directory for persistent state. */
+/** Directory in which a remote host records the repair commands that it has run. It is in the XDG state directory. */
 export const JOURNAL_DIR = '.local/state/medic/journal';
 
 /** Runs commands on another machine through the local `ssh`, using the user's keys, jump hosts and known hosts. */

@@ -4,7 +4,7 @@ import { getMetadataText, type KnowledgeDocument } from './document.js';
 import { parseDraftMarker } from './incident.js';
 import { hashDraft } from './post-mortem.js';
 
-/** Reviews one document for parsing problems, claims without evidence and human edits. */
+/** Reports a document's parsing problems and unsupported claims. If it has none, describes its edits or metadata. */
 export function reviewDocument(document: KnowledgeDocument): Finding[] {
   const { name, complaints } = document;
   const claims = listUncitedClaims(document).map(({ sentence, why }) => `"${sentence.slice(0, 80)}": ${why}`);

@@ -86,7 +86,7 @@ async function tryModel(
     if (error instanceof BudgetRefusal) return { kind: 'unpaid', why: error.message };
     if (!(error instanceof ModelFailure)) throw error;
     attempt.failures.push({ model: model.name, kind: error.kind, words: error.message });
-    // On Temporal's last attempt there is no further retry, so fall back to the next model or the rules immediately.
+    // Temporal will not retry after its last attempt, so fall back now to the next model or to rule-based diagnosis.
     const triesEach = attempt.number >= MAX_REASONER_ATTEMPTS ? 1 : deps.triesEach;
     const why = getSkipReason({ ...deps, triesEach }, model, attempt);
     if (!why) throw error;

@@ -28,8 +28,8 @@ export interface GitHostOptions {
 }
 
 /**
- * Exposes the repository as a host that runs read-only `git` commands. While the repository is missing, commands return
- * an ordinary failed outcome. They start working as soon as it appears.
+ * Creates a `Host` that runs read-only `git` commands on a local repository. While the repository is missing, commands
+ * return a failure instead of throwing. They start working as soon as it appears.
  */
 export function createGitHost({ repository, dir, path }: GitHostOptions): Host {
   const host = createLocalHost({ name: SOURCE_HOST, path, cwd: dir, env: { ...ISOLATED_GIT_ENV, GIT_DIR: dir } });

@@ -41,7 +41,7 @@ const buildKillClassifier = (layout: ServiceLayout, getState: () => ServiceState
   },
 });
 
-/** The API name under which the nodes' ports are listed as endpoints. */
+/** The API name assigned to each node's `host:port`. It selects the classifiers for HTTP requests to that address. */
 export const SERVICE_API = 'service';
 
 /**

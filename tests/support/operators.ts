@@ -23,11 +23,11 @@ interface OperatorContext {
 type OperatorScript = (scene: OperatorContext) => Promise<OperatorClaim>;
 
 /**
- * Builds an operator that runs the script immediately and reports the script's result as its claim about the outcome.
+ * Builds a mock on-call operator that handles an injected fault by running `play` and reporting its result.
  *
  * @param folder - The directory of the fault-injection test.
- * @param inHold - Tickets and actions that the operator adds during the hold period, in which the test keeps watching
- *   the cluster after the claim.
+ * @param inHold - Numbers of tickets and actions that the operator adds after reporting, while the test is still
+ *   watching the cluster.
  */
 export const createScriptedOperator = (
   folder: string,

@@ -85,7 +85,7 @@ export async function createApprover(cli: ServicesMedic['cli']): Promise<string>
   return `\npeople: [{ name: ana, key: "${key}", roles: [oncall] }]\nroles: { oncall: { approve: [reversible], subjects: [all] } }\n`;
 }
 
-/** Builds the methods that wait for tickets and approve them, wherever the instance runs. */
+/** Builds the test helpers that wait for tickets and approve them. Medic may run locally or on another host. */
 export function createTicketHelpers(
   tickets: TicketRepository,
   cli: ServicesMedic['cli'],

@@ -15,8 +15,9 @@ import type { TicketRun } from './run.js';
 export type ApprovalWaitResult = 'waiting' | 'answered' | 'left';
 
 /**
- * Validates the incoming decision against the current configuration. An invalid decision is recorded and reported to
- * its sender, and the ticket keeps waiting. The ticket also keeps waiting if a second approver is required.
+ * Validates a person's decision on a proposed repair against the current configuration. An invalid decision is recorded
+ * and reported to its sender, and the ticket keeps waiting. The ticket also keeps waiting if a second approver is
+ * required.
  */
 export async function authoriseDecision(run: TicketRun, answers: DecisionState): Promise<ApprovalWaitResult> {
   const { decision } = answers;
@@ -124,8 +125,8 @@ function rejectDecision(
 }
 
 /**
- * Refuses a decision that arrives after a Temporal workflow reset, and re-evaluates the proposal in the current run.
- * The proposal gets a new ID that no earlier decision matches.
+ * Refuses a person's answer to an approval request that was made before the Temporal workflow was reset. The proposed
+ * repair is then evaluated again and gets a new ID, so that no earlier approval applies to it.
  */
 function requestApprovalAgain(run: TicketRun, answers: DecisionState, reason: string): ApprovalWaitResult {
   rejectDecision(run, answers, { kind: 'refused', code: 'MEDIC_DECIDE_STALE', reason });

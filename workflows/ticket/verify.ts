@@ -61,8 +61,8 @@ const getLastRepair = (run: TicketRun): PastProposal | undefined =>
   run.ticket.proposals.findLast(({ end }) => end === 'ran');
 
 /**
- * Returns the last repair's probe, which is a read-only query that shows whether the cause is still present. All
- * samples share one evidence ID, because only the last result is kept.
+ * Returns the last repair's probe, which is a read-only query that shows whether the cause is still present. The probe
+ * runs repeatedly during verification, but gets a single evidence ID because only its last result is kept.
  */
 function getProbeBeingVerified(run: TicketRun): SampleInput['probe'] {
   const probe = getLastRepair(run)?.probe;
@@ -98,8 +98,8 @@ async function applyVerificationResult(
 }
 
 /**
- * Marks the cause as confirmed. Samples are not stored as evidence, so this cites the ticket's latest evidence together
- * with the verification result.
+ * Marks the cause as confirmed. The health readings taken to verify the repair are not stored as evidence, so this
+ * cites the ticket's latest evidence together with the verification result.
  */
 function confirm(run: TicketRun, reason: string): void {
   const cause = getCauseBeingVerified(run);

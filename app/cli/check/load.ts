@@ -35,14 +35,14 @@ export interface SubjectChecks {
 }
 
 /**
- * Loads the health checks of the chosen services, or of the lab if medic.yaml has no services. Prints any errors in the
- * check files.
+ * Loads the health checks of the chosen services. If medic.yaml has no services, loads those of Medic's practice
+ * environment (the lab). Prints any errors in the check files.
  */
 export async function loadChosenChecks(options: CheckOptions, screen: Screen): Promise<readonly SubjectChecks[]> {
   const file = resolveConfigFile(options.config);
   const { subjects, warnings = [] } = await loadMedicConfig(file);
   for (const warning of warnings) screen.err(`warning: ${warning}`);
-  // Without a lab in the home directory, the checks are loaded for the default lab.
+  // If no lab (practice environment) is found, `listCheckOwners` falls back to the first of `LAB_TYPES`.
   const lab = subjects.length > 0 ? undefined : await detectLabType(resolveLabDir(options.home)).catch(() => undefined);
   const owners = listCheckOwners(subjects, lab);
   const chosen = owners.filter((owner) => (options.subject ?? getOwnerName(owner)) === getOwnerName(owner));
@@ -67,9 +67,9 @@ export const listMistakes = (loaded: readonly SubjectChecks[]) =>
 export interface LiveSubject {
   readonly sampler: Sampler;
   readonly redactor: Redactor;
-  /** Observes the subject to find its nodes. */
+  /** Queries the service to discover its nodes. */
   observe(): Promise<void>;
-  /** Reads every data source in the sampling plan again, and waits for all reads to finish. */
+  /** Rereads every data source that was passed to `withLiveSubject`, and waits for all reads to finish. */
   readAll(nodes?: readonly SubjectNode[]): Promise<void>;
 }
 
@@ -79,7 +79,7 @@ export interface LiveSubject {
  */
 const READ_ALL_TIMEOUT_MS = 3_600_000;
 
-/** Keeps a connection to a subject open while `use` runs. No changes to the subject's stored state are saved. */
+/** Keeps a connection to a service open while `use` runs. No changes to the service's stored state are saved. */
 export async function withLiveSubject<T>(
   { owner, set }: SubjectChecks,
   { home, plan, screen }: { readonly home: string; readonly plan: readonly PlannedSource[]; readonly screen: Screen },

@@ -1,21 +1,18 @@
 import type { ArmScore, Scores } from './scores.js';
 import { type Interval, newcombeInterval } from './wilson.js';
 
-/** A comparison of one operator configuration (arm) across two campaigns. */
+/** A comparison of how one operator configuration (`arm`) scored in two evaluation runs. */
 export interface Comparison {
   readonly arm: string;
   readonly what: 'wins' | 'left alone';
   readonly says: 'better' | 'worse' | 'cannot tell';
-  /**
-   * The 95% confidence interval for the newer campaign's rate minus the older campaign's rate. Values range from -1 to
-   * 1.
-   */
+  /** The 95% confidence interval for the change in success rate (newer run minus older run), from -1 to 1. */
   readonly by: Interval;
 }
 
 /**
- * Compares the operator configurations (arms) that both campaigns have, matched by name. Covers the pass rate of trials
- * with a fault, and the share of trials without a fault in which the operator did not intervene.
+ * Compares two evaluation runs, for each operator configuration (arm) that appears in both. Two rates are compared: how
+ * often the operator passed a trial with a fault, and how often it correctly did nothing in a trial without one.
  */
 export function compareScores(before: Scores, after: Scores): readonly Comparison[] {
   return after.arms.flatMap((arm) => {

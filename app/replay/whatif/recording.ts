@@ -36,7 +36,7 @@ export const getServiceType = ({ admission, filing }: TicketInput): string =>
   admission.type ?? inferSubjectType(filing.subject).name;
 
 /**
- * Parses a ticket's histories into a recording.
+ * Parses the Temporal histories of a ticket's workflow runs, so that the ticket can be replayed.
  *
  * @throws `MEDIC_HISTORY_UNREADABLE` if a history is unreadable or belongs to another workflow type.
  */
@@ -51,7 +51,10 @@ export function readRecording({ history, earlier = [], workflowId, source }: Rec
   return { scripts, facts: listRecordedActivities(scripts), input };
 }
 
-/** Loads the recording of an archived ticket across all of its runs. Returns `null` if its history is missing. */
+/**
+ * Loads and parses the Temporal histories of all of an archived ticket's workflow runs. Returns `null` if the ticket
+ * was archived without a history.
+ */
 export async function loadArchivedRecording(
   { ticket: { id: ticket }, history }: Pick<ArchivedTicket, 'ticket' | 'history'>,
   archive: Pick<Archive, 'getRunHistory'>,
@@ -62,8 +65,8 @@ export async function loadArchivedRecording(
 }
 
 /**
- * A recorded call to the model or the rules. `thought` is `null` if the call failed or the recording ends before it
- * finished.
+ * A recorded request for an investigation's next step, sent to a model or to Medic's rule-based diagnosis. `thought` is
+ * the response, or `null` if the request failed or the recording ends before it finished.
  */
 export interface RecordedReasonerCall {
   readonly activity: RecordedActivity;
@@ -80,7 +83,10 @@ export const listReasonerCalls = ({ facts }: Recording): RecordedReasonerCall[] 
       thought: getActivityResult<ReasonerResult>(activity) ?? null,
     }));
 
-/** Returns what made the last recorded decision, such as `rules`, or `null` if no decision was recorded. */
+/**
+ * Returns the name of the backend that chose the last recorded investigation step, such as `claude` or `rules`. Returns
+ * `null` if no step was recorded.
+ */
 export const getLastReasonerName = (recording: Recording): string | null =>
   listReasonerCalls(recording).findLast(({ thought }) => thought)?.thought?.reasoner ?? null;
 

@@ -163,8 +163,8 @@ const isAwaitedCommand = (command: Command): boolean =>
   Boolean(command.scheduleActivity ?? command.startTimer ?? command.signalExternalWorkflowExecution);
 
 /**
- * Checks whether a command matches a recorded event. Several queries can be scheduled at once under the same activity
- * name, so a query's arguments must match too.
+ * Checks whether a workflow command matches a recorded event. For the `look` activity, which runs a diagnostic query,
+ * the arguments must match too, because several `look` activities can be scheduled at once.
  */
 function matchesEvent(command: Command, event: HistoryEvent): boolean {
   const scheduled = event.activityTaskScheduledEventAttributes;

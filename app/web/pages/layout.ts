@@ -8,7 +8,7 @@ export type Html = ReturnType<typeof html>;
 /** The person who views a page, and the time at which it is rendered. */
 export interface Viewer {
   readonly caller: Caller;
-  /** Names that the viewer can choose from when signing. Each of these people has a passkey for this page. */
+  /** Names under which the viewer can sign a request, such as an approval. Each has a passkey for this site. */
   readonly signers: readonly string[];
   /** True if medic.yaml lists any people. In that case, lifting a freeze or ending maintenance needs a signature. */
   readonly hasPeople: boolean;

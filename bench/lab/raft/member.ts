@@ -12,7 +12,7 @@ import { INITIAL_MACHINE_STATE, StateMachine } from './state-machine.js';
 export interface MemberEnv {
   agenda: EventQueue;
   checker: Checker;
-  /** Records the client history. */
+  /** Records the clients' reads and writes, so that they can be checked for linearizability. */
   recorder: Recorder;
   send: (message: Message) => void;
   /** Called when a member's Raft node throws an error. */
@@ -59,7 +59,7 @@ export const CORRECT_BEHAVIOUR: MemberBehaviour = {
 export interface MemberConfig extends MemberBehaviour {
   options: RaftOptions;
   Node: typeof InspectableNode;
-  /** This member's own source of randomness for its clock, disk latency and crash losses. */
+  /** This member's random generator for its clock, its disk latency and which unsynced writes a crash loses. */
   random: Random;
   /** Initial state of one of the group's original members. A member that joins later starts empty. */
   founding?: RaftRestored;

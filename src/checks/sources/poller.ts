@@ -64,8 +64,8 @@ interface PolledSource {
 export const DEFAULT_TIMEOUT_MS = 5_000;
 const CONCURRENT_READS = 16;
 /**
- * The default polling interval, in samples, for kinds of source where each read needs a login, a TLS handshake or a
- * PromQL query.
+ * Default polling intervals for sources that are expensive to read, as multiples of the sample interval (`sampleMs`).
+ * Each read of these sources needs a login, a TLS handshake or a PromQL query.
  */
 const DEFAULT_SAMPLES: Partial<Record<RequestVariant['kind'], number>> = { command: 3, promql: 3, tls: 12 };
 /**
@@ -85,8 +85,8 @@ const FULL_SHARES = 4;
  */
 const RETRIES_PER_SECOND = 2;
 /**
- * Maximum number of samples before a failed read is retried. For a source with many nodes, the delay is extended to
- * stay within `RETRIES_PER_SECOND`.
+ * Maximum delay before a failed read is retried, as a multiple of the sample interval (`sampleMs`). For a source with
+ * many nodes, the delay is extended to stay within `RETRIES_PER_SECOND`.
  */
 const RETRY_SAMPLES = 6;
 
@@ -98,8 +98,8 @@ export function createPoller(options: PollerOptions): Poller {
       .filter(({ source }) => source.variants.some(({ kind }) => kind !== 'state'))
       .map((planned) => [planned.source.name, { planned, slots: new Map(), queue: pLimit(CONCURRENT_READS) }]),
   );
-  // Start a read up to half a sample interval early. Sample times vary, so a nearly due read could otherwise be a whole
-  // sample late.
+  // Due times are checked only about once every `sampleMs`. Start a read up to half that interval early, so that a read
+  // that is due in a moment does not have to wait for the next check.
   const isDue = ({ dueAtMs }: Slot, nowMs: number) => nowMs >= dueAtMs - sampleMs / 2;
 
   function requestRead(polled: PolledSource, slot: Slot, read: SlotRead, isUrgent: boolean): void {

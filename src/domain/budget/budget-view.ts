@@ -5,7 +5,7 @@ import { EMPTY_LEDGER, type Ledger, type LedgerCounts } from './ledger-state.js'
 import { type Account, type AccountScope, EMPTY_ACCOUNT, getAccount, getMonthKey } from './ledger-totals.js';
 import type { Micros } from './money.js';
 
-/** One account and its remaining budget. */
+/** The model spending and remaining budget of one ticket, one agent or the whole Medic instance. */
 export interface AccountView {
   readonly spentMicros: Micros;
   readonly reservedMicros: Micros;
@@ -29,7 +29,7 @@ export interface BudgetView {
     readonly overruns: number;
   };
   readonly forecast: Forecast;
-  /** Agents that have a ceiling or have spent something this month, sorted by name. */
+  /** Agents that have a spending limit or have spent something this month, sorted by name. */
   readonly agents: readonly (AccountView & { readonly agent: string })[];
   /** The twenty most expensive tickets, with lifetime totals. */
   readonly tickets: readonly (AccountView & { readonly ticket: string; readonly lastAskedAt: Instant })[];
@@ -37,7 +37,7 @@ export interface BudgetView {
   readonly days: readonly { readonly day: string; readonly spentMicros: Micros }[];
   /** The last twelve months. */
   readonly months: readonly { readonly month: string; readonly spentMicros: Micros; readonly calls: number }[];
-  /** Counts since the ledger was created. */
+  /** All-time counters, such as how many model calls the budget has allowed and refused. */
   readonly counts: LedgerCounts;
 }
 

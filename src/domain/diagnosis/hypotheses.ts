@@ -15,22 +15,22 @@ export interface HypothesesContext {
   readonly known: ReadonlySet<EvidenceId>;
 }
 
-/** The result of applying the hypothesis updates that the model or the rules returned in one investigation round. */
+/** The result of updating a ticket's hypotheses (possible causes) after one investigation round. */
 export interface HypothesesChange {
   readonly board: readonly Hypothesis[];
   /**
-   * Messages that tell the model or the rules which updates were rejected, with one message per distinct reason. The
+   * Messages that say which hypothesis updates were rejected and why, with one message per distinct reason. The
    * affected hypotheses are unchanged.
    */
   readonly refused: readonly string[];
 }
 
 /**
- * Applies hypothesis updates from the model or the rules. Confidence history is append-only.
+ * Applies one investigation round's updates to a ticket's hypotheses. Confidence history is append-only.
  *
- * An update is rejected if it cites evidence that the ticket does not have, or gives a verdict without supporting
- * evidence. This ensures that no hypothesis rests on something that was never observed. Only verification can set the
- * status `confirmed` ({@link confirmCause}). If an update sets that status, it is recorded as `supported`.
+ * An update is rejected if it cites evidence that the ticket does not have, or supports or refutes a hypothesis without
+ * evidence. An update that sets the status `confirmed` is recorded as `supported`, because a cause is confirmed only
+ * after its repair has been shown to work (see `confirmCause`).
  */
 export function updateHypotheses(
   hypotheses: readonly Hypothesis[],

@@ -34,8 +34,8 @@ const isOnlyAbout = (violations: readonly Violation[], isTopic: (violation: Viol
   violations.every((v) => isTopic(v) || violations.some((one) => isTopic(one) && one.fingerprint === v.causedBy));
 
 /**
- * Checks whether a ticket is only about risks. Returns true if every violation is either marked as a `risk` or caused
- * by such a violation.
+ * Checks whether a ticket is only about risks: weaknesses that do no harm yet, such as too few replicas. Returns true
+ * if every violation is either marked as a `risk` or caused by such a violation.
  */
 export const isAboutRisk = (violations: readonly Violation[]): boolean =>
   isOnlyAbout(violations, ({ risk }) => risk !== undefined);

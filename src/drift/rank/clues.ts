@@ -9,8 +9,8 @@ export interface Clue {
   readonly label: string;
   readonly isFatal: boolean;
   /**
-   * Whether the clue gets full weight in scoring. False if the clue is non-fatal and the node has also reported a fatal
-   * error.
+   * Whether this message gets full weight when suspected changes are ranked. False if the message is non-fatal and the
+   * node has also reported a fatal error.
    */
   readonly isDecisive: boolean;
   readonly classes: readonly ErrorClass[];
@@ -21,7 +21,7 @@ export interface Clue {
 export interface Signal {
   readonly points: number;
   readonly reason: string;
-  /** The message that the signal comes from, if any. */
+  /** The error message or symptom that points to the suspected change, if any. */
   readonly clue?: Clue;
 }
 
@@ -34,7 +34,7 @@ const RUNTIME_HINT = /\s*note: [^\n]*run with `\w+=\w+`.*/g;
 /** Matches a stack trace or usage text after an error. Both name many things that are unrelated to the error. */
 const APPENDIX = /(?: \[stack=|\ngoroutine \d+ |\nstack backtrace:|\nusage:).*/is;
 
-/** Lists a node's errors and symptoms as clues. Fatal errors come first. */
+/** Parses a node's errors and symptoms for matching with the changes found on it. Fatal errors come first. */
 export function listClues(
   { errors, dependencies, isCrashLooping }: Comparison,
   symptoms: readonly string[],
@@ -80,8 +80,8 @@ export function findStrongest(clues: readonly Clue[], read: (clue: Clue) => Sign
 export const sumPoints = (signals: readonly Signal[]): number => signals.reduce((sum, { points }) => sum + points, 0);
 
 /**
- * The points awarded for a link between a change on a node and its failure, by the strength of the link. Fractions only
- * break ties. An error that quotes the changed text scores higher than one that cites its line number, because parsers
- * often cite a nearby line instead of the faulty one.
+ * Scores for ranking the changes on a node by how likely each is to have caused its failure. Stronger evidence scores
+ * more, and fractions only break ties. An error that quotes the changed text scores higher than one that cites its line
+ * number, because parsers often cite a nearby line instead of the faulty one.
  */
 export const POINTS = { quoted: 4.25, named: 4, related: 2, weak: 1, recent: 0.5 } as const;

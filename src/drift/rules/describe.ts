@@ -9,7 +9,7 @@ const MAX_VALUE_CHARS = 120;
 const MAX_REASONS = 2;
 const MAX_RELATED = 3;
 
-/** Returns the cause class for a difference, such as `owner-changed` or `route-added`. */
+/** Names the root cause that a change on a node represents, such as `owner-changed` or `route-added`. */
 export function getCauseClass({ kind, healthy, current }: Difference): string {
   if (kind === 'listener' || kind === 'lock') return `${kind === 'lock' ? 'lock' : 'port'}-taken`;
   if (current === REPLACED_DATA || kind === 'data') return 'data-missing';

@@ -3,11 +3,11 @@ import type { Call } from '../../domain/diagnosis/query.js';
 import type { Target } from '../../domain/ids.js';
 import type { Violation } from '../../domain/monitor/violation.js';
 
-/** Optional knowledge that directs the investigation of an incident. */
+/** Optional hints that a service type gives for investigating its incidents, such as which queries to run first. */
 export interface Investigation<P> {
   /**
-   * Cause classes whose symptoms can be mistaken for a lack of capacity in another component. A query must rule out
-   * each of them before a healthy component is restarted, moved or scaled up. If omitted, there are none.
+   * Names of root causes that can make another, healthy component look overloaded. A query must rule out each of them
+   * before a healthy component is restarted, moved or scaled up. If omitted, there are none.
    */
   readonly upstream?: readonly string[];
   /**
@@ -19,9 +19,9 @@ export interface Investigation<P> {
   /** Lists conditions in the cluster state that look wrong but are expected. If omitted, there are none. */
   expectations?(state: P): readonly Expectation[];
   /**
-   * Lists health checks and their keywords, for use when a user asks about a member that passes all checks. The rules
-   * pick the check whose keywords appear in the question, or else the first one, and investigate as if that check had
-   * failed. If omitted, there are none.
+   * Lists health checks and their keywords, for use when a user asks about a node that passes all checks. Medic's
+   * rule-based diagnosis picks the check whose keywords appear in the question, or else the first one, and investigates
+   * as if that check had failed. If omitted, there are none.
    */
   checkAliases?(state: P, target: Target): readonly CheckAlias[];
   /**
@@ -35,6 +35,6 @@ export interface Investigation<P> {
 export interface CheckAlias {
   /** Name of a health check. */
   readonly check: string;
-  /** Lower-case keywords that select this check. If omitted, no keyword is needed. */
+  /** Lower-case words that refer to this check in a user's question. If omitted, no keyword is needed. */
   readonly keywords?: readonly string[];
 }

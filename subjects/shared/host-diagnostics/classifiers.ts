@@ -35,7 +35,10 @@ const buildQueueClassifiers = (services: () => readonly Service[]): readonly Com
 
 const QDISC_COMMAND = /^(?:sudo -n )?tc qdisc (del|add) dev [\w.-]+ root(?: (?:tbf|netem) [\w.%: -]+)?$/;
 
-/** Classifies moving a non-data file to `HOLDING_DIR` to free space on its volume, or moving it back. */
+/**
+ * Classifies `mv` commands that free disk space by moving a file to `HOLDING_DIR`, or that move it back. Files that
+ * look like a service's data are excluded.
+ */
 const buildMoveClassifiers = (services: () => readonly Service[]): readonly CommandClassifier[] =>
   ['sudo', 'mv'].map((program) => ({
     program,

@@ -6,8 +6,8 @@ import { no, unknown, yes } from '../../shared/verdicts/verdict.js';
 import type { TikvState } from '../state.js';
 
 /**
- * ID of the YAML check that reads a store's compaction setting. A YAML check is needed because the cluster state does
- * not include a store's configuration.
+ * ID of the health check, defined in YAML, that reads a store's compaction setting. This action relies on that check,
+ * because Medic's regular polling of the cluster does not read a store's configuration.
  */
 const CHECK = 'compaction-disabled';
 const SETTINGS = ['defaultcf', 'writecf', 'lockcf'].map((cf) => [`rocksdb.${cf}.disable-auto-compactions`, false]);

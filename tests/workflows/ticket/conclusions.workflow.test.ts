@@ -124,7 +124,7 @@ describe('the conclusion that a violation is expected', () => {
 });
 
 describe('the conclusion that a ticket is a duplicate', () => {
-  /** Builds a second ticket for tikv-2, with a high number so that another ticket can be older. */
+  /** Builds a ticket for tikv-2 with a number above 1,000, so that ticket 900 below counts as older. */
   const input = () => {
     const { filing, ...rest } = ticketInput();
     return { ...rest, filing: { ...filing, id: ticketId('tikv', Number(filing.id.split('/')[1]) + 1_000) } };

@@ -66,8 +66,8 @@ function checkLimitRaised({ raisedLimit = '', memoryLimits }: Workload, state: W
   if (toBytes(limit) !== toBytes(memoryLimits[container])) return no('the current memory limit was not set by Medic');
   const pod = findPod(state, target)?.pod;
   const ownLimit = pod?.containers.find(({ name }) => name === container)?.memoryLimit;
-  // If the pod still runs out of memory at the limit that Medic set, Medic may have set that limit during an earlier
-  // incident. It is then unknown whether the current repair has been applied.
+  // Medic set the current limit, but may have done so in an earlier incident. If the pod is out of memory at this
+  // limit, there is no way to tell whether this repair has already raised it.
   return pod?.health.kind === 'out-of-memory' && toBytes(ownLimit) === toBytes(limit)
     ? unknown(describePod(pod))
     : yes(`the memory limit of container ${container} is ${limit}`);

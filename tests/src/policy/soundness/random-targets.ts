@@ -2,7 +2,8 @@
 import { createRandomInt } from './random-script.js';
 
 /**
- * Generates a script from a seed that stops, starts and removes members, naming them in every way that a shell allows.
+ * Generates a random shell script that stops, starts and removes cluster members. The script writes the members' names
+ * in every form that a shell allows.
  */
 export function generateTargetScript(seed: number): string {
   const roll = createRandomInt(seed);
