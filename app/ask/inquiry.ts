@@ -67,15 +67,15 @@ export interface Inquiry {
   query(subject: string, call: Call): Promise<Evidence>;
   /**
    * Returns the cluster state. The first call for a service retries, up to a limit, until every health check can be
-   * evaluated. Some checks have no result until the new client has seen a few of the cluster's heartbeats.
+   * evaluated. Some checks have no result until this session has seen a few of the cluster's heartbeats.
    */
   observeState(subject: string): Promise<StateObservation>;
   think(reasonerInput: ReasonerInput): Promise<ReasonerResult>;
 }
 
 /**
- * Opens a question session, runs `useInquiry` with it and closes it. Throws `MEDIC_INSTANCE_NOT_RUNNING` if there are
- * no services. Also propagates errors from `openSubjectContexts`.
+ * Opens a read-only session for querying the monitored services, runs `useInquiry` with it and closes it. Throws
+ * `MEDIC_INSTANCE_NOT_RUNNING` if there are no services. Also propagates errors from `openSubjectContexts`.
  */
 export async function withInquiry<T>(
   options: InquiryOptions,
@@ -119,8 +119,8 @@ interface InquiryDeps extends Pick<Inquiry, 'subjectContexts' | 'evidence'> {
 }
 
 /**
- * Maximum number of times that the cluster state is read at first, while waiting for every health check to have a
- * result. The last reading is used even if some results are still unknown.
+ * The first read of a service's cluster state is repeated until every health check has a result, up to this many reads
+ * in total. The last reading is used even if some results are still unknown.
  */
 const MAX_OBSERVATIONS = 4;
 
@@ -192,7 +192,8 @@ async function copyStateDir({ stateDir }: WorkerSettings): Promise<string> {
 const TEMP_DIR_PREFIX = 'medic-inquiry-';
 
 /**
- * Removes temporary directories left by question sessions whose process was killed. Directories of other users remain.
+ * Removes the temporary directories that commands such as `medic ask` leave behind when they are killed. Directories of
+ * other users remain.
  */
 async function removeAbandoned(): Promise<void> {
   for (const name of await readdir(tmpdir())) {

@@ -15,7 +15,7 @@ export interface CampaignOptions {
   readonly report: (event: ChildEvent) => void;
 }
 
-/** A running campaign, with its own Temporal server and worker. */
+/** A running campaign (a set of trials that evaluate Medic), with its own Temporal server and worker. */
 export interface RunningCampaign {
   readonly uiUrl: string;
   readonly ended: Promise<void>;

@@ -54,8 +54,8 @@ function toTopic(alert: Alert): AlertTopic {
 }
 
 /**
- * Builds one topic for a storm of alerts. A later storm joins the same ticket only if it has the same alert names and
- * severity.
+ * Groups a storm of alerts so that they share one ticket. A later storm joins the same ticket only if it has the same
+ * alert names and severity.
  */
 function toStormTopic(name: string, alerts: readonly Alert[]): AlertTopic {
   const severity = alerts.map(getAlertSeverity).reduce((worst, next) => (isMoreSevere(next, worst) ? next : worst));

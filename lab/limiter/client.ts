@@ -20,7 +20,7 @@ export interface LimiterTopology {
 }
 
 /**
- * Connects to the lab in a directory. Its labd does not need to be running yet.
+ * Connects to the lab (test environment) in a directory. The lab's daemon does not need to be running yet.
  *
  * @throws MedicError `MEDIC_LAB_NOT_RUNNING` if no rate limiter lab was ever created there.
  */

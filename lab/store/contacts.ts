@@ -30,7 +30,7 @@ export interface Contacts {
   readonly places: ReadonlyMap<string, number>;
 }
 
-/** Creates an empty contact tracker. */
+/** Creates a tracker of when this peer last heard from each other peer of its region. */
 export function createContacts(monotonicMs: () => number): Contacts {
   const lastMessageAt = new Map<string, number>();
   const storeByPeer = new Map<string, number>();

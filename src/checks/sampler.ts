@@ -18,7 +18,8 @@ export interface SamplerDeps extends ReadDeps {
 }
 
 /**
- * Returns the time of the oldest acceptable reading of a source on a node. A `node` of `null` means the whole cluster.
+ * Returns the cutoff time before which readings of a check's data source on `node` count as stale. A `node` of `null`
+ * means the whole cluster.
  */
 export type FreshnessRule = (source: string, node: Target | null) => number;
 

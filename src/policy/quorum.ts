@@ -18,10 +18,10 @@ export interface QuorumInput {
 export type QuorumResult = { readonly kind: 'holds' | 'broken' | 'unproven'; readonly reason: string };
 
 /**
- * Checks that every group would keep its majority after a step, and that no member other than the step's target is
- * unhealthy. The check is independent of the type of service. A voter counts as live only if its member is certainly
- * alive and has a current replica. Members with `unknown` liveness, pending peers and voters missing from the member
- * list do not count as live.
+ * Checks that every replica group would keep its majority after a repair step, and that no member other than the step's
+ * target is unhealthy. The check is independent of the type of service. A voter counts as live only if its member is
+ * certainly alive and has a current replica. Members with `unknown` liveness, pending peers and voters missing from the
+ * member list do not count as live.
  *
  * @returns The result. For `broken`, the reason names the group or member that fails the check, for use in the refusal
  *   message.

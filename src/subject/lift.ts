@@ -7,7 +7,7 @@ import type { CauseClass, HealthCheck } from './health-check.js';
  * service's health checks, causes, actions and rules to the cluster state of the outer service.
  */
 
-/** Selects the inner service's state from the outer service's cluster state. */
+/** Extracts a component's state from that of the whole service, such as the data store's from a rate limiter's. */
 export type PartSelector<Whole, Part> = (whole: Whole) => Part;
 
 export const liftHealthCheck = <Whole, Part>(

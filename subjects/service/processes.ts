@@ -11,7 +11,10 @@ import { createSystemdManager } from '../shared/processes/systemd.js';
 import { findNode, getNodeHealth } from './state/nodes.js';
 import type { NodeLayout, ServiceLayout, ServiceState } from './state.js';
 
-/** Creates the process manager for these nodes' units and containers. The names of their programs are not known. */
+/**
+ * Creates the process manager for these nodes' systemd units and containers. The lists of programs are empty, because
+ * Medic does not know which executables a generic service runs.
+ */
 export function createProcessManager({ nodes }: Pick<ServiceLayout, 'nodes'>): ProcessManager {
   const services = nodes.flatMap(({ service }) => service ?? []);
   const units = services.filter(({ engine }) => !engine);

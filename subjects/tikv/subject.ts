@@ -27,7 +27,7 @@ import type { TikvState } from './state.js';
 
 export interface FleetOptions {
   readonly name: string;
-  /** Returns the currently known services that run the nodes on accessible hosts. */
+  /** Returns the known systemd units or containers that run the nodes, on hosts that Medic can access. */
   readonly units: () => readonly Service[];
   /** Names of the accessible hosts. */
   readonly hosts: readonly string[];

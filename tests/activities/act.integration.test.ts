@@ -65,7 +65,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
-/** Answers HTTP calls to the mock lamp service. `httpCallCount` counts the calls. */
+/** Answers HTTP calls to the mock service that the tests repair. `httpCallCount` counts the calls. */
 let httpResponder: (call: HttpCall, signal?: AbortSignal) => Promise<HttpResult>;
 let httpCallCount = 0;
 

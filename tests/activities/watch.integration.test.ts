@@ -12,7 +12,10 @@ import { createLampContext, type Lamp } from './lamp-subject.js';
 const createSubjectContexts = (lamp: Lamp) => new Map([['lamp', createLampContext(lamp, '/nowhere')]]);
 
 describe('the watch activity', () => {
-  /** Monitors a mock lamp while the test changes its state. Set `dispatcher.deaf` to make report delivery fail. */
+  /**
+   * Monitors a mock service (`lamp`) while the test changes its state. Set `dispatcher.deaf` to make report delivery
+   * fail.
+   */
   async function watching(
     lamp: Lamp,
     work: (reports: Report[], dispatcher: { deaf: boolean; samples: number; aheadMs: number }) => Promise<void>,

@@ -132,8 +132,7 @@ describeWithBrowser('the web page in Chromium', () => {
       await expectAccessible(page, 'ticket');
       expect(medic.journal()).toEqual([]);
       expect(await page.locator('#card').textContent()).toMatch(/Verify\s*.* these checks pass/);
-      // The second tap is on the Approve button. A user's third tap would confirm the device's passkey prompt, which
-      // the virtual authenticator does here.
+      // On a real device, the user would then confirm a passkey prompt. Here, the virtual authenticator confirms it.
       await getButton('Approve with passkey').tap();
       await page.getByText('Repair verified').waitFor();
 

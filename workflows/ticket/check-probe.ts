@@ -7,9 +7,9 @@ import { catchActivityFailure, probeActivities } from '../activity-options.js';
 import type { TicketRun } from './run.js';
 
 export interface ProbeOutcome {
-  /** Reasons why the test for the suspected cause does not justify the repair. */
+  /** Reasons why the probe (a query that tests for the suspected cause) does not justify the proposed repair. */
   readonly objections: readonly string[];
-  /** What the probe showed, for the approver. It is omitted if there are objections. */
+  /** The result of testing for the suspected cause, as shown to the approver. Omitted if there are objections. */
   readonly result?: string;
 }
 

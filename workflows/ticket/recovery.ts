@@ -28,8 +28,8 @@ export function startRecoveryCheck(run: TicketRun): void {
 }
 
 /**
- * Returns the phase that the ticket was in before it began to verify a recovery. Returns `null` if the current
- * verification is for a repair by Medic.
+ * If the ticket is verifying that the service recovered without a repair by Medic, returns the ticket's previous phase.
+ * Otherwise returns `null`.
  */
 export function getRecoveryCheckOrigin({ ticket }: TicketRun): string | null {
   const moved = ticket.trail.events.findLast(({ type }) => type === 'moved');
@@ -37,7 +37,7 @@ export function getRecoveryCheckOrigin({ ticket }: TicketRun): string | null {
 }
 
 /**
- * Verifies a recovery from repeated samples, and closes the ticket without crediting a repair by Medic. If the
+ * Verifies that a service that recovered without a repair by Medic stays healthy, and then closes the ticket. If the
  * verification fails, nothing is rolled back, and the ticket goes back to what it was doing.
  */
 export async function verifyRecovery(run: TicketRun): Promise<void> {

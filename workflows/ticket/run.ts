@@ -71,13 +71,19 @@ export class TicketRun {
     return this.state;
   }
 
-  /** The ticket's timings. If an agent is repairing a service, that service's verification timings apply. */
+  /**
+   * The ticket's timeouts and intervals. If the ticket is an agent's task that repairs a service, such as rolling back
+   * a bad deploy, the timings for verifying the repair come from that service.
+   */
   get times(): TicketTimes {
     const { actsOn } = this.state.errand ?? {};
     return actsOn ? { ...this.given, proof: actsOn.proof } : this.given;
   }
 
-  /** Tells activities which service an agent is repairing. If empty, they use the ticket's own service. */
+  /**
+   * The service that activities should act on when the ticket is an agent's task that repairs one, such as rolling back
+   * a bad deploy. Otherwise `{}`, and activities use the ticket's own service.
+   */
   get place(): Pick<StepRef, 'subject'> {
     const { actsOn } = this.state.errand ?? {};
     return actsOn ? { subject: actsOn.subject } : {};
@@ -195,13 +201,16 @@ export class TicketRun {
     });
   }
 
-  /** Tells the model or the rules why their step was rejected, and adds the rejection to the timeline. */
+  /**
+   * Rejects the investigation step that the model or the built-in rules chose. The reasons go into the timeline and are
+   * passed to the next investigation round.
+   */
   rejectStep(about: 'hypothesis' | 'conclusion' | 'repetition', ...reasons: readonly string[]): void {
     this.recordEvent({ type: 'returned', about, missing: reasons });
     this.recordObjection(about, ...reasons);
   }
 
-  /** Records an investigation round's progress, and warns the model or the rules about repeated steps. */
+  /** Records an investigation round's progress. If steps are being repeated, passes a warning to the next round. */
   recordProgress(progress: Progress): void {
     const warning = getNoProgressWarning(this.state.progress, progress);
     const { objections } = this.state;

@@ -26,8 +26,8 @@ export async function subjectFindings(
 }
 
 /**
- * Reports that no service is configured, so only the lab will be monitored. The user may not expect this, because it
- * also happens when medic.yaml is not found.
+ * Reports that no service is configured, so `medic up` will monitor only a practice cluster. The user may not expect
+ * this, because it also happens when medic.yaml is not found.
  */
 export const noSubjectFinding = (path: string | null): Finding => ({
   check: 'subjects',

@@ -12,7 +12,7 @@ export interface InstanceInfo {
   readonly taskQueuePrefix: string;
   /** Base URL for links to the Temporal web UI. Omitted when headless. */
   readonly uiUrl?: string;
-  /** Origin of the web page. Omitted if there is no page. */
+  /** Origin of Medic's own web UI. Omitted if this instance does not serve it. */
   readonly webUrl?: string;
   /** Directory of the monitored lab. Omitted if no lab is monitored. */
   readonly labDir?: string;

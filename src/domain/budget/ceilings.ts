@@ -17,7 +17,9 @@ export interface Ceilings {
 /** Maximum ceiling. Anything above a million dollars is treated as a mistake. */
 export const MAX_USD = 1e6;
 
-/** Returns an account's ceiling, or `null` if it has none of its own. */
+/**
+ * Returns the spending limit for a month, an agent or a ticket. Returns `null` for an agent with no limit of its own.
+ */
 export function getCeiling(scope: AccountScope, ceilings: Ceilings): Micros | null {
   switch (scope.kind) {
     case 'month':

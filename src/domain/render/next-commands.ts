@@ -31,8 +31,9 @@ interface TicketState extends Pick<Ticket, 'id' | 'phase' | 'taken' | 'errand'> 
 }
 
 /**
- * Checks whether a hint is worth suggesting. The built-in rules cannot interpret one. After a fallback to the rules, a
- * model may still read it. An agent run accepts no retry, so only a hint resumes it.
+ * Checks whether to suggest that the user send the ticket a free-text hint. Only a model can interpret a hint, so the
+ * result is false if the built-in rules did all the diagnosis, unless they were a fallback for a model. It is always
+ * true for an agent's task, such as CI analysis, which a hint can resume but `medic retry` cannot.
  */
 export function canHintHelp({ trail, errand }: TicketState): boolean {
   const diagnoses = trail.events.filter((event) => event.type === 'thought');

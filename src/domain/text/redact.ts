@@ -71,7 +71,10 @@ function maskPatterns(text: string): Redacted {
   return { text: current, redactions };
 }
 
-/** Returns all encodings of the known values, longest first, so that none is left partly masked. */
+/**
+ * Returns each known secret in plain and encoded forms. The longest come first, so that a secret that contains a
+ * shorter one is masked in full.
+ */
 function listAllEncodings(known: readonly string[]): string[] {
   const all = known.filter((value) => value.length >= MIN_SECRET_LENGTH).flatMap(listEncodings);
   return [...new Set(all)].filter((value) => !MASK.includes(value)).sort((a, b) => b.length - a.length);

@@ -8,7 +8,7 @@ export const MAX_NOTE_LENGTH = 2_000;
 export interface RetryRequest {
   readonly by: string;
   readonly note: string;
-  /** True if the verification of the current repair must finish first. */
+  /** True if the retry must wait until Medic has finished verifying the current repair. */
   readonly awaitsVerification: boolean;
 }
 
@@ -21,13 +21,13 @@ export interface AppliedRetry {
   readonly at: Instant;
   /** Number of retries on this ticket, including this one. */
   readonly count: number;
-  /** Number of turns, evidence items and proposals that the ticket had before the retry. */
+  /** Number of investigation rounds, evidence items and proposals that the ticket had before the retry. */
   readonly turns: number;
   readonly evidence: number;
   readonly proposals: number;
   /**
-   * The most recent discarded hypotheses that identified a cause. They are kept to describe the incident in case the
-   * service turns out to be fixed already.
+   * A retry clears the ticket's hypotheses. This is the last cleared set that identified a cause. It is kept to
+   * describe the incident in case the service turns out to be fixed already.
    */
   readonly discardedBoard: readonly Hypothesis[];
 }

@@ -31,6 +31,8 @@ export function listLostDataFiles({ current, baseline, peers }: CompareInput): r
   );
 }
 
-/** Checks whether another difference already shows that the files, or a directory above them, are gone. */
+/**
+ * Checks whether `differences` already reports the missing data files in `lost`, or one of their parent directories.
+ */
 export const isLossReported = (lost: Difference, differences: readonly Difference[]): boolean =>
   differences.some(({ kind, name }) => (kind === 'entry' || kind === 'file') && isWithin(lost.name, name));

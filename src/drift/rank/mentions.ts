@@ -43,7 +43,10 @@ export function listWords(text: string): readonly string[] {
   return [...new Set(words.map((word) => word.replace(/(?<=\w{3})s$/, '')))].filter((word) => !COMMON_WORDS.has(word));
 }
 
-/** Lists the terms that would identify a line if a message quoted them: compound names, addresses and long numbers. */
+/**
+ * Lists the compound names, addresses and long numbers in a setting or a line of a file. An error message that contains
+ * one of these terms probably refers to that setting or line.
+ */
 export const listDistinctiveTerms = (text: string): readonly string[] =>
   (text.match(/[\w./:@-]+/g) ?? [])
     .map((term) => term.replace(/^\w+:\/\/|^[-.:]+|[-.:/]+$/g, ''))
@@ -84,8 +87,8 @@ export const REJECTED_CONFIGURATION =
 const BOILERPLATE = /\S*\/\S*|\w+=|thread '[^']*' panicked/g;
 
 /**
- * Rates how specifically a message refers to a setting or a line. Returns 2 if the message contains one of `terms`, 1
- * if it only shares enough of `words`, and 0 otherwise.
+ * Rates how specifically an error message refers to a changed setting or a changed line of a file. Returns 2 if the
+ * message contains one of `terms`, 1 if it only shares enough of `words`, and 0 otherwise.
  */
 export function measureMention(message: string, terms: readonly string[], words: readonly string[]): 0 | 1 | 2 {
   if (terms.some((term) => containsTerm(message, term))) return 2;

@@ -7,8 +7,7 @@ export type KnownVariables = ReadonlyMap<string, string>;
 const PLAIN = /^[\w@%+=:,./-]+$/;
 
 /**
- * Maximum number of expanded values to list. An approver could not be expected to review more values than this one by
- * one.
+ * Maximum number of values that a shell word is expanded to. A longer list would be too much for an approver to review.
  */
 export const MAX_EXPANSIONS = 64;
 

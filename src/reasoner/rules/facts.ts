@@ -18,7 +18,7 @@ export interface GatherFactsOptions<P> {
   readonly body: ReasonerTools['body'];
 }
 
-/** Collects the cluster state and the latest fresh result of each call, with its full body. */
+/** Collects the cluster state and the latest fresh result of each query in `calls`, with its full body. */
 export async function gatherFacts<P>({
   reasonerInput,
   clusterState,
@@ -38,16 +38,16 @@ export async function gatherFacts<P>({
 }
 
 /**
- * Returns the newest evidence for a call that is not too old, or `null` if there is none. A query that got no response
- * also counts as evidence.
+ * Returns the newest result of the query `call`, or `null` if it has no recent result. A recorded failure to respond
+ * also counts as a result.
  */
 export function getLatestEvidence(reasonerInput: ReasonerInput, call: Call): Evidence | null {
   return listFreshEvidence(reasonerInput, call).at(-1) ?? null;
 }
 
 /**
- * Returns a call's evidence that is no older than `MAX_RESULT_AGE_MS` and does not predate the reopening of the ticket,
- * newest last.
+ * Returns the results of the query `call`, newest last. Skips results that are older than `MAX_RESULT_AGE_MS` or from
+ * before the ticket was reopened.
  */
 export function listFreshEvidence({ evidence, at, reopenedAt = '' }: ReasonerInput, call: Call): readonly Evidence[] {
   const bytes = serializeCall(call);

@@ -9,7 +9,7 @@ export interface ScoredCause<P> {
   readonly assessment: Assessment;
 }
 
-/** All candidate causes of a rule, in the rule's order. */
+/** The possible causes that a diagnosis rule lists, in the same order, each with its assessment. */
 export type Hypotheses<P> = readonly ScoredCause<P>[];
 
 export function assessCandidates<P>(candidates: readonly CandidateCause<P>[], facts: Facts<P>): Hypotheses<P> {

@@ -25,8 +25,8 @@ const MIN_PRESSURE_PERCENT = 20;
  */
 export interface HostState {
   /**
-   * The effect of the host's firewall and queues on traffic between members. Omitted in cluster states that earlier
-   * releases stored.
+   * The effect of the host's firewall and traffic shaping (`tc`) on traffic between members. Omitted in cluster states
+   * that earlier releases stored.
    */
   readonly traffic?: HostTraffic;
   readonly links: readonly UnstableLink[];

@@ -82,8 +82,8 @@ export function createSystemdManager(options: SystemdOptions): ProcessManager {
 }
 
 /**
- * Unit properties to query. systemd omits `NRestarts` before version 235, and omits timestamps that were never set
- * before version 240.
+ * Unit properties to query. Before version 235, systemd omits `NRestarts`. Before version 240, it omits unset
+ * timestamps.
  */
 const PROPERTIES = [
   'Id',

@@ -8,7 +8,7 @@ export interface PdClientOptions {
   /** Timeout for one query, across all the members that are tried. */
   readonly requestMs: number;
   /**
-   * Timeout for one change. Never less than the query timeout.
+   * Timeout for one write request. Never less than the query timeout.
    *
    * @default 10_000
    */
@@ -123,8 +123,8 @@ async function sendHedged({ order, question, requestMs, attempt }: AttemptPlan):
 }
 
 /**
- * Sends a request that changes something to one member at a time. The next member is tried only if the connection was
- * refused, because only then is it certain that the request was not received.
+ * Sends a write request to one member at a time. The next member is tried only if the connection was refused, because
+ * only then is it certain that the request was not received.
  */
 async function sendSequentially({ order, question, requestMs, attempt }: AttemptPlan): Promise<PdResponse> {
   const attempts: Attempt[] = [];

@@ -61,8 +61,8 @@ const HOST_WAIT_FACTOR = 2;
 const STABLE_LINK_FACTOR = 5;
 
 /**
- * Returns a link on the node's host that dropped so recently that it may drop again. Returns `undefined` if there is
- * none or the host state is unknown.
+ * Returns a network link on the node's host that went down recently and has not yet stayed up long enough to count as
+ * stable. Returns `undefined` if there is none or the host state is unknown.
  */
 export const findUnstableLink = (state: TikvState, node: Target): UnstableLink | undefined =>
   getHostState(state, node)?.links.find((link) => link.steadyS * 1_000 < getStableAfterMs(state, link));

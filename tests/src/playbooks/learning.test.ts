@@ -112,7 +112,8 @@ async function learnAndAccept(repair?: Repair): Promise<void> {
 }
 
 /**
- * Runs one turn of a ticket about `target`. The learned playbooks are tried first, and a mock model is the fallback.
+ * Runs one investigation round of a ticket about `target`. The learned playbooks are tried first, and a mock model is
+ * the fallback.
  */
 function runTurn(target: string, results: readonly Evidence[], part: Partial<ReasonerInput> = {}, nodes = NODES) {
   const model = {

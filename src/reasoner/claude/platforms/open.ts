@@ -5,8 +5,8 @@ import { createAnthropicPlatform, createGatewayPlatform } from './messages-api.j
 import type { ModelPlatform } from './platform.js';
 
 /**
- * Opens the platform that medic.yaml selects, and applies the user's overrides. Nothing is contacted and no secret is
- * read until the first call.
+ * Sets up the model provider that medic.yaml selects, such as Anthropic or Bedrock, and applies the user's overrides.
+ * Nothing is contacted and no secret is read until the first call.
  */
 export async function openPlatform(selected: PlatformConfig | undefined, env: Env): Promise<ModelPlatform> {
   const config = selected ?? { type: 'anthropic' };

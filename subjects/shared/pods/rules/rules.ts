@@ -33,9 +33,9 @@ export function withPodRules(own: readonly Rule[], getQuorum: (state: WithPods) 
 }
 
 /**
- * Lists the service-level (not Kubernetes) candidate causes for a critical outage that a broken pod has caused. A
- * candidate is included only if it has a repair, such as a failover, and needs no queries on a host. These repairs take
- * priority over repairing the pod.
+ * When a broken pod causes a critical outage, a repair within the service, such as a failover, takes priority over
+ * repairing the pod. Lists the candidate causes from the service's own diagnosis rules that have such a repair and need
+ * only HTTP queries.
  */
 function listUrgentCandidates(
   own: readonly Rule[],
