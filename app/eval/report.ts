@@ -21,7 +21,7 @@ export const scoreCampaign = ({ campaign, records }: CampaignFiles): Scores =>
     campaign.arms.flatMap(({ name, operator }) => (operator === 'none' ? [name] : [])),
   );
 
-/** Renders the whole campaign as one HTML file. */
+/** Renders the results of an evaluation campaign (a set of fault-injection trials) as one HTML file. */
 export async function renderCampaignReport(files: CampaignFiles): Promise<string> {
   const { campaign, conditions, trials } = files;
   const records = files.records();

@@ -9,7 +9,10 @@ import { getActivityResult } from './whatif/recorded-activities.js';
 import { openRecordedContext } from './whatif/recorded-context.js';
 import { getServiceType, listReasonerCalls, type Recording } from './whatif/recording.js';
 
-/** The service that a recorded ticket is about, in two forms: one for the rules and one for the model's prompt. */
+/**
+ * The service that a recorded ticket is about, in two forms: one for the built-in diagnosis rules and one for the
+ * model's prompt.
+ */
 export interface RecordedSubject {
   readonly forRules: Subject<unknown>;
   readonly forPrompt: Pick<LiveClaudeDeps, 'subject' | 'hosts'>;

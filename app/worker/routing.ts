@@ -40,8 +40,8 @@ export interface RoutingDeps extends KnownSecrets {
   /** Loads the rules for measuring deploys. Called again for each incoming message. */
   readonly loadDeployRules: () => Promise<readonly DeployRule[]>;
   /**
-   * Reports an alert for the service that it is about. Returns any alerts that matched no monitored service or were
-   * ignored.
+   * Passes an alert on as a symptom of the monitored service that it is about. Returns any alerts that matched no
+   * service or were ignored.
    */
   readonly report: (alert: Alert) => Promise<Omit<GroupedAlerts, 'reports'>>;
   readonly now: () => number;
@@ -90,7 +90,8 @@ export function createRouting(deps: RoutingDeps): Routing {
 }
 
 /**
- * Maximum number of agent tickets per hour. A thousand branches can fail at once, which is too many tickets to read.
+ * Maximum number of tickets opened per hour for incoming events. Without a limit, CI failures on a thousand branches
+ * would open a thousand tickets.
  */
 const MAX_TICKETS_PER_HOUR = 50;
 const HOUR_MS = 3_600_000;
@@ -120,7 +121,10 @@ async function deliver(deps: Deps, intakeMessage: IntakeMessage): Promise<Routin
   return startOnce(deps, { about, title: event.title, material: inputFiles, agent: isTaken ? name : null, because });
 }
 
-/** Routes an alert. Returns `null` if it was reported for a monitored service. If not, returns how it was handled. */
+/**
+ * Routes an alert. Returns `null` if it was passed on as a symptom of a monitored service. Otherwise, returns how it
+ * was handled.
+ */
 async function deliverAlert(deps: Deps, alert: Alert): Promise<RoutingResult | null> {
   const { unmatched, ignored } = await deps.report(alert);
   const [topic] = groupAlertsByTopic(unmatched);

@@ -1,8 +1,8 @@
 import { toOneLine } from '../domain/text/plain-text.js';
 
 /**
- * Explains why no reader accepted a file: either its JSON is invalid, or it is in none of the `expected` formats. If
- * the file looks like a table, the message quotes its first data row, so that the user sees the unrecognised dates.
+ * Explains why a file could not be parsed: either its JSON is invalid, or it is in none of the `expected` formats. If
+ * the file looks like a table, the likely problem is its date format, so the message quotes the first data row.
  */
 export function describeUnknownFormat(text: string, expected: string): string {
   if (!/^\s*[{[]/.test(text)) {

@@ -19,7 +19,7 @@ export interface Inspection {
   readonly unit?: string;
   readonly status?: ChangedUnit['status'];
   readonly state?: string;
-  /** The network entry to delete, as the host lists it. */
+  /** The route, firewall rule or other network table entry to delete, exactly as the host prints it. */
   readonly entry?: string;
   /** The line at which each edit starts, by the edit's index. */
   readonly lines: ReadonlyMap<number, string>;

@@ -13,7 +13,10 @@ const TIMEOUT_MS = 30_000;
 const SLOW_TIMEOUT_MS = 120_000;
 const SLOW_KINDS: readonly HostChange['kind'][] = ['control-unit', 'move', 'set-owner', 'mount'];
 
-/** Returns the inputs of a change's commands, or `null` if the change goes through the service's API. */
+/**
+ * Returns the data needed to build the shell commands for a change on a host. Returns `null` if the change is made
+ * through the service's API instead.
+ */
 export const getHostInput = ({ change, site, before }: PreparedChange): HostChangeInput | null =>
   site && !isServiceChange(change) ? { change, site, before } : null;
 

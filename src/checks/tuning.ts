@@ -32,8 +32,9 @@ const tuneCheck = (original: HealthCheck<unknown>, { id, severity }: RecordedTun
 });
 
 /**
- * Creates a function that returns the check overrides to store in a cluster state. Each override lists the targets that
- * have been failing for less than its `for` duration.
+ * Creates a function that returns the user's health check overrides, to be stored with each cluster state. An override
+ * can set `for`, the time that a check must keep failing before it is reported. It is then returned with the failing
+ * targets that have not reached that time yet.
  */
 export function createTuningRecorder(
   checks: readonly HealthCheck<unknown>[],

@@ -30,8 +30,8 @@ export interface ArchivedTicket {
   /** The workflow history as replayable JSON text, or `null` if it could not be fetched. */
   readonly history: string | null;
   /**
-   * ID of the workflow run that produced this record. A ticket that is reset ends again in another run. Missing in
-   * records stored by Medic 0.1.
+   * ID of the workflow run that produced this record. Resetting a ticket starts a new run, which writes its own record.
+   * Missing in records stored by Medic 0.1.
    */
   readonly run?: string;
 }
@@ -140,8 +140,8 @@ export function createArchive({ home }: { readonly home: string }): Archive {
 
     async saveEarlierRun(archived) {
       const { ticket, run } = archived;
-      // If the ticket was imported while it was open, its current archive record is already from this run. The run may
-      // have progressed since, so update that record.
+      // The ticket's current record may already be from this workflow run, if the ticket was imported from an exported
+      // bundle while still open. The run may have progressed since, so update that record.
       const isPresent = run !== undefined && (await readRecord(objects, getRecordName(ticket.id)))?.run === run;
       if (isPresent) return void (await oneByOne(() => save(archived)));
       if (run !== undefined && (await getRunHistory(ticket.id, run)) !== null) return;
@@ -254,7 +254,10 @@ async function readRecord(objects: ObjectStore, name: string): Promise<ArchiveRe
   return parseRecord(objects.getLocation(name), content.toString('utf8'));
 }
 
-/** Maps each ticket's base file name, such as `tikv-42`, to the file of its most recent earlier run. */
+/**
+ * Finds each ticket's newest record in `earlier/`, the folder for previous workflow runs. Returns the file names, keyed
+ * by ticket, such as `tikv-42`.
+ */
 const indexLatestEarlierRuns = (earlier: readonly string[]): ReadonlyMap<string, string> =>
   new Map(
     earlier

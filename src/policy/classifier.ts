@@ -5,7 +5,8 @@ import type { Inventory } from './inventory.js';
 /** The targets that a command may affect, as declared by its classifier. */
 export interface Influence {
   /**
-   * Everything that the command acts on. Each item must be, or be part of, the target named in the proposal's cause.
+   * Everything that the command acts on. A repair may act only on the diagnosed target or its parts. For example, a
+   * repair for `process-dead/tikv-2` may act only on tikv-2.
    */
   readonly touches: readonly Target[];
   /** Members that the command takes out of service, for the quorum check. */
@@ -50,7 +51,8 @@ export interface Mutation {
   /** True if the command takes nothing out of service, as when it starts a dead process or resumes a frozen one. */
   readonly restorative: boolean;
   /**
-   * Set if the command adds or restarts nodes, or moves load between them. Other causes must then be ruled out first.
+   * Set if the command adds or restarts nodes, or moves load between them. Faults that can look like overload, such as
+   * a dead node, must be ruled out before it runs.
    */
   readonly capacity?: Capacity;
   /**

@@ -2,7 +2,7 @@ import { execa } from 'execa';
 import { createWorkDir, type JsonOutput, runJson } from './cli.js';
 import { fixturePath } from './fixtures.js';
 
-/** The clock time for the commands: a few minutes after the released build wrote the stored home directory. */
+/** The mock current time for these tests: a few minutes after a Medic release wrote the home directory fixture. */
 const RECORDED_AT = '2026-12-25T22:10:00Z';
 
 /** Commands that do not change the home directory, so they can run in any order. */
@@ -53,7 +53,7 @@ export const STORED_HOME_ENV = {
   COMPATIBILITY_NOW: RECORDED_AT,
 };
 
-/** Runs the commands that need no live instance with `--json`, two at a time, and returns the output of each. */
+/** Runs the CLI commands that work while Medic is stopped, and returns the `--json` output of each. */
 export async function runOfflineCommands(workDir: string): Promise<Record<string, JsonOutput>> {
   const outputs: Record<string, JsonOutput> = {};
   const runEach = async (commands: Iterable<string>) => {

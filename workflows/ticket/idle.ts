@@ -9,8 +9,8 @@ import type { TicketRun } from './run.js';
 import { waitForPerson } from './wait-for-person.js';
 
 /**
- * Checks whether the incident may have resolved itself: there are no violations, neither Medic nor a person
- * worked on it, and no intermittent cause is known.
+ * Checks whether the incident may have resolved itself: no symptoms remain, neither Medic nor a person worked on it,
+ * and no intermittent cause is known.
  */
 export const canAutoClose = (run: TicketRun): boolean => {
   const { violations, firstActAt, board } = run.ticket;
@@ -43,8 +43,8 @@ async function waitForStability(run: TicketRun, isDisturbed: () => boolean): Pro
 }
 
 /**
- * Closes a ticket whose violations all cleared before any action started, provided that they stay clear for the
- * stability window.
+ * Closes a ticket whose symptoms all cleared before any repair started, provided that they stay clear for
+ * `stabilityMs`.
  *
  * @returns Whether the ticket closed.
  */

@@ -15,7 +15,10 @@ import type { TicketRun } from './run.js';
 export interface DueStep extends Pick<StepContext, 'step' | 'undoes'> {
   /** Position of the step in the plan, starting at 1. */
   readonly number: number;
-  /** The steps that precede this one in its plan. Omitted for a rollback, where each step counts as an action. */
+  /**
+   * The steps that precede this one in its plan, used to decide whether it counts towards the ticket's action limit.
+   * Omitted for a rollback.
+   */
   readonly earlier?: readonly Step[];
 }
 

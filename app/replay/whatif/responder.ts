@@ -43,6 +43,9 @@ export type ActivityReply =
  */
 export interface ActivityResponder {
   reply(asked: ActivityRequest): Promise<ActivityReply>;
-  /** Returns the recorded result of an activity before the what-if turn, with any replaced evidence substituted. */
+  /**
+   * Returns an activity's recorded result while replaying the investigation up to the start of the what-if scenario. If
+   * the user replaced a query's output, returns the replacement instead.
+   */
   resolveRecorded(asked: ActivityRequest): Resolution;
 }

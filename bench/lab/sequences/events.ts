@@ -6,7 +6,7 @@ export interface Target {
   readonly number: number;
 }
 
-/** A recording row, with the earlier rows and fault details needed to detect an event in it. */
+/** One sample (row) of the cluster's state, with the earlier samples and fault details needed to detect an event. */
 export interface RowContext {
   readonly row: Row;
   /** The previous row. */
@@ -18,7 +18,7 @@ export interface RowContext {
   readonly pdLeaderBefore: string;
 }
 
-/** An event that can be detected in a row of a recording. */
+/** An event to look for in recorded samples of a cluster's state, such as a store's process exiting. */
 export interface SequenceEvent {
   readonly name: string;
   /**
@@ -75,8 +75,8 @@ const defineStoresEvent = (
   });
 
 /**
- * Defines an event for a client error. The error must appear in two consecutive rows, because a single slow attempt is
- * normal on a busy machine.
+ * Defines an event for a client error. The error must appear in two consecutive samples, because a single slow attempt
+ * is normal on a busy machine.
  */
 const defineClientErrorEvent = (name: string, kind: RegExp): SequenceEvent =>
   defineEvent(name, IMMEDIATE_TOLERANCE_S, ({ row, last }) =>
@@ -103,7 +103,7 @@ export const FAULT_EVENTS: readonly SequenceEvent[] = [
     IMMEDIATE_TOLERANCE_S,
     ({ row, target }) => row.status_ms[target?.number ?? -1] === 'refused',
   ),
-  // Require timeouts in two consecutive rows, because a single one may be caused by the recorder itself.
+  // Require timeouts in two consecutive samples, because a single one may be a delay in the sampling process itself.
   defineEvent('status port of T times out', IMMEDIATE_TOLERANCE_S, ({ row, last, target }) =>
     [row, last].every(({ status_ms }) => status_ms[target?.number ?? -1] === 'timeout'),
   ),
@@ -169,8 +169,8 @@ export const FAULT_EVENTS: readonly SequenceEvent[] = [
 ];
 
 /**
- * The events to detect after the fault is removed. An event is ignored if its condition was already true in the last
- * row before the removal.
+ * The events to detect after the fault is removed. An event is ignored if its condition was already true just before
+ * the removal.
  */
 export const RECOVERY_EVENTS: readonly SequenceEvent[] = [
   defineEvent(

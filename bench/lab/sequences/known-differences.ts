@@ -11,7 +11,10 @@ const SLOW_START_REASON =
   'starting a process takes 1 to 2 s of real time on a busy machine, and the simulator runs on a time scale that multiplies this delay by five';
 const NO_BALANCE_REASON =
   'leaders are not rebalanced while the counts per store differ by 10 or less, and 24 leaders on four stores stay within that range';
-/** Known differences keyed by fault. A test fails if a difference is not listed or a listed one no longer occurs. */
+/**
+ * Known differences between the simulator and a real cluster, keyed by fault. A test fails if a difference is not
+ * listed or a listed one no longer occurs.
+ */
 export const KNOWN_DIFFERENCES: Readonly<Record<string, readonly KnownDifference[]>> = {
   node_kill: [
     { what: 'later: healed, status port of T responds', why: SLOW_START_REASON },

@@ -21,7 +21,7 @@ const OPS_PER_SECOND = 80;
 export const LAB_DESCRIPTION = `simulated, 3 PDs, 4 stores, ${REGIONS} regions, ${OPS_PER_SECOND} ops/s`;
 
 const HEALTHY_TIMEOUT_MS = 60_000;
-/** Time recorded before a fault, in seconds of the `real` profile. */
+/** Seconds to record before injecting a fault. The wait is shorter if the simulator's timers are sped up. */
 const PRE_FAULT_S = 12;
 /**
  * Tolerance, in seconds, when waiting for a store's last heartbeat to reach the age at which the fault should be

@@ -182,8 +182,8 @@ function chargeWorstCase(ledger: Ledger, held: GrantedReservation): Ledger {
 }
 
 /**
- * Records a call's final cost. If `by.spent + by.reserved` is positive, the call exceeded its reservation by that
- * amount.
+ * Records a model call's final cost. `by` contains the adjustments to the budget's spent and reserved totals. If their
+ * sum is positive, the call cost that much more than was reserved for it.
  */
 function finalizeReservation(
   ledger: Ledger,

@@ -8,7 +8,8 @@ export interface ShellCall {
 }
 
 /**
- * An HTTP call made by Medic's own client. The endpoint comes from the inventory, never from the model or the rules.
+ * An HTTP call made by Medic's own client. The address is looked up in the service's list of known endpoints, so
+ * neither the model nor a diagnosis rule can supply one.
  */
 export interface HttpCall {
   readonly kind: 'http';
@@ -31,8 +32,8 @@ export type Call = ShellCall | HttpCall;
 const serializedCalls = new WeakMap<Call, string>();
 
 /**
- * Returns a call's canonical text, for hashes, the journal and repeat detection. The text is cached per call object,
- * because each investigation round compares new calls with all earlier ones.
+ * Serializes a command or HTTP request to canonical JSON, so that it can be hashed and compared. The text is cached per
+ * call object, because each investigation round compares new calls with all earlier ones.
  */
 export function serializeCall(call: Call): string {
   const bytes = serializedCalls.get(call) ?? toCanonicalJson(call);

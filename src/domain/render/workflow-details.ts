@@ -26,7 +26,7 @@ export interface DetailsContext {
   readonly command: string;
   /** The options that every command needs to find this instance, with a leading space. */
   readonly options?: string;
-  /** The last message that the ticket rejected in its current phase. */
+  /** The last request, such as an invalid approval, that the ticket's workflow rejected in its current phase. */
   readonly rejected?: { readonly message: string; readonly reason: string };
 }
 
@@ -123,7 +123,10 @@ function formatSections(sections: readonly Section[]): string {
     .join('\n');
 }
 
-/** Matches code in backticks, quoted text, and words that the renderer would change, such as `--tail` or `1/2`. */
+/**
+ * Matches code in backticks, quoted text, and words that the Temporal UI's Markdown renderer would change, such as
+ * `--tail` or `1/2`.
+ */
 const LITERAL_TEXT = /(`[^`]+`|(?<!\S)"[^"]*"|(?<!\S)'[^']*'|(?<![^\s`])[^\s`]*(?:--|\.\.\.|\d\/\d|"|:\/\/)[^\s`]*)/;
 
 /**

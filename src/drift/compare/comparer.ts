@@ -49,7 +49,7 @@ const NETWORK_PART = /^(route|routing-rule|address|neighbour|qdisc|iptables|nfta
 
 const MAX_PEERS = 3;
 const MAX_PEER_ADDRESSES = 200;
-/** How long a peer's snapshot that was taken for a comparison is reused. */
+/** How long to cache a healthy peer's snapshot for later comparisons. */
 const PEER_CACHE_MS = 10 * 60_000;
 const MAX_CACHED_PEERS = 12;
 /** A process that has restarted this often, and has run for less than `STABLE_RUN_MS`, is in a crash loop. */
@@ -104,7 +104,7 @@ export class NodeComparer {
     return limitComparison(checked ? await addConfigCheck(comparison, checked, this.#deps) : comparison);
   }
 
-  /** Reads a node again, and checks whether one fact has its healthy value. */
+  /** Reads a node again, and checks whether one property, such as a file's owner, has its healthy value. */
   async checkFact(
     target: NodeInCluster,
     { fact, line, isPeerCheck }: FactRequest,
@@ -114,8 +114,8 @@ export class NodeComparer {
     const { current, baseline, isHealthy } = context;
     const verdict = compareFact(fact, context);
     const key = getDifferenceKey(fact);
-    // A healthy peer that is read for comparison gets a more lenient check. It counts as `same` even if no healthy
-    // value is known, if it does not use the path, or if it is running normally with a different value.
+    // Be more lenient with a healthy peer that is read only for comparison. It passes even if the expected value is
+    // unknown, if it does not use the file being checked, or if it is running normally with a different value.
     const isReference = isHealthy && isPeerCheck;
     const entry = PATH_KINDS.includes(fact.kind) ? getFact(current, { kind: 'entry', name: fact.name }) : undefined;
     if (verdict === 'same') return { answer: 'same' };

@@ -6,8 +6,8 @@ import type { Baseline } from '../snapshot/store.js';
 type Identity = Snapshot['identity'];
 
 /**
- * Rewrites the peers' snapshots as they would be on another node, by replacing each peer's own names, addresses and
- * ports with that node's. `current` is the node's own snapshot, if it has been taken.
+ * Makes the peers' snapshots comparable with a node, by replacing each peer's names, addresses and ports with the
+ * node's. For example, `/data/tikv-1` becomes `/data/tikv-2`. `current` is the node's own snapshot, if there is one.
  */
 export function translatePeers(
   peers: readonly Baseline[],
@@ -21,9 +21,9 @@ export function translatePeers(
     const isCommon = (label: string) => peers.every((peer) => peer.latest.identity[label] === latest.identity[label]);
     const replaceAll = createReplacer(latest.identity, identity, labels);
     const replaceCommon = createReplacer(latest.identity, identity, labels.filter(isCommon));
-    // Rewrites one string from a peer's snapshot for this node. A string that all peers have, such as a member list,
-    // must keep each peer's name and address, so only values common to all peers, such as a port, are replaced in it.
-    // If this node has that exact string too, nothing is replaced.
+    // Replaces the peer's name, address and ports in a string with this node's. Strings that are identical on every
+    // peer, such as a member list, are an exception. They are left unchanged if this node has them too. Otherwise, only
+    // values that all peers share, such as a port, are replaced.
     const translate = (text: string) => {
       if (!texts.every((set) => set.has(text))) return replaceAll(text);
       return ownTexts.has(text) ? text : replaceCommon(text);

@@ -11,7 +11,7 @@ import { type Refusal, reject } from './refusal.js';
 
 /** What policy needs to know about a structured change, such as a file edit, besides the change itself. */
 export interface ChangeFacts {
-  /** True if the step's calls are exactly those that Medic derives from the change. */
+  /** True if the commands in the plan step exactly match the ones that Medic generates for this change. */
   readonly isDerived: boolean;
   /** The nodes on the change's host. */
   readonly neighbours: readonly Target[];

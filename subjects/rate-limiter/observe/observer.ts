@@ -19,7 +19,7 @@ export interface LimiterObserverOptions {
   readonly clock: () => number;
 }
 
-/** Creates an observer for the limiter nodes, their clients' report and the Redis behind them. */
+/** Creates an observer that reads the state of the rate limiter's nodes, its clients and its Redis backend. */
 export function createLimiterObserver(options: LimiterObserverOptions): SubjectObserver<LimiterState> {
   const { nodes, clients, redis, queryHosts, profile, clock } = options;
   const { requestMs } = WATCH_TIMINGS[profile];

@@ -3,7 +3,7 @@ import type { ProcessStatus } from '../../shared/processes/status.js';
 
 /** A node's automatic restarts, as counted between samples. */
 export interface RestartHistory {
-  /** The number of starts that the service manager reported in the most recent sample that included this number. */
+  /** The node's start count, as last reported by the service manager, or `null` if it is unknown. */
   readonly starts: number | null;
   readonly recent: number;
   /** Time at which the count of starts last rose, by Medic's clock. */

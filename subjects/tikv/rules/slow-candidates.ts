@@ -221,8 +221,8 @@ function isRiseRecent({ facts, network }: SlownessFacts): boolean {
 }
 
 /**
- * Checks whether PD received a heartbeat after the earliest current report of slowness, which shows that the store is
- * not cut off.
+ * Checks whether PD has received a heartbeat from the store since other stores began reporting it as slow. If so, the
+ * store is not cut off from the network.
  */
 function hasHeartbeatSinceRise({ facts, store, network }: SlownessFacts): boolean {
   const pd = findStore(facts.state, store)?.pd;

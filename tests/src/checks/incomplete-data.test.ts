@@ -58,7 +58,7 @@ describe('a check with incomplete data', () => {
 describe('readings that are minutes apart', () => {
   const nodes = [{ name: 'a', role: 'primary', parameters: {} }];
 
-  /** Returns the verdicts of a shipped check, given the time and the reading of each sample. */
+  /** Evaluates `check` as if it were bundled with Medic. Returns one verdict per `[time, reading]` sample. */
   async function judge(check: object, samples: readonly (readonly [number, object])[]) {
     const sources = { data: { http: 'http://{{address}}/' } };
     const { checks } = await loadChecks(JSON.stringify({ sources, checks: [{ id: 'it', ...check }] }));

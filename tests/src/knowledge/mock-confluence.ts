@@ -13,9 +13,9 @@ interface MockPage {
 }
 
 /**
- * Runs a mock Confluence server under `/wiki`, based on the documentation of both REST APIs. It has one space, OPS (ID
- * 42), and finds pages by title. Each update must increment the version by one, and titles must be unique.
- * As users of real servers report, a new page gets no version message, and an unchanged body makes no new version.
+ * Runs a mock Confluence server under `/wiki`, based on the documentation of REST API v1 and v2. It has one space, OPS
+ * (ID 42), and finds pages by title. Each update must increment the version by one, and titles must be unique. As users
+ * of real servers report, a new page gets no version message, and an unchanged body makes no new version.
  */
 export async function withConfluence<T>(
   use: (server: { readonly origin: string; readonly pages: MockPage[] }) => Promise<T>,

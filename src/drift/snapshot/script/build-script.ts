@@ -12,8 +12,8 @@ import { PROCESS_FUNCTIONS } from './process.js';
 import { SURROUNDINGS_FUNCTIONS } from './surroundings.js';
 
 /**
- * Dependencies from an earlier snapshot. The script inspects them even if the process is down or no longer refers to
- * them.
+ * The user, files and ports that a node used in an earlier snapshot. They are inspected again for a new snapshot, even
+ * if the node's process is down or no longer uses them.
  */
 export interface KnownDependencies {
   readonly user: string | null;
@@ -22,7 +22,7 @@ export interface KnownDependencies {
   readonly dataDirs: readonly string[];
   readonly logFiles: readonly string[];
   readonly ports: readonly number[];
-  /** When the first snapshot of the node's last healthy run was taken. Omitted if the node has none. */
+  /** Time of the first snapshot of the node's most recent healthy process. Omitted if there is no such snapshot. */
   readonly healthyAtMs?: number;
   /**
    * Maps each path to inspect to its inode number in the earlier snapshot, or to an empty string if that is unknown.

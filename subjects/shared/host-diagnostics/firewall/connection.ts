@@ -45,7 +45,7 @@ export function traceConnection({ from, to }: Connection, readings: Readings): r
   return hits.map((hit, at) => (rewrittenAt !== -1 && at > rewrittenAt ? { ...hit, isCertain: false } : hit));
 }
 
-/** Checks whether a rule of the member's host may stop a new connection to one of its ports from an arbitrary address. */
+/** Checks whether the firewall on a member's host may block outside clients from connecting to any of its ports. */
 export function mayBlockOutsiders({ address, port, otherPorts }: Member, { ruleset, routes }: NetworkReading): boolean {
   const outsider: Endpoint = { host: null, address: ANY_ADDRESS, port: CLIENT_PORTS, device: null };
   return [port, ...otherPorts].some((one) => {

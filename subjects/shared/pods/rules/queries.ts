@@ -41,7 +41,7 @@ export function summarizeReport({ pod, events }: PodReport): string {
   return `${describePod(pod)}${warning ? `; newest warning: ${warning.reason}` : ''}`;
 }
 
-/** What the queries have shown about a pod. */
+/** A pod's status, events and log, as collected during an investigation. */
 export interface PodFacts extends PodReport {
   readonly reportId: EvidenceId;
   /** The end of the failing container's log. Omitted if it could not be read. */
