@@ -108,7 +108,8 @@ const ACTIONS = [
     api: 'take',
     name: 'Take over',
     field: 'reason',
-    label: 'Reason for taking over. Medic keeps monitoring but takes no action until you hand the ticket back with a hint.',
+    label:
+      'Reason for taking over. Medic keeps monitoring but takes no action until you hand the ticket back with a hint.',
   },
   {
     api: 'close',
