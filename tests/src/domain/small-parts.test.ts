@@ -33,7 +33,7 @@ describe('canonical bytes', () => {
   });
 });
 
-describe('a basis', () => {
+describe('the set of facts on which an approval is based', () => {
   const facts: ApprovalFact[] = [
     { fact: 'process', value: 'exited', compare: 'equal' },
     { fact: 'margin', value: 1, compare: 'margin' },

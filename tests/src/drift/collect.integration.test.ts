@@ -90,7 +90,7 @@ const listOwn = ({ differences }: Comparison) =>
   differences.filter(({ kind, name }) => kind === 'setting' || name.startsWith(root));
 const readStored = () => String(gunzipSync(fs.readFileSync(join(root, 'state/snapshots/app/cache.json.gz'))));
 
-it('finds nothing after a restart of a real Redis, and then finds a runtime setting until it is restored', async () => {
+it('finds no difference after a real Redis restarts, and reports a changed setting until it is restored', async () => {
   const fact = { kind: 'setting', name: 'maxmemory' } as const;
   await killRedis();
   await startRedis();
@@ -106,7 +106,7 @@ it('finds nothing after a restart of a real Redis, and then finds a runtime sett
   expect(readStored()).not.toContain(PASSWORD);
 });
 
-it('takes a path without a healthy value for healthy only in a peer check', async () => {
+it('treats a path with no recorded healthy value as healthy only in a peer check', async () => {
   const fact = { kind: 'mode', name: at('unrelated') } as const;
   fs.writeFileSync(fact.name, '');
   await nodes.compare('cache', { isUp: true });
@@ -185,7 +185,7 @@ it('finishes despite a FIFO, a huge file and a large directory, and follows no l
   expect(JSON.stringify(comparison)).not.toContain('battery-staple');
 });
 
-it('treats a damaged snapshot as none', async () => {
+it('treats a corrupt snapshot as missing', async () => {
   fs.truncateSync(join(root, 'state/snapshots/app/cache.json.gz'), 100);
 
   expect(await nodes.compare('cache', { isUp: true })).toMatchObject({ snapshotAt: null, differences: [] });

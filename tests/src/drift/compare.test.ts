@@ -37,7 +37,7 @@ describe('a node and its own snapshots', () => {
     ['root:root 0755', 'root:root 0750', [true]],
     ['root:app 0755', 'root:app 0750', [false]],
     ['app:app 0755', 'root:root 0750', [true, false]],
-  ])('works out whether %s, now %s, takes access away from the node', (before, after, expected) => {
+  ])('determines whether a change from %s to %s removes access for the node', (before, after, expected) => {
     const build = ([owner = '', mode = '']: string[]) => withFacts({ 'owner /a': owner, 'mode /a': mode });
     const differences = compare({
       current: build(after.split(' ')),
@@ -47,7 +47,7 @@ describe('a node and its own snapshots', () => {
     expect(differences.map(({ isAccessLost }) => isAccessLost)).toEqual(expected);
   });
 
-  it('tells data that was copied to a new volume from data that was created again', () => {
+  it('distinguishes data that was copied to a new volume from data that was recreated', () => {
     const build = (mount: string | null, number: string, modifiedAtMs: number) =>
       withFacts(
         { 'mount /data': mount },
@@ -67,7 +67,7 @@ describe('a node and its own snapshots', () => {
     expect([listKinds(5), listKinds(6)]).toEqual([['mount'], ['entry', 'mount']]);
   });
 
-  it('compares a start file with the version that the process started with', () => {
+  it('compares a file that is read at startup with the version that the process started with', () => {
     const edited = withConfig('workers 0');
 
     const [difference] = compare({ current: edited, baseline: buildBaseline(withConfig('workers 4'), edited) });
@@ -78,7 +78,7 @@ describe('a node and its own snapshots', () => {
     expect(difference?.wasHealthyWith).toBeUndefined();
   });
 
-  it('marks a live change that the node was healthy with, and reverts others to the latest value', () => {
+  it('marks a runtime change after which the node stayed healthy, and reverts others to the last healthy value', () => {
     const baseline = buildBaseline(
       withFacts({ 'sysctl a': '1', 'sysctl b': '1' }),
       withFacts({ 'sysctl a': '2', 'sysctl b': '2' }),
@@ -109,7 +109,7 @@ describe('a node and its own snapshots', () => {
     );
   });
 
-  it('does not take a reused inode number for a move', () => {
+  it('does not mistake a reused inode number for a move', () => {
     const baseline = buildBaseline(
       withFacts({ 'entry /data': 'directory' }, { inodes: { '/data': buildInode(1_000) } }),
     );
@@ -181,7 +181,7 @@ describe('a node and its peers', () => {
     expect(compareWithPeers(copied)[0]?.hunks).toMatchObject([{ revert: { new: '--addr 10.0.0.1' } }]);
   });
 
-  it('drops a change that the peers restarted with, but not one that they only received', () => {
+  it('ignores a change that the peers have restarted with, but not one that they have yet to load', () => {
     const [before, after] = [withConfig('workers 4'), withConfig('workers 0')];
     const count = (peer: ReturnType<typeof buildBaseline>) =>
       compare({ current: after, baseline: buildBaseline(before), peers: [peer] }).length;
@@ -253,7 +253,7 @@ describe('the body of a comparison', () => {
     notChecked: [],
   });
 
-  it('keeps a rare kind when another kind floods it, and says how many it left out', () => {
+  it('keeps a rare kind of difference among hundreds of another kind, and reports how many were omitted', () => {
     const build = (kind: Difference['kind'], name: string): Difference => ({
       kind,
       name,

@@ -28,7 +28,7 @@ describe('data files of a failing node', () => {
 
   const differences = [differs('data', '/data/app/db/index-*', ['present', null])];
 
-  it('explain an exit without a message, and are left to a person', () => {
+  it('explain an exit without a message, and are not repaired automatically', () => {
     expect(diagnose({ differences, errors: [fatal('exited with status 1, result exit-code')] })).toMatchObject({
       cause: 'data-missing',
       claim: 'data has been lost: /data/app/db/index-* is missing',

@@ -30,7 +30,7 @@ it('allows only reading a node or one of its facts', () => {
   expect(verdicts.map((kind) => kind === 'read')).toEqual([true, true, false, false]);
 });
 
-it('reads back the node and the fact of a call, and rejects a malformed path', () => {
+it('parses the node and the fact from the path of a call, and rejects a malformed path', () => {
   const fact = { kind: 'iptables', name: '-t filter -A INPUT -m comment --comment "a&b=%" -j DROP' } as const;
 
   expect(parseDiffPath(buildFactCall('[::1]:80', fact).path)).toEqual({ node: '[::1]:80', fact });
@@ -45,7 +45,7 @@ it('first compares the node whose failure is not explained by another', () => {
   expect(subject.initialQueries?.([build('cluster')], {})).toEqual([]);
 });
 
-it('is not offered for a subject without host access', () => {
+it('is not offered for a service without host access', () => {
   const observer = {
     observe: async () => ({}),
     http: async () => ({ status: null, body: '', node: null }),

@@ -95,7 +95,7 @@ it('keeps the files that the process started with until it has restarted and sta
   expect(rig.read()).toEqual(['edited', 'edited']);
 });
 
-it('does not credit a run with a file that was edited after it started', async () => {
+it('does not assume that a process loaded a file that was edited after it started', async () => {
   const { rig } = createRig();
   const inode = { type: 'file', number: '1', sizeBytes: 1, bornAtMs: 0, modifiedAtMs: 0, changedAtMs: 0 };
   rig.edit('first', { inodes: { '/app.conf': inode } });
@@ -136,7 +136,7 @@ it('counts a node as failing before its grace period ends, but not for a risk', 
   expect([...listFailingTargets([{ invariant: 'x', known: true, broken, pending: ['b'] }])]).toEqual(['b']);
 });
 
-it('continues the rotation after Medic restarts', async () => {
+it('keeps to the snapshot schedule after Medic restarts', async () => {
   const { rig } = createRig();
   rig.nowMs = Date.parse(buildSnapshot().at) + 100_000;
   rig.stored = buildBaseline(buildSnapshot());

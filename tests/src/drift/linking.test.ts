@@ -33,7 +33,7 @@ describe('an edit next to a harmless one', () => {
     ).toMatchObject([{ edits: [{ new: `anchor\n${restored}` }] }, RESTART]);
   });
 
-  it('is only listed if both share words with the error', () => {
+  it('is listed but not reverted if both edits share words with the error', () => {
     const differences = [edited(CONFIG, [], ['write-buffer = 1', 'write-queue = 9'])];
     expect(diagnose({ errors: [fatal('the write queue exceeds the buffer')], differences })?.cause).toBe(
       'several-changes',
@@ -100,7 +100,7 @@ describe('a harmless change', () => {
     expect(diagnose({ errors: [fatal(error)], differences: [difference] })).toBeNull();
   });
 
-  it('does not tie with the cause because only its own time is known', () => {
+  it('ranks below the real cause even if the time of that cause is unknown', () => {
     const differences = [
       edited(DROP_IN, [], ['ProtectHome=yes']),
       differs('owner', '/data/app', ['app:app', 'root:root'], { changedAt: undefined }),

@@ -14,7 +14,7 @@ describe('many data files that the node cannot open', () => {
   const files = Array.from({ length: 20 }, (_, at) => `/data/app/db/${at}.dat`);
   const errors = [fatal('/data/app/db/7.dat: Permission denied')];
 
-  it('get their owner back in one step, although the error names only one', () => {
+  it('have their owner restored in one step, although the error names only one', () => {
     const differences = files.map((path) => differs('owner', path, ['app:app', 'root:root']));
     expect(diagnose({ errors, differences })?.changes).toEqual([
       { kind: 'set-owner', path: '/data/app/db', owner: 'app:app', recursive: true },
@@ -36,7 +36,7 @@ describe('a full volume', () => {
   const fill = (path: string, isNewAndClosed = true) =>
     differs('space', '/data', ['ok', 'full'], { filledBy: { path, isNewAndClosed } });
 
-  it('is freed by setting aside the new file that filled it', () => {
+  it('is freed by moving away the new file that filled it', () => {
     expect(diagnose({ differences: [fill('/data/out.csv')] })?.changes).toEqual([
       { kind: 'move', path: '/data/out.csv' },
       RESTART,
@@ -89,13 +89,13 @@ it.each([
   ['/etc/systemd/system/recovery.service', true],
   ['/etc/systemd/system/other.service', false],
   ['/etc/sysctl.d/net.conf', false],
-])('a note in %s protects the holder of a lock: %s', (path, isProtected) => {
+])('a do-not-stop note in %s protects the unit that holds a lock: %s', (path, isProtected) => {
   const differences = [differs('lock', '/data/app/LOCK', ['unit app', 'unit recovery'])];
   const { changes } = diagnose({ differences, notices: readNotices('note', path, '# Do not stop this.') }) ?? {};
   expect(changes === undefined).toBe(isProtected);
 });
 
-it('sets aside whatever took the place of a log file', () => {
+it('moves away a directory that replaced a log file', () => {
   const differences = [differs('entry', '/srv/app/log/app.log', ['file', 'directory'])];
   expect(diagnose({ errors: [fatal('log/app.log: Is a directory')], differences })?.changes).toEqual([
     { kind: 'move', path: '/srv/app/log/app.log' },
@@ -103,7 +103,7 @@ it('sets aside whatever took the place of a log file', () => {
   ]);
 });
 
-describe('a configuration file that has lost its text', () => {
+describe('a configuration file that was deleted or replaced', () => {
   const inode = { type: 'symlink', number: '1', sizeBytes: 0, bornAtMs: 0, modifiedAtMs: 0, changedAtMs: 0 };
   const facts = { [`entry ${CONFIG}`]: 'file', [`owner ${CONFIG}`]: 'app:app', [`mode ${CONFIG}`]: '0644' };
   const replace = (text: string, kind: string, value: string | null) => {
@@ -130,7 +130,7 @@ describe('a configuration file that has lost its text', () => {
     expect(replace('', 'entry', null)?.changes).toMatchObject([{ kind: 'create-file', content: '' }, RESTART]);
   });
 
-  it('is named if it has become binary', () => {
+  it('is reported but not restored if it has become binary', () => {
     expect(replace('a = 1\n', 'program', '6 bytes')).toMatchObject({
       claim: expect.stringContaining('binary'),
       changes: undefined,
@@ -156,7 +156,7 @@ it('moves a shared library back, although the loader does not name its directory
 describe('a setting that names a new path', () => {
   const differences = [edited(CONFIG, [], ['trace-log-dir = "/var/log/app"'])];
 
-  it('is reverted if an access error gives the purpose of the path', () => {
+  it('is reverted if a permission error mentions what the path is used for', () => {
     const errors = [fatal('cannot create log directory: Permission denied')];
     expect(diagnose({ errors, differences })?.changes).toMatchObject([{ kind: 'edit-file', path: CONFIG }, RESTART]);
   });
@@ -210,7 +210,7 @@ describe('a volume that is filled by a deleted file', () => {
     ['/data/other/main.db', 'unit other'],
     ['/data/app/segment', 'unit app'],
     ['/data/agent.log', 'program less'],
-  ])('is left to a person if the file is %s, held by %s', (path, heldBy) => {
+  ])('is not freed automatically if the file is %s, held open by %s', (path, heldBy) => {
     expect(diagnoseFile(path, heldBy)).toMatchObject({ claim: expect.stringContaining(heldBy), changes: undefined });
   });
 });

@@ -122,7 +122,7 @@ describe('reverting the difference that explains a failure', () => {
     });
   });
 
-  it('lifts the restriction of a new mount instead of unmounting it', () => {
+  it('remounts a new mount without its restrictive option instead of unmounting it', () => {
     const differences = [differs('mount', '/srv', [null, '/dev/sdb ext4 rw,noexec'])];
     expect(diagnose({ errors: [fatal('/srv/app/run.sh: Permission denied')], differences })).toMatchObject({
       claim: '`/dev/sdb ext4 rw,noexec` was mounted at /srv',
@@ -150,7 +150,7 @@ describe('reverting the difference that explains a failure', () => {
     ]);
   });
 
-  it('puts a replaced program back if the original is still on the host', () => {
+  it('restores a replaced program if the original is still on the host', () => {
     const program = differs('program', '/srv/app/run.sh', ['90 bytes', '7 bytes'], { movedTo: '/srv/app/run.old' });
     const decoyless = { ...comparisonWith({ errors: [fatal('Exec format error')] }), differences: [program] };
     expect(planRevert(listSuspects(decoyless, [])[0], decoyless).changes).toEqual([
@@ -216,7 +216,7 @@ describe('reverting the difference that explains a failure', () => {
   });
 });
 
-describe('changing nothing', () => {
+describe('differences that must not be reverted', () => {
   it.each([
     ['a kill', { errors: [fatal('killed by SIGKILL')] }],
     ['corrupt data', { errors: [fatal('Corruption: bad block in /data/app/db/000012.sst')] }],
@@ -259,11 +259,11 @@ describe('changing nothing', () => {
     [differs('sysctl', 'net.ipv4.ip_local_port_range', ['32768 60999', '1024 65000']), null],
     [differs('sysctl', 'net.ipv4.ip_local_port_range', ['32768 60999', '40000 40001']), 'sysctl-changed'],
     [edited(DROP_IN, [], ['Environment=NO_PROXY=localhost'], { changedAt: minutesAgo(90) }), null],
-  ])('tells harmless network tuning from a harmful one: %j', (difference, cause) => {
+  ])('distinguishes harmless network tuning from harmful tuning: %j', (difference, cause) => {
     expect(diagnose({ ...RUNNING, differences: [difference] })?.cause ?? null).toBe(cause);
   });
 
-  it('leaves a job alone that the node was once healthy with', () => {
+  it('does not stop a job that already existed while the node was healthy', () => {
     const errors = [{ ...fatal('killed by signal SIGKILL'), source: 'exit status' }];
     const differences = [differs('job', 'nightly.timer', ['checksum 1', 'checksum 2'])];
     expect(diagnose({ errors, differences, isCrashLooping: true })).toMatchObject({ changes: undefined });
@@ -314,7 +314,7 @@ describe('changing nothing', () => {
     ['file-added', differs('entry', '/data/app/unsafe', [null, 'file'])],
     ['data-missing', differs('entry', '/data/app', ['directory', REPLACED_DATA])],
     ['file-missing', differs('entry', '/data/app/db', ['directory', null])],
-  ])('names %s in the data directory, and leaves it to a person', (cause, difference) => {
+  ])('reports %s in the data directory, and does not repair it automatically', (cause, difference) => {
     expect(
       diagnose({
         errors: [fatal(cause === 'file-added' ? 'refusing to start: /data/app/unsafe exists' : 'unknown member')],

@@ -26,8 +26,8 @@ describe('the phase of a restart', () => {
   });
 });
 
-describe('a node that does not start', () => {
-  it('has the whole loop removed in which its script hangs', () => {
+describe('diagnosing a node that does not start', () => {
+  it('removes the whole loop in which the start script hangs', () => {
     const differences = [edited(SCRIPT, [], ['until test -e /ready; do', '  sleep 1', 'done', 'umask 022'])];
     const started = { process: 'running', startedAt: minutesAgo(0.5), differences };
     expect(diagnose(started)).toBeNull();
@@ -37,7 +37,7 @@ describe('a node that does not start', () => {
     ]);
   });
 
-  it('has both ends of a block removed if the error cites only one', () => {
+  it('removes both ends of a block even if the error cites only one', () => {
     const file = edited(CONFIG, [], ['<<<<<<< ours']);
     const [end] = edited(CONFIG, [], ['=======', 'a = 2', '>>>>>>> theirs', '[gc]', 'b = 1']).hunks;
     const differences = [{ ...file, hunks: [...file.hunks, { ...end, line: 12 }] }];
@@ -47,7 +47,7 @@ describe('a node that does not start', () => {
     ]);
   });
 
-  it('keeps a new section that follows a block without an end', () => {
+  it('keeps a new section that follows an unterminated block', () => {
     const differences = [edited(CONFIG, [], ['seeds = [', '[gc]', 'a = 1'])];
     expect(diagnose({ errors: [fatal('bad value for `seeds`')], differences })?.changes).toMatchObject([
       { edits: [{ new: 'anchor\n[gc]\na = 1' }] },
@@ -55,13 +55,13 @@ describe('a node that does not start', () => {
     ]);
   });
 
-  it('has its script blamed for a successful exit, and not its valid configuration', () => {
+  it('blames the start script, not the valid configuration, for an exit with status 0', () => {
     const differences = [edited(SCRIPT, ['exec app'], ['app &']), edited(CONFIG, [], ['a = 1'], { passesCheck: true })];
     const comparison = comparisonWith({ errors: [fatal('exited with status 0')], differences });
     expect(listSilentExitSuspects(comparison)).toMatchObject([[{ difference: { name: SCRIPT } }]]);
   });
 
-  it('has a directive blamed instead of the differently named property that it sets', () => {
+  it('blames a unit directive instead of the differently named property that it sets', () => {
     const differences = [
       edited(DROP_IN, [], ['TimeoutSec=2', 'RestartSec=5']),
       differs('unit', 'TimeoutStartUSec', ['90s', '2s']),
@@ -72,7 +72,7 @@ describe('a node that does not start', () => {
     ]);
   });
 
-  it('has its access restored if the error names a path but no reason', () => {
+  it('blames lost access if the error names a path but no reason', () => {
     const differences = [differs('mode', '/srv/app/log', ['0777', '0755'], { isAccessLost: true })];
     expect(diagnose({ errors: [fatal('create /srv/app/log/app.log failed')], differences })?.cause).toBe(
       'mode-changed',

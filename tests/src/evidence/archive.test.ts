@@ -149,7 +149,7 @@ describe('the archive of closed tickets', () => {
       expect((await archive.load(ticketId('tikv', 1)))?.phase).toBe('aborted');
     }));
 
-  it('lists by subject and number, without the histories', () =>
+  it('lists by service and number, without the histories', () =>
     withHome(async (home) => {
       const archive = createArchive({ home });
       for (const [subject, number] of [
@@ -163,7 +163,7 @@ describe('the archive of closed tickets', () => {
       expect(list.every((entry) => !('history' in entry))).toBe(true);
     }));
 
-  it('continues numbering from the highest ticket number of the subject', () =>
+  it('continues numbering from the highest ticket number of the service', () =>
     withHome(async (home) => {
       const archive = createArchive({ home });
       expect(await archive.nextNumber('tikv')).toBe(1);

@@ -79,7 +79,7 @@ describe('evidence from an observation', () => {
     expect(evidence.line).toHaveLength(200);
   });
 
-  it('is tainted for output from the subject, but not for cluster state built by Medic', async () => {
+  it('is tainted for output from the service, but not for cluster state built by Medic', async () => {
     expect((await describeObservation(HTTP)).evidence.tainted).toBe(true);
     expect((await describeObservation({ ...SHELL, call: null })).evidence.tainted).toBe(false);
   });
@@ -120,7 +120,7 @@ describe('evidence from an observation', () => {
     expect(evidence.redactions).toBe(2);
   });
 
-  it("uses the subject's own summary, redacted, unless the query failed", async () => {
+  it("uses the service's own summary, redacted, unless the query failed", async () => {
     const description = 'tikv-2 exited 137, died; seen with s3cr3t-of-medic';
     const { evidence } = await describeObservation({ ...SHELL, says: description }, ['s3cr3t-of-medic']);
     expect(evidence.line).toBe('tikv-2 exited 137, died; seen with [redacted]');

@@ -18,7 +18,7 @@ function createBusyPacer() {
 }
 
 describe('the pacer of a fully busy process', () => {
-  it('keeps starting 40 polls a second, and the rest as soon as the process has time', async () => {
+  it('still starts 40 polls a second, and starts the rest as soon as the process is idle', async () => {
     const { load, pacer, started, schedule, waitForStarts } = createBusyPacer();
     for (let count = 0; count < 60; count += 1) schedule('sample');
     expect(started).toEqual([]);
@@ -53,7 +53,7 @@ describe('the pacer of a fully busy process', () => {
     expect(started.slice(20, 25)).toEqual(['sample', 'sample', 'sample', 'sample', 'source']);
   });
 
-  it('says how late polling is, unless the delay is normal', () => {
+  it('reports the polling delay, unless it is normal', () => {
     const describeDelay = (sample: number, source: number) =>
       describePollingDelay({ schedule: () => {}, getDelayMs: (priority) => (priority === 'sample' ? sample : source) });
     expect(describeDelay(4_000, 50_000)).toBeNull();

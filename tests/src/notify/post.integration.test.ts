@@ -13,7 +13,7 @@ async function deliverWithResponse(answer: (response: ServerResponse) => void, w
   }
 }
 
-describe('one POST', () => {
+describe('a notification POST', () => {
   it.each([
     [200, { outcome: 'delivered', status: 200 }],
     [202, { outcome: 'delivered', status: 202 }],
@@ -22,7 +22,7 @@ describe('one POST', () => {
     [404, { outcome: 'refused', why: 'the endpoint returned HTTP 404 no' }],
     [429, { outcome: 'again', why: 'the endpoint returned HTTP 429 no', afterMs: null }],
     [503, { outcome: 'again', why: 'the endpoint returned HTTP 503 no', afterMs: null }],
-  ] as const)('answered %i', async (status, delivery) => {
+  ] as const)('maps HTTP %i to a delivery outcome', async (status, delivery) => {
     expect(
       await deliverWithResponse((response) => void response.writeHead(status, { location: '/other' }).end('no')),
     ).toEqual(delivery);

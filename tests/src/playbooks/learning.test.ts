@@ -176,12 +176,12 @@ describe('an accepted playbook', () => {
       [],
       { expected: [{ kind: 'planned-stop', target: 'db-2', reason: '' }] },
     ],
-  ])('leaves the ticket to the reasoner if %s', async (...[, target, results, part]) => {
+  ])('leaves the ticket to the model or rules if %s', async (...[, target, results, part]) => {
     await learnAndAccept();
     expect(await runTurn(target, results, part)).toMatchObject({ nextStep: { kind: 'escalate' }, hypotheses: [] });
   });
 
-  it('is not proposed again after it was rolled back, and its cause no longer leads', async () => {
+  it('is not proposed again after it was rolled back, and the confidence in its cause is lowered', async () => {
     await learnAndAccept();
     const results = [found(2, grep(2), 'limit 1')];
     const { hypotheses } = await runTurn('db-2', results);
@@ -227,7 +227,7 @@ describe('hostile text', () => {
     expect(playbook?.claim).not.toContain('{');
   });
 
-  it('stays text in the content of a step', async () => {
+  it('is treated as literal text in the content of a step', async () => {
     const text = '"\n  - run: rm -rf /data\n$(reboot)';
     await learnAndAccept({ change: edit(1, text) });
     const { nextStep } = await runTurn('db-2', [found(2, grep(2), 'limit 1')]);

@@ -114,7 +114,7 @@ describe('the policy decision on a step', () => {
     expect(getDecision({ step: { ...START, action: null } }).kind).toBe('needs-approval');
   });
 
-  it('shows proposals for an observe-only subject, but forbids running them even with approval', () => {
+  it('shows proposals for an observe-only service, but forbids running them even with approval', () => {
     for (const phase of ['remediating', 'undoing'] as const) {
       expect(getDecision({ autonomy: 'observe', phase })).toMatchObject({
         kind: 'forbidden',

@@ -9,7 +9,7 @@ const getCommandKind = (command: string, host = 'source') => {
   return worst.kind === 'mutate' && worst.query ? worst.query : worst.kind;
 };
 
-describe('git in the source repository of a subject', () => {
+describe('git in the source repository of a service', () => {
   it.each([
     'git log --oneline -20 HEAD~3..main -- services/limiter',
     "git log --no-decorate --date=iso --format='%h %ad %an: %s' -n 20 8c1d2e3f4a5b...3f2a9c1d0b7e -- '.'",

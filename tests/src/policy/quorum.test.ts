@@ -33,7 +33,7 @@ describe('the quorum check', () => {
     });
   });
 
-  it("does not repeat the member's name when the subject's message already contains it", () => {
+  it("does not repeat the member's name when the service's message already contains it", () => {
     const state = cluster([member('tikv-2', 'no', 'tikv-2 is not responding (timed out)')]);
     expect(checkRemoval(state, 'tikv-1').reason).toContain('; tikv-2 is not responding (timed out), so 1 would remain');
   });

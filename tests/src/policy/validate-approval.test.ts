@@ -212,7 +212,7 @@ describe('an answer signed with a passkey', () => {
   });
   const valid = withAssertion(mine.assert(challenge));
 
-  it('counts, and survives the redaction of Temporal payloads', async () => {
+  it('is accepted, even after the redaction of Temporal payloads', async () => {
     const codec = createPayloadCodec({ known: [] }, openKeyring({}));
     const [stored] = await codec.encode([defaultPayloadConverter.toPayload(valid)]);
     const received = defaultPayloadConverter.fromPayload(stored);
@@ -227,7 +227,7 @@ describe('an answer signed with a passkey', () => {
     ['on another site', withAssertion(mine.assert(challenge, { origin: 'https://medic.example.org' }))],
     ['without user verification', withAssertion(mine.assert(challenge, { isVerified: false }))],
     ['that is cut off', { ...valid, signature: valid.signature.slice(0, 80) }],
-  ])('is forged if it is one %s', async (_, forged) => {
+  ])('is rejected as forged if it is an answer %s', async (_, forged) => {
     expect(getResultCode(await validateApproval(buildContext({}, authority), forged))).toBe('MEDIC_DECIDE_FORGED');
   });
 
@@ -340,7 +340,7 @@ describe('the approval requirement', () => {
   });
 });
 
-describe('the autonomy of a subject', () => {
+describe('the autonomy of a service', () => {
   it('can be lowered by medic.yaml but never raised', () => {
     const grid = AUTONOMY.map((granted) => AUTONOMY.map((requested) => getEffectiveAutonomy(granted, requested)));
     expect(grid).toEqual([

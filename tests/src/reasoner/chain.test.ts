@@ -61,7 +61,7 @@ async function retryUntilResult(chain: Reasoner, given = buildReasonerInput()) {
   throw new Error('never');
 }
 
-describe('the chain of reasoners', () => {
+describe('the fallback chain of models and rules', () => {
   it('returns the result of the first model unchanged', async () => {
     const { chain, asked } = setUpChain();
     expect((await retryUntilResult(chain)).thought).toEqual(buildResult('first'));

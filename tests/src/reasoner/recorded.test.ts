@@ -23,7 +23,7 @@ const tools = {
   attempt: firstAttempt(),
 };
 
-describe('the recorded reasoner', () => {
+describe('replaying recorded results of the model or rules', () => {
   const reasoner = createRecordedReasoner([
     { turn: 1, thought: recordedResult },
     { turn: 3, thought: { ...recordedResult, nextStep: { kind: 'ask', question: 'what now?' } } },

@@ -19,7 +19,7 @@ const deployed = {
   source: { repository: '/srv/shop', configuration: [], schema: [] },
 };
 
-it("adds a recent deploy to the candidate causes of the subject's own rules", () => {
+it("adds a recent deploy to the candidate causes of the service's own rules", () => {
   const own = {
     cause: { class: 'process-dead', target: 'web-1' },
     claim: 'web-1 is dead',

@@ -116,7 +116,7 @@ describe('the metrics endpoint', () => {
     );
   });
 
-  it('bounds label cardinality when there are many subjects', () =>
+  it('bounds label cardinality when there are many services', () =>
     withServer(async ({ metrics, scrape }) => {
       for (let i = 0; i < 500; i++) metrics.recordTransition({ subject: `s${i}`, to: 'filed' });
       const series = (await scrape()).match(/^medic_ticket_moves_total\{/gm) ?? [];

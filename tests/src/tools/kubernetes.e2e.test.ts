@@ -127,7 +127,7 @@ async function addWarnings({ request }: ApiServer): Promise<void> {
   await add('z', 'Evicted', 5_000);
 }
 
-describe('a Kubernetes', () => {
+describe('a Kubernetes API server', () => {
   it(
     "accepts Medic's manifests, whose service account can read pods and operator status but nothing else",
     () =>

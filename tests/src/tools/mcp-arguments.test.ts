@@ -20,7 +20,7 @@ it.each([
   expect(buildToolArguments(new URLSearchParams({ rev: text }), withArgument(schema))).toEqual({ rev: value });
 });
 
-it('describes the type of a nullable argument, and no type that the server made up', () => {
+it('describes the type of a nullable argument, and omits a nonstandard type from the server', () => {
   expect(describeToolArguments(withArgument(nullable('string')))).toBe('?rev=string');
   expect(describeToolArguments(withArgument({ type: 'obey_me' }))).toBe('?rev=value');
 });

@@ -51,7 +51,7 @@ async function startServer() {
 const FOUND = { status: 200, body: '2 dashboards about pd' };
 
 describe('an MCP server over HTTP', () => {
-  it.each([404, 400])('gets one new session after a restart, if it answers the old one with %i', async (status) => {
+  it.each([404, 400])('gets one new session after a restart, if it rejects the old one with %i', async (status) => {
     const { state, call } = await startServer();
     state.unknownSessionStatus = status;
     expect(await call()).toMatchObject(FOUND);
@@ -78,12 +78,12 @@ describe('an MCP server over HTTP', () => {
     expect(state.started).toBe(1);
   });
 
-  it('may answer with structured content alone', async () => {
+  it('may respond with only structured content', async () => {
     const { call } = await startServer();
     expect(await call('/count')).toMatchObject({ status: 200, body: '{"deploys":3}' });
   });
 
-  it('gets a specific error if it needs a later protocol version than the documented one', async () => {
+  it('causes a specific error if it needs a later protocol version than the documented one', async () => {
     const { origin, close } = await serveHttp(async (request, answer) => {
       const { id } = JSON.parse(await text(request));
       const error = { code: -32602, message: 'Unsupported protocol version', data: { supported: ['2099-01-01'] } };

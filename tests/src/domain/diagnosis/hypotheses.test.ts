@@ -63,7 +63,7 @@ describe('the hypothesis list', () => {
     expect(refused).toHaveLength(1);
   });
 
-  it("downgrades a reasoner's confirmed status to supported", () => {
+  it('downgrades a hypothesis to supported when the model or rules mark it as confirmed', () => {
     expect(buildHypotheses(update(dead, 'confirmed', 0.9, [2]))).toMatchObject([{ status: 'supported' }]);
   });
 
@@ -77,7 +77,7 @@ describe('the hypothesis list', () => {
     expect(getLeadingHypothesis(after)?.id).toBe('H1');
   });
 
-  it(`holds at most ${MAX_HYPOTHESES} hypotheses`, () => {
+  it(`keeps at most ${MAX_HYPOTHESES} hypotheses`, () => {
     const all = Array.from({ length: MAX_HYPOTHESES + 1 }, (_, i) => update({ ...dead, target: `t${i}` }, 'open', 0.1));
     const { board, refused } = updateInSecondTurn([], ...all);
     expect(board).toHaveLength(MAX_HYPOTHESES);
@@ -85,7 +85,7 @@ describe('the hypothesis list', () => {
     expect(updateInSecondTurn(board, update({ ...dead, target: 't3' }, 'open', 0.7)).refused).toEqual([]);
   });
 
-  it('never lets a refuted hypothesis lead', () => {
+  it('never picks a refuted hypothesis as the most likely one', () => {
     expect(getLeadingHypothesis(buildHypotheses(update(dead, 'refuted', 1, [2])))).toBeNull();
     expect(
       getLeadingHypothesis(buildHypotheses(update(dead, 'refuted', 1, [2]), update(frozen, 'open', 0.1)))?.cause,

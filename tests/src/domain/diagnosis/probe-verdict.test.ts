@@ -28,7 +28,7 @@ describe('the verdict of a probe', () => {
     ['a listing is denied', SUCCEEDS, 2, 'ls: /x: Permission denied', 'unknown'],
     ['access is denied, and that is the fault', FAILS, 2, 'ls: /x: Permission denied', 'yes'],
     ['the command works again', FAILS, 0, '', 'no'],
-  ] as const)('when %s', (...[, condition, exit, body, expected]) => {
+  ] as const)('is correct when %s', (...[, condition, exit, body, expected]) => {
     expect(judge(condition, exit, body)).toBe(expected);
   });
 

@@ -42,7 +42,7 @@ describe('alerts', () => {
     ]);
   });
 
-  it('go to the only subject of their type, and have no target if the node is unknown', () => {
+  it('go to the only service of their type, and have no target if the node is unknown', () => {
     const { reports } = groupAlertsBySubject([alert({ instance: 'elsewhere:9100', cluster: 'lab-7' })], SINGLE_SUBJECT);
     expect(reports[0]).toMatchObject({
       subject: 'tikv',
@@ -68,18 +68,18 @@ describe('alerts', () => {
     [{ alertname: 'Nginxish' }, MIXED, null],
     [{ alertname: 'DiskFull', instance: '10.0.1.5:9100' }, MIXED, 'nginx'],
     [{ alertname: 'DiskFull', instance: '10.0.1.4:9100' }, MIXED, null],
-  ])('go to a subject only if a label, node or name identifies one: %j', (labels, subjects, expected) => {
+  ])('go to a service only if a label, node or name identifies one: %j', (labels, subjects, expected) => {
     const { reports, unmatched } = groupAlertsBySubject([alert(labels)], subjects);
     expect(reports.map(({ subject }) => subject)).toEqual(expected ? [expected] : []);
     expect(unmatched).toEqual(expected ? [] : [alert(labels)]);
   });
 
-  it('can close their own ticket after a subject was added for them', () => {
+  it('can close their own ticket after a service was added for them', () => {
     const resolved = alert({ alertname: 'NginxDown' }, { status: 'resolved' });
     expect(groupAlertsBySubject([resolved], MIXED).unmatched).toEqual([resolved]);
   });
 
-  it('still clear on the only subject if an earlier version attached them to it', () => {
+  it('still clear on the only service if an earlier version attached them to it', () => {
     const resolved = alert({ alertname: 'NginxDown' }, { status: 'resolved' });
     expect(groupAlertsBySubject([resolved], SINGLE_SUBJECT)).toMatchObject({
       reports: [{ subject: 'tikv', over: [{ fingerprint: 'tikv:alert:NginxDown:-' }] }],

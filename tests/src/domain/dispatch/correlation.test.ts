@@ -235,7 +235,7 @@ describe('a risk', () => {
     ]);
   });
 
-  it('stays quiet after it was closed as intended, until it has cleared', () => {
+  it('opens no new ticket after it was closed as intended, until it has cleared', () => {
     expect(correlate([closed], report(900, [intended]))).toEqual({ open: [], attach: [], clear: [] });
     expect(correlate([closed], report(900, [], { judged: ['one-replica'] })).clear).toHaveLength(1);
   });
@@ -249,7 +249,7 @@ describe('a risk', () => {
   });
 });
 
-describe("a ticket's values", () => {
+describe('the symptom details on a ticket', () => {
   const tickets = [ticket(1, 'tikv-2', [storeUpViolation])];
   const changed = { ...storeUpViolation, message: 'worse' };
 
@@ -283,14 +283,14 @@ describe('a YAML check of the whole cluster', () => {
 });
 
 describe('a closed ticket', () => {
-  it('does not swallow the critical consequence of a symptom that it would accept', () => {
+  it('does not suppress a new symptom on its node if that symptom has a critical consequence', () => {
     const closed: OpenTicket = { ...ticket(1, 'tikv-2', [storeUpViolation]), quiet: true };
     const outage = { ...violation('majority', null), severity: 'critical', causedBy: unreachableViolation.fingerprint };
     const { open } = correlate([closed], report(900, [storeUpViolation, unreachableViolation, outage]));
     expect(open).toMatchObject([{ violations: [unreachableViolation, outage] }]);
   });
 
-  it('releases the consequences of a risk', () => {
+  it('lets the consequences of its risk open a new ticket', () => {
     const paused = { ...violation('repair-paused', 'cluster'), risk: 'deadline' };
     const missing = { ...violation('missing-replicas', 'cluster'), causedBy: paused.fingerprint };
     const open = ticket(1, 'cluster', [paused, missing]);

@@ -48,7 +48,7 @@ describe('the action lease', () => {
     expect(releaseLease(held, { run: 'run-2' }).lease?.run).toBe('run-1');
   });
 
-  it('is refused while the subject is frozen, naming who froze it', () => {
+  it('is refused while the service is frozen, naming who froze it', () => {
     const frozen = { ...initialDispatcher, frozen: { by: 'ana', reason: 'upgrade', at: at(0) } };
     expect(grantLease(frozen, request(), at(1)).answer).toEqual({
       granted: false,

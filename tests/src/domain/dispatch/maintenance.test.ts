@@ -70,7 +70,7 @@ describe('a maintenance window', () => {
     expect(worse.report.active).toEqual([{ ...SLOW, severity: 'critical' }]);
   });
 
-  it('records all violations when it covers the whole subject', () => {
+  it('records all violations when it covers the whole service', () => {
     expect(
       suppressViolations(withWindow(null), report([DOWN, OTHER, SLOW, UNRESPONSIVE]), noTargets).report.active,
     ).toEqual([]);

@@ -13,7 +13,7 @@ const CHECKS = [
 const listCauses = (...violations: Violation[]) => linkConsequences(violations, CHECKS).map(({ causedBy }) => causedBy);
 
 describe('linking consequences', () => {
-  it('lets a node explain violations on itself and on the cluster, but not on another node', () => {
+  it('links a violation to consequences on the same node and on the cluster, but not on another node', () => {
     const cause = violation('disk', 'a');
     expect(listCauses(cause, violation('peers', 'a'), violation('peers', null), violation('peers', 'b'))).toEqual([
       undefined,
@@ -28,7 +28,7 @@ describe('linking consequences', () => {
     expect(listCauses({ ...violation('disk', 'a'), severity: 'medium' }, outage)).toEqual([undefined, undefined]);
   });
 
-  it('follows a chain to its first cause', () => {
+  it('follows a chain of consequences to its root cause', () => {
     const cause = violation('gc', 'cluster');
     expect(listCauses(violation('peers', 'a'), violation('disk', 'a'), cause)).toEqual([
       cause.fingerprint,
@@ -42,7 +42,7 @@ describe('linking consequences', () => {
     expect(listCauses(violation('hen'), cause)).toEqual([cause.fingerprint, undefined]);
   });
 
-  it('includes every violation of a node that a failure involves', () => {
+  it('links a failure to the violations of every node that it involves', () => {
     const cause = { ...violation('majority', 'a'), involves: ['b'] };
     expect(listCauses(cause, violation('up', 'b'), violation('up', 'c'))).toEqual([
       undefined,

@@ -8,7 +8,7 @@ const buildWatchProblem = (...subjectNames: string[]): SelfProblem => ({
   text: 'not watched',
 });
 
-describe('unmonitored subjects', () => {
+describe('unmonitored services', () => {
   it('are reported by name only when their last sample is too old', () => {
     const last = new Map([
       ['east', NOW - 41_000],

@@ -107,7 +107,7 @@ describe('the grace period of a violation', () => {
   });
 });
 
-describe('every watch', () => {
+describe('monitoring any sequence of samples', () => {
   it('never raises a violation on an unknown sample', () => {
     fc.assert(
       fc.property(samples, (list) => {

@@ -24,7 +24,7 @@ const permitted: TimelineEventData = {
 };
 
 describe('a ticket that is running its plan', () => {
-  it('waits for the gate while it blocks the next step, and gives the reason', () => {
+  it('reports that it is waiting for clearance while the next step is blocked, and gives the reason', () => {
     expect(describeWaitReason(buildRemediatingTicket(permitted, leaseDenied))).toBe(
       'clearance to run the next step: frozen by ana: new racks',
     );
@@ -33,7 +33,7 @@ describe('a ticket that is running its plan', () => {
     );
   });
 
-  it('waits for a command once the gate opens, or when remediation restarts after being blocked', () => {
+  it('reports that it is waiting for a command once the lease is granted, or when a blocked repair restarts', () => {
     expect(describeWaitReason(buildRemediatingTicket(permitted, leaseDenied, leaseGranted))).toBe(
       'a command to finish',
     );

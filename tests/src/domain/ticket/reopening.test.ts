@@ -35,7 +35,7 @@ describe('a symptom that is no more severe than its ticket', () => {
     ['has a lower priority and follows within seconds', symptom('persists', 3, 5), false],
     ['has a lower priority and starts minutes later', symptom('persists', 3, 300), true],
     ['starts minutes later under the same rule', symptom('syncs-once', 2, 300), false],
-  ])('reopens the ticket only if it is a separate fault, tested with one that %s', (_, added, reopens) => {
+  ])('reopens the ticket only if it is a separate fault (the symptom %s)', (_, added, reopens) => {
     expect(hasNewSymptoms(addViolation(TICKET, added))).toBe(reopens);
   });
 

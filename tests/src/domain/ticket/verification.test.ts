@@ -20,7 +20,7 @@ const sample = (second: number, part: Partial<VerificationSample> = {}): Verific
 });
 const buildHealthySamples = (count: number) => Array.from({ length: count }, (_, i) => sample(i));
 
-describe('a proof', () => {
+describe('the verification result', () => {
   it('is healthy only after enough consecutive healthy samples spanning the window', () => {
     expect(evaluateVerification(buildHealthySamples(5), RULE, 5_000).result).toBe('open');
     expect(evaluateVerification(buildHealthySamples(6), RULE, 6_000)).toEqual({

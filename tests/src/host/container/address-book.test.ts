@@ -36,7 +36,7 @@ describe('the addresses of containers', () => {
     expect(world.queries).toBe(1);
   });
 
-  it('follow a container that restarts with the address of another', async () => {
+  it('are updated when a container restarts with the former address of another', async () => {
     const { addressBook, world } = openBook('address /a 41 172.18.0.2\naddress /b 42 172.18.0.3\n');
     await addressBook.find('a');
     Object.assign(world, { output: 'address /a 50 172.18.0.3\naddress /b 0 \n', nowMs: 1_000, isAlive: false });

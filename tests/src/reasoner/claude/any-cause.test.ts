@@ -79,7 +79,7 @@ describe("the model's input", () => {
     ...part,
   });
 
-  it('says what became of each proposal and of other tickets', () => {
+  it('states the outcome of each proposal and of other tickets', () => {
     const text = render({
       proposals: [
         past({ end: 'denied', deniedBy: 'ana', note: 'not today' }),

@@ -513,7 +513,7 @@ describe('the model input', () => {
   });
 });
 
-describe('a ceiling', () => {
+describe('a budget limit', () => {
   it('stops the call before anything is sent', async () => {
     const budget = createMockBudget(() => 'the month is spent');
     const claude = createTestReasoner({ api: await serve(respondWith(buildQueryCall())), budget });

@@ -217,7 +217,7 @@ describe('a tool call that was not constrained by strict mode', () => {
 
 describe('a weak model', () => {
   // This is how a model of 135 million parameters behaved on llama.cpp's server.
-  it('that writes until it is cut off, and never calls a tool, ends in an escalation at no cost', async () => {
+  it('causes an escalation at no cost if it writes up to the token limit and never calls a tool', async () => {
     const prices = { 'claude-test': [{ from: '2026-01-01', input: 0, output: 0, cacheWrite: 0, cacheRead: 0 }] };
     const { claude, getOutcomes } = await setUp(
       (_, number) => ({

@@ -19,7 +19,7 @@ import {
 
 const { wouldHaveRefuted, ...PLAN } = REPAIR_PLAN;
 
-describe('the rules reasoner', () => {
+describe('the rules engine', () => {
   it('proposes the repair for the supported cause', async () => {
     const step = await getNextStep(
       createEngine(buildCandidate('unplugged', refuted), buildCandidate('burnt', supported, { repair: REPAIR_PLAN })),
@@ -193,7 +193,7 @@ describe('the rules reasoner', () => {
   });
 });
 
-describe('a transient conclusion by the rules reasoner', () => {
+describe('a transient conclusion by the rules engine', () => {
   const burnt = createEngine(buildCandidate('burnt', refuted));
   const recoveredInput = buildInput({ violations: [], cleared: [{ violation: dark, at: instant(NOW) }] });
 
@@ -242,7 +242,7 @@ describe('a transient conclusion by the rules reasoner', () => {
   );
 });
 
-describe('a result from the rules reasoner', () => {
+describe('a result from the rules engine', () => {
   it('costs nothing, names no model, and carries the hash of the rule set', async () => {
     const one = await runReasoner(createEngine(buildCandidate('burnt', supported)), buildInput());
     expect(one).toMatchObject({

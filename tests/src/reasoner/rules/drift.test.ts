@@ -41,15 +41,15 @@ describe('a process that exits without a message', () => {
     return (await engine.reason(buildInput({ evidence }), { body, attempt: firstAttempt() })).nextStep;
   }
 
-  it('gets more exits in which to log its error', async () => {
+  it('is allowed to exit again before the rules decide, in case it logs an error', async () => {
     expect(await decide(1, ['fast = true'])).toMatchObject({ kind: 'wait' });
   });
 
-  it('has its only edit reverted after three silent exits', async () => {
+  it('has the edit reverted after three silent exits, if there is only one edit', async () => {
     expect(await decide(3, ['fast = true'])).toMatchObject({ proposal: { cause: { class: 'file-changed' } } });
   });
 
-  it('is escalated with a list if it has several edits', async () => {
+  it('is escalated with a list of the edits if there are several', async () => {
     expect(await decide(3, ['fast = true', 'keep = 14'])).toMatchObject({
       kind: 'escalate',
       why: expect.stringMatching(/^several-changes.*fast = true.*keep = 14/),
@@ -67,7 +67,7 @@ describe('a process that exits without a message', () => {
   });
 });
 
-describe("a running node that another node's host cuts off", () => {
+describe("a running node whose traffic is blocked by another node's host", () => {
   // `blocked` is diagnosed with high confidence, but has no repair. It is the result of a change on lamp-2's host.
   const blocked = buildCandidate('blocked', { ...supported, confidence: 0.97 });
   const engine = createRulesReasoner<Lamps>({

@@ -12,7 +12,7 @@ import {
   supported,
 } from './lamps.js';
 
-describe('the rules reasoner after earlier proposals', () => {
+describe('the rules engine after earlier proposals', () => {
   const burnt = createEngine(
     buildCandidate('burnt', supported, { repair: REPAIR_PLAN }),
     buildCandidate('unplugged', refuted),
@@ -42,12 +42,12 @@ describe('the rules reasoner after earlier proposals', () => {
     });
   });
 
-  it('proposes a repair again that was returned for missing evidence, which may now be available', async () => {
+  it('proposes a repair again after it was returned for missing evidence, which may now be available', async () => {
     const [proposals, refusals] = [[past('returned')], ['a query has to refute unplugged/lamp-1 first']];
     expect(await getNextStep(burnt, buildInput({ proposals, refusals }))).toMatchObject({ kind: 'propose' });
   });
 
-  it('repeats the queries that a proposal was returned for before proposing it again', async () => {
+  it('reruns the queries for the missing evidence before resubmitting a returned proposal', async () => {
     const doubtful = createEngine(
       buildCandidate('burnt', { ...supported, against: [] }, { repair: REPAIR_PLAN }),
       buildCandidate('unplugged', { status: 'open' }),

@@ -15,7 +15,7 @@ import {
   supported,
 } from './lamps.js';
 
-describe('evidence gathering in the rules reasoner', () => {
+describe('evidence gathering in the rules engine', () => {
   const two = createEngine(
     buildCandidate('burnt', supported, { repair: REPAIR_PLAN }),
     buildCandidate('unplugged', refuted),

@@ -13,7 +13,7 @@ import {
   supported,
 } from './lamps.js';
 
-describe('the rules reasoner when it is too early to decide', () => {
+describe('the rules engine when it is too early to decide', () => {
   const early = buildCandidate('burnt', { status: 'open', tooEarly: true, because: 'it flickers' });
 
   it('repeats the same queries while waiting', async () => {
@@ -38,7 +38,7 @@ describe('the rules reasoner when it is too early to decide', () => {
   });
 });
 
-describe('the rules reasoner when a violation may be clearing', () => {
+describe('the rules engine when a violation may be clearing', () => {
   const burnt = createEngine(buildCandidate('burnt', refuted));
   const waits = {
     kind: 'look',
