@@ -113,7 +113,7 @@ describe('an agent run', () => {
       expect(await ticket.result()).toMatchObject({ phase: 'no-fault' });
     }));
 
-  it('has a model explain the findings, once the model stops requesting queries that it cannot have', () => {
+  it("rejects a model's request for queries, then records its explanation of the findings", () => {
     const queryStep: NextStep = { kind: 'look', why: 'to see', calls: [{ kind: 'shell', host: 'ci', command: 'ls' }] };
     const reasoner = createScriptedReasoner(queryStep, {
       kind: 'escalate',

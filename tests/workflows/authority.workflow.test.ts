@@ -120,7 +120,7 @@ describe('an unauthorised answer', () => {
     expect(lampHarness.commandCount()).toBe(1);
   });
 
-  it('is any approval for a subject that is observe-only in medic.yaml, although a denial is accepted', async () => {
+  it('includes any approval, but not a denial, for a service that is observe-only in medic.yaml', async () => {
     lampHarness.authority = { ...TEAM, autonomy: { tikv: 'observe' } };
     await withTicket(async (ticket) => {
       const question = await waitForApprovalRequest(ticket);
@@ -237,7 +237,7 @@ describe('two-person approval', () => {
     ]);
   });
 
-  it('also applies to an unproven decision, which escalates immediately without two eligible approvers', async () => {
+  it('also applies when safety is unproven, and the ticket escalates without two eligible approvers', async () => {
     lampHarness.lamp.on = null;
     await withTicket(async (ticket) => {
       const question = await waitForApprovalRequest(ticket);

@@ -225,7 +225,7 @@ describe('tickets that share a cause', () => {
       return isDone(status) ? status : undefined;
     });
 
-  it('are merged when the cause appears, and the remaining ticket follows the values', async () => {
+  it('are merged when the cause appears, and the remaining ticket receives later symptom updates', async () => {
     await withTestDispatcher(async (dispatcher) => {
       await dispatcher.report(disks);
       await waitForStatus(dispatcher, 8, ({ phase }) => phase === 'escalated');

@@ -32,7 +32,7 @@ const freeze = async (dispatcher: DispatcherRun) => {
   return (await dispatcher.waitForState('the freeze', ({ frozen }) => frozen !== null)).frozen!;
 };
 
-it('lets anyone freeze a subject but only the people in medic.yaml unfreeze it, and records who did', async () => {
+it('lets anyone freeze a service but only the people in medic.yaml unfreeze it, and records who did', async () => {
   await withAuthority(TEAM, async (dispatcher) => {
     await dispatcher.report([]);
     const frozen = await freeze(dispatcher);

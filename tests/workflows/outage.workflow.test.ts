@@ -153,7 +153,7 @@ describe('a worker outage during an approval request', () => {
   });
 });
 
-describe('a worker outage that outlasts the wait for a closed gate', () => {
+describe('a worker outage that outlasts the wait for a freeze to end', () => {
   async function atTheGate(
     after: (ticket: TicketHandle) => Promise<unknown>,
     { opens }: { opens: 'meanwhile' | 'never' },
@@ -179,7 +179,7 @@ describe('a worker outage that outlasts the wait for a closed gate', () => {
     return { counts, notifications: notifications() };
   }
 
-  it.concurrent('leads to one more gate check, and one action if the gate has opened', async () => {
+  it.concurrent('leads to one more check of the freeze, and one action if it has ended', async () => {
     const { counts, notifications } = await atTheGate(
       async (ticket) => expect(await ticket.result()).toMatchObject({ phase: 'resolved' }),
       { opens: 'meanwhile' },
@@ -188,7 +188,7 @@ describe('a worker outage that outlasts the wait for a closed gate', () => {
     expect(notifications).toEqual(['filed', 'closed']);
   });
 
-  it.concurrent('escalates the ticket without running anything if the gate is still closed', async () => {
+  it.concurrent('escalates the ticket without running anything if the service is still frozen', async () => {
     const { counts, notifications } = await atTheGate(
       async (ticket) => {
         expect((await waitForPhase(ticket, 'escalated')).brief).toContain('tikv is frozen');

@@ -90,7 +90,7 @@ describe('the Redis command classifier', () => {
     ['redis-cli -h 10.9.9.9 INFO', 'asks: 10.9.9.9 is not in the host inventory'],
     ['redis-cli $COMMAND', 'mutate'],
     ['redis-server --port 7000', 'forbidden'],
-  ])('%s: %s', (command, kind) => {
+  ])('classifies `%s` as %s', (command, kind) => {
     expect(getCallKind(shellCall(command))).toBe(kind);
   });
 });

@@ -129,7 +129,7 @@ describe('several primaries', () => {
   it.each([
     [0, []],
     [5, ['one-primary cluster']],
-  ])('count without Sentinel only if both take writes: %d', (writes, failures) => {
+  ])('are a violation without Sentinel only if both receive writes: %d', (writes, failures) => {
     const state = buildRedisState([primary({ lately: { writes: 9 } }), other({ lately: { writes } })]);
     expect(listFailures(lasting(60, state))).toEqual(failures);
   });
@@ -244,11 +244,11 @@ describe('a restart of the primary', () => {
       false,
     ],
     ['as an empty cache', { info: { memory: { usedBytes: 1, maxBytes: 9, policy: 'allkeys-lru' } } }, 0, false],
-  ])('%s', (_, before, keys, isLoss) => {
+  ])('is checked for data loss when it comes back %s', (_, before, keys, isLoss) => {
     expect(diagnose(restart(before, keys))).toEqual(isLoss ? [['data-lost']] : []);
   });
 
-  it('is counted for 15 minutes', () => {
+  it('is included in the restart count for 15 minutes', () => {
     const run = (runId: string) => buildRedisState([primary({ info: { runId } })]);
     const state = observe([0, run('a')], [5, run('b')], [900, run('c')], [910, run('d')]);
     expect(readServerSource(state, 'redis-0')).toMatchObject({ value: { restarts: 2 } });
@@ -308,7 +308,7 @@ describe('a replica without a link', () => {
     expect(diagnose(state)).toEqual([['replica-auth']]);
   });
 
-  it('is the only one reported in a chain', () => {
+  it('is reported, but the replicas that replicate from it are not', () => {
     const state = buildRedisState([primary(), unlinked(), unlinked({ name: 'redis-2', upstream: 'redis-1' })]);
     expect(listFailures(state)).toEqual(['replicates redis-1']);
   });
@@ -318,7 +318,7 @@ describe('a replica without a link', () => {
     expect(listFailures(buildRedisState([strict, unlinked()]))).toEqual(['takes-writes redis-1', 'replicates redis-1']);
   });
 
-  it('is given time according to the ping period of its primary', () => {
+  it('may be silent for longer if its primary has a longer ping period', () => {
     const quiet = replica({
       info: { primary: { address: 'redis-0', isUp: true, isSyncing: false, silentS: 50, offset: 0 } },
     });
@@ -334,7 +334,7 @@ it('reports a primary that was already dead when Medic started', () => {
   expect(listFailures(state)).toEqual(['answers redis-0', 'has-primary redis-0']);
 });
 
-it('reports the nodes of a lost host as one event, led by the primary', () => {
+it('reports the nodes of a lost host as one event that targets the primary', () => {
   const at = (address: string, node: Server) => ({ ...node, address });
   const state = buildRedisState([at('a:2', deadServer('redis-1', 9)), at('a:1', deadServer('redis-0', 9))]);
   const listInvolved = (seen: RedisState) =>

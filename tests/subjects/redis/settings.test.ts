@@ -10,7 +10,7 @@ const buildSettings = (redis: object) => ({
   redis,
 });
 
-describe('a Redis subject in medic.yaml', () => {
+describe('a Redis service in medic.yaml', () => {
   it('accepts common address formats', () => {
     expect(
       parseSubject(buildSettings({ endpoints: ['10.0.1.4', 'redis://[fd00::1]:7000', 'rediss://cache.test'] })),

@@ -108,7 +108,7 @@ describe('the rules for a service', () => {
     );
   });
 
-  it('support no cause without host access', () => {
+  it('mark no cause as supported without host access', () => {
     const process = gap(`${NOT_AVAILABLE}no access`, { at: NOW, source: 'hosts' });
     const lines = THREE_NODES.map((line) => line.replace('transport: ssh', 'transport: none'));
     const state = buildState({ 'db-1': { process, connection: REFUSED } }, lines);

@@ -16,7 +16,7 @@ describe('a service in medic.yaml', () => {
     ]);
   });
 
-  it('lets a node override the defaults, and gives doctor the units without a second list', () => {
+  it('lets a node override the defaults, and derives the units that doctor checks from the nodes', () => {
     const settings = parseService(
       'hosts:',
       '  - { name: a, address: "fd00::1", transport: ssh }',

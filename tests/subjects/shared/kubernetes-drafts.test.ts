@@ -28,8 +28,8 @@ const draft = (statefulSets: V1StatefulSet[], tidbClusters: TidbCluster[] = []) 
 const onPort = (containerPort: number) => ({ ports: [{ containerPort }] });
 const ofInstance = (name: string) => ({ labels: { 'app.kubernetes.io/instance': name } });
 
-describe('drafting subjects from a Kubernetes namespace', () => {
-  it('joins Redis servers and their Sentinels, and starts from three Sentinels', () => {
+describe('drafting service configurations from a Kubernetes namespace', () => {
+  it('groups Redis servers and their Sentinels into one service, with three Sentinels as endpoints', () => {
     const sentinel = { image: 'redis:7', args: ['redis-server', '/s.conf', '--sentinel'], ...onPort(5000) };
     expect(draft([buildSet('watch', [sentinel]), buildSet('cache', [{ image: 'r.example:5000/redis:7' }])])).toEqual([
       {
@@ -56,7 +56,7 @@ describe('drafting subjects from a Kubernetes namespace', () => {
     ]);
   });
 
-  it('joins PD and TiKV without an operator', () => {
+  it('groups PD and TiKV into one service without an operator', () => {
     const [subject] = draft([buildSet('pd', [{ image: 'pingcap/pd:v8.5.0' }]), buildSet('kv', [onPort(20160)])]);
     expect(subject).toMatchObject({ type: 'tikv', workloads: ['statefulset/pd', 'statefulset/kv'] });
     expect(subject.pd.endpoints[0]).toBe('http://pd-0.pd-peer.db.svc:2379');

@@ -68,7 +68,7 @@ describe('a firewall rule', () => {
     expect(found['link-loss/tikv-2']).toMatchObject({ status: 'refuted' });
   });
 
-  it('keeps a ticket whose symptoms come and go open until the measured rule has been diagnosed', () => {
+  it('keeps a ticket with intermittent symptoms open until the blocking rule has been diagnosed', () => {
     const blocked = buildDisconnectedState(hostState({ rules: [BLOCKING_RULE] }));
     const keepsOpen = (found) => hasIntermittentCause([found['packet-filter/tikv-2']]);
     expect(keepsOpen(assessCandidates(blocked, []))).toBe(true);

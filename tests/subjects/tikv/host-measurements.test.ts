@@ -47,7 +47,7 @@ describe('host kernel measurements', () => {
   it.each([
     [6, 'open'],
     [200, 'supported'],
-  ])('that show a CPU wait %i s after a link drop leave CPU starvation %s', (steadyS, status) => {
+  ])('that show a CPU wait %i s after a link drop mark the CPU starvation hypothesis as %s', (steadyS, status) => {
     const host = { waiting: { 'tikv-20160': 88 }, links: [{ device: 'eth0', losses: 1, everyS: 0, steadyS }] };
     expect(assessCandidates(withHostStates({ 'tikv-2': host }), [])['cpu-starved/tikv-2']).toMatchObject({ status });
   });

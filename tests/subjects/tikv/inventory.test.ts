@@ -21,7 +21,7 @@ describe('the node lookup by address', () => {
     ['10.0.1.1:9100', 'pd-1'],
     ['10.0.1.4:9100', null],
     ['10.0.7.7:20160', null],
-  ])('%s is %s', (address, node) => {
+  ])('resolves %s to %s', (address, node) => {
     expect(findNodeByAddress(INVENTORY, address)).toBe(node);
   });
 });

@@ -42,7 +42,7 @@ describe.each([
   });
 });
 
-it('has a scene for every fault that opens a ticket', () => {
+it('has a scenario for every fault that opens a ticket', () => {
   // `bad_option` has no scenario, because diagnosing it needs real configuration files to compare.
   // tests/e2e/unlisted-demo runs it on a test cluster instead.
   expect([...Object.keys(FAULT_SCENARIOS), 'bad_option'].sort()).toEqual(

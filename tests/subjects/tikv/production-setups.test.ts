@@ -81,7 +81,7 @@ describe('a leader eviction', () => {
     expect(listTicketViolations(evicting(['2', '3'], 60))).toHaveLength(1);
   });
 
-  it('does not excuse another store stopping, or the evicted store not coming back', () => {
+  it('does not suppress violations if another store stops or the evicted store does not come back', () => {
     expect(listTicketViolations(withStore(evicting(['3'], 60), 'tikv-1', { reach: REFUSED }))).toHaveLength(1);
     expect(listTicketViolations(withPd(evicting(['3'], 60), 2, DEAD, REFUSED))).toHaveLength(2);
   });
@@ -168,7 +168,7 @@ describe('stores that lose their heartbeats together', () => {
     });
   });
 
-  it('are counted against all stores if they do not respond to Medic either', () => {
+  it('are reported as a share of all stores if they do not respond to Medic either', () => {
     const down = [0, 1, 2].reduce((state, index) => withPd(state, index, DEAD, REFUSED), healthy());
     expect(listTicketViolations(down)).toContain(
       'store-reachable cluster: 3 of 4 stores are not responding on their status ports',

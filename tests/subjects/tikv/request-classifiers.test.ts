@@ -215,7 +215,7 @@ describe('the queries of the rules', () => {
   });
 });
 
-it('does not count resuming a checker as moving data, but pausing one', () => {
+it('classifies pausing a checker, but not resuming one, as moving data', () => {
   const getCapacity = (body: string) => http('POST', '/pd/api/v1/checker/rule', { body }).capacity;
   expect([getCapacity('{"delay":0}'), getCapacity('{"delay":60}')]).toEqual([undefined, 'always']);
 });

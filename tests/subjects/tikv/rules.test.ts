@@ -396,6 +396,6 @@ it.each([
 it.each([
   ['tikv-2', 'full-disk tikv-2'],
   ['tikv-1', 'slow-store tikv-1'],
-])('handles failing clients of %s alongside a full disk on tikv-2 as %s', (store, rule) => {
+])('given client failures on %s and a full disk on tikv-2, selects the rule %s', (store, rule) => {
   expect(findMatchingRule(violation('store-has-space', 'tikv-2'), violation('clients-served', store))).toBe(rule);
 });

@@ -56,7 +56,7 @@ describe('a ticket whose action has an unknown outcome', () => {
     expect(events.flatMap((e) => (e.type === 'acted' ? [e.outcome] : []))).toEqual(['unknown']);
   });
 
-  it('returns to the reasoner if nothing happened, and uses a new proposal ID for the next attempt', async () => {
+  it('returns to the model or rules if nothing happened, and uses a new proposal ID for the next attempt', async () => {
     const counts = createActivityCalls();
     const activities = createMockActivities(counts);
     const act = activities.act;
@@ -113,7 +113,7 @@ describe('a ticket whose action has an unknown outcome', () => {
   });
 });
 
-describe('a ticket whose facts or gate change', () => {
+describe('a ticket whose facts or permission to act change', () => {
   it('gets a new policy decision when the facts change, and escalates if they keep changing', async () => {
     const counts = createActivityCalls();
     const activities = createMockActivities(counts);
@@ -169,7 +169,7 @@ describe('a ticket whose facts or gate change', () => {
     ]);
   });
 
-  it('tells the rules that part of a plan ran when policy forbids the remaining steps', async () => {
+  it('reports to the rules that part of a plan ran when policy forbids the remaining steps', async () => {
     const counts = createActivityCalls();
     const activities = createMockActivities(counts);
     const { act } = activities;
@@ -244,7 +244,7 @@ describe('a ticket whose facts or gate change', () => {
     },
   );
 
-  it('waits and reports why while the subject is frozen, and acts once it is unfrozen', async () => {
+  it('waits and reports why while the service is frozen, and acts once it is unfrozen', async () => {
     const counts = createActivityCalls();
     const activities = createMockActivities(counts);
     const gate = activities.gate;

@@ -70,7 +70,7 @@ describe('a ticket that needs approval', () => {
     );
   });
 
-  it('passes a denial and its reason back to the reasoner', async () => {
+  it('passes a denial and its reason back to the model or rules', async () => {
     const counts = createActivityCalls();
     const activities = createMockActivities(counts, { ruling: 'needs-approval' });
     const seen: (readonly string[])[] = [];

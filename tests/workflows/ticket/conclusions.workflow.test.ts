@@ -103,7 +103,7 @@ describe('the conclusion that a violation is expected', () => {
     expect(refusals).toEqual(['the planned stop does not explain: tikv-0: store-up']);
   });
 
-  it('closes the ticket without a repair when true, citing the checked condition that the reasoner was shown', async () => {
+  it('closes the ticket without a repair when true, citing the condition shown to the model or rules', async () => {
     const counts = createActivityCalls();
     const activities = createMockActivities(counts);
     overrideClusterState(activities, { expected: [STOPPED] });

@@ -26,7 +26,7 @@ const buildResultWith = (nextStep: NextStep, ...hypotheses: readonly HypothesisU
 });
 
 describe("a ticket's hypotheses", () => {
-  it('reject a verdict without evidence, and the reasoner is told why and continues', async () => {
+  it('reject a verdict without evidence, and the model or rules receive the reason and continue', async () => {
     const activities = createMockActivities(createActivityCalls());
     const originalThink = activities.think;
     const receivedFeedback: (readonly string[])[] = [];
@@ -103,7 +103,7 @@ describe("a ticket's hypotheses", () => {
     expect(events.filter(({ type }) => type === 'proposed' || type === 'ruled')).toEqual([]);
   });
 
-  it('allow no action for the cause `other` or for a cause that the subject does not know', async () => {
+  it('allow no action for the cause `other` or for a cause that is not defined for the service', async () => {
     const counts = createActivityCalls();
     const activities = createMockActivities(counts);
     const originalThink = activities.think;

@@ -107,7 +107,7 @@ describe('a ticket without a repair', () => {
     });
   });
 
-  it('escalates after three policy refusals, and when the reasoner fails permanently', async () => {
+  it('escalates after three policy refusals, and when the model or rules fail permanently', async () => {
     const forbidden = createMockActivities(createActivityCalls(), { ruling: 'forbidden' });
     await withTicket(temporal, { activities: forbidden }, async (ticket) => {
       expect((await waitForPhase(ticket, 'escalated')).brief).toContain('policy refused 3 proposals');

@@ -52,7 +52,7 @@ const sendPlan = (ticket: TicketHandle, plan: Amendment) =>
     .executeUpdate<AmendmentResult, [Amendment]>(MESSAGES.amend, { args: [plan] })
     .catch((error: Error) => error.cause);
 
-it('escalates a fix made by hand only once if no sample can be taken', () => {
+it('escalates only once if no sample can be taken to verify a manual fix', () => {
   let attempts = 0;
   harness.activities.sample = async () => {
     attempts += 1;
@@ -74,7 +74,7 @@ it('escalates a fix made by hand only once if no sample can be taken', () => {
 });
 
 describe("a person's own plan for an escalated ticket", () => {
-  it('needs no check of its cause after an amendment either', () =>
+  it('resolves the ticket without a check of the cause, even after an amendment', () =>
     withTicket(temporal, harness, async (ticket) => {
       await sendPlan(ticket, await signPlan(ticket, ANA, START));
       const signFor = async (purpose, fields) => {
@@ -87,7 +87,7 @@ describe("a person's own plan for an escalated ticket", () => {
       expect(await ticket.result()).toMatchObject({ phase: 'resolved' });
     }));
 
-  it('is judged, approved, run and verified like any other', () =>
+  it('is checked against policy, approved, run and verified like any other plan', () =>
     withTicket(temporal, harness, async (ticket) => {
       const result = await sendPlan(ticket, await signPlan(ticket, ANA, START));
       expect(result).toMatchObject({ kind: 'stands', number: 1, ruling: { kind: 'needs-approval' } });

@@ -82,7 +82,7 @@ function createScenario(
   return { activities, calls, ran, inputs };
 }
 
-describe('a proposal with a cause in its own words and a probe', () => {
+describe('a proposal with a free-text cause and a probe', () => {
   it('resolves in one turn and one action, and records the probe before and after', async () => {
     const { activities, calls, ran } = createScenario([buildDraft('/a', '/b', '/c')], { before: 'yes', gone: 'yes' });
     await withTicket(temporal, { activities, input: ticketInput({}, { acts: 1 }) }, async (ticket) => {
@@ -93,7 +93,7 @@ describe('a proposal with a cause in its own words and a probe', () => {
     expect(calls.archived.at(-1)).toMatch(/e4 .* after the repair/);
   });
 
-  it.each(['no', 'unknown'] as const)('is returned, and nothing runs, if the probe answers %s', async (before) => {
+  it.each(['no', 'unknown'] as const)('is sent back, and nothing runs, if the probe returns %s', async (before) => {
     const { activities, ran, inputs } = createScenario([buildDraft('/a')], { before, gone: 'yes' });
     await withTicket(temporal, { activities }, async (ticket) => {
       await waitForPhase(ticket, 'escalated');
@@ -106,7 +106,7 @@ describe('a proposal with a cause in its own words and a probe', () => {
   it.each([
     ['kept', { hasImproved: true }, ['set /a']],
     ['rolled back', {}, ['set /a', 'restore /a']],
-  ] as const)('is %s if the probe flips and checks still fail, with %j', async (_, progress, expected) => {
+  ] as const)('is %s if the probe shows no fault but checks still fail, with %j', async (_, progress, expected) => {
     const { activities, ran } = createScenario([buildDraft('/a')], { before: 'yes', gone: 'yes' });
     const sample = async () => ({ ...goodSample(), healthy: 'no' as const, ...progress });
     const options = { activities: { ...activities, sample }, input: ticketInput(FAST_VERIFICATION) };
@@ -164,7 +164,7 @@ describe('a proposal with a cause in its own words and a probe', () => {
     expect(ran).toEqual(['lab$ set /b', 'lab$ restore /b']);
   });
 
-  it('is rolled back without earlier plans if the probe is unchanged, and the reasoner is notified', async () => {
+  it('is the only plan rolled back if the probe is unchanged, and the model or rules are notified', async () => {
     const command = { kind: 'call', describe: 'first', call: shell('first'), target: 'tikv-2' } as const;
     const drafts = [{ ...buildDraft(), steps: [command] }, buildDraft('/a', '/b')];
     const { activities, ran, inputs } = createScenario(drafts, { before: 'yes', gone: 'no' });

@@ -58,7 +58,7 @@ async function runUntilEscalated(activities: AllActivities, input: TicketInput =
 }
 
 describe('a ticket that makes no progress', () => {
-  it('warns the reasoner about the repetition after three idle turns, and escalates after six', async () => {
+  it('warns the model or rules about the repetition after three idle turns, and escalates after six', async () => {
     const activities = createMockActivities(createActivityCalls());
     const { refusals } = repeatStepsForever(activities, [queryStep('labctl ps'), queryStep('labctl  ps ')]);
     const { now, events } = await runUntilEscalated(activities);

@@ -28,7 +28,7 @@ describe('a query that needs approval', () => {
     });
   });
 
-  it('runs once approved, returns its result to the reasoner, and does not count as an action', async () => {
+  it('runs once approved, returns its result to the model or rules, and does not count as an action', async () => {
     const house = createLampHarness();
     house.policy = { ...house.policy, environment: 'lab' };
     house.activities.think = async ({ digest }) => {

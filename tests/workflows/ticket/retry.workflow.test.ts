@@ -102,7 +102,7 @@ async function reportRecovery(scene: Scene, ticket: VirtualTicket): Promise<void
 const getPhase = async (ticket: VirtualTicket) => (await ticket.status()).phase;
 
 describe('a retry while the service is still down', () => {
-  it('collects fresh evidence, hides the old evidence from the reasoner, and runs the same repair again', () => {
+  it('collects fresh evidence, hides the old evidence from the model or rules, and repeats the repair', () => {
     const scene = createScene();
     return withEscalatedTicket(scene, async (ticket) => {
       expect((await ticket.status()).brief).toMatch(/Fixed it yourself\? \.\/medic retry tikv\/\d+/);
@@ -149,7 +149,7 @@ describe('a retry while the service is still down', () => {
     });
   });
 
-  it('withdraws a pending card, which can then no longer be approved', () => {
+  it('withdraws a pending proposal, which can then no longer be approved', () => {
     const scene = createScene({ ruling: 'needs-approval' });
     return withVirtualTicket(scene, async (ticket) => {
       const { proposal, basisHash } = (await ticket.status()).pending!;
@@ -319,7 +319,7 @@ describe('a fix made by hand', () => {
   });
 });
 
-it('verifies a recovery that nobody reported, and credits neither Medic nor a person', () => {
+it('verifies an unreported recovery, and credits neither Medic nor a person', () => {
   const scene = createScene();
   return withEscalatedTicket(scene, async (ticket) => {
     await reportRecovery(scene, ticket);

@@ -33,8 +33,8 @@ const readCardCode = async (ticket: Parameters<typeof readDetails>[0]): Promise<
 const tryUpdate = (ticket: TicketHandle, name: string, data: unknown) =>
   ticket.executeUpdate<string, [unknown]>(name, { args: [data] }).catch((error: Error) => error.cause);
 
-describe('the card code', () => {
-  it('approves its own card in the lab, and no other', () => {
+describe('the approval code on a decision card', () => {
+  it('approves only the proposal on that card in the lab', () => {
     harness.policy = { ...harness.policy, environment: 'lab' };
     return withTicket(temporal, harness, async (ticket) => {
       await waitForApprovalRequest(ticket);
@@ -55,7 +55,7 @@ describe('the card code', () => {
     });
   });
 
-  it('cannot approve where a signature is required, and the ticket says what can', () => {
+  it('is rejected where a signature is required, and the ticket explains how to approve', () => {
     harness.authority = buildAuthority([createPersonWithKey('ana', 'oncall')]);
     return withTicket(temporal, harness, async (ticket) => {
       await waitForApprovalRequest(ticket);

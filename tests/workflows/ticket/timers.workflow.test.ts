@@ -5,7 +5,7 @@ import { withVirtualTicket } from '../virtual-ticket.js';
 
 const MINUTE_MS = 60_000;
 
-describe('a proposal that nobody answers', () => {
+describe('an unanswered proposal', () => {
   it('sends a reminder, notifies the next in the chain, and expires without running anything', async () => {
     const notices: TicketNotice[] = [];
     const counts = createActivityCalls();

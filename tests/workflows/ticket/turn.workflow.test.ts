@@ -35,7 +35,7 @@ const listQueriedCalls = (events: readonly TimelineEvent[]) =>
   events.flatMap((e) => (e.type === 'looked' ? [e.evidence.map(({ call }) => call && describeCall(call))] : []));
 
 describe('a turn', () => {
-  it("runs the subject's initial queries before the reasoner, each only once", async () => {
+  it("runs each of the service's initial queries once, before calling the model or rules", async () => {
     const activities = createMockActivities(createActivityCalls());
     setInitialQueries(activities, (turn) => (turn === 1 ? [INSPECT] : [INSPECT, shellCall('labctl inspect pd-0')]));
     const seen: number[] = [];
@@ -54,7 +54,7 @@ describe('a turn', () => {
   });
 });
 
-describe('a reasoner that waits', () => {
+describe('a wait requested by the model or rules', () => {
   const waiting = (forMs: number): AllActivities => {
     const activities = createMockActivities(createActivityCalls());
     const wait: NextStep = { kind: 'wait', why: 'the first heartbeat is not due yet', forMs };
@@ -65,7 +65,7 @@ describe('a reasoner that waits', () => {
     return activities;
   };
 
-  it('is shown with the reason and end time of the wait, and resumes automatically', async () => {
+  it('is shown with its reason and end time, and ends automatically', async () => {
     await withVirtualTicket({ activities: waiting(60_000) }, async (ticket) => {
       const waited = (await ticket.timeline()).find((event) => event.type === 'waited');
       if (waited?.type !== 'waited') throw new Error('the ticket did not wait');
@@ -78,7 +78,7 @@ describe('a reasoner that waits', () => {
     });
   });
 
-  it('is woken by a change in the violations or by a hint', async () => {
+  it('ends early when the violations change or a hint arrives', async () => {
     const interruptions = [
       [
         MESSAGES.sighting,
@@ -94,7 +94,7 @@ describe('a reasoner that waits', () => {
       });
   });
 
-  it('escalates instead of waiting forever when nothing changes', async () => {
+  it('ends in an escalation instead of repeating forever when nothing changes', async () => {
     const activities = createMockActivities(createActivityCalls());
     activities.think = async () => buildReasonerResult({ kind: 'wait', why: 'let us see', forMs: 1_000 }, true);
     await withVirtualTicket({ activities }, async (ticket) => {

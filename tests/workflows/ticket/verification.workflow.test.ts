@@ -44,7 +44,7 @@ describe('a verification', () => {
     expect(why).not.toContain('proven');
   });
 
-  it('returns to the reasoner if nothing improved', async () => {
+  it('returns to the model or rules if nothing improved', async () => {
     const { moves: why } = await runToEnd(
       runVerification({
         ...goodSample(),

@@ -47,7 +47,7 @@ it.each([
   [{ backlog: 40, sent: 2 }, true],
   [{ backlog: 9, sent: 900 }, false],
   [{ backlog: 0 }, false],
-])('determines without overlimits whether 9 queued packets are still waiting: %j', (counters, isHolding) => {
+])('determines whether 9 queued packets are still waiting when `overlimits` is 0: %j', (counters, isHolding) => {
   const htb = 'htb 1: dev eth0 root refcnt 2 r2q 10 default 0x1';
   const [[before], [after]] = [parseShapers(qdisc(htb, { backlog: 9 })), parseShapers(qdisc(htb, counters))];
   expect(describeShaping(before, after) !== null).toBe(isHolding);

@@ -62,7 +62,7 @@ describe('a pod that Kubernetes is already dealing with', () => {
     ],
   ];
 
-  it.each(cases)('opens no ticket while it is %s, until that is overdue', async (_, early, late, message) => {
+  it.each(cases)('opens no ticket while it is %s, unless that takes too long', async (_, early, late, message) => {
     expect(await listProblems(early)).toEqual([]);
     expect((await listProblems(late))[0]).toContain(message);
   });
@@ -90,7 +90,7 @@ describe('a pod that Kubernetes is already dealing with', () => {
 });
 
 describe('a crash loop', () => {
-  it('still counts during a short run of the container', async () => {
+  it('is still reported while the container runs briefly between crashes', async () => {
     const status = { ...crashing().status, state: { running: { startedAt: ago(2) } } };
     expect((await listProblems({ status }))[0]).toContain('CrashLoopBackOff');
   });
@@ -132,7 +132,7 @@ describe('a rollout', () => {
   }
   const onNew = (options: PodOptions = {}) => ({ ...options, revision: 'new' });
 
-  it('is blamed with the changed field, but without the value of a variable', async () => {
+  it('is reported as the cause with the changed field, but without environment variable values', async () => {
     const template = buildTemplate({ image: 'app:2', env: [{ name: 'DSN', value: 'very-private' }] });
     const [cause] = await diagnoseRollout(template, { 'web-2': onNew(crashing()) });
     expect(cause).toMatchObject({ name: 'bad-rollout', repair: { steps: [{ action: 'roll-back-revision' }] } });
@@ -140,7 +140,7 @@ describe('a rollout', () => {
     expect(JSON.stringify(cause)).not.toContain('very-private');
   });
 
-  it('is blamed from memory when no pod runs the good revision any more', async () => {
+  it('is still identified as the cause when no pod runs the good revision any more', async () => {
     const pods = { 'web-0': onNew(OUT_OF_MEMORY), 'web-1': onNew(OUT_OF_MEMORY), 'web-2': onNew(OUT_OF_MEMORY) };
     expect((await diagnoseRollout(buildTemplate({ image: 'app:2' }), pods))[0]?.name).toBe('bad-rollout');
   });
@@ -195,7 +195,7 @@ describe('a ConfigMap edit', () => {
     expect(JSON.stringify(cause)).not.toMatch(/hunter|opensesame/);
   });
 
-  it('is only a suspect if the log has another error', async () => {
+  it('stays an open hypothesis if the log shows an unrelated error', async () => {
     const [cause, suspect] = await diagnoseEdit('fatal: cannot reach the database');
     expect([cause?.name, suspect?.name, suspect?.status]).toEqual(['crash-loop-backoff', 'bad-configmap', 'open']);
   });

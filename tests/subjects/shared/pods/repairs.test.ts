@@ -173,7 +173,7 @@ describe('restoring a ConfigMap', () => {
   });
 });
 
-describe('whatever a model asks,', () => {
+describe('an unsafe Kubernetes call from a model', () => {
   const http = (api: string, method: HttpCall['method'], path: string, body?: object): Call => ({
     kind: 'http',
     api,
@@ -196,7 +196,7 @@ describe('whatever a model asks,', () => {
     shell("sh -c 'kubectl delete pod,persistentvolumeclaims --all'"),
     shell('kubectl delete namespace db'),
     shell('kubectl delete -f claims.yaml'),
-  ])('policy forbids %j', async (call) => {
+  ])('is forbidden by policy: %j', async (call) => {
     const { cluster, open } = await openWith({});
     const tool = createKubernetes({ namespace: 'db', operator: [], url: 'https://127.0.0.1:1' }, {});
     expect((await decide(withTools(open, [tool]), 'web-0', call)).kind).toBe('forbidden');

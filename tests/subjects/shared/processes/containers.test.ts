@@ -97,7 +97,7 @@ describe('containers that are hosts', () => {
     ]);
   });
 
-  it('are started and resumed by restorative commands that need no program of the image', () => {
+  it('are started and resumed by restorative commands that run nothing inside the container', () => {
     const { start, resume } = manager.commands('b:20160')!;
     for (const call of [start, resume]) {
       expect(call.command).not.toContain('exec');
@@ -174,7 +174,7 @@ describe('a container', () => {
     expect(parseInspectOutput(state, more)).toMatchObject(seen);
   });
 
-  it('is reported as such if it never ran or does not exist', () => {
+  it('is reported as never started or as missing when it has not run or does not exist', () => {
     expect(parseInspectOutput({ Status: 'created', StartedAt: '0001-01-01T00:00:00Z' })).toBe(
       "the node's container was never started",
     );

@@ -28,7 +28,7 @@ describe('client-reported service metrics', () => {
     return watch;
   };
 
-  it('name the store that serves worse than usual', async () => {
+  it('name the store whose clients see more failures than usual', async () => {
     const server = await serveHttp((_, response) => response.end(JSON.stringify(REPORT)));
     const clientWatch = watching(server.origin);
     const clients = await until('an answer', () => getValueOrNull(clientWatch.reading(storeAt).clients) ?? undefined);

@@ -48,7 +48,7 @@ describe('regions without a majority', () => {
     expect((await check(['8', '9'], { changes: { witness } })).broken).toMatchObject([{ involves: ['tikv-1'] }]);
   });
 
-  it('cost no request while one store is down, or while the stores respond', async () => {
+  it('are not queried while only one store is down, or while the stores respond', async () => {
     const passes = { paths: [], known: true, broken: [] };
     expect(await check(['9'])).toMatchObject(passes);
     expect(await check(['8', '9'], { changes: { reach: RESPONDING } })).toMatchObject(passes);

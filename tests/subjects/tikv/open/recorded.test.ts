@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { openRecorded } from '../../../../subjects/tikv/open/recorded.js';
 import { healthy } from '../states.js';
 
-describe('a subject opened from a recorded cluster state', () => {
+describe('a service opened from a recorded cluster state', () => {
   it.each([
     [{}, { kind: 'shell', host: 'lab', command: 'labctl start tikv-2' }, 'files'],
     [

@@ -82,7 +82,7 @@ describe('the one-line summary of a TiKV response', () => {
       '',
       'answers',
     ],
-  ])('words %s', (_what, call, body, line) => {
+  ])('describes %s', (_what, call, body, line) => {
     expect(describeBody(call, body)).toBe(line);
   });
 

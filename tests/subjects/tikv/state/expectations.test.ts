@@ -38,7 +38,7 @@ describe('expected conditions', () => {
     expect(kinds(withStore(healthy(), 'tikv-2', { witness: NO_RESPONSE }))).toEqual([]);
   });
 
-  it('include a PD whose leader has just started and is not scheduling yet, which excuses no member', () => {
+  it('include the scheduling delay after a PD leader starts, which targets no specific member', () => {
     const pdStartedAgo = (seconds: number) => withPd(healthy(), 'pd-1', { startedAt: fact(secondsAgo(seconds)) });
     expect(listExpectations(pdStartedAgo(40))).toEqual([
       {
