@@ -48,7 +48,7 @@ describe('a recorded history', () => {
     expect(renderedText).toContain('6 of 6 samples healthy; cause is gone');
   });
 
-  it.each(histories)('%s provides its reasoner results by turn, for the recorded reasoner', (name) => {
+  it.each(histories)('%s provides the result of the model or rules for each turn', (name) => {
     const thoughts = extractRecordedTurns(parseHistory(readFileSync(join(folder, name), 'utf8'), name));
     expect(thoughts.map(({ turn }) => turn)).toEqual(thoughts.map((_, i) => i + 1));
     expect(thoughts.map(({ thought }) => thought.nextStep.kind)).toEqual(['look', 'propose']);

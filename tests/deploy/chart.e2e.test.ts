@@ -100,7 +100,7 @@ describe('the Helm chart', () => {
     );
   });
 
-  it('passes on Temporal and further files, and refers to Secrets without creating any', async () => {
+  it('passes Temporal settings and extra files to the pod, and references Secrets without creating any', async () => {
     const text = await render({
       config: CONFIG,
       files: { 'policy.yaml': 'name: {{ not a template }}\n' },

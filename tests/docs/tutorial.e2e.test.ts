@@ -70,7 +70,7 @@ describe("the tutorial's module, outside the checkout", () => {
     expect(stdout).toMatch(/^read/);
   });
 
-  it('leaves a relay paused for a reason to a person', async () => {
+  it('escalates instead of resuming a relay that was paused with a stated reason', async () => {
     await tutorial.relayctl('pause', 'moving the disk');
     const { ticket } = await tutorial.waitForPhase('escalated');
     expect((await tutorial.medic(['show', ticket])).stdout).toContain('moving the disk');

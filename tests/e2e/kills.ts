@@ -64,7 +64,7 @@ export function defineKillTests(medic: TestMedic): void {
       await medic.recordHistory('worker-killed-while-investigating', ticket);
     }, 240_000);
 
-    it('just before the action, at the closed gate and at the open one, runs it once even if the Temporal server dies during verification', async () => {
+    it('before and after getting the lease acts once, even if Temporal dies during verification', async () => {
       const was = await beforeKill('tikv-1');
       const dispatcherHandle = medic.running.client.workflow.getHandle(getDispatcherId('tikv'));
       await dispatcherHandle.signal(MESSAGES.freeze, { by: 'test', reason: 'to stand at the gate' });
@@ -87,7 +87,7 @@ export function defineKillTests(medic: TestMedic): void {
       await medic.recordHistory('worker-killed-at-the-gate', ticket);
     }, 240_000);
 
-    it('during the action lets the command finish, checks its effect instead of repeating it, and survives a full freeze during verification', async () => {
+    it('during the action lets it finish, checks it without a rerun, and survives a hang in verification', async () => {
       const was = await beforeKill('tikv-2');
       const restore = slowDownLabctl(medic.running.labDir, 'start', 4);
       await medic.kill(selectStore(2));

@@ -71,7 +71,7 @@ describeContainers('a fault that Medic does not list, with a mock model', () => 
     rmSync(folder, { recursive: true, force: true });
   }, 120_000);
 
-  it('is repaired with one model call, and on another node with none once its playbook is accepted', async () => {
+  it('takes one model call to repair, and no calls on another node once its playbook is accepted', async () => {
     breakNode('worker-1');
     const first = await medic.waitForProposal('jobs', getCause('worker-1'));
     await medic.approveUntil(first, 'resolved');

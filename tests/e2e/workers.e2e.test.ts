@@ -76,7 +76,7 @@ afterAll(async () => {
 }, 60_000);
 
 describe('several workers', () => {
-  it('monitor each subject once, take over from a lost worker, and ignore late reports from a frozen one', async () => {
+  it('monitor each service once, take over from a lost worker, and ignore late reports from a frozen one', async () => {
     const first = start('first');
     await waitForAllWatchedBy(first, { deadlineMs: 120_000, everyMs: 250 });
     const second = start('second');

@@ -68,7 +68,7 @@ describe('the claude section of medic.yaml', () => {
     expect(findings.at(-1)).toMatchObject({ state: 'ok', seen: `gateway with the credentials in ${keyFile}` });
   });
 
-  it("applies the user's ceilings to a command's own calls", async () => {
+  it("applies the user's spending limits to model calls made by a CLI command", async () => {
     const budget = getSessionBudget({ client: null, isSilent: false } as Session, { home, claude: { budgetFile } });
     const reservation = { id: 'a', ticket: ticketId('lamps', 1), agent: 'doctor', model: 'm', micros: 600_000 };
     expect(await budget.reserve(reservation)).toMatchObject({ granted: false, ceiling: 'month' });
@@ -85,7 +85,7 @@ describe('the claude section of medic.yaml', () => {
   });
 });
 
-describe('the default reasoner', () => {
+describe('the default choice of the model or rules', () => {
   it.each([
     ['{ budgetFile: budget.yaml }', {}, 'rules (no ANTHROPIC_API_KEY)'],
     ['{}', { ANTHROPIC_API_KEY: 'k' }, 'claude'],
@@ -100,7 +100,7 @@ describe('the default reasoner', () => {
     ['{ platform: { type: anthropic, apiKey: { env: UNSET } } }', undefined, 'MEDIC_SECRET_MISSING'],
     [`{ ${GATEWAY}, modelsFile: missing.yaml }`, undefined, 'MEDIC_CONFIG_UNREADABLE'],
     [`{ ${GATEWAY} }`, 'unpriced', 'MEDIC_MODEL_UNKNOWN'],
-  ])('is checked at the start: %s', async (section, model, code) => {
+  ])('is validated at startup: %s', async (section, model, code) => {
     const flags = { home, config: writeConfig(section), reasoner: { kind: 'claude', model } } as const;
     await expect(selectReasoner(flags, {})).rejects.toMatchObject({ code });
   });
@@ -115,7 +115,7 @@ describe('the default reasoner', () => {
     });
   });
 
-  it("keeps a running demo's default ceilings, whatever an earlier run or the command's own file says", async () => {
+  it("keeps a running demo's default spending limits, ignoring earlier runs and the command's config", async () => {
     utimesSync(write('worker.json', JSON.stringify(buildSettings({ budgetFile }))), 0, 0);
     mkdirSync(join(home, 'demo'));
     write('demo/worker.json', JSON.stringify(buildSettings(undefined)));

@@ -37,7 +37,7 @@ async function listProblems(fields: object): Promise<readonly string[]> {
 }
 
 describe("a team's playbook", () => {
-  it('may repair a built-in cause or a YAML check, or belong to another type of subject', async () => {
+  it('may repair a built-in cause or a YAML check, or belong to another type of service', async () => {
     expect(await listProblems({ cures: ['process-dead', 'cannot-subscribe'] })).toEqual([]);
     expect(await listProblems({ subjects: ['tikv'], cures: ['disk-full'] })).toEqual([]);
   });
@@ -48,7 +48,7 @@ describe("a team's playbook", () => {
     ]);
   });
 
-  it("is reported if `subjects` has a subject's name instead of its type", async () => {
+  it("is reported if `subjects` has a service's name instead of its type", async () => {
     expect(await listProblems({ subjects: ['mqtt'], cures: ['process-dead'] })).toEqual([
       expect.stringContaining('`mqtt` is not one'),
     ]);

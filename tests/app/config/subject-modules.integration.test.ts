@@ -23,7 +23,7 @@ async function runWithModule(code: string | null, args: string[], type = 'relay'
   return spawnMedic(folder, args);
 }
 
-describe("a subject type from a user's module", () => {
+describe("a service type from a user's module", () => {
   it.each([
     ['is missing', null, 'relay', 'does not exist'],
     ['throws', 'throw new Error("no licence")', 'relay', 'no licence'],

@@ -25,7 +25,7 @@ subjects:
 `;
 const getConfigError = (text: string) => getLoadError('medic.yaml', text, loadMedicConfig);
 
-describe('subjects in medic.yaml', () => {
+describe('services in medic.yaml', () => {
   it('define clusters with PD endpoints, TLS and hosts, and default to observe-only', () =>
     withFile('medic.yaml', TEXT, async (path) => {
       const [east, staging] = (await loadMedicConfig(path)).subjects;

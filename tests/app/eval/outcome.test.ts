@@ -21,7 +21,7 @@ const resolved = (ticket: string, cause: string) => ({
   spent: { acts: 1, looks: 0, tokens: 0, usd: 0 },
 });
 
-it('reports the causes of all tickets, any fallback to the rules, and the symptoms that each had before its first action', async () => {
+it("reports each ticket's cause and symptoms before its first action, and any fallback to the rules", async () => {
   const trails = {
     'tikv/1': [
       buildViolationEvent('filed', 'probe-ok', null),

@@ -66,7 +66,7 @@ describe('an alert whose resolution is never sent', () => {
       expect(await sweepAfter(listed.length > 0 ? 20 * HOUR : HOUR, listed)).toEqual([]);
   });
 
-  it('ends by age alone if no Alertmanager ever listed it, counted from its last repetition', async () => {
+  it('expires based on when it was last received if no Alertmanager ever listed it', async () => {
     const { expiry, sweepAfter } = setUp();
     await expiry.record([DOWN]);
     expect([await sweepAfter(HOUR, []), await sweepAfter(23 * HOUR, [])]).toEqual([[], []]);
@@ -84,7 +84,7 @@ describe('an alert whose resolution is never sent', () => {
     expect(await sweepAfter(15 * MINUTE, 'none', restarted)).toEqual(ENDED);
   });
 
-  it('is ended again if the dispatcher was unreachable', async () => {
+  it('has its expiry retried if the dispatcher was unreachable', async () => {
     const { world, expiry, sweepAfter } = setUp();
     await expiry.record([DOWN]);
     world.now += 25 * HOUR;

@@ -76,7 +76,7 @@ describe('a GitHub webhook that cannot be delivered', () => {
   });
 });
 
-it('delivers an alert that cannot be recorded for expiry', async () => {
+it('delivers an alert even if it cannot be saved for expiry tracking', async () => {
   const delivered: unknown[] = [];
   const intake = await startIntake({
     ...{ host: '127.0.0.1', port: 0, token: async () => 's3', known: [], subjects: new Map(), report: refuse },

@@ -196,7 +196,7 @@ describe('a reply in the thread', () => {
 });
 
 describe('the connector', () => {
-  it('reconnects when Slack asks it to and after an outage, and follows a ticket that is answered elsewhere', () =>
+  it('reconnects on request and after an outage, and updates Slack when a ticket is answered elsewhere', () =>
     withThread(async ({ ticket, id, first, approve }) => {
       const { sockets } = setup.slack;
       const replace = async (close: (socket: (typeof sockets)[number]) => void) => {

@@ -31,7 +31,7 @@ const getFirst = () => setup.slack.messages[0] ?? { ts: '', blocks: [] };
 const countCalls = (name: string) => setup.slack.calls.filter(({ method }) => method === name).length;
 
 describe('notifications to a channel', () => {
-  it('make one thread per ticket, whose first message follows the ticket', async () => {
+  it('create one thread per ticket, and update its first message as the ticket changes', async () => {
     for (const kind of ['filed', 'needs-you'] as const) await deliver(kind);
     expect(listButtons(getFirst())).toHaveLength(2);
     ticket = RESOLVED_TICKET;
@@ -46,7 +46,7 @@ describe('notifications to a channel', () => {
     for (const { args } of setup.slack.calls) expect(args).toMatchObject({ parse: 'none', link_names: 'false' });
   });
 
-  it('post nothing twice when several workers deliver them at once and again', async () => {
+  it('are posted only once, even when delivered concurrently or repeatedly', async () => {
     const kinds = ['filed', 'needs-you', 'filed', 'needs-you'] as const;
     await Promise.all(kinds.map(deliver));
     for (const kind of kinds) expect(await deliver(kind)).toMatchObject({ outcome: 'delivered' });

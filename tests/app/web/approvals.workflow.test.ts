@@ -151,7 +151,7 @@ it('needs no passkey in a lab that lists no people', async () => {
   });
 });
 
-it('lets anyone pause a cluster, but resumes only for a signature on that freeze or window', () => {
+it('lets anyone pause repairs, but requires a signature for that freeze or maintenance window to resume', () => {
   const real = { authoriseRequest: lamp.activities.authoriseRequest };
   return withDispatcher(temporal, { subject: 'lamp', firstNumber: 1, real }, async (dispatcher) => {
     const [unfreeze, end] = ['/subjects/lamp/unfreeze', '/subjects/lamp/maintenance/end'];

@@ -59,7 +59,7 @@ describe('the host name', () => {
   });
 });
 
-it.each(['/', '/enrol', '/no-such-page', '/api/v1/tickets'])('sends a strict policy with %s', async (path) => {
+it.each(['/', '/enrol', '/no-such-page', '/api/v1/tickets'])('sends a strict CSP header for %s', async (path) => {
   const { headers, text } = await (await createWeb()).get(path);
   const policy = headers.get('content-security-policy');
   expect(policy).toMatch(/default-src 'none'.*script-src 'self';.*frame-ancestors 'none'/);

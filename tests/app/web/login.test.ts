@@ -99,7 +99,7 @@ describe('an API token', () => {
     expect(web.contacted).toEqual([]);
   });
 
-  it('works until it expires, and its hash is not a token', async () => {
+  it('works until it expires, and its hash is not accepted in its place', async () => {
     const tokens = [createToken(['read'])];
     const web = await createWeb({ settings: PUBLIC, access: () => ({ tokens }) });
     expect((await web.get('/api/v1/tickets', { headers })).status).toBe(200);

@@ -31,7 +31,7 @@ const withMonitors = (use: (queue: string) => Promise<void>): Promise<void> =>
 
 describe("a worker's view of the fleet", () => {
   it(
-    'shows which worker watches each subject, and detects an unwatched subject within a minute',
+    'shows which worker monitors each service, and detects an unmonitored service within a minute',
     () =>
       withMonitors(async (queue) => {
         const watchers = await until('a running watch of east, and a scheduled watch of west', async () => {
@@ -63,7 +63,7 @@ describe("a worker's view of the fleet", () => {
   );
 
   it(
-    'makes every worker responsible for reporting while the first subject is unwatched',
+    'makes every worker responsible for reporting while the first service is unmonitored',
     () =>
       withMonitors(async () => {
         const view = createFleetView({

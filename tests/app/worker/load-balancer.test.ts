@@ -27,7 +27,7 @@ async function withSixSubjects(
   }
 }
 
-describe("a worker's share of subjects", () => {
+describe("a worker's share of services", () => {
   it('shrinks to an even share once the number of workers is stable', () =>
     withSixSubjects({ workers: async () => 3 }, async (share, clock, ends) => {
       await until('some looks', () => (share.isOverloaded() ? undefined : true));
@@ -39,7 +39,7 @@ describe("a worker's share of subjects", () => {
       expect(['a', 'b', 'c', 'd', 'e', 'f'].filter((subject) => share.has(subject))).toEqual(['e', 'f']);
     }));
 
-  it('keeps a subject when a timed-out attempt ends after its retry has begun', () => {
+  it('keeps a service when a timed-out attempt ends after its retry has begun', () => {
     const changes: boolean[] = [];
     const share = createWatchLoadBalancer({
       subjects: 1,
@@ -54,7 +54,7 @@ describe("a worker's share of subjects", () => {
     expect([share.has('a'), changes.at(-1)]).toEqual([false, false]);
   });
 
-  it('includes every subject while the number of workers is unknown', () =>
+  it('includes every service while the number of workers is unknown', () =>
     withSixSubjects({ workers: () => Promise.reject(new Error('no answer')) }, async (share, clock) => {
       clock.now += 91_000;
       await sleep(20);

@@ -61,7 +61,7 @@ describe('retention', () => {
     expect(await store.has(sha256)).toBe(true);
   });
 
-  it('deletes the snapshots of nodes that have had no new one, unless their subject has an open ticket', async () => {
+  it('deletes the snapshots of nodes that have had no new one, unless their service has an open ticket', async () => {
     const objects = openHomeStore(home);
     await objects.write('snapshots/busy/down.json.gz', 'x');
     await objects.write('snapshots/tikv/gone.json.gz', 'x');

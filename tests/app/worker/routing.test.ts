@@ -128,7 +128,7 @@ describe('event routing', () => {
     expect(started[0]).toMatchObject({ unrouted: because });
   });
 
-  it('reports a PagerDuty incident to its service, and escalates it if it matches no subject', async () => {
+  it('reports a PagerDuty incident to its service, and escalates it if it matches no service', async () => {
     const incident = { from: 'pagerduty', name: 'incident', text: webhook('pagerduty-triggered') } as const;
     expect(await route(incident)).toEqual({
       because: expect.stringMatching(/^the agent has a trigger for pagerduty incident.triggered/),
@@ -209,7 +209,7 @@ describe('event routing', () => {
   });
 });
 
-describe('an alert that matches no subject', () => {
+describe('an alert that matches no service', () => {
   const down = (instance: string, alertname = 'NginxDown'): Alert => ({
     key: `${alertname} ${instance}`,
     status: 'firing',

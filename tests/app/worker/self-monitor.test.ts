@@ -73,7 +73,7 @@ async function createMonitorHarness(kept: { value: unknown }) {
 }
 
 describe('worker self-monitoring', () => {
-  it('reports a subject that is not being sampled, and its recovery', () =>
+  it('reports a service that is not being sampled, and its recovery', () =>
     withSelfMonitor(async (harness) => {
       harness.each = () => {
         harness.now += 20_000;
@@ -86,7 +86,7 @@ describe('worker self-monitoring', () => {
       expect(await harness.heard(2)).toMatchObject([{}, { about: 'watch', over: true }]);
     }));
 
-  it('reports an overload once, although the overdue subjects keep changing, and then its end', () =>
+  it('reports an overload once, although the overdue services keep changing, and then its end', () =>
     withSelfMonitor(async (harness) => {
       const sampleBoth = () => ['east', 'west'].forEach(harness.selfMonitor.recordSample);
       const waitForLooks = (count: number) => {
@@ -106,7 +106,7 @@ describe('worker self-monitoring', () => {
       expect(await harness.heard(2)).toMatchObject([{}, { about: 'watch', over: true }]);
     }));
 
-  it('names a subject that is still not sampled when an overload has ended', () =>
+  it('names a service that is still not sampled when an overload has ended', () =>
     withSelfMonitor(async (harness) => {
       harness.behind = 'the worker is overloaded';
       harness.each = () => {
@@ -118,7 +118,7 @@ describe('worker self-monitoring', () => {
       expect((await harness.heard(2))[1].text).toBe('1 of 2 services are not being monitored: east');
     }));
 
-  it('does not mistake a machine suspend for an unsampled subject', () =>
+  it('does not mistake a machine suspend for an unsampled service', () =>
     withSelfMonitor(async (harness) => {
       harness.now += HOUR;
       await until('some looks', () => (harness.looks > 5 ? true : undefined));

@@ -35,8 +35,8 @@ const loadPolicyAcrossEdits = (first: string, ...later: readonly string[]) =>
     return seen;
   });
 
-describe('the policy of a subject', () => {
-  it('is the lab policy for a subject that medic.yaml does not list', async () => {
+describe('the policy of a service', () => {
+  it('is the lab policy for a service that medic.yaml does not list', async () => {
     const policy = await loadSubjectPolicy('tikv', { policyFile, configFile: null, subjects: [] });
     expect(policy).toMatchObject({ environment: 'lab', autonomy: 'playbooks' });
   });
@@ -66,7 +66,7 @@ describe('the policy of a subject', () => {
     }),
   );
 
-  it('loses autonomy immediately when the file lowers it or removes the subject, but needs a restart to leave observe', async () => {
+  it('applies lower autonomy or service removal immediately, but needs a restart to leave `observe`', async () => {
     const autonomy = (seen: unknown[]) => seen.map((policy) => (policy as { autonomy: string }).autonomy);
     expect(
       autonomy(await loadPolicyAcrossEdits(buildConfigYaml('ask'), buildConfigYaml('observe'), 'version: 1\n')),

@@ -31,7 +31,7 @@ function createScene({ findFirstRunId = async () => FIRST_RUN, error = undefined
 }
 
 describe('the trace of a ticket', () => {
-  it('has the activities of every run below one span, which lasts from the problem to the end', async () => {
+  it('nests the activities of every run under one span that covers the whole incident', async () => {
     const { tracer, spans, runActivity } = createScene();
     expect(await runActivity('ticket', async () => 'result')).toBe('result');
     await runActivity('patrol', async () => {});
@@ -85,7 +85,7 @@ describe('tracing', () => {
     [{ OTEL_EXPORTER_OTLP_ENDPOINT, OTEL_TRACES_EXPORTER: 'none' }, 0],
     [{ OTEL_EXPORTER_OTLP_ENDPOINT, OTEL_EXPORTER_OTLP_PROTOCOL: 'grpc' }, 1],
     [{ OTEL_EXPORTER_OTLP_ENDPOINT: 'localhost:4317' }, 1],
-  ])('stays off with %j, after %i warnings', async (env, count) => {
+  ])('is disabled with %j, and logs %i warnings', async (env, count) => {
     const warnings: string[] = [];
     expect(await startTracing({ env, secrets: [], log: { warn: (text) => warnings.push(text) } })).toBeUndefined();
     expect(warnings).toHaveLength(count);

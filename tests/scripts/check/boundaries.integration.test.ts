@@ -155,13 +155,13 @@ const FORBIDDEN: readonly [title: string, file: string, text: string, line: stri
     'core-names-no-service: app/cli/b.ts → line 1',
   ],
   [
-    'a subject imports a fault, bypassing its lab adapter',
+    'a service imports a fault, bypassing its lab adapter',
     'subjects/tikv/b.ts',
     typeImport('../../chaos/tikv/noun.js'),
     'layer-subjects: subjects/tikv/b.ts → chaos/tikv/noun.ts',
   ],
   [
-    'the library imports a subject',
+    'the library imports a service',
     'src/host/e.ts',
     valueImport('../../subjects/tikv/inventory.js'),
     'layer-src: src/host/e.ts → ',

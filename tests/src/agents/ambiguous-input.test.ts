@@ -49,18 +49,18 @@ describe('a log that does not name a failed test', () => {
   });
 });
 
-describe('results that the latest build lacks', () => {
+describe('test results that are missing from the latest build', () => {
   const PASS = junit(['Cart.adds']);
   const examine = (...names) => runAgent('ci-health', Object.fromEntries(names.map((name) => [name, PASS])));
 
-  it('leave a gap if they are those of a shard', () => {
+  it('are reported as missing data if they belong to a shard', () => {
     const earlier = ['1/shard-1.xml', '1/shard-2.xml', '2/shard-1.xml'];
     expect(examine(...earlier).gaps).toEqual(['the job shard-2 has no test report in the same build as 2/shard-1.xml']);
     expect(examine(...earlier, '2/shard-2.xml').verdict).toBe('healthy');
     expect(examine(...earlier, '3/shard-1.xml').verdict).toBe('healthy');
   });
 
-  it('leave no gap if they are those of a deleted class', () => {
+  it('are ignored if they belong to a deleted test class', () => {
     expect(examine('101/TEST-Cart.xml', '101/TEST-Price.xml', '102/TEST-Cart.xml').verdict).toBe('healthy');
   });
 
@@ -72,7 +72,7 @@ describe('results that the latest build lacks', () => {
   });
 });
 
-it('does not keep a deploy of a service that has been down all along', () => {
+it('does not recommend keeping a deploy if the service was down both before and after it', () => {
   const files = { 'deploy.yaml': deployFile(), 'up.json': rangeQuery({ __name__: 'up' }, () => 0) };
   expect(runAgent('deploy-verification', files).verdict).toBe('cannot tell');
 });
@@ -144,7 +144,7 @@ describe('a bill with a column for each service', () => {
     );
   });
 
-  it('counts whole amounts of the same magnitude as the others', () => {
+  it('treats a column of integers as costs if they are similar in size to the other costs', () => {
     expect(examine('Network', (day) => 50 + (day % 3)).verdict).toBe('as usual');
   });
 

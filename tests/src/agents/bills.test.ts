@@ -39,7 +39,7 @@ describe("a provider's export", () => {
       'DATE,NAME,7,99,COST',
       'Subtotal ($)',
     ],
-  ])('from %s is read by the columns of %s', (format, head, row, costColumn) => {
+  ])('from %s is recognised by its columns: %s', (format, head, row, costColumn) => {
     const fill = (date: string, name: string, cost: number) =>
       row.replace('DATE', date).replace('NAME', name).replace('COST', `${cost}`);
     const report = examine({
@@ -154,12 +154,12 @@ describe('a table of costs', () => {
     [2, 'as usual'],
     [4, 'risen'],
     [7, 'risen'],
-  ])('judges costs that triple on day %i of a bill `%s`', (first, verdict) => {
+  ])('with costs that triple on day %i gets the verdict `%s`', (first, verdict) => {
     const text = bill('Date,Compute', (date, day) => `${date},${day < first ? 100 : 300}`, [1, 20]);
     expect(examine({ 'a.csv': text }).verdict).toBe(verdict);
   });
 
-  it('expects a monthly charge, unless it has grown', () => {
+  it('treats a recurring monthly charge as normal, unless it has grown', () => {
     const withTax = (latest: number) =>
       bill(
         'Date,Compute,Tax',
@@ -185,7 +185,7 @@ describe('several files with the same days', () => {
     expect(examine({ 'a.csv': ofAccount('east'), 'b.csv': ofAccount('west') }).summary).toBe(USUAL);
   });
 
-  it('need a decision if they may be one bill grouped in two ways', () => {
+  it('need an `overlap` setting if they may be one bill grouped in two ways', () => {
     const groupedBy = (head: string) => bill(`Date,${head}`, (date, day) => `${date},${100 + (day % 3)}`);
     for (const other of [groupedBy('Europe'), 'Month,Compute\n2026-10,3000\n2026-11,2000\n']) {
       const files = { 'a.csv': groupedBy('Compute'), 'b.csv': other };

@@ -36,13 +36,13 @@ describe('a test log', () => {
     'error[E0425]: cannot find value `total`',
     "src/cart.ts(3,1): error TS2304: Cannot find name 'total'.",
     'src/Cart.java:3: error: cannot find symbol',
-  ])('is broken at the first compile error, such as `%s`', (line) => {
+  ])('is reported as a broken build if it has a compile error, such as `%s`', (line) => {
     expect(examine({ 'build.log': `${line}\n${LOGS.go?.green}` }).summary).toBe(
       'broken: the code does not compile or fails a static check',
     );
   });
 
-  it('is red if an unknown tool reports a failure after the last summary', () => {
+  it('counts as failed if an unknown tool reports a failure after the last summary', () => {
     expect(examine({ 'build.log': `${LOGS.go?.green}smoke test: FAILED\n` }).needs).toBe('person');
   });
 
@@ -82,7 +82,7 @@ describe('a test log', () => {
     'make: *** [Makefile:4: test] Error 2',
     '##[error]Process completed with exit code 137.',
     '{"Action":"fail","Package":"shop/price"}',
-  ])('is red if other tests pass beside `%s`', (line) => {
+  ])('counts as failed if it contains `%s`, even though other tests pass', (line) => {
     expect(listFindings({ 'build.log': `${line}\n${LOGS.go?.green}` })).toEqual([expect.stringMatching(/^once /)]);
   });
 
@@ -107,7 +107,7 @@ describe('a JUnit report', () => {
     [PASS.replace('tests="1"', 'tests="5"'), 'count 5 tests, but it lists 1'],
     [PASS.replace('name="sums"', 'name="sums" status="odd"'), 'unknown status `odd`'],
     [PASS.replace('</testcase>', '<skipped/></testcase>'), 'no tests ran'],
-  ])('is not healthy if it proves nothing: %#', (report, reason) => {
+  ])('is inconclusive if it is inconsistent, has an unknown status or ran no tests: %#', (report, reason) => {
     expect(examine({ 'a.xml': report })).toMatchObject({
       verdict: 'cannot tell',
       summary: expect.stringContaining(reason),
@@ -161,7 +161,7 @@ describe('a history of builds', () => {
     expect(examine({ '1.log': '5 passed, 1 rerun in 1.20s' }).verdict).toBe('flaky');
   });
 
-  it('follows freely named builds by their times', () => {
+  it('orders builds with arbitrary names by their timestamps', () => {
     const onDay = (day: number, test: string) => junit([test], `timestamp="2026-12-0${day}T08:00:00"`);
     expect(examine({ 'monday.xml': onDay(7, 'Cart.sums!'), 'tuesday.xml': onDay(8, 'Cart.sums') }).verdict).toBe(
       'healthy',
@@ -172,7 +172,7 @@ describe('a history of builds', () => {
     expect(examine({ '1a2b3c4.xml': FAIL, 'f00ba12.xml': PASS }).summary).toContain('the order of the runs is unknown');
   });
 
-  it('forgets a file that failed to load once its tests run, but not because other tests run', () => {
+  it("clears a file's load error once its own tests run, but not when only other tests run", () => {
     const unloadable = '<testsuite name="pytest"><testcase classname="" name="Cart"><error/></testcase></testsuite>';
     expect(examine({ '1.xml': unloadable, '2.xml': PASS })).toMatchObject({
       verdict: 'healthy',

@@ -34,7 +34,7 @@ describe('the objectives for a deploy', () => {
     expect(listSeries(DEPLOY)).toEqual(['any']);
   });
 
-  it('come from the file if it has its own, and then no subject can be acted on', () => {
+  it('come from the file if it has its own, and then no service can be acted on', () => {
     const objectives = 'objectives:\n  - { series: latency, query: "histogram_quantile(0.9, x)", below: 0.3 }\n';
     const own = { series: 'latency', query: 'histogram_quantile(0.9, x)', below: 0.3 };
     expect(getCriteria(`${DEPLOY}repository: acme/shop\n${objectives}`)).toMatchObject({ objectives: [own] });

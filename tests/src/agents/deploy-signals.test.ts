@@ -31,11 +31,11 @@ describe('a series without an objective', () => {
     ['latency', 'becomes infinite', (step) => (step > 10 ? '+Inf' : noisy(0.1, step)), 'roll back'],
     ['latency', 'stops having values', (step) => (step > 15 ? 'NaN' : noisy(0.1, step)), 'cannot tell'],
     ['latency', 'falls', change(0.4, 0.1), 'keep'],
-  ])('named %s that %s', (name, _what, curve, verdict) => {
+  ])('gets the expected verdict if it is named %s and %s', (name, _what, curve, verdict) => {
     expect(examine({ 'a.json': rangeQuery({ __name__: name }, curve) }).verdict).toBe(verdict);
   });
 
-  it('takes no direction from an unrelated label, or from one that negates the name', () => {
+  it('does not infer whether higher is better from an unrelated label, or if a label negates the name', () => {
     const verdicts = [
       { __name__: 'requests', job: 'error-pages' },
       { __name__: 'pod_ready', condition: 'false' },
@@ -53,7 +53,7 @@ describe('an objective', () => {
     ['is missed in other units', (step) => (step > 0 ? '1.2 s' : '110 ms'), 'roll back'],
     ['is met only because the latency is zero', change(0.1, 0), 'cannot tell'],
     ['is met in other units', () => '110 ms', 'keep'],
-  ])('that %s', (_what, curve, verdict) => {
+  ])('gives the expected verdict if it %s', (_what, curve, verdict) => {
     expect(examine({ 'a.csv': panel('p99 latency', curve) }, LATENCY_OBJECTIVE).verdict).toBe(verdict);
   });
 
@@ -74,7 +74,7 @@ describe('an objective', () => {
     );
   });
 
-  it('does not hide a counter that stays below it only per step', () => {
+  it('is inconclusive for a counter that stays below the limit per step, but not in total', () => {
     const restarts = rangeQuery({ __name__: 'restarts_total' }, (step) => Math.max(0, Math.floor(step / 4)));
     expect(examine({ 'a.json': restarts }, '{ series: restarts, below: 3 }').verdict).toBe('cannot tell');
   });
@@ -86,7 +86,7 @@ describe('an objective', () => {
     expect(examine(partial, LATENCY_OBJECTIVE).summary).toMatch(/^cannot tell: .*a store timed out/);
   });
 
-  it('is not lost under a misspelled key', () => {
+  it('is reported instead of ignored if its key is misspelled', () => {
     const files = {
       'deploy.yaml': deployFile(LATENCY_OBJECTIVE).replace('objectives', 'slos'),
       'a.json': rangeQuery({}, () => 1),

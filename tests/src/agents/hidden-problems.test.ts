@@ -55,7 +55,7 @@ describe('a cost rise', () => {
     });
   });
 
-  it('is not ruled out while a column setting fits no file', () => {
+  it('is not ruled out if no file has the configured cost column', () => {
     const files = { 'a.csv': withLambda(() => 1), 'budget.yaml': 'columns: { cost: Effective Cost }\n' };
     expect(examine(files).summary).toContain('no file has the column `Effective Cost`');
   });
@@ -84,7 +84,7 @@ describe('a lock file', () => {
     expect(runAgent('dependency-triage', files).summary).toContain('package-lock.json: there is no report');
   });
 
-  it('has its `devOptional` packages in production', () => {
+  it('has its `devOptional` packages treated as production dependencies', () => {
     const lock = JSON.parse(packageLock({ unzip: '2.0.0' }));
     lock.packages['node_modules/unzip'].devOptional = true;
     const files = { 'audit.json': npmAudit('unzip'), 'package-lock.json': JSON.stringify(lock) };

@@ -71,7 +71,7 @@ describe('an agent', () => {
     );
   });
 
-  it.each(Object.entries(GOOD))('%s cannot tell if any other file is unread, empty or unknown', (agent, files) => {
+  it.each(Object.entries(GOOD))('%s is inconclusive if any file is unread, empty or unknown', (agent, files) => {
     const good = Object.entries(files).map(([name, text]) => ({ name, text }));
     expect(runAgent(agent, good).needs).toBe('nobody');
     for (const other of [{ text: '', unread: 'too large' }, { text: '\n' }, { text: 'Dear team' }])
@@ -82,7 +82,7 @@ describe('an agent', () => {
       });
   });
 
-  it.each(Object.keys(GOOD))('%s cannot tell without input', (agent) => {
+  it.each(Object.keys(GOOD))('%s is inconclusive without input', (agent) => {
     expect(runAgent(agent, []).verdict).toBe('cannot tell');
   });
 

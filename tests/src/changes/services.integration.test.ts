@@ -107,7 +107,7 @@ describe('a setting of TiKV or PD', () => {
   });
 });
 
-it('forbids a free-form command that deletes in a data directory which only a snapshot shows', async () => {
+it('forbids a free-form command that deletes files in a data directory known only from a snapshot', async () => {
   const context = createHostContext(createLocalHost({ name: 'kv-1', path: '' }));
   const body = JSON.stringify({ dependencies: { dataDirs: ['/srv/db'] } });
   const observer = { ...context.observer, http: async () => ({ status: 200, body, node: null }) };

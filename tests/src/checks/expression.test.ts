@@ -122,7 +122,7 @@ describe('an expression', () => {
     expect(result?.details).not.toMatch(/hunter2|s3cr3t/);
   });
 
-  it('names a shown value as it was written', async () => {
+  it('labels each displayed value with its original expression text', async () => {
     const result = await evaluate("(data.used + 1) * (data.max) > 1 && data['name'] != ')'");
     expect(result?.details).toBe(`(data.used + 1) * (data.max) = 16, data['name'] = "web"`);
   });

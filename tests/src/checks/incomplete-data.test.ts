@@ -41,7 +41,7 @@ describe('a check with incomplete data', () => {
     expect(verdicts).toEqual(['unknown', 'failing', 'passing']);
   });
 
-  it('does not count as passing for the quorum check while it waits out its `for`', () => {
+  it('does not count as passing for the quorum check while a failure is pending for its `for` duration', () => {
     const results = [{ id: 'down', severity: 'critical', pending: [{ target: 'a', message: 'a is down' }] }];
     const state = { checks: { nodes: { a: 'node', b: 'node' }, results } };
     expect(['a', 'b'].map((node) => getCheckOutcomes(state, node)[0]?.verdict)).toEqual(['unknown', 'passing']);

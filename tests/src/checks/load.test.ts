@@ -143,7 +143,7 @@ describe('files of checks', () => {
     ]);
   });
 
-  it('cannot vouch for a command, as only medic.yaml can', async () => {
+  it('cannot declare a command read-only, which only medic.yaml can do', async () => {
     const source = '{ command: "psql -c \'select 1\'", readOnly: true }';
     const folder = writeFolder({ 'a.yaml': `sources: { included: ${source} }` });
     const set = await loadChecks(`sources: { own: ${source} }\nchecks: ./checks`, { file: join(folder, 'medic.yaml') });
@@ -151,7 +151,7 @@ describe('files of checks', () => {
     expect(set.mistakes).toMatchObject([{ message: expect.stringContaining('only in medic.yaml') }]);
   });
 
-  describe('that a subject type ships', () => {
+  describe('that ship with a service type', () => {
     const shipped = `${SOURCES}checks:
   - { id: lagging, title: "over {{limit}} s", for: 5m, params: { limit: 30, window: 5m }, when: "delta(lag, params.window) > params.limit" }
   - { id: busy, when: metrics.x > 1 }`;
@@ -177,7 +177,7 @@ checks:
       expect(set.checks).toMatchObject([{ id: 'lagging' }, { id: 'busy', origin: 'medic.yaml:1' }]);
     });
 
-    it("are left out if a team's own source has the name of theirs", async () => {
+    it('are skipped if a team defines its own source with the same name as their source', async () => {
       const set = await load('sources: { lag: { tcp: "db:1" } }');
       expect(set).toMatchObject({ mistakes: [], checks: [{ id: 'busy' }] });
       expect(set.sources.get('lag')?.variants).toMatchObject([{ kind: 'tcp' }]);

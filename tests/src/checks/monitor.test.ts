@@ -144,7 +144,7 @@ const HIGH = '{ id: high, title: "{{node}} is high", severity: critical, when: d
 const MEDIUM = '{ id: high, when: data > 5 }';
 
 describe('monitoring with YAML checks', () => {
-  it('leaves a subject without any unchanged', async () => {
+  it('leaves a service unchanged if it has no YAML checks', async () => {
     const world = createWorld({});
     expect((await startMonitor(world, '')).open).toBe(world.inner);
   });
@@ -181,7 +181,7 @@ describe('monitoring with YAML checks', () => {
     await open.observer.close();
   });
 
-  it('opens a ticket for a source that worked and stops', async () => {
+  it('opens a ticket when a previously working source becomes unreadable', async () => {
     const world = createWorld({ a: 1, b: 1 });
     const { run } = await startMonitor(world, MEDIUM);
     await run(3);
@@ -197,7 +197,7 @@ describe('monitoring with YAML checks', () => {
     expect((await run(50)).names).toEqual(['app:responds:b']);
   });
 
-  it('shows a source that never worked as a coverage gap, which holds up no ticket', async () => {
+  it('shows a source that never worked as a coverage gap, which does not block any ticket', async () => {
     const world = createWorld({ a: 1 });
     const { run, open } = await startMonitor(world, `${MEDIUM}, { id: absent, when: data.x.y > 1 }`);
     const { active, state, judged, results } = await run(50);
@@ -237,7 +237,7 @@ describe('monitoring with YAML checks', () => {
     expect((await startMonitor(world, '{ id: responds, enabled: false }')).open.subject.checks).toEqual([]);
   });
 
-  it('does not let a model run a command that medic.yaml vouches for', async () => {
+  it('does not let a model run a command just because medic.yaml declares it read-only', async () => {
     const command = "psql -c 'select 1'";
     const set = await loadChecks(
       `sources: { q: { command: "${command}", readOnly: true } }\nchecks: [{ id: a, when: q > 1 }]`,
@@ -299,7 +299,7 @@ describe('diagnosis', () => {
     }));
   }
 
-  it('leads with the check that a playbook repairs, and gives the advice', async () => {
+  it('ranks the check that a playbook repairs first, and includes advice from the other check', async () => {
     const world = createWorld({ a: 9, b: 1 });
     const { run, open } = await startMonitor(world, `${HIGH}, { id: repairable, when: data > 6 }`);
     expect(await diagnose(world, open, (await run(5)).active)).toMatchObject([
@@ -315,7 +315,7 @@ describe('diagnosis', () => {
     ]);
   });
 
-  it('takes a check that explains another as the cause, even of a built-in check', async () => {
+  it('diagnoses a check as the cause if it explains another check, even a built-in one', async () => {
     const world = Object.assign(createWorld({ a: 9, b: 1 }), { dead: ['a'] });
     const { run, open } = await startMonitor(world, '{ id: high, when: data > 5, explains: [responds] }');
     expect(await diagnose(world, open, (await run(6)).active)).toMatchObject([
@@ -337,7 +337,7 @@ describe('diagnosis', () => {
     expect(active).toHaveLength(3);
   });
 
-  it("prefers the subject's own cause, even before the ticket has that violation", async () => {
+  it("prefers the service's built-in cause, even before the ticket has that symptom", async () => {
     const world = createWorld({ a: 9, b: 1 });
     const { run, open } = await startMonitor(world, HIGH);
     const { active } = await run(5);
@@ -382,7 +382,7 @@ describe('shipped checks', () => {
 describe('a risk', () => {
   const LATENT = '{ id: unsafe, risk: latent, when: data > 5 }';
 
-  it('that is latent and was always there opens no ticket, also after a restart', async () => {
+  it('opens no ticket if it is latent and pre-existing, even after a restart', async () => {
     const world = createWorld({ a: 9, b: 1 });
     expect((await (await startMonitor(world, LATENT)).run(10)).active).toEqual([]);
     const { active, state, results } = await (await startMonitor(world, LATENT)).run(10);
@@ -391,7 +391,7 @@ describe('a risk', () => {
     expect(getChecksState(state)?.results).toMatchObject([{ preexisting: [{ target: 'a' }] }]);
   });
 
-  it('that is latent opens a ticket if the check passed before Medic restarted', async () => {
+  it('opens a ticket if it is latent and the check passed before Medic restarted', async () => {
     const world = createWorld({ a: 1, b: 1 });
     await (await startMonitor(world, LATENT)).run(3);
     world.values.a = 9;
@@ -444,7 +444,7 @@ describe('a check that explains another', () => {
     expect((await run(6)).active.map(({ causedBy }) => causedBy)).toEqual(['app:cause:cluster', 'app:cause:cluster']);
   });
 
-  it('is kept, with a mistake, if it names a check that does not exist', async () => {
+  it('still runs, and reports a configuration error, if it names a check that does not exist', async () => {
     const { run } = await startMonitor(
       createWorld({ a: 9, b: 1 }),
       '{ id: high, when: data > 5, explains: [respond] }',

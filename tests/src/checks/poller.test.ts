@@ -37,7 +37,7 @@ it.each([
   expect(new Set(later)).toEqual(new Set([1]));
 });
 
-it('leaves scheduled reads to the pacer, but reads at once for a ticket and then drops the scheduled read', async () => {
+it('paces scheduled reads, but reads immediately for a ticket and then skips the scheduled read', async () => {
   const set = await loadChecks('sources: { s: { http: "http://db/" } }\nchecks: [{ id: a, when: s > 1 }]');
   const turns: (() => void)[] = [];
   let reads = 0;

@@ -36,10 +36,10 @@ it.each([
   ['has two such targets', [ERRORS, scrape(NOW), scrape(NOW, 'other')], 200],
   ['fails', [ERRORS, scrape(NOW)], 503],
   ['returns something else', 'a login page', 200],
-])('leaves the read to the node itself if Prometheus %s', async (_, result, status) => {
+])('falls back to reading the node directly if Prometheus %s', async (_, result, status) => {
   expect(await read(result, status)).toBeNull();
 });
 
-it('leaves the read to the node itself if the result is partial', async () => {
+it('falls back to reading the node directly if the result is partial', async () => {
   expect(await read([ERRORS, scrape(NOW)], 200, ['store eu-1 is unreachable'])).toBeNull();
 });

@@ -117,7 +117,7 @@ describe('functions over nodes', () => {
 });
 
 describe('for', () => {
-  it('holds a failure back until the condition has stayed true', async () => {
+  it('reports a failure only after the condition has stayed true for the whole duration', async () => {
     const samples = [2, 2, 0, 2, 2, 2].map((data, index) => [index * 10, { a: { data } }] as const);
     const results = await evaluateOverTime({ when: 'data > 1', for: '20s' }, samples);
     expect(results.map(({ a }) => a?.verdict)).toEqual([

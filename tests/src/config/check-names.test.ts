@@ -50,17 +50,17 @@ const captureLoadError = (loading: Promise<unknown>): Promise<string> =>
 describe('a misspelling of a known name', () => {
   const slips: [string, string, string][] = [
     [
-      'a subject of the lab',
+      'a service in the lab',
       'version: 1\nautonomy: { tikf: observe }\n',
       '`autonomy.tikf` must be the name of a service (did you mean `tikv`?), not `tikf`.',
     ],
     [
-      'a subject of the file',
+      'a service in the file',
       `${FLEET}autonomy: { kv-pariss: observe }\n`,
       '`autonomy.kv-pariss` must be the name of a service (did you mean `kv-paris`?), not `kv-pariss`.',
     ],
     [
-      'a subject of a role',
+      'a service in a role',
       `${FLEET}roles: { dba: { approve: [reversible], subjects: [kv-rom] } }\n`,
       '`roles.dba.subjects[0]` must be the name of a service (did you mean `kv-rome`?), not `kv-rom`.',
     ],

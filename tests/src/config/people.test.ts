@@ -23,7 +23,7 @@ autonomy:
 const getConfigError = (text: string) => getLoadError('medic.yaml', text, loadMedicConfig);
 
 describe('people in medic.yaml', () => {
-  it('have keys and roles, with limits for unsigned answers and for each subject', () =>
+  it('have keys and roles, with limits for unsigned answers and for each service', () =>
     withFile('medic.yaml', TEXT, async (path) => {
       expect((await loadMedicConfig(path)).authority).toEqual({
         people: [

@@ -19,7 +19,7 @@ subjects:
       configuration: [limits.yaml]
 `;
 
-describe('the source repository of a subject', () => {
+describe('the source repository of a service', () => {
   it('defines a repository path relative to medic.yaml, and how to deploy a revision', () =>
     withFile('medic.yaml', TEXT, async (path) => {
       expect((await loadMedicConfig(path)).subjects[0]?.source).toEqual({

@@ -4,7 +4,7 @@ import { parseMedicConfig } from '../../../app/config/medic.js';
 const SUBJECT = `subjects: [{ name: east, type: redis, environment: production, redis: { endpoints: ['redis://10.0.1.9:6379'] }`;
 const read = (text: string) => parseMedicConfig({ path: 'medic.yaml', text: `version: 1\n${text}` });
 
-it('applies top-level tools to each subject that does not override them', () => {
+it('applies top-level tools to each service that does not override them', () => {
   const top = 'tools: { prometheus: { url: http://a:9090 }, alertmanager: { url: http://a:9093 } }';
   expect(read(`${top}\n${SUBJECT}, tools: { prometheus: { url: http://b:9090/prom } } }]`).subjects[0]?.tools).toEqual({
     prometheus: { url: 'http://b:9090/prom' },

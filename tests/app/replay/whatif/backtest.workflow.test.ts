@@ -43,7 +43,7 @@ const runBacktest = (reasoner: Reasoner, promptSha: string) =>
   );
 
 describe('a backtest of a prompt', () => {
-  it('calls no reasoner for turns recorded with the same prompt', async () => {
+  it('does not call the model or rules for turns recorded with the same prompt', async () => {
     const rows = await runBacktest(unavailableReasoner, 'the old prompt');
     expect(rows.map(({ turn, differs, usd, reason }) => ({ turn, differs, usd, reason }))).toEqual([
       { turn: 1, differs: false, usd: 0, reason: 'same prompt' },
@@ -63,7 +63,7 @@ describe('a backtest of a prompt', () => {
     expect(rows[1]?.recorded).toMatch(/^propose process-dead\/tikv-\d: start-store tikv-\d$/);
   });
 
-  it('does not count a failed reasoner call as a change', async () => {
+  it('does not count a failed call to the model or rules as a change', async () => {
     const rows = await runBacktest(unavailableReasoner, 'a new prompt');
     expect(rows.map(({ now, differs, reason }) => ({ now, differs, reason }))).toEqual(
       [1, 2].map(() => ({ now: null, differs: false, reason: 'the ceiling of 1.00 USD' })),

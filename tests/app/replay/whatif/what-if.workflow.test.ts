@@ -90,7 +90,7 @@ const createFixedReasoner = (nextStep: NextStep): Reasoner => ({
 const types = (events: readonly TimelineEvent[]) => events.map(({ type }) => type);
 
 describe('a what-if run of a recorded ticket', () => {
-  it('follows the recording without calling a reasoner when nothing is changed', async () => {
+  it('follows the recording without calling the model or rules when nothing is changed', async () => {
     const { recorded, now, divergence, stopped, common } = await run({
       turn: 1,
       thinking: { canReuse: () => true, reasoner: FAILING_REASONER, tries: 1 },
@@ -106,7 +106,7 @@ describe('a what-if run of a recorded ticket', () => {
     expect(again).toMatchObject({ divergence: null, stopped: null, now: [], recorded: [] });
   });
 
-  it('uses the recorded service type, or the subject name for an older ticket', () => {
+  it('uses the recorded service type, or the service name for an older ticket', () => {
     const { admission, ...input } = readRecording(record).input;
     expect(getServiceType({ ...input, admission: { ...admission, type: 'redis' } })).toBe('redis');
     expect(getServiceType({ ...input, admission })).toBe('tikv');
@@ -152,7 +152,7 @@ function toLegacyHistory(text: string): string {
   return JSON.stringify(history);
 }
 
-describe('a what-if run with a different reasoner', () => {
+describe('a what-if run with a different model or rules', () => {
   it('diverges at the first different step, and answers queries from the recording', async () => {
     const call = { kind: 'shell', host: 'lab', command: 'labctl inspect tikv-0' } as const;
     const reasoningOptions = {
@@ -198,7 +198,7 @@ describe('a what-if run with a different reasoner', () => {
     expect(liveQueries).toBe(0);
   });
 
-  it('fetches only the unrecorded queries live, and stores their output for the reasoner', async () => {
+  it('fetches only the unrecorded queries live, and stores their output for the model or rules', async () => {
     const evidence = createOverlayStore({ bodies: record.bodies });
     const fetched: Call[] = [];
     const queryLive = async (call: Call) => {
@@ -213,7 +213,7 @@ describe('a what-if run with a different reasoner', () => {
     expect(fetched).toEqual(Array(liveQueries).fill(unrecorded));
   });
 
-  it('gives the reasoner a hint from the chosen turn on, instead of reusing its recorded result', async () => {
+  it('gives the model or rules a hint from the chosen turn on, instead of reusing recorded results', async () => {
     const asked: unknown[] = [];
     const fixed = createFixedReasoner({ kind: 'escalate', why: 'the operator said so' });
     const reason: Reasoner['reason'] = (input, ...rest) => {
@@ -299,7 +299,7 @@ describe('a what-if run with a different policy', () => {
     expect(now.findLast(({ type }) => type === 'closed')).toMatchObject({ phase: 'resolved' });
   });
 
-  it('returns to the reasoner after a denial', async () => {
+  it('returns to the model or rules after a denial', async () => {
     const { now, stopped } = await run({ turn: 1, rule: await buildReevaluation({ preApproved: [] }), answer: 'deny' });
     expect(now.filter(({ type }) => type === 'decided')).toMatchObject([{ answer: 'deny', by: 'what-if' }]);
     expect(types(now)).not.toContain('acted');
@@ -313,7 +313,7 @@ describe('a what-if run with a different policy', () => {
     ]);
   });
 
-  it('decides on a cluster state that took a minute to read', async () => {
+  it('reaches a policy decision even if the cluster state took a minute to read', async () => {
     const { when, reevaluate } = await buildReevaluation({ preApproved: [] });
     const rule: WhatIfOptions['rule'] = {
       when,

@@ -44,7 +44,7 @@ describe('proposal validation before the policy decision', () => {
       'no hypothesis names the cause link-loss/tikv-2',
     ],
     [
-      'names a cause that the subject does not know',
+      'names a cause that is not defined for the service',
       { cause: { class: 'gremlins', target: 'tikv-2' } },
       buildHypotheses(update({ class: 'gremlins', target: 'tikv-2' }, 'supported', 0.9, [2])),
       collectedEvidence,

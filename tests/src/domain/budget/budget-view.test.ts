@@ -39,7 +39,7 @@ describe('the budget view', () => {
     expect([view.tickets, view.days, view.months, view.forecast.micros]).toEqual([[], [], [], 0]);
   });
 
-  it('distinguishes open, warned and reached, and leaves reached once a call is granted', () => {
+  it('distinguishes the states `open`, `warned` and `reached`, and clears `reached` once a call is granted', () => {
     const now = '2026-11-16T00:00:00.000Z';
     const state = (ledger: Ledger, ceilings = CEILINGS) => buildBudgetView(ledger, ceilings, now).total.state;
     const spent = buildLedger([{ at: now, usd: 7.9 }]);
