@@ -281,7 +281,7 @@ describe('an action', () => {
     expect(countRuns()).toBe(0);
   });
 
-  it('is refused for a subject that medic.yaml sets to observe, and whenever medic.yaml is invalid', async () => {
+  it('is refused for a service that medic.yaml sets to observe, and whenever medic.yaml is invalid', async () => {
     const input = buildActionInput(await evaluateAction(), { approvedBy: 'ana' });
     authority = async () => ({ ...EMPTY_AUTHORITY, autonomy: { lamp: 'observe' } });
     expect(await act(input)).toMatchObject({ outcome: 'refused', reason: expect.stringContaining('observe-only') });
@@ -405,8 +405,8 @@ describe('an HTTP action', () => {
     });
 });
 
-describe('settling', () => {
-  it('does not block an action that it only checked on beforehand', async () => {
+describe('determining the outcome of an action', () => {
+  it('does not prevent an action from running if its outcome was checked before it started', async () => {
     const input = buildActionInput(await evaluateAction());
     const { ticket, proposal, plan } = input;
     await inActivity(() => createSettleActivities(deps()).settle({ ticket, proposal, step: 1, try: 1, plan }));
@@ -442,7 +442,7 @@ describe('settling', () => {
   });
 });
 
-describe('judging', () => {
+describe('policy evaluation', () => {
   it('refuses an action that is not in the catalogue', async () => {
     const evaluation = await evaluateAction('smash');
     expect(evaluation.ruling).toEqual({
@@ -452,7 +452,7 @@ describe('judging', () => {
     });
   });
 
-  it('gives the same basis hash for ten decisions on an unchanged target', async () => {
+  it('gives the same hash of the approval facts for ten decisions on an unchanged target', async () => {
     const hashes = new Set<string>();
     for (let i = 0; i < 10; i += 1) hashes.add((await evaluateAction()).basisHash);
     expect(hashes.size).toBe(1);

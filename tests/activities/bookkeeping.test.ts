@@ -28,7 +28,7 @@ function createTestBookkeeping(open: readonly OtherTicket[]) {
   return createBookkeepingActivities(deps);
 }
 
-it("records the subject's fixed list of causes on admission", async () => {
+it("records the service's fixed list of causes when a ticket is admitted", async () => {
   const admitted = await createTestBookkeeping([]).admit({ subject: 'lamp', ticket: ticketId('lamp', 1) });
   expect(admitted).toMatchObject({ agent: 'keeper', limits: LIMITS, causes: ['lamp-dark'] });
 });
@@ -51,7 +51,7 @@ it('staggers the start of simultaneous tickets, so that all of them can be opene
   expect(waits.at(-1)).toBeGreaterThan(60_000);
 });
 
-it('opens a turn with the other open tickets, excluding its own', async () => {
+it("lists the other open tickets at the start of a ticket's turn", async () => {
   const [own, other] = [1, 2].map((n) => ({ ticket: ticketId('lamp', n), target: 'lamp' })) as [
     OtherTicket,
     OtherTicket,

@@ -35,7 +35,7 @@ function getUpstreamCauses(clusterState: TikvState, ...steps: readonly Step[]): 
   return listUpstreamCauses({ subjectContext: SUBJECT_CONTEXT, rules, facts: { clusterState, at: AT }, steps });
 }
 
-describe('a change that requires ruling out upstream causes first', () => {
+describe('the requirement to rule out upstream causes before a change', () => {
   it.each<[string, Step]>([
     ['stopping a healthy store', step(shell('labctl stop tikv-1'), 'tikv-1')],
     ['stopping a healthy store, regardless of the declared target', step(shell('labctl stop tikv-1'), 'tikv-2')],
@@ -44,7 +44,7 @@ describe('a change that requires ruling out upstream causes first', () => {
     ['evicting leaders', step(pd('POST', '/schedulers'), 'tikv-2')],
     ['moving replicas with operators', step(pd('POST', '/operators'), 'cluster')],
     ['removing a store', step(pd('DELETE', '/store/3'), 'tikv-2')],
-  ])('is %s', (_, one) => {
+  ])('applies to %s', (_, one) => {
     expect(getUpstreamCauses(justKilled(), one)).toEqual(UPSTREAM_CAUSES);
   });
 
@@ -54,11 +54,11 @@ describe('a change that requires ruling out upstream causes first', () => {
     ['running a read-only command', step(shell('labctl ps'), 'tikv-1')],
     ['cancelling operators', step(pd('DELETE', '/operators'), 'cluster')],
     ['cancelling the removal of a store', step(pd('POST', '/store/3/state?state=Up'))],
-  ])('is not %s', (_, one) => {
+  ])('does not apply to %s', (_, one) => {
     expect(getUpstreamCauses(justKilled(), one)).toEqual([]);
   });
 
-  it('is any plan that contains such a step', () => {
+  it('applies to a whole plan if it applies to any step', () => {
     const start = step(shell('labctl start tikv-2'), 'tikv-2', 'start-store');
     expect(getUpstreamCauses(justKilled(), start, step(pd('POST', '/schedulers')))).toEqual(UPSTREAM_CAUSES);
     expect(getUpstreamCauses(healthy(), step(shell('labctl stop tikv-2 && labctl start tikv-2')))).toEqual(
@@ -66,7 +66,7 @@ describe('a change that requires ruling out upstream causes first', () => {
     );
   });
 
-  it('does not exist for a subject that defines no upstream causes', () => {
+  it('does not apply to a service that defines no upstream causes', () => {
     const lampContext = createLampContext({ on: true, serial: 's' }, '/bin') as unknown as SubjectContext;
     const rules = { ...lampContext.subject, self: EMPTY_SELF_SCOPE, endpoints: {} };
     const facts = { clusterState: { on: true, serial: 's' }, at: AT };

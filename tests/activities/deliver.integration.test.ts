@@ -58,7 +58,7 @@ describe('PagerDuty', () => {
     expect((await deliverToPager('closed')).actions).toEqual(['trigger', 'resolve']);
   });
 
-  it('receives nothing if the need has ended by delivery time', async () => {
+  it('receives no page if the problem is over by delivery time', async () => {
     expect(await deliverToPager('needs-you', async () => true)).toEqual({
       outcome: 'not sent: the problem that triggered this page is already over',
       actions: [],

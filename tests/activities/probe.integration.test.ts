@@ -78,7 +78,7 @@ describe('a probe before the repair', () => {
     expect((await check(probe())).objections).toEqual([expect.stringContaining('does not show the fault')]);
   });
 
-  it('is rejected if a healthy peer shows the same', async () => {
+  it('is rejected if it also shows the fault on a healthy peer', async () => {
     write('db-1/conf', 'limit=1;');
     write('db-10/conf', 'limit=1;');
     expect((await check(probe())).objections).toEqual([expect.stringContaining('also shows the fault on db-10')]);
@@ -99,7 +99,7 @@ describe('a probe before the repair', () => {
 });
 
 describe('a probe in a verification sample', () => {
-  it('reports the cause as gone only after the probe has flipped', async () => {
+  it('reports the cause as gone only once the probe no longer shows the fault', async () => {
     const probe = shell('grep limit=1 DIR/db-1/conf', contains('limit=1'));
     write('db-1/conf', 'limit=1');
     expect(await sample(probe)).toMatchObject({ healthy: 'yes', causeGone: 'no' });

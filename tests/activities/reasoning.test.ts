@@ -26,7 +26,7 @@ async function captureFailure(environment: MockActivityEnvironment, reason: Reas
   return error as ApplicationFailure;
 }
 
-describe('thinking', () => {
+describe('a call to the model or rules', () => {
   it('retries a transient failure after the delay that the server requested', async () => {
     const failure = await captureFailure(new MockActivityEnvironment(), async () => {
       throw new ModelFailure('retry', 'HTTP 529: overloaded', 7_000);

@@ -90,7 +90,7 @@ describe('the watch activity', () => {
     });
   });
 
-  it('confirms a definite failure without waiting for the next sample, and no other failure', async () => {
+  it('confirms only definite failures without waiting for the next sample', async () => {
     const context = createLampContext({ on: false, serial: 's' }, '/nowhere');
     const [check] = context.subject.checks;
     const checks = [
@@ -110,7 +110,7 @@ describe('the watch activity', () => {
     );
   });
 
-  it('takes a sample only in its turn, asks for an earlier turn once it suspects a failure, and can be cancelled meanwhile', async () => {
+  it('samples only when scheduled, prioritizes suspected failures, and is cancellable while waiting', async () => {
     const turns: { priority: string; start: () => void }[] = [];
     const pacer = { schedule: (priority, start) => void turns.push({ priority, start }), getDelayMs: () => 0 };
     await watching(
@@ -186,7 +186,7 @@ describe('the watch activity', () => {
   });
 });
 
-describe('a look', () => {
+describe('a query', () => {
   const createQueries = (lamp: Lamp, refused: string | null = null) =>
     createQueryActivities({
       subjectContexts: createSubjectContexts(lamp),
@@ -225,7 +225,7 @@ describe('a look', () => {
     expect(seen).toMatchObject({ exit: null, failure: 'MEDIC_POLICY_PHASE: it is no read' });
   });
 
-  it('at the cluster state reports failing and unknown checks', async () => {
+  it('reports failing and unknown checks when it reads the cluster state', async () => {
     const off = await inActivity(() => createQueries({ on: false, serial: 's' }).lookAtPicture(queryInput));
     expect(off.broken.map((v) => v.fingerprint)).toEqual(['lamp:lamp-on:lamp']);
     const unknownResult = await inActivity(() => createQueries({ on: null, serial: 's' }).lookAtPicture(queryInput));

@@ -120,7 +120,7 @@ describeMachines('a cluster on machines', () => {
     120_000,
   );
 
-  it('has ordinary firewalls that Medic does not blame, and one added rule that it does', async () => {
+  it('lets Medic detect an added blocking rule without flagging ordinary firewall rules', async () => {
     const { pd, stores } = lab.topology();
     const names = [...pd, ...stores].map(({ name }) => name);
     const address = (name: string) => getNodeAddress(lab, name).host;

@@ -153,7 +153,7 @@ describeMachines('comparing a node on a real machine', () => {
     expect(await withSudo.checkFact('n7001', { kind: 'sysctl', name: 'net.core.somaxconn' })).toBe('same');
   }, 60_000);
 
-  it('finds the owner of a data directory and the error on stderr, also from peers alone', async () => {
+  it("finds a data directory's changed owner and the error on stderr, even without a snapshot", async () => {
     await run(`chown -R root: /data/app-7001; ${RESTART_AND_FAIL}`);
 
     const [root, user, firstDay] = await compareAll({ isUp: false });

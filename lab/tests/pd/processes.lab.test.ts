@@ -177,7 +177,7 @@ describe('three PD processes', () => {
     expect(order(second)).toBeGreaterThan(order(first));
   });
 
-  it('forward to a killed leader until its key expires, then know the regions immediately and the stores from their old heartbeats', async () => {
+  it('forward to a killed leader until its key expires, then restore persisted regions and stores', async () => {
     const leader = await waitForLeader();
     const [follower] = pds.names.filter((name) => name !== leader) as [PdName];
     await pds.kill(leader);

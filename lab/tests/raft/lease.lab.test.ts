@@ -96,7 +96,7 @@ describe('a leadership transfer', () => {
     expect(leader.transferLeader('b')).toEqual({ ok: false, reason: 'transfer-in-progress' });
   });
 
-  it('is abandoned after an election timeout, and reads resume once the sealing no-op commits', () => {
+  it('is abandoned after an election timeout, and reads resume once a new no-op entry commits', () => {
     const cluster = new Cluster(THREE_VOTERS);
     const leader = cluster.elect('a');
     cluster.shouldDrop = ({ type }) => type === 'timeout-now';
@@ -130,7 +130,7 @@ describe('a leadership transfer', () => {
     expect(cluster.wire).toMatchObject([{ type: 'vote-reply', from: 'b', to: 'c', term: 2, granted: false }]);
   });
 
-  it('is ignored, once abandoned, by a target that has seen the sealing entry', () => {
+  it('is ignored by a target that has received the no-op entry that marks it as abandoned', () => {
     const cluster = new Cluster(THREE_VOTERS);
     const leader = cluster.elect('a');
     const late: Message[] = [];

@@ -107,7 +107,7 @@ describe('a configuration', () => {
   });
 });
 
-describe('counting', () => {
+describe('quorum counting', () => {
   it('uses the value reached by a majority of both halves, ignoring learners', () => {
     const electorate = new QuorumConfig({ voters: ['a', 'd', 'e'], outgoing: ['a', 'b', 'c'], learners: ['l'] });
     const reached: Record<NodeId, number> = { a: 9, d: 8, e: 7, b: 3, c: 2, l: 9 };

@@ -160,7 +160,7 @@ describe('the write-ahead log', () => {
     expect(groups.get('2')).toMatchObject({ snapshot: { index: 60, data: 'other' }, entries: [entry(61)] });
   });
 
-  it("keeps a group's latest note through a rewrite, and drops an erased group except for data in the erasing write", async () => {
+  it("keeps a group's latest metadata through a rewrite, and drops an erased group's earlier data", async () => {
     const { storage } = await openStorage({ dir, compactAtBytes: 200 });
     await storage.save([{ ...write('1', { entries: [entry(1)] }), note: 'first' }]);
     await storage.save([{ ...write('1', {}), note: 'second' }, write('2', { entries: [entry(1)] })]);

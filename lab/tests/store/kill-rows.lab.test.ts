@@ -20,7 +20,7 @@ describe('the recording of a killed store', () => {
     ]);
   });
 
-  it('counts one pending peer for each leader that left', () => {
+  it('shows one pending peer for each leader that the store lost', () => {
     for (const { s, leaders, pending } of rows.filter(({ s }) => s >= 0 && s < 60)) {
       expect({ s, sum: leaders + pending }).toEqual({ s, sum: 13 });
     }

@@ -27,7 +27,7 @@ const buildLegacyGroup = (): StoredGroup => ({
 });
 
 describe('data from an older lab', () => {
-  it('is migrated once, adding the region to the snapshot and noting the local peer', async () => {
+  it('is migrated once, adding the region to the snapshot and recording the local peer', async () => {
     const disk = new Map([['10', buildLegacyGroup()]]);
     const batches: GroupWrite[][] = [];
     const storage = {
@@ -58,8 +58,8 @@ describe('data from an older lab', () => {
   });
 });
 
-describe('the peers on a disk', () => {
-  it('are those with a note, and a peer noted as gone is kept only as an ID that must not return', () => {
+describe('loading peers from disk', () => {
+  it('loads only groups that have peer metadata, and keeps only the ID of a destroyed peer', () => {
     const { places, gone } = loadStoredPeers(
       new Map([
         ['10', { ...buildLegacyGroup(), note: '{"peer":11,"since":3}' }],

@@ -94,7 +94,7 @@ describe('a killed simulated store, compared with the recording of a real one,',
     expect({ swapped, times }).toEqual({ swapped: [], times });
   });
 
-  it('counts one pending peer for each leader that left, throughout the outage', () => {
+  it('has one pending peer for each leader that it lost, throughout the outage', () => {
     const led = rows[0]!.leaders;
     expect(led).toBe(6);
     const dead = rows.filter(({ s }) => s >= 0 && s < healedAtS);

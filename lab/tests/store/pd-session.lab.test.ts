@@ -148,7 +148,7 @@ describe('joining PD', () => {
     expect(second.calls).toContain('PutStore');
   });
 
-  it('fails at a PD of a different cluster', async () => {
+  it('fails if PD belongs to a different cluster', async () => {
     link.close();
     link = createPdLink({
       endpoints: [first.url],

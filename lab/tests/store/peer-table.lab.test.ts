@@ -34,7 +34,7 @@ const answerToCandidate = (to: number): PeerMessage => ({
   commitTerm: 0,
 });
 
-describe("a store's classification of a message", () => {
+describe("a store's peer table", () => {
   const table = () => new PeerTable([peer(10, 50)], new Map([[20, 50]]));
 
   it.each<[string, number, PeerMessage, string]>([
@@ -46,11 +46,11 @@ describe("a store's classification of a message", () => {
     ['a peer to be created after one was destroyed', 20, heartbeat(51), 'unknown'],
     ['a peer to be created', 30, heartbeat(11), 'unknown'],
     ['an unknown peer whose message is not from a leader', 30, answerToCandidate(11), 'stale'],
-  ])('for %s', (_, regionId, message, kind) => {
+  ])('classifies a message for %s', (_, regionId, message, kind) => {
     expect(table().admit(regionId, message).kind).toBe(kind);
   });
 
-  it('for a peer that was just removed', () => {
+  it('classifies a message for a peer that was just removed as stale', () => {
     const after = table();
     after.remove(after.get(10)!);
     expect([after.get(10), after.admit(10, heartbeat(50)).kind]).toEqual([undefined, 'stale']);

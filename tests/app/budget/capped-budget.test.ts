@@ -29,7 +29,7 @@ describe('a budget with its own limit', () => {
     ]);
   });
 
-  it('counts a settled call at its cost, one of unknown cost at its worst case, and a released one not at all', async () => {
+  it("charges a call's actual cost, its worst case if the cost is unknown, and nothing if released", async () => {
     const { budget } = createCappedBudget(100);
     await budget.reserve(buildReservation('a', 90));
     await budget.settle({ id: 'a', outcome: { kind: 'used', micros: 10 } });

@@ -89,7 +89,7 @@ describe("the decision card's keys", () => {
     expect(err.at(-1)).toBe('tikv/7 is still waiting for a decision; nothing will run');
   });
 
-  it('do nothing without a reason', async () => {
+  it('send no answer if the reason is left empty', async () => {
     const { code, calls, err } = await runPromptSession({ lines: ['a', '', 'q'] });
     expect({ code, calls }).toEqual({ code: 8, calls: [] });
     expect(err[0]).toBe('no input, so nothing was done');

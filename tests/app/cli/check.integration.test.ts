@@ -49,7 +49,7 @@ subjects:
       - { id: persists, enabled: false }
 ${more}`;
 
-it('lists the values of a real Redis, runs checks on it, and tests them on what it recorded', () =>
+it('lists the values of a real Redis, runs checks on it, and tests the checks against the recorded samples', () =>
   withServers(async ({ start }) => {
     const redis = await start();
     const { folder, check } = createInstallation(redisConfig(redis.address));

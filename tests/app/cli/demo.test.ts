@@ -111,7 +111,7 @@ describe("the demo's output lines", () => {
   const heading = { home: '.medic', profile: 'fast', reasoner: 'rules (no ANTHROPIC_API_KEY)' };
   const running = { home: '/x', uiUrl: 'http://127.0.0.1:8233', metricsUrl: 'http://127.0.0.1:9464/metrics' };
 
-  it('start with the instance, the profile and the reasoner', () => {
+  it('start with the instance, the profile, and the model or rules in use', () => {
     const one = createMockScreen({ columns: 100 });
     printHeading(heading, one.screen);
     expect(one.out()).toEqual([

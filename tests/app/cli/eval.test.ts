@@ -93,7 +93,7 @@ it.each([
   ['machines', 'PD real, TiKV simulated, profile real', 'PD real, TiKV simulated', 'real'],
   ['machines', 'stand-in, times fast', 'simulated', 'accelerated'],
   ['machines', undefined, 'not recorded', 'not recorded'],
-])('says what was simulated above the first figure: lab %s, %s', async (lab, ranOn, service, timers) => {
+])('starts the report with what was simulated: lab %s, %s', async (lab, ranOn, service, timers) => {
   const home = mkdtempSync(getHomePath('conditions'));
   const files = createCampaign(home, { ...campaign, lab }, { conditions, prompts: { short: 'Be short.' } });
   files.save({ ...buildScoredTrial({ trial: files.trials[0] }), ranOn, commit: 'abc1234' });

@@ -38,7 +38,7 @@ describe('medic evidence', () => {
     expect((await run('one')).out).toEqual([`e12\t${KILLED_STORE.filedAt}\tlab$ labctl logs tikv-0\texit 0: one`]);
   });
 
-  it.each([[['e12']], [['e12', '--json']], [[]]])('lets no control character through with %j', async (args) => {
+  it.each([[['e12']], [['e12', '--json']], [[]]])('prints no control characters with %j', async (args) => {
     const { out, err } = await run('a\u001b]0;title\u0007 b\u009b2J c\rd \u202ee', ...args);
     expect([...out, ...err].join(' ').replaceAll('\t', ' ')).not.toMatch(/[\p{Cc}\u202e]/u);
     if (args.includes('--json')) expect(JSON.parse(out.join('\n')).value.id).toBe('e12');

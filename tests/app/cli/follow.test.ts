@@ -65,7 +65,7 @@ describe('following a ticket', () => {
     );
   });
 
-  it('stops at an open phase on request', async () => {
+  it('stops at a requested phase even though the ticket is still open', async () => {
     const escalated: TimelineEvent = {
       seq: 2,
       at: KILLED_STORE.filedAt,

@@ -16,7 +16,7 @@ function draft(containers: readonly ComposeContainer[], sudo = false) {
   return { text, skipped, subjects: parseMedicConfig({ path: '/etc/medic.yaml', text }).subjects };
 }
 
-describe('the draft of a Compose project', () => {
+describe('the draft medic.yaml for a Compose project', () => {
   it('uses the addresses that PD and the stores advertise, or else their service names', () => {
     const { subjects } = draft(
       [
@@ -39,7 +39,7 @@ describe('the draft of a Compose project', () => {
     ]);
   });
 
-  it('tells servers, Sentinels and other services apart, and copies no password', () => {
+  it('distinguishes servers, Sentinels and other services, and copies no password', () => {
     const { subjects, text } = draft([
       container('cache', 'docker-entrypoint.sh --port 7000 --requirepass hunter2', { image: 'redis:7' }),
       container('watch', 'redis-server /s.conf --sentinel'),

@@ -268,7 +268,7 @@ describe('medic as a process', () => {
     });
   });
 
-  it('requires an API key and a model price before starting a demo with a model reasoner', async () => {
+  it('requires an API key and a model price before starting a demo that uses a model', async () => {
     const without = await run(process.execPath, [MAIN, 'demo', '--reasoner', 'claude']);
     expect([without.code, without.stderr.split('  ')[0]]).toEqual([1, 'MEDIC_MODEL_KEY_MISSING']);
     const unknown = await run(process.execPath, [MAIN, 'demo', '--reasoner', 'claude:gpt-9'], {
@@ -278,7 +278,7 @@ describe('medic as a process', () => {
     expect(unknown.stderr).toContain('claude-sonnet-5-5');
   });
 
-  it('requires the archived ticket before starting a demo with a recorded reasoner', async () => {
+  it('requires the archived ticket before starting a demo that replays its decisions', async () => {
     expect(await medic(['demo', '--reasoner', 'recorded:tikv/99', '--home', home])).toEqual({
       code: 1,
       stdout: '',

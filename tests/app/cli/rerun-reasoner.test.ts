@@ -31,7 +31,7 @@ async function getPromptSha(options: Partial<RerunReasonerOptions> = {}): Promis
 }
 
 describe("rerunning a file agent's ticket", () => {
-  it('uses the report reasoner, and does not read the input as a cluster state', async () => {
+  it('uses the built-in rules for reports, and does not read the input as a cluster state', async () => {
     expect(await getPromptSha({ reasoner: { kind: 'rules' } })).toBe(hashRulesVersion(REPORT_RULES_VERSION));
   });
 

@@ -35,7 +35,7 @@ subjects:
 const parseReview = (out: readonly string[]) =>
   (JSON.parse(out.join('\n')) as { value: { subjects: Review[] } }).value.subjects[0];
 
-it('lists failures, both kinds of risk and unchecked checks of a real Redis, and stores nothing', () =>
+it('lists failures, deadline and latent risks, and skipped checks for a real Redis, and stores nothing', () =>
   withServers(async ({ start }) => {
     const { home, review } = createInstallation((await start()).address);
     const { code, out } = await review('--json', '--reasoner', 'rules');

@@ -65,7 +65,7 @@ describe('medic show', () => {
   it.each([
     ['crash-loop', 'process-dead (e2; the process did die, but a restart alone will not help)'],
     ['process-frozen', 'process-dead (e2)'],
-  ])('explains a ruled-out process-dead only for a crash loop: %s', (leading, expected) => {
+  ])('explains why process-dead was ruled out only when the cause is a crash loop: %s', (leading, expected) => {
     const board = HYPOTHESES.settled.map((h) => ({
       ...h,
       cause: { ...h.cause, class: (h.status === 'refuted' ? 'process-dead' : leading) as typeof h.cause.class },

@@ -46,7 +46,7 @@ describe('medic status', () => {
     expect(rows({ ...RUNNING, labs: [{ ...lab, timedOut: true }] }).lab).toBe('not responding · /lab');
   });
 
-  it('shows running processes, monitored and stale subjects, and tickets that need attention on one screen', () => {
+  it('shows running processes, monitored and stale services, and tickets that need attention', () => {
     expect(rows(RUNNING)).toEqual({
       medic: 'running, pid 42, since 2026-12-24T11:46:00.000Z (14 min)',
       home: '/srv/medic',

@@ -147,7 +147,7 @@ describe('medic whatif with queries that were not recorded', () => {
       return { result, queries, requests: pd.requestCount() };
     });
 
-  it('leaves the service alone, and cites no unknown result for or against a cause', async () => {
+  it('sends no requests to the service, and cites no unknown result for or against a cause', async () => {
     const { result, queries, requests } = await runWithOtherStoreDown(false);
     const unknown = queries.filter(({ failure }) => failure?.includes('not recorded'));
     expect(unknown.map(({ call }) => call)).toContainEqual(expect.objectContaining({ api: 'pd' }));
@@ -175,7 +175,7 @@ describe('a ticket exported by an older version', () => {
   it.each([
     ['lab', 'lab$ labctl inspect tikv-0'],
     ['systemd', 'kv-1$ ps -o pid=,stat= -C tikv-server,pd-server; TZ=UTC systemctl show tikv-20160'],
-  ])('reruns the reasoner and the policy against the recorded host responses: %s', (name, question) =>
+  ])('reruns the model or rules and the policy against the recorded host responses: %s', (name, question) =>
     withHome(async (home) => {
       const file = join(packageRoot(), 'tests', 'fixtures', 'tickets', `${name}.medic.gz`);
       const { code, out } = await asked(home, file, { reasoner: { kind: 'rules' } });

@@ -5,7 +5,7 @@ it.each([
   [['prod'], 'prod'],
   [['prod', 'tikv'], 'tikv'],
   [['cache', 'prod'], 'tikv'],
-])('with the subjects %j, a command without --subject acts on %s', async (subjects, expected) => {
+])('with the services %j, a command without --subject acts on %s', async (subjects, expected) => {
   const client = { workflow: { list: () => subjects.map((name) => ({ workflowId: `desk/${name}` })) } };
   expect(await findDefaultSubject(client)).toBe(expected);
 });

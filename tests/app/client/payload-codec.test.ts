@@ -22,7 +22,7 @@ const decode = async (keyring: Keyring, payload: Payload) =>
   defaultPayloadConverter.fromPayload((await createPayloadCodec({ known: [] }, keyring).decode([payload]))[0]!);
 
 describe('payload encryption', () => {
-  it('hides a payload, and redacts secrets before it does', async () => {
+  it('redacts secrets in a payload and then encrypts it', async () => {
     const keyring = openWith(OLD);
     const payload = await encode(keyring, { log: 'disk full on tikv-1, a-known-secret' });
     expect(Buffer.from(payload.data!).toString()).not.toContain('tikv-1');
@@ -92,7 +92,7 @@ describe('the key file', () => {
     expect(openWith(...lines)).not.toThrow('hunter2');
   });
 
-  it('never turns encryption off by becoming unreadable', async () => {
+  it('does not disable encryption when it becomes unreadable', async () => {
     const keyring = openWith(OLD);
     const { id } = keyring().active!;
     writeFileSync(keys.file, '');

@@ -59,7 +59,7 @@ describe('the event sequence of a real cluster', () => {
     expect(listEventLines('pd_leader_kill', 'after')).toEqual(['1.7 PD reports all members as healthy']);
   });
 
-  it('shows that missing data returns only after two killed PD members do', () => {
+  it('shows that store state is reported again only after the two killed PD members restart', () => {
     expect(listEventLines('two_pds_killed', 'after')).toEqual([
       '2.9 PD reports all members as healthy',
       '3.9 PD has a leader',

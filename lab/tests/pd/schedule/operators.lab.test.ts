@@ -292,7 +292,7 @@ describe('store limits', () => {
     expect(bucket.tryCharge(sized(96))).toBe(true);
   });
 
-  it('allow five regions of up to 20 MiB instead, and do not count empty ones', () => {
+  it('allow five regions of up to 20 MiB at once, and do not count empty regions', () => {
     const bucket = limits();
     expect(Array.from({ length: 6 }, () => bucket.tryCharge(sized(20)))).toEqual([true, true, true, true, true, false]);
     expect(bucket.tryCharge(sized(1))).toBe(true);

@@ -55,7 +55,7 @@ describe('an approval that can never be given', () => {
     ['unsigned approvals are allowed', `${EAST}anonymous: { approve: [reversible] }\n`, ['absent']],
     ['autonomy is lowered to observe', `${EAST}autonomy: { east: observe }\n`, []],
     ['only the lab is configured', '', []],
-  ])('is not a mistake when %s', (_, yaml, states) =>
+  ])('is not reported as a problem when %s', (_, yaml, states) =>
     withHome(async (home) => {
       expect(await runDoctor(home, yaml)).toEqual({ code: 0, states, warnings: 0 });
     }),

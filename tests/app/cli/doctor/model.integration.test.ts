@@ -54,7 +54,7 @@ describe('doctor on the model', () => {
     ]);
   });
 
-  it("reports the API's error, and which reasoner is used in the meantime", async () => {
+  it("reports the API's error, and that tickets use the fallback model or rules until it is fixed", async () => {
     scriptedResponse = { kind: 'fails', status: 404, type: 'not_found_error', message: 'model: claude-opus-5' };
     expect(await modelFinding(scope, 'claude-opus-5')).toEqual({
       check: 'model',
@@ -77,7 +77,7 @@ describe('doctor on the model', () => {
     });
   });
 
-  it('sends the tool schemas of the largest configured subject to the configured platform', async () => {
+  it('sends the tool schemas of the largest configured service to the configured platform', async () => {
     const configFile = join(createTemporaryFolder(), 'medic.yaml');
     const subject = (name: string, hosts: readonly string[]) => ({
       ...{ name, type: 'redis', environment: 'production', autonomy: 'observe' },

@@ -18,7 +18,7 @@ async function getSourceFindings(part: Partial<SourceSettings>, reach: 'files' |
   return (await sourceFindings(subject, reach)).map(({ state, seen }) => `${state}: ${seen}`);
 }
 
-it("reports whether a subject's source repository is accessible, and which revision is running", async () => {
+it("reports whether a service's source repository is accessible, and which revision is running", async () => {
   const short = revision.slice(0, 12);
   expect(await getSourceFindings({ deploy: 'x {{revision}}', configuration: ['limits.yaml'] })).toEqual([
     `ok: running ${short}`,
