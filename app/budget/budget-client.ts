@@ -27,7 +27,7 @@ export interface BudgetClientOptions {
   /** Reads the current spending limits, once for each reservation. `reserve` propagates any error. */
   readonly ceilings: () => Promise<Ceilings>;
   readonly now: () => number;
-  /** Returns the initial state for a new ledger. Defaults to no spending. */
+  /** Returns the initial state for a new ledger. Defaults to an empty ledger. */
   readonly getInitialState?: () => Promise<BudgetInput>;
   /** Timeout for one attempt, in ms. Defaults to 10 s. */
   readonly tryMs?: number;

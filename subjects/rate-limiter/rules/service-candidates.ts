@@ -44,7 +44,7 @@ const limitsChangedCandidate: LimiterCandidate = {
   },
   repair: {
     title: 'restore the deployed limits',
-    wouldHaveRefuted: 'limits that match the deployed values',
+    wouldHaveRefuted: 'evidence that the active rate limits match the deployed values',
     effect: 'every key returns to its deployed limit, which the nodes apply immediately',
     risk: 'if the limit change was intentional, an operator must make the change again and deploy it',
     steps: [{ kind: 'action', action: 'restore-limits', target: CLUSTER_TARGET }],
@@ -86,7 +86,7 @@ function buildCacheBrokenCandidate(state: LimiterState): LimiterCandidate {
 
 const buildClearCachesRepair = (nodes: readonly string[]): RepairPlan => ({
   title: `clear the cache on ${nodes.join(', ')}`,
-  wouldHaveRefuted: 'caches with free space',
+  wouldHaveRefuted: 'evidence that the caches are not full',
   effect: 'rejections are cached again, and only calls that might be allowed go to Redis',
   risk: 'none: the cached data is also in Redis',
   steps: nodes.map((target) => ({ kind: 'action', action: 'clear-cache', target })),

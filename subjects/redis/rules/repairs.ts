@@ -31,7 +31,8 @@ export const buildFailoverRepair = (primary: Target, replica: Target): RepairPla
 
 export const buildRaiseBufferRepair = (name: Target, limit: ReplicaBufferLimit): RepairPlan => ({
   title: `raise the output buffer limit for replicas on ${name} to ${describeBufferLimit(limit)}`,
-  wouldHaveRefuted: 'no repeated full syncs, or too few writes to fill the buffer',
+  wouldHaveRefuted:
+    'evidence that the replica is not stuck in a resync loop, or that writes do not overflow its output buffer',
   effect: 'the writes during a full sync fit in the buffer, so the sync can finish',
   risk: `${name} can use up to ${formatBytes(limit.hardBytes)} more memory for a slow replica; the configuration file is not modified`,
   steps: [
@@ -45,7 +46,7 @@ export const buildRaiseBufferRepair = (name: Target, limit: ReplicaBufferLimit):
 
 export const buildRestoreSettingRepair = (target: Target, { was, now }: SettingChange): RepairPlan => ({
   title: `set ${getTargetSetting(target)} on ${getTargetServer(target)} back to \`${was}\``,
-  wouldHaveRefuted: `an unchanged ${getTargetSetting(target)}`,
+  wouldHaveRefuted: `evidence that ${getTargetSetting(target)} has not changed`,
   effect: `${getTargetServer(target)} uses \`${was}\` again, without a restart`,
   risk: `if the change to \`${now}\` was intentional, an operator must make it again; the configuration file is not modified`,
   steps: [{ kind: 'action', action: 'restore-setting', target }],

@@ -229,7 +229,7 @@ function planRemoval(kind: HostFaultKind, found: readonly HostFault[]): RepairPl
     : '';
   return {
     title: `delete ${found.length === 1 ? `the ${what}` : `${found.length} ${what}s`} on ${nodes}`,
-    wouldHaveRefuted: `healthy traffic between members, or no ${what} on ${nodes} that applies to traffic between members`,
+    wouldHaveRefuted: `evidence that traffic between cluster members is healthy, or that no ${what} on ${nodes} affects it`,
     effect: `traffic between ${nodes} and the other nodes flows again`,
     risk: `${opening}the ${what} may be intentional; it can be restored exactly as it was`,
     steps: found.map((one) => ({ kind: 'action', action, target: buildHostFaultTarget(one) })),

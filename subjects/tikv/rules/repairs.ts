@@ -27,7 +27,7 @@ export const buildStartMemberRepair = (member: Target): RepairPlan => ({
 /** Repair for a store whose removal has started but not finished. */
 export const buildCancelRemovalRepair = (store: Target): RepairPlan => ({
   title: `cancel the removal of ${store}`,
-  wouldHaveRefuted: `PD reporting ${store} as Up, or its process not running`,
+  wouldHaveRefuted: `evidence that PD considers ${store} Up, or that its process is not running`,
   effect: `PD reports ${store} as Up again and stops moving its regions away`,
   risk: 'if the removal was intended, an operator must start the removal again; regions that have already moved stay where they are',
   steps: [{ kind: 'action', action: 'cancel-removal', target: store }],
@@ -36,7 +36,7 @@ export const buildCancelRemovalRepair = (store: Target): RepairPlan => ({
 /** Repair for a disk that was filled by something other than the store. */
 export const buildMoveFilesRepair = (store: Target, files: readonly StrayFile[]): RepairPlan => ({
   title: `move ${files.map(({ path }) => path).join(' and ')} off the disk of ${store}`,
-  wouldHaveRefuted: `the disk of ${store} being filled only by its own data`,
+  wouldHaveRefuted: `evidence that only the store's own data fills the disk of ${store}`,
   effect: `${store} has free space again, and the file is kept on another disk of the same host`,
   risk: 'a process that is still writing to the file will keep filling the disk; the file can be moved back',
   steps: files.map(({ path }) => ({ kind: 'action', action: 'move-file-aside', target: `${store} ${path}` })),

@@ -58,7 +58,7 @@ function describeClient({ id, address, name, kind, outputBytes, totalBytes }: Cl
 
 const buildDisconnectRepair = (server: Server, clients: readonly ClientBuffer[]): RepairPlan => ({
   title: `disconnect ${clients.map(({ kind, address }) => `the ${kind} client at ${address}`).join(' and ')} from ${server.name}`,
-  wouldHaveRefuted: 'small client buffers',
+  wouldHaveRefuted: 'evidence that client buffers use little memory',
   effect: 'the buffer is freed at once; evicted keys do not come back',
   risk: 'the client loses the replies that it has not read, and may reconnect and fill its buffer again',
   steps: clients.map(({ id }) => ({
