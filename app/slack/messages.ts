@@ -14,7 +14,7 @@ import { isClosed } from '../../src/domain/ticket/phases.js';
 import { describeStatus } from '../../src/domain/ticket/status.js';
 import type { PendingProposal, Ticket } from '../../src/domain/ticket/ticket.js';
 import { truncate } from '../../src/notify/slack.js';
-import { MEDIC, withCommandName } from '../../src/util/command-name.js';
+import { MEDIC, withCommandName, withCommandNameInSection } from '../../src/util/command-name.js';
 import {
   buildSummary,
   fitsInSlack,
@@ -57,7 +57,9 @@ const MAX_NOTIFICATION_CHARACTERS = 2_500;
 /** Renders a ticket for Slack. Shows the approval request if one is pending, and the ticket's overview if not. */
 export function buildTicketMessage(ticket: Ticket, url: string | undefined): TicketMessage {
   const open = getOpenProposal(ticket);
-  const sections = sanitizeForDisplay(open ? buildCardSections(ticket, open) : buildOverview(ticket));
+  const sections = sanitizeForDisplay(
+    open ? buildCardSections(ticket, open) : buildOverview(ticket).map(withCommandNameInSection),
+  );
   const heading = `${ticket.id} · ${describeStatus(ticket).toUpperCase()} · ${ticket.severity}`;
   const render = (shown: readonly Section[], buttons: readonly Button[]): SlackMessage => ({
     text: buildSummary(`${heading}: ${sanitizeForDisplay(ticket.symptom)}`),

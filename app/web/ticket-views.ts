@@ -16,6 +16,7 @@ import { escapeControls } from '../../src/domain/text/plain-text.js';
 import { isClosed } from '../../src/domain/ticket/phases.js';
 import type { Ticket } from '../../src/domain/ticket/ticket.js';
 import type { TimelineEvent } from '../../src/domain/ticket/timeline.js';
+import { withCommandName, withCommandNameInSection } from '../../src/util/command-name.js';
 import { readFullEvidence } from '../client/evidence.js';
 import type { Card, FullEvidence, Section, TicketDetail, TimelineEntry, Turn } from './api/schemas.js';
 import type { WebDeps } from './deps.js';
@@ -44,7 +45,9 @@ export async function readTicket(deps: WebDeps, id: TicketId): Promise<TicketDet
     isClosed: isClosed(ticket.phase),
     isAgentRun: ticket.errand !== undefined,
     waitsFor: describeWaitReason(ticket),
-    sections: toSections([...problem, ...diagnosis, ...response.filter((section) => !isRepeated(section))]),
+    sections: toSections(
+      [...problem, ...diagnosis, ...response.filter((section) => !isRepeated(section))].map(withCommandNameInSection),
+    ),
     card,
     verification: ticket.proof?.result ?? null,
     isCauseGone: ticket.proof?.causeGone === true,
@@ -96,7 +99,14 @@ function getWorkflowUrl({ settings: { temporalUi }, client }: WebDeps, id: Ticke
 
 function toTimelineEntry(event: TimelineEvent): TimelineEntry {
   const { tag, lines, details } = renderTimelineEvent(event);
-  return { seq: event.seq, at: event.at, type: event.type, tag, lines: [...lines], details: [...details] };
+  return {
+    seq: event.seq,
+    at: event.at,
+    type: event.type,
+    tag,
+    lines: lines.map((line) => withCommandName(line)),
+    details: details.map((line) => withCommandName(line)),
+  };
 }
 
 export const readTimeline = async (deps: WebDeps, id: TicketId, after: number): Promise<TimelineEntry[]> =>

@@ -7,6 +7,7 @@ import { parseTicketId, ticketId } from '../domain/ids.js';
 import { isClosed, type Phase } from '../domain/ticket/phases.js';
 import type { Ticket } from '../domain/ticket/ticket.js';
 import type { TimelineEvent } from '../domain/ticket/timeline.js';
+import { withCommandName } from '../util/command-name.js';
 import type { ArchiveRecord } from './archive-record.js';
 import { openClosedRecordsCache } from './closed-records.js';
 import { openHomeStore } from './home.js';
@@ -110,7 +111,7 @@ export function createArchive({ home }: { readonly home: string }): Archive {
 
   /** Writes the record last, so that a reader who finds the record also finds the report. */
   async function write(name: string, archived: ArchivedTicket): Promise<void> {
-    await objects.write(`${name}.md`, archived.report);
+    await objects.write(`${name}.md`, withCommandName(archived.report));
     await objects.write(`${name}.json`, await toRecord(archived));
   }
 

@@ -1,4 +1,5 @@
 import { basename, delimiter, dirname, resolve, sep } from 'node:path';
+import type { Section } from '../domain/render/card.js';
 import { quoteIfNeeded } from '../host/quote.js';
 import type { Env } from './env.js';
 import { packageRoot } from './package-root.js';
@@ -38,3 +39,9 @@ export const MEDIC =
  */
 export const withCommandName = (text: string, command = MEDIC): string =>
   text.replace(/(?<![\w./~-])\.\/medic(?= [a-z-]|`)/g, () => command);
+
+/** Applies {@link withCommandName} to each line in a section of a ticket's overview. */
+export const withCommandNameInSection = ([name, lines]: Section): Section => [
+  name,
+  lines.map((line) => withCommandName(line)),
+];
