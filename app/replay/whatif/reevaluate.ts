@@ -6,7 +6,6 @@ import { describeCall } from '../../../src/domain/diagnosis/query.js';
 import type { ActionRecord } from '../../../src/domain/dispatch/dispatcher.js';
 import { countActionRuns } from '../../../src/domain/dispatch/lease.js';
 import { getTicketSubject, instant } from '../../../src/domain/ids.js';
-import { toDisplayName } from '../../../src/domain/render/card.js';
 import { EMPTY_AUTHORITY } from '../../../src/policy/authority.js';
 import type { PolicyFile } from '../../../src/policy/policy-file.js';
 import type { PolicyEvaluation, PolicyEvaluationInput } from '../../../workflows/activity-contract.js';
@@ -86,7 +85,7 @@ async function evaluateOnRecordedState(request: ReevaluateRequest, deps: Reevalu
   if (changes.length > 0)
     return {
       kind: 'cannot-tell',
-      why: `the recorded cluster state differs from the one used for the original policy decision: ${changes.map(toDisplayName).join('; ')}`,
+      why: `the recorded cluster state differs from the one used for the original policy decision: ${changes.join('; ')}`,
     };
   return { kind: 'judged', judgement, caveat: describeCaveat(judgement, await deps.runs()) };
 }

@@ -184,8 +184,11 @@ export function basisChanges(before: ApprovalFacts, now: ApprovalFacts): string[
   });
   const known = new Set(before.map((fact) => fact.fact));
   const added = now.filter(isSubjectFact).filter(({ fact, compare }) => !known.has(fact) && compare !== 'margin');
-  return [...changed, ...added.map((fact) => `${fact.fact}: new, ${fact.value}`)];
+  return [...changed, ...added.map((fact) => `${fact.fact}: new, ${fact.value}`)].map(toDisplayName);
 }
+
+/** Renames a fact for display only. Stored fact names must not change, because they are compared with older records. */
+export const toDisplayName = (fact: string): string => fact.replace('gaps in the picture', 'gaps in the cluster state');
 
 const isSubjectFact = ({ compare }: ApprovalFact): boolean => compare !== 'shown';
 

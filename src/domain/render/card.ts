@@ -1,4 +1,11 @@
-import type { ApprovalFact, ApprovalFacts, Proposal, Step, StepPolicyDecision } from '../approval/proposal.js';
+import {
+  type ApprovalFact,
+  type ApprovalFacts,
+  type Proposal,
+  type Step,
+  type StepPolicyDecision,
+  toDisplayName,
+} from '../approval/proposal.js';
 import { describeStep } from '../changes/describe-step.js';
 import { formatCause } from '../diagnosis/cause.js';
 import type { Evidence } from '../diagnosis/evidence.js';
@@ -107,9 +114,6 @@ export function formatApprovalFacts(approvalFacts: ApprovalFacts, steps: number)
     facts.filter((other) => stripStepPrefix(other) === stripStepPrefix(text)).length === steps;
   return [...new Set(facts.map((factText) => (isOfAll(factText) ? stripStepPrefix(factText) : factText)))].join(' · ');
 }
-
-/** Renames a fact for display only. Stored fact names must not change, because they are compared with older records. */
-export const toDisplayName = (fact: string): string => fact.replace('gaps in the picture', 'gaps in the cluster state');
 
 const stripStepPrefix = (text: string): string => text.replace(/^step \d+: /, '');
 

@@ -371,7 +371,7 @@ describe('the approval facts of a policy decision', () => {
     const unreadable = evaluateStepPolicy(input({ quorum: cluster([DEAD], { gap: 'PD unreadable' }) })).basis;
     expect(basisChanges(unreadable, readable)).toEqual([]);
     expect(basisChanges(readable, unreadable)).toEqual([
-      'gaps in the picture: none -> it cannot be relied on',
+      'gaps in the cluster state: none -> it cannot be relied on',
       'tightest quorum margin: 0 -> unknown',
     ]);
   });
