@@ -24,7 +24,7 @@ const ONE_SERVICE = '^subjects/(?!shared/)[^/]+/|^chaos/[^/]+/|^lab/';
 const PURE_SUBJECT = [
   '^src/subject/(protocol|health-check|action|diagnosis-rule|observer|settings|address|lift)\\.ts$',
   '^src/subject/capabilities/',
-  '^src/util/median\\.ts$',
+  '^src/util/statistics\\.ts$',
   '^src/checks/outcome\\.ts$',
   '^subjects/shared/(verdicts/|initial-queries|(processes|host-diagnostics)/(?!observe))',
   '^subjects/[^/]+/(state|checks|causes|changes|actions|rules|profiles|services|processes|prompt-context)\\.ts$',

@@ -4,8 +4,8 @@ import { availableParallelism, loadavg, tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { getMeasuredCommit } from '../app/eval/commit.js';
-import { median } from '../src/util/median.js';
 import { compiledFile } from '../src/util/package-root.js';
+import { median } from '../src/util/statistics.js';
 import { WORKLOADS, type Workload, writeKnowledgePages } from './agent-inputs/workloads.js';
 
 /*

@@ -16,6 +16,7 @@ import { createNarrativeSink } from '../app/worker/narrative-sink.js';
 import type { Ceilings } from '../src/domain/budget/ceilings.js';
 import type { BudgetPort } from '../src/domain/budget/reservation.js';
 import { ticketId } from '../src/domain/ids.js';
+import { quantile } from '../src/util/statistics.js';
 import type { BudgetActivities } from '../workflows/activity-contract.js';
 import { BUDGET_ID } from '../workflows/contract.js';
 
@@ -161,8 +162,7 @@ async function recordDuration(into: number[], work: () => Promise<void>): Promis
 }
 
 function computePercentiles(ms: readonly number[]) {
-  const sorted = [...ms].sort((a, b) => a - b);
-  const at = (part: number) => Math.round((sorted[Math.floor(part * (sorted.length - 1))] ?? 0) * 10) / 10;
+  const at = (part: number) => Math.round((quantile(ms, part) ?? 0) * 10) / 10;
   return { p50: at(0.5), p95: at(0.95), max: at(1) };
 }
 

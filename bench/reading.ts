@@ -5,6 +5,7 @@ import { parseArgs } from 'node:util';
 import { execa } from 'execa';
 import { getMeasuredCommit } from '../app/eval/commit.js';
 import { compiledFile } from '../src/util/package-root.js';
+import { median } from '../src/util/statistics.js';
 import { HISTORY_FILE, withManyTickets } from './many-tickets.js';
 
 /*
@@ -61,9 +62,7 @@ async function main(): Promise<void> {
 async function measureMedianTimes(home: string, commandName: string) {
   const took: CommandTiming[] = [];
   for (let time = 0; time < RUNS_PER_COMMAND; time += 1) took.push(await timeCommand(home, commandName));
-  const middle = (metric: keyof CommandTiming) =>
-    took.map((each) => each[metric]).sort((a, b) => a - b)[Math.floor(RUNS_PER_COMMAND / 2)] ?? 0;
-  return { medianMs: middle('wallMs'), medianCpuMs: middle('cpuMs') };
+  return { medianMs: median(took.map(({ wallMs }) => wallMs)), medianCpuMs: median(took.map(({ cpuMs }) => cpuMs)) };
 }
 
 interface CommandTiming {

@@ -12,6 +12,7 @@ import { createStoreClient } from '../lab/store/client.js';
 import { startLoad } from '../lab/store/load.js';
 import type { DispatcherState } from '../src/domain/dispatch/dispatcher.js';
 import type { ProfileName } from '../src/domain/profile.js';
+import { median } from '../src/util/statistics.js';
 import { TIKV } from '../subjects/tikv/lab.js';
 import { getDispatcherId, QUERIES } from '../workflows/contract.js';
 import { watchApprovalFacts } from './soak/approval-facts.js';
@@ -150,7 +151,7 @@ async function soak(running: RunningMedic, { minutes, ops }: { minutes: number; 
     polls: seen.polls,
     suspectPolls: seen.suspectPolls,
     maxObservationAgeSeconds: seen.maxObservationAgeSeconds,
-    machineLoad1: { median: getMedian(seen.load1), max: Math.max(...seen.load1) },
+    machineLoad1: { median: median(seen.load1), max: Math.max(...seen.load1) },
     load: counters,
   };
 }
@@ -189,9 +190,6 @@ async function fetchMetric({ metricsUrl }: RunningMedic, name: string): Promise<
   const text = await (await fetch(metricsUrl).catch(() => fetch(metricsUrl))).text();
   return Number(new RegExp(`^${name}\\{[^}]*\\} (\\S+)`, 'm').exec(text)?.[1] ?? Number.NaN);
 }
-
-const getMedian = (values: readonly number[]): number =>
-  [...values].sort((a, b) => a - b)[Math.floor(values.length / 2)] ?? 0;
 
 await main();
 

@@ -6,6 +6,7 @@ import { parseArgs } from 'node:util';
 import { getMeasuredCommit } from '../app/eval/commit.js';
 import type { OpenTickets } from '../app/web/api/schemas.js';
 import { DEFAULT_WEB_CONFIG } from '../src/config/web.js';
+import { quantile } from '../src/util/statistics.js';
 import { HISTORY_FILE, withManyTickets } from './many-tickets.js';
 
 /*
@@ -84,8 +85,7 @@ async function measurePage(getUrl: (index: number) => string) {
     times.push(performance.now() - began);
     await pause(PAUSE_MS);
   }
-  times.sort((a, b) => a - b);
-  const getQuantile = (share: number) => Math.round(times[Math.round(share * (times.length - 1))] ?? 0);
+  const getQuantile = (share: number) => Math.round(quantile(times, share) ?? 0);
   return { medianMs: getQuantile(0.5), p95Ms: getQuantile(0.95), maxMs: getQuantile(1) };
 }
 

@@ -1,3 +1,5 @@
+import { quantile } from '../../src/util/statistics.js';
+
 /** The result of one request. */
 export interface RequestResult {
   /** Address of the store that the result is attributed to. */
@@ -138,7 +140,6 @@ function computeBaseline(windows: readonly StoreWindowStats[]): StoreWindowStats
 }
 
 function getPercentile(values: readonly number[], share: number): number | null {
-  const sorted = values.toSorted((a, b) => a - b);
-  const found = sorted[Math.ceil(share * sorted.length) - 1];
-  return found === undefined ? null : Math.round(found * 10) / 10;
+  const found = quantile(values, share);
+  return found === null ? null : Math.round(found * 10) / 10;
 }

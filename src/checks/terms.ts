@@ -1,5 +1,5 @@
 import type { SubjectNode } from '../subject/capabilities/nodes.js';
-import { median } from '../util/median.js';
+import { median } from '../util/statistics.js';
 import { findDifferences } from './expression/differences.js';
 import type { Expression, Term } from './expression/scope.js';
 import { describeType, mapNumbers, toNumber, Unknown } from './expression/value.js';

@@ -8,6 +8,7 @@ import { describeRecurrence, formatSetting } from '../domain/diagnosis/memory.js
 import { describeCall } from '../domain/diagnosis/query.js';
 import { msBetween } from '../domain/ids.js';
 import { formatEvidenceLine, renderTimelineEvent } from '../domain/render/narrative.js';
+import { formatAge } from '../domain/text/age.js';
 import { escapeMarkdown, formatInlineCode } from '../domain/text/markdown.js';
 import { describeManualFix } from '../domain/ticket/manual-fix.js';
 import { getIncidentStart, getTicketTarget, listAllViolations, type Ticket } from '../domain/ticket/ticket.js';
@@ -149,9 +150,6 @@ const formatSection = (title: string, lines: readonly string[]): string[] => [
   '',
 ];
 
-const formatDuration = (ms: number): string =>
-  ms < 120_000 ? `${Math.round(ms / 1000)} s` : `${Math.round(ms / 60_000)} min`;
-
 function describeImpact(ticket: Ticket): string[] {
   const { events } = ticket.trail;
   const from = getIncidentStart(ticket);
@@ -161,7 +159,7 @@ function describeImpact(ticket: Ticket): string[] {
     return event.type === 'sampled' ? (event.sample.clients ?? []) : [];
   });
   return [
-    `${from} to ${to}: ${formatDuration(msBetween(from, to))}, severity ${ticket.severity}.`,
+    `${from} to ${to}: ${formatAge(msBetween(from, to))}, severity ${ticket.severity}.`,
     ...listAllViolations(ticket).map(({ invariant, message }) => `${invariant}: ${escapeMarkdown(message)}`),
     ...(clients[0] ? [`Clients at the start: ${escapeMarkdown(clients[0])}`] : []),
     ...(clients.length > 1 ? [`Clients at the end: ${escapeMarkdown(clients.at(-1) ?? '')}`] : []),

@@ -1,4 +1,4 @@
-import { lowerMedian } from '../../../src/util/median.js';
+import { lowerMedian } from '../../../src/util/statistics.js';
 import { NO_FAULT } from './campaign.js';
 import type { InvalidTrial, ScoredTrial, TrialRecord } from './record.js';
 import { hasTrialPassed, VERDICT_CRITERIA, type VerdictCriterion } from './verdict.js';

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { createSentinel } from '@redis/client';
+import pTimeout from 'p-timeout';
 import { LOOPBACK } from '../../labd/topology.js';
 import { PRIMARY_NAME } from '../topology.js';
 
@@ -59,7 +60,10 @@ export function connectStore({ sentinels, links }: LimitStoreOptions): LimitStor
       const pendingReply = evalScript(script, key, args).finally(() => {
         waiting -= 1;
       });
-      return (await withTimeout(pendingReply)) as readonly number[];
+      return (await pTimeout(pendingReply, {
+        milliseconds: REDIS_TIMEOUT_MS,
+        message: `no response from Redis within ${REDIS_TIMEOUT_MS} ms`,
+      })) as readonly number[];
     },
   };
 }
@@ -72,14 +76,4 @@ async function connectWithRetry(redis: { connect(): Promise<unknown> }): Promise
     } catch {
       await sleep(500);
     }
-}
-
-function withTimeout<T>(promise: Promise<T>): Promise<T> {
-  return new Promise((resolve, reject) => {
-    const late = setTimeout(
-      () => reject(new Error(`no answer from Redis within ${REDIS_TIMEOUT_MS} ms`)),
-      REDIS_TIMEOUT_MS,
-    );
-    promise.then(resolve, reject).finally(() => clearTimeout(late));
-  });
 }

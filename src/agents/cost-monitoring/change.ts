@@ -1,4 +1,4 @@
-import { median } from '../../util/median.js';
+import { median } from '../../util/statistics.js';
 import { type CostItem, type DailyCosts, getMonthStart, isWeekend, known } from './days.js';
 
 /** A period in which one service's costs rose above the baseline. */

@@ -1,4 +1,4 @@
-import { median } from '../../util/median.js';
+import { median } from '../../util/statistics.js';
 import type { Series } from '../series/series.js';
 
 /** The values of one series in equally long periods before and after a deploy. */

@@ -1,5 +1,5 @@
 import type { Objective } from '../../domain/agents/objective.js';
-import { median } from '../../util/median.js';
+import { median } from '../../util/statistics.js';
 import { max, type Series, sum } from '../series/series.js';
 import { byOutcome, type Comparison, type Judgement } from './comparison.js';
 import { inferBadDirection } from './direction.js';

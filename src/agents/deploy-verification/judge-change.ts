@@ -1,4 +1,4 @@
-import { median } from '../../util/median.js';
+import { median } from '../../util/statistics.js';
 import { max, mean, min, sum } from '../series/series.js';
 import {
   byOutcome,

@@ -1,5 +1,5 @@
 import type { Objective } from '../../domain/agents/objective.js';
-import { median } from '../../util/median.js';
+import { median } from '../../util/statistics.js';
 import { max } from '../series/series.js';
 import {
   type Comparison,

@@ -1,5 +1,5 @@
 import { groupBy } from '../../util/group-by.js';
-import { median } from '../../util/median.js';
+import { median } from '../../util/statistics.js';
 
 /** The difference between the values before and after a point in time. */
 export interface Shift {

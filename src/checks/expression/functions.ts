@@ -1,4 +1,4 @@
-import { median } from '../../util/median.js';
+import { median } from '../../util/statistics.js';
 import type { Scope } from './scope.js';
 import { describeType, isMapping, Metric, mapNumbers, parseNumber, toNumber, toText, Unknown } from './value.js';
 

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { toCanonicalJson } from '../../domain/canonical.js';
-import { median } from '../../util/median.js';
+import { median } from '../../util/statistics.js';
 import { estimateQuantile, sumBuckets } from './histogram.js';
 import type { Term } from './scope.js';
 import { Metric, type Series, toSeries, Unknown } from './value.js';

@@ -1,6 +1,7 @@
 import { instant } from '../../../src/domain/ids.js';
 import { gap, known, type Reading } from '../../../src/domain/monitor/reading.js';
 import { responsiveNow } from '../../../src/host/responsive-clock.js';
+import { quantile } from '../../../src/util/statistics.js';
 import type { Probe } from '../state.js';
 
 /** The part of a store client that the probe uses. */
@@ -147,9 +148,4 @@ function getMediansByStore(served: readonly ProbeAttempt[]): Probe['byStore'] {
   const names = new Set(served.flatMap(({ store }) => store ?? []));
   const getLatencies = (name: string) => served.filter(({ store }) => store === name).map(({ ms }) => ms);
   return Object.fromEntries([...names].map((name) => [name, quantile(getLatencies(name), 0.5) ?? 0]));
-}
-
-function quantile(values: readonly number[], share: number): number | null {
-  const sorted = [...values].sort((a, b) => a - b);
-  return sorted[Math.ceil(share * sorted.length) - 1] ?? null;
 }

@@ -1,6 +1,6 @@
 import type { Target } from '../../../src/domain/ids.js';
 import { parseAddress } from '../../../src/subject/address.js';
-import { lowerMedian } from '../../../src/util/median.js';
+import { lowerMedian } from '../../../src/util/statistics.js';
 import { isMuchSlower } from '../../shared/host-diagnostics/round-trips.js';
 import type { TikvState } from '../state.js';
 import { getHostState } from './volumes.js';

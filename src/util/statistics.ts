@@ -10,6 +10,10 @@ export function median(values: readonly number[]): number {
  */
 export const lowerMedian = (values: readonly (number | null)[]): number | null => findMiddle(values)[0];
 
+/** Returns a quantile by the nearest-rank method, or `null` for no values. `share` is above 0 and at most 1. */
+export const quantile = (values: readonly number[], share: number): number | null =>
+  [...values].sort((a, b) => a - b)[Math.ceil(share * values.length) - 1] ?? null;
+
 function findMiddle(values: readonly (number | null)[]): [number | null, number | null] {
   const sorted = [...values].sort((a, b) => (a ?? Number.POSITIVE_INFINITY) - (b ?? Number.POSITIVE_INFINITY));
   return [sorted[Math.floor((sorted.length - 1) / 2)] ?? null, sorted[Math.floor(sorted.length / 2)] ?? null];
