@@ -11,16 +11,18 @@ import type { ProfileName } from '../../src/domain/profile.js';
 import { formatMsAsSeconds } from '../../src/domain/render/format-values.js';
 import { isClosed } from '../../src/domain/ticket/phases.js';
 import { createArchive } from '../../src/evidence/archive.js';
+import { readDispatchers } from '../client/dispatcher-states.js';
+import { snapshotOpenRun } from '../client/run-snapshot.js';
 import { createTicketRepository } from '../client/ticket-repository.js';
 import { adaptTypeForMachines, waitForFirstTicket, waitForHealthyBaseline, waitForSnapshots } from '../eval/gates.js';
 import { getTicketWaitMs } from '../eval/operator.js';
 import { isExpectedPlan } from '../eval/outcome.js';
+import type { RunningMedic } from '../instance/bring-up.js';
 import { bringUp } from '../instance/bring-up.js';
 import type { WorkerSettings } from '../worker/settings.js';
 import { chooseTimingProfile, warnWhenBusy, withOverloadHint } from './busy.js';
 import { toTargetSelector } from './chaos.js';
 import { describeChildEvent } from './child-events.js';
-import { archiveOpenTickets } from './demo-archive.js';
 import { checkDemo } from './demo-checks.js';
 import { createLinePrinter, type DemoResult, type LinePrinter, printDemoResult, printHeading } from './demo-lines.js';
 import { type RunningDemo, startMachineDemo } from './demo-machines.js';
@@ -218,4 +220,17 @@ async function runFault(
     faultTruth: await truth(),
   });
   return { summary, brief: phase === 'escalated' ? status.brief : null };
+}
+
+/**
+ * Archives each open ticket in its current state, so that it can be read with `medic show` and `medic timeline`. The
+ * demo's Temporal server stops with the demo, so open tickets would otherwise be lost.
+ */
+async function archiveOpenTickets({ client, home }: Pick<RunningMedic, 'client' | 'home'>): Promise<void> {
+  const open = (await readDispatchers(client)).flatMap(({ desk: dispatcher }) =>
+    dispatcher.tickets.map(({ id }) => id),
+  );
+  const archive = createArchive({ home });
+  const snapshots = await Promise.all(open.map((id) => snapshotOpenRun(client, id)));
+  await Promise.all(snapshots.map(async (snapshot) => snapshot && archive.save(snapshot)));
 }

@@ -1,9 +1,10 @@
 import type { TicketId } from '../../src/domain/ids.js';
 import { dots, formatTimeSinceStart } from '../../src/domain/render/format-values.js';
 import { renderTimelineEvent } from '../../src/domain/render/narrative.js';
+import { listNextCommands } from '../../src/domain/render/next-commands.js';
 import type { Phase } from '../../src/domain/ticket/phases.js';
 import type { TimelineEvent } from '../../src/domain/ticket/timeline.js';
-import { formatTicketCommands } from './command-hints.js';
+import { formatCliCommand } from './format-command.js';
 import { formatLineEnd, formatTag, printParagraph, printSection } from './paragraph.js';
 import type { Screen } from './screen.js';
 
@@ -105,3 +106,13 @@ export function printNarrative(
 }
 
 const formatProgressDots = (filled: number): string => formatTag('verify') + dots(filled, filled);
+
+/** Returns the commands available for a ticket, with their descriptions, in aligned columns. */
+function formatTicketCommands(ticket: Parameters<typeof listNextCommands>[0], home: string): string[] {
+  const nextCommands = listNextCommands(ticket).map(({ args, what }) => ({
+    typed: formatCliCommand(args, home),
+    what,
+  }));
+  const width = Math.max(...nextCommands.map(({ typed }) => typed.length));
+  return nextCommands.map(({ typed, what }) => `${typed.padEnd(width)}  ${what}`);
+}

@@ -1,8 +1,8 @@
 import type { Target } from '../../src/domain/ids.js';
 import { negateVerdict } from '../../src/domain/monitor/reading.js';
 import type { CauseClass, CheckVerdict, HealthCheck } from '../../src/subject/health-check.js';
+import { checkStatus, isRunning } from '../shared/processes/actions.js';
 import { allOf, ifAvailable, no, unknown, yes } from '../shared/verdicts/verdict.js';
-import { checkProcessRunning } from './actions/process-status.js';
 import { isChanged } from './actions/restore-setting.js';
 import { acceptsWritesCheck, evictionCheck, persistenceCheck } from './checks/data.js';
 import { buildModeCheck } from './checks/failure-modes/failure-mode.js';
@@ -23,7 +23,7 @@ export type CauseName = keyof typeof ADVICE;
 /** Checks that the server responds, and that its host shows the process running if Medic has access to that host. */
 const checkServing: RedisCause['isGone'] = (state, node) =>
   allOf(
-    ...ifAvailable(getProcessStatus(state, node), checkProcessRunning(state, node)),
+    ...ifAvailable(getProcessStatus(state, node), checkStatus(node, getProcessStatus(state, node), isRunning)),
     evaluateCheck(state, node, respondsCheck),
   );
 
