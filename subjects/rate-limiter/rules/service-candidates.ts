@@ -4,6 +4,7 @@ import type { Assessment, CandidateCause, RepairPlan } from '../../../src/subjec
 import { open, refuted, supported, undecided } from '../../shared/verdicts/assessment.js';
 import { buildLimitsQuery, buildNodeStatusQuery } from '../services.js';
 import {
+  describeClockSkew,
   describeLimitChanges,
   getChangedLimits,
   hasClockSkew,
@@ -112,8 +113,7 @@ function buildClockSkewCandidate(state: LimiterState): LimiterCandidate {
       const now = listRespondingNodes(facts.state).find(({ nodeStatus }) => hasClockSkew(nodeStatus));
       if (queries.length === 0) return open(0.2, 'no node is reporting its time');
       if (!now) return refuted("all node clocks match Medic's clock", { against: evidenceIds });
-      const { clockAheadMs } = now.nodeStatus;
-      const message = `the clock on ${now.name} is ${Math.abs(clockAheadMs)} ms ${clockAheadMs > 0 ? 'ahead' : 'behind'}`;
+      const message = describeClockSkew(now.name, now.nodeStatus);
       return supported(0.95, `${message}, so that node counts calls in a different time window than the other nodes`, {
         for: evidenceIds,
       });

@@ -41,3 +41,6 @@ export const isCacheFull = ({ cache }: NodeStatus): boolean => cache.entries >= 
 const MAX_CLOCK_SKEW_MS = 500;
 
 export const hasClockSkew = ({ clockAheadMs }: NodeStatus): boolean => Math.abs(clockAheadMs) > MAX_CLOCK_SKEW_MS;
+
+export const describeClockSkew = (name: string, { clockAheadMs }: NodeStatus): string =>
+  `the clock on ${name} is ${Math.abs(clockAheadMs)} ms ${clockAheadMs > 0 ? 'ahead' : 'behind'}`;

@@ -3,6 +3,7 @@ import { summarizeRedisState as ofRedis } from '../../redis/state/summary.js';
 import { describeProcessStatus } from '../../shared/processes/status.js';
 import type { LimiterNode, LimiterState } from '../state.js';
 import {
+  describeClockSkew,
   describeLimitChanges,
   getChangedLimits,
   getNodeStatus,
@@ -27,7 +28,7 @@ export function summarizeLimiterState(state: LimiterState): readonly string[] {
     ...answer.filter(({ nodeStatus }) => isCacheFull(nodeStatus)).map(({ name }) => `the cache on ${name} is full`),
     ...answer
       .filter(({ nodeStatus }) => hasClockSkew(nodeStatus))
-      .map(({ name, nodeStatus }) => `the clock on ${name} is ${nodeStatus.clockAheadMs} ms ahead`),
+      .map(({ name, nodeStatus }) => describeClockSkew(name, nodeStatus)),
   ];
   return [...lines, ...ofRedis(redis)].slice(0, MAX_LINES);
 }
