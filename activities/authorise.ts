@@ -21,7 +21,8 @@ export type AuthoriseDeps = Pick<PolicyDecisionDeps, 'policy' | 'authority' | 'n
  * versions, an approval covered the commands but not all the facts shown with them.
  */
 const OUTDATED_REQUEST_REASON =
-  'the plan must be approved again: an older Medic version requested this approval, and approvals in that version did not cover every fact shown to the approver';
+  'the plan must be approved again: an older Medic version requested this approval, and that version did not tie ' +
+  'approvals to all the facts shown to the approver';
 
 /** Validity period of an approval that has no expiry time. */
 const DEFAULT_VALIDITY_MS = 15 * 60_000;

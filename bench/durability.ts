@@ -38,8 +38,7 @@ async function main(): Promise<void> {
     lab: 'simulated, 3 PDs, 4 stores, 24 regions',
     machine: { cores: availableParallelism(), node: process.version, platform: process.platform, loadBefore },
     note: values.note,
-    stopped:
-      'with SIGSTOP, including all child processes; the benchmark itself, which is the parent of the instance, is never stopped',
+    stopped: 'Processes are paused with SIGSTOP, along with all their children. The benchmark itself is never paused.',
     bounds: { end: 'resolved', proof: 'healthy', starts: 1, journal: 1, trailWhole: true },
     holds: passes,
     ...found,

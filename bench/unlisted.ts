@@ -33,7 +33,7 @@ const { values, positionals } = parseArgs({
 const named = { pdServer: values['pd-server'], tikvServer: values['tikv-server'] };
 const programs = named.pdServer || named.tikvServer ? resolveNamedPrograms(named) : {};
 const faults = positionals.flatMap(readFaults).filter(({ name }) => values.only?.split(',').includes(name) ?? true);
-if (faults.length === 0) throw new Error('Pass a file of faults.');
+if (faults.length === 0) throw new Error('No faults were selected. Pass a YAML fault file, or check --only.');
 const reasoner = { kind: values.reasoner === 'claude' ? 'claude' : 'rules' } as const;
 const folder = mkdtempSync(join(tmpdir(), 'medic-unlisted-'));
 console.error(`tickets are kept in ${folder}`);

@@ -5,8 +5,8 @@ import { formatUsd, formatUsdAmount } from '../src/domain/budget/money.js';
 import type { Instant } from '../src/domain/ids.js';
 
 const STATE_LABELS: Readonly<Record<BudgetState, string>> = {
-  open: 'open',
-  warned: 'open, near its limit',
+  open: 'within budget',
+  warned: 'within budget, but near the limit',
   reached: '**limit reached: paid calls are refused**',
 };
 

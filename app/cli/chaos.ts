@@ -94,7 +94,7 @@ export async function matrix(
     // not, so skip such faults there.
     const faults = machines ? kind.faults.filter(({ wants }) => wants === undefined) : kind.faults;
     for (const { name: left } of kind.faults.filter((fault) => !faults.includes(fault)))
-      screen.err(`${left}: skipped, because this fault needs a dedicated lab`);
+      screen.err(`${left}: skipped, because this fault needs a larger cluster than the shared lab`);
     const rows = await runMatrix(
       { kind: { ...kind, faults }, lab: await launched.ready },
       {

@@ -47,7 +47,7 @@ function buildSections(comparison: Comparison): readonly Section[] {
   return [
     ['node', [`${node} on ${host}, process ${process}`, describeBasis(comparison)]],
     ['errors', errors],
-    ['differs', differences.length === 0 && hasBasis ? ['nothing that was checked'] : differences],
+    ['differs', differences.length === 0 && hasBasis ? ['no differences in the items checked'] : differences],
     ['unchecked', notChecked],
   ];
 }

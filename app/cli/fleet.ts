@@ -88,5 +88,5 @@ async function describeCluster(subject: FleetSubject): Promise<string> {
   const { autonomy } = await buildPolicy(subject).catch(() => subject);
   const autonomyText = `autonomy ${autonomy}${autonomy === 'observe' ? ': Medic proposes repairs but never runs them' : ''}`;
   if (!probe) return `type ${subject.type} · ${autonomyText}`;
-  return `${probe.known ? probe.value : `cannot be read yet (${probe.reason})`} · ${autonomyText}`;
+  return `${probe.known ? probe.value : `the service's state cannot be read yet (${probe.reason})`} · ${autonomyText}`;
 }

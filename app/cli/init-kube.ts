@@ -91,7 +91,7 @@ async function readCurrentContext(file: string): Promise<string> {
     throw new MedicError(
       'MEDIC_USAGE',
       `the kubeconfig ${file} is not valid YAML`,
-      'Check it with `kubectl config view`.',
+      'Check the file with `kubectl config view`.',
     );
   }
   throw new MedicError('MEDIC_USAGE', `the kubeconfig ${file} has no current context`, 'Pass `--context NAME`.');
@@ -138,7 +138,7 @@ function chooseDraft(drafts: readonly KubernetesDraft[], namespace: string, name
     problem,
     choices.length > 0
       ? `Choose ${choices.join(', ')}${more}.`
-      : 'List them with `kubectl get statefulsets --all-namespaces`.',
+      : 'List the StatefulSets with `kubectl get statefulsets --all-namespaces`.',
   );
 }
 

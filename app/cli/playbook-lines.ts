@@ -15,7 +15,9 @@ export function describeProbedPlaybook({ claim, cures, roles, probe, steps }: Pr
     `cause: ${cures.join(', ')}${claim ? `: ${claim}` : ''}`,
     `applies to: ${roles ? `nodes with the role ${roles.join(' or ')}` : 'any node'}`,
     `probe: \`${query}\` ${describeCondition(faultWhen)}`,
-    ...(difference ? [`only if it is ${quote(difference.current)} instead of ${quote(difference.healthy)}`] : []),
+    ...(difference
+      ? [`applies only if the probed item is ${quote(difference.current)} instead of ${quote(difference.healthy)}`]
+      : []),
     ...changes.flatMap((change, at) => [
       `${at + 1}. ${describeChange(change)}`,
       ...(change.kind === 'edit-file' ? change.edits.map((edit) => `   ${quote(edit.old)} to ${quote(edit.new)}`) : []),

@@ -17,7 +17,7 @@ export interface TrustOptions {
 const ADVICE: Readonly<Record<ActionTrackRecord['advice'], string>> = {
   'pre-approve': 'could be pre-approved',
   keep: 'pre-approved',
-  ask: 'asks',
+  ask: 'keep requiring approval',
   'take back': 'pre-approved but did not help: revoke the pre-approval',
 };
 

@@ -52,7 +52,7 @@ function describeDivergence({ divergence, end, now }: WhatIfResult): string {
 function describeOutcome({ stopped, now, common }: WhatIfResult): string {
   if (stopped) return `the replay stops here: ${stopped}`;
   const closed = [...common, ...now].findLast((event) => event.type === 'closed');
-  return closed?.type === 'closed' ? `the ticket ends as ${closed.phase}` : 'ends';
+  return closed?.type === 'closed' ? `the ticket ends as ${closed.phase}` : 'the replay ends here';
 }
 
 function printBothTimelines(screen: Screen, { recorded, now }: Pick<WhatIfResult, 'recorded' | 'now'>): void {

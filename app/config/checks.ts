@@ -89,7 +89,13 @@ async function findRoot(
   const useStartupEntries = (why: string) => ({
     root: parse(JSON.stringify({ sources, checks })),
     mistakes: [
-      { code: 'MEDIC_CONFIG_INVALID', file, line: 1, column: 1, message: `${why} Its changes are ignored.` } as const,
+      {
+        code: 'MEDIC_CONFIG_INVALID',
+        file,
+        line: 1,
+        column: 1,
+        message: `${why} Changes to the file are ignored.`,
+      } as const,
     ],
   });
   try {

@@ -45,7 +45,7 @@ function listProblems(
   if (!subjects.some((type) => types.includes(type)))
     return subjects
       .filter((type) => !findKnownType(type))
-      .map((type) => `\`subjects\` lists service types, such as \`${types[0]}\`, and \`${type}\` is not one.`);
+      .map((type) => `\`subjects\` lists \`${type}\`, which is not a service type such as \`${types[0]}\`.`);
   // A playbook with a probe (its own test for a fault) defines a new cause, so there is no cause name to look up.
   if (probe) return [];
   // `causes` covers only the types of the services that use this playbook folder. If the playbook also lists another

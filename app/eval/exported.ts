@@ -58,7 +58,10 @@ export async function readExportedCampaign(file: string): Promise<ExportedCampai
   );
   if (size > MAX_FILE_MIB * 1024 ** 2) return refuse(`the file is larger than ${MAX_FILE_MIB} MiB`);
   const read = ExportFileSchema.safeParse(parseJsonOrUndefined(decodeText(await readFile(file))));
-  if (!read.success) return refuse(read.error.issues[0]?.path.join('.') || 'not JSON output from `medic eval export`');
+  if (!read.success) {
+    const field = read.error.issues[0]?.path.join('.');
+    return refuse(field ? `${field} is missing or invalid` : 'not JSON output from `medic eval export`');
+  }
   const exported = read.data.value as unknown as ExportedCampaign;
   const planned = planTrials(exported.campaign);
   const unplannedTrial = exported.trials.find(({ trial }) => !isDeepStrictEqual(trial, planned[trial.number - 1]));

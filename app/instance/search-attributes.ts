@@ -54,7 +54,8 @@ async function ensureRequiredAttributes(target: AttributeTarget): Promise<void> 
     await connection.operatorService.addSearchAttributes({ namespace, searchAttributes });
   } catch (error) {
     if (!isGrpcServiceError(error)) throw error;
-    throw missingAttributesError({ missing, namespace, why: `and Medic could not create them (${error.details})` });
+    const why = `Medic could not create the attributes (${error.details})`;
+    throw missingAttributesError({ missing, namespace, why });
   }
   await waitUntilVisible(target);
 }
@@ -64,7 +65,7 @@ async function waitUntilVisible(target: AttributeTarget): Promise<void> {
   for (;;) {
     const missing = await listMissingAttributes(target);
     if (missing.length === 0) return;
-    const why = `${VISIBILITY_TIMEOUT_MS / 1000} s after they were registered`;
+    const why = `Medic created the attributes, but they did not appear within ${VISIBILITY_TIMEOUT_MS / 1000} s`;
     if (Date.now() > deadlineMs) throw missingAttributesError({ missing, namespace: target.namespace, why });
     await pause(POLL_MS);
   }
@@ -124,7 +125,7 @@ function missingAttributesError({ missing, namespace, why }: MissingAttributes):
   const pairs = missing.map((name) => `--search-attribute ${name}=Keyword`).join(' ');
   return new MedicError(
     'MEDIC_TEMPORAL_SEARCH_ATTRIBUTE',
-    `namespace ${namespace} is missing the keyword search attributes ${missing.join(', ')}, ${why}`,
+    `namespace ${namespace} is missing the keyword search attributes ${missing.join(', ')}; ${why}`,
     `Ask a Temporal administrator to run \`temporal operator search-attribute create --namespace ${namespace} ${names}\`, or in Temporal Cloud \`tcld namespace search-attributes add --namespace ${namespace} ${pairs}\`.`,
   );
 }

@@ -33,7 +33,8 @@ export function openSpool({ home, known, now, log }: SpoolOptions): Spool {
   const list = async () => (await files.list(FOLDER)).filter((name) => FILE_NAME.test(name)).sort();
   return {
     async add(message) {
-      if ((await list()).length >= MAX_MESSAGES) throw new Error(`${MAX_MESSAGES} messages are already waiting`);
+      if ((await list()).length >= MAX_MESSAGES)
+        throw new Error(`the retry queue is full: ${MAX_MESSAGES} messages are already waiting`);
       const text = JSON.stringify(maskSecrets(parseJsonOrUndefined(message.text) ?? null, { known }));
       await files.write(`${FOLDER}/${now()}-${randomUUID()}.json`, JSON.stringify({ ...message, text }));
     },

@@ -56,7 +56,8 @@ async function sendClick({ kind, card, member }: Click, context: AnswerContext):
   if (card !== getCardId(pending))
     throw new MedicError(
       'MEDIC_DECIDE_STALE',
-      'this button is out of date, because the plan or its facts have changed. Read the updated message and decide again',
+      'this button is out of date, because the plan or its supporting facts have changed. ' +
+        'Read the updated message and decide again',
     );
   if (kind === 'approve' && !buildTicketMessage(ticket, undefined).full)
     throw new MedicError('MEDIC_DECIDE_NOT_ALLOWED', describeOversizedCard(ticket));

@@ -136,9 +136,9 @@ const buildDenyButton = (open: OpenProposal): Button => ({
 });
 
 function buildFooter(ticket: Ticket): KnownBlock {
-  const effect = getOpenProposal(ticket) ? ', and withdraws this plan' : '';
+  const warning = getOpenProposal(ticket) ? 'Replying also withdraws this plan. ' : '';
   const replies =
-    isClosed(ticket.phase) || ticket.taken ? '' : `A reply in this thread goes to Medic as a hint${effect}. `;
+    isClosed(ticket.phase) || ticket.taken ? '' : `A reply in this thread goes to Medic as a hint. ${warning}`;
   return { type: 'context', elements: [toLabel(`${replies}Details: ${MEDIC} show ${ticket.id}`)] };
 }
 

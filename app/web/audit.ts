@@ -30,7 +30,11 @@ export async function exportAudit(
       if (entry) entries.set(`${ticket} ${event.seq} ${event.at}`, entry);
     }
     if (entries.size > MAX_AUDIT_ENTRIES)
-      throw new MedicError('MEDIC_WEB_REQUEST', `the period has over ${MAX_AUDIT_ENTRIES} entries`, 'Shorten it.');
+      throw new MedicError(
+        'MEDIC_WEB_REQUEST',
+        `the period has over ${MAX_AUDIT_ENTRIES} audit entries`,
+        'Request a shorter period.',
+      );
   }
   // Read the open tickets before the archive, so that a ticket that closes during the export is not missed.
   const running = (await repository.listRunning()).filter(({ openedAt }) => openedAt < to);

@@ -123,7 +123,7 @@ const listTurns = (events: readonly TimelineEvent[]): number[] => [
 export async function readTurn(deps: WebDeps, id: TicketId, turn: number): Promise<Turn> {
   const all = await deps.repository.timeline(id);
   const start = all.findIndex((event) => event.type === 'turn' && event.turn === turn);
-  if (start < 0) throw new MedicError('MEDIC_RESET_TURN', `${id} has no such turn`);
+  if (start < 0) throw new MedicError('MEDIC_RESET_TURN', `${id} has no such turn (investigation round)`);
   const end = all.findIndex((event) => event.type === 'turn' && event.turn > turn);
   const events = all.slice(start + 1, end < 0 ? undefined : end).map(toTimelineEntry);
   return { ticket: id, turn, turns: listTurns(all), events: sanitizeForDisplay(events, { known: deps.secrets }) };

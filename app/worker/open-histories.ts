@@ -65,10 +65,10 @@ export async function assertHistoriesReplay(
 
 function divergenceError(diverged: readonly DivergedWorkflow[]): MedicError {
   const lines = diverged.map(({ workflowId, why }) => `  ${workflowId}: ${why}`);
-  const many = diverged.length === 1 ? 'an open workflow does' : `${diverged.length} open workflows do`;
+  const workflows = diverged.length === 1 ? 'an open workflow' : `${diverged.length} open workflows`;
   return new MedicError(
     'MEDIC_REPLAY_DIVERGED',
-    [`${many} not replay on this version of the code:`, ...lines].join('\n'),
+    [`this version of Medic cannot replay the history of ${workflows}:`, ...lines].join('\n'),
   );
 }
 

@@ -34,7 +34,10 @@ export function planNetwork(dir: string, wanted?: string): LabNetwork {
   const all = Array.from({ length: 256 }, (_, step) => `10.213.${(first + step) % 256}`);
   const prefix = (wanted === undefined ? all : [wanted]).find(isFree);
   if (prefix !== undefined) return { bridge: getBridgeName(dir), prefix };
-  const why = `this lab's network, ${wanted ?? '10.213'}.0, is already in use on this machine`;
+  const why =
+    wanted === undefined
+      ? 'every subnet of the lab network 10.213.0.0/16 is already in use on this machine'
+      : `this lab's network, ${wanted}.0, is already in use on this machine`;
   throw new MedicError(
     'MEDIC_LAB_FAILED',
     why,

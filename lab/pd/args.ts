@@ -39,7 +39,7 @@ export function parsePdArgs(argv: readonly string[]): PdArgs {
   const clients = parseUrlList('initial-clients', values['initial-clients']);
   const urls = [...peers].map(([each, peerUrl]): MemberUrls => {
     const clientUrl = clients.get(each);
-    if (clientUrl === undefined) throw new InvalidArgsError(`--initial-clients has no address of ${each}`);
+    if (clientUrl === undefined) throw new InvalidArgsError(`--initial-clients has no address for ${each}`);
     return { name: each, peerUrl, clientUrl };
   });
   const members = buildMembers(urls);
@@ -57,7 +57,7 @@ function requireOption(option: string, value: string | undefined): string {
 
 function requireMatchingOption(option: string, value: string | undefined, listed: string): void {
   if (requireOption(option, value) !== listed)
-    throw new InvalidArgsError(`--${option} is ${value}, but the list has ${listed}`);
+    throw new InvalidArgsError(`--${option} is ${value}, but the initial member list has ${listed}`);
 }
 
 function parseUrlList(option: string, list: string | undefined): Map<string, string> {
@@ -74,5 +74,5 @@ function parseUrlList(option: string, list: string | undefined): Map<string, str
 
 function parseProfile(name: string): Profile {
   if (name in PROFILES) return PROFILES[name as ProfileName];
-  throw new InvalidArgsError(`--profile is ${name}; it can be ${Object.keys(PROFILES).join(' or ')}`);
+  throw new InvalidArgsError(`--profile is ${name}, but must be ${Object.keys(PROFILES).join(' or ')}`);
 }

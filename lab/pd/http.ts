@@ -92,7 +92,7 @@ async function executePlan(
       return sections === null ? buildDialError(planned.from) : handleGetFollowerConfig(node.view(), sections);
     }
     case 'forward':
-      throw new Error('a forwarded request is answered by the leader');
+      throw new Error('this request should have been forwarded to the leader, not handled locally');
   }
 }
 

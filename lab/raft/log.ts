@@ -162,6 +162,6 @@ export class RaftLog {
 
   private assertNotCommitted(index: number): void {
     if (index <= this.commit)
-      throw new Error(`entry ${index} conflicts with the leader's, but ${this.commit} is committed`);
+      throw new Error(`entry ${index} conflicts with the leader's log, but the commit index is already ${this.commit}`);
   }
 }

@@ -99,7 +99,7 @@ export class RaftNode implements RaftMember {
   }
 
   propose(data: string): ProposeResult {
-    if (data === '') throw new RangeError('an entry without data is reserved for the no-op of a leader');
+    if (data === '') throw new RangeError("cannot propose empty data: it is reserved for the leader's no-op entry");
     const { core } = this;
     if (core.role !== 'leader') return { ok: false, leader: core.leader };
     if (core.transfer) return { ok: false, leader: null };
@@ -125,7 +125,7 @@ export class RaftNode implements RaftMember {
   /** Throws `RangeError` if `upTo` is not applied yet. Does nothing if a snapshot at or after that index exists. */
   compact(upTo: number, data: string): void {
     const { log, trailingEntries } = this.core;
-    if (upTo > log.applied) throw new RangeError(`cannot compact to ${upTo}: applied is ${log.applied}`);
+    if (upTo > log.applied) throw new RangeError(`cannot compact to ${upTo}: the applied index is ${log.applied}`);
     if (upTo <= this.snapshotIndex) return;
     const snapshot = { index: upTo, term: log.termAt(upTo) ?? 0, ...getMembershipAt(this.core, upTo), data };
     log.compact(snapshot, trailingEntries);

@@ -14,7 +14,7 @@ export interface DecodedFrames {
  */
 export function encodeFrame(payload: string): Buffer {
   const body = Buffer.from(payload, 'utf8');
-  if (body.length === 0) throw new RangeError('an empty frame cannot be told from a tail of zeros');
+  if (body.length === 0) throw new RangeError('a frame must not be empty: it would look like zero padding');
   const header = Buffer.alloc(HEADER_BYTES);
   header.writeUInt32LE(body.length, 0);
   header.writeUInt32LE(crc32(body), 4);

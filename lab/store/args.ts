@@ -80,11 +80,11 @@ function requireOption(option: string, value: string | boolean | undefined): str
 
 function parseProfile(name: string): Profile {
   if (name === 'real' || name === 'fast') return PROFILES[name];
-  throw new Error(`--profile ${name}: there are only real and fast`);
+  throw new Error(`--profile ${name}: must be real or fast`);
 }
 
 function withPeerDownTimeout(profile: Profile, text: string | undefined): Profile {
   if (text === undefined) return profile;
-  if (!/^[1-9]\d*$/.test(text)) throw new Error(`--max-peer-down-ms ${text}: a number of ms above 0 is needed`);
+  if (!/^[1-9]\d*$/.test(text)) throw new Error(`--max-peer-down-ms ${text}: must be a positive integer`);
   return { ...profile, cluster: { ...profile.cluster, peerDownMs: Number(text) } };
 }

@@ -60,7 +60,7 @@ const FIRST_ID = 10;
  */
 export function buildSeedLayout({ storeIds, regions }: SeedOptions): SeedRegion[] {
   if (storeIds.length < REPLICAS) throw new RangeError(`${storeIds.length} stores cannot hold ${REPLICAS} replicas`);
-  if (regions < 1 || regions > 100) throw new RangeError(`${regions} regions: a two-digit prefix names 1 to 100`);
+  if (regions < 1 || regions > 100) throw new RangeError(`the number of regions must be 1 to 100, not ${regions}`);
   return Array.from({ length: regions }, (_, index) => buildSeedRegion({ index, regions, storeIds }));
 }
 

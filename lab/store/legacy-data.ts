@@ -38,7 +38,8 @@ export async function migrateLegacyData(options: LegacyDataOptions): Promise<Rea
 function migrateGroup(older: RegionMeta, group: StoredGroup, { storeId }: LegacyDataOptions): [string, StoredGroup] {
   const region: RegionMeta = { ...older, peers: older.peers.map((peer) => ({ ...peer, role: 'Voter' })) };
   const self = region.peers.find((peer) => peer.storeId === storeId);
-  if (group.snapshot === null || self === undefined) throw new Error(`region ${older.id} on disk is not of this lab`);
+  if (group.snapshot === null || self === undefined)
+    throw new Error(`cannot migrate region ${older.id}: it has no snapshot, or no peer on store ${storeId}`);
   const data = encodeSnapshot({ region, rows: JSON.parse(group.snapshot.data) as Rows });
   const note = encodePeerRecord({ peer: self.id, since: region.confVer });
   return [String(region.id), { ...group, snapshot: { ...group.snapshot, data }, note }];

@@ -47,7 +47,7 @@ export async function confirmChange(host: Host, input: HostChangeInput, signal?:
   const deadline = performance.now() + (input.site.confirmSeconds ?? 0) * 1_000 + ROLLBACK_GRACE_MS;
   for (;;) {
     const { effect, problem } = await readEffect(host, input, signal);
-    if (effect === 'applied') return { verdict: 'yes', reason: 'Medic logged in again' };
+    if (effect === 'applied') return { verdict: 'yes', reason: 'Medic can still log in after the change' };
     if (effect === 'absent')
       return { verdict: 'no', reason: 'Medic could not log in again after the change, so the host rolled it back' };
     if (effect === 'stuck') return { verdict: 'no', reason: describeEffect(effect, input) };

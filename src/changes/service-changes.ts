@@ -77,7 +77,10 @@ export function buildServiceStep(change: ServiceChange, before: string | null, a
   const offered = (subject.adminCalls ?? []).filter(({ roles }) => roles.includes(role));
   const found = offered.find(({ name }) => name === change.name);
   if (!found)
-    return reject(`the calls that ${target} accepts are: ${offered.map(({ name }) => name).join(', ') || 'none'}`);
+    return reject(
+      `${target} does not support this admin call; ` +
+        `supported calls: ${offered.map(({ name }) => name).join(', ') || 'none'}`,
+    );
   return {
     ...common,
     call: found.call(target),

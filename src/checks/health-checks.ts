@@ -89,12 +89,12 @@ export const buildCause = (check: RecordedCheck): CauseClass<unknown> => ({
 export function checkPasses(state: unknown, id: string, target: Target): CheckVerdict {
   const recorded = findRecordedCheck(state, id);
   if (!recorded || !listTargets(state, recorded).includes(target))
-    return { verdict: 'unknown', reason: `the check ${id} does not cover ${target}` };
+    return { verdict: 'unknown', reason: `the check ${id} does not apply to ${target}` };
   const { failing = [], preexisting = [], pending = [], unknown = [] } = recorded;
   const failure = [...failing, ...preexisting, ...pending].find((one) => one.target === target);
   if (failure) return { verdict: 'no', reason: failure.message };
   const gap = unknown.find((one) => one.target === target);
-  if (gap) return { verdict: 'unknown', reason: `${id} is unknown on ${target}: ${gap.reason}` };
+  if (gap) return { verdict: 'unknown', reason: `${id} could not be evaluated on ${target}: ${gap.reason}` };
   if (isUncovered(recorded, target)) return { verdict: 'unknown', reason: `${id} has no data for ${target}` };
   return { verdict: 'yes', reason: `${id} passes on ${target}` };
 }

@@ -132,7 +132,7 @@ class CheckMonitor {
       .evaluate(check, this.sampler.getRound(freshness))
       .filter(({ node }) => isAsked(node?.name ?? null))
       .map((one) => ({ ...one, details: describeEvaluation(one, this.redactor) }));
-    if (reports.length === 0) return { status: 404, body: `the check ${id} does not cover this node`, node: null };
+    if (reports.length === 0) return { status: 404, body: `the check ${id} does not apply to this node`, node: null };
     const notes = [
       `fails when: ${check.when.text}`,
       ...(check.advice === undefined ? [] : [`advice: ${check.advice}`]),

@@ -117,7 +117,7 @@ function compareVerdicts(
         : Object.entries(expected);
     return pairs.flatMap(([target, verdict]) => {
       const found = evaluations.find((one) => one.target === target);
-      if (!found) return { path, message: `${id} does not cover ${target}.` };
+      if (!found) return { path, message: `${id} does not apply to ${target}.` };
       if (found.verdict === verdict) return [];
       const details = describeEvaluation(found, redactor);
       return {

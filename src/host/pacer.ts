@@ -111,7 +111,7 @@ const NORMAL_DELAY_MS = { sample: 5_000, source: 60_000 };
 export function describePollingDelay(pacer: Pacer): string | null {
   const late = (['sample', 'source'] as const).flatMap((priority) => {
     const delayMs = pacer.getDelayMs(priority);
-    const what = priority === 'sample' ? 'samples' : 'reads of metrics and settings';
+    const what = priority === 'sample' ? 'health polls' : 'reads of metrics and settings';
     return delayMs > NORMAL_DELAY_MS[priority] ? `${what} start ${Math.round(delayMs / 1_000)} s late` : [];
   });
   return late.length === 0 ? null : `the worker is overloaded and polls less often: ${late.join(', and ')}`;

@@ -161,8 +161,8 @@ function describeImpact(ticket: Ticket): string[] {
   return [
     `${from} to ${to}: ${formatAge(msBetween(from, to))}, severity ${ticket.severity}.`,
     ...listAllViolations(ticket).map(({ invariant, message }) => `${invariant}: ${escapeMarkdown(message)}`),
-    ...(clients[0] ? [`Clients at the start: ${escapeMarkdown(clients[0])}`] : []),
-    ...(clients.length > 1 ? [`Clients at the end: ${escapeMarkdown(clients.at(-1) ?? '')}`] : []),
+    ...(clients[0] ? [`Client status at the start: ${escapeMarkdown(clients[0])}`] : []),
+    ...(clients.length > 1 ? [`Client status at the end: ${escapeMarkdown(clients.at(-1) ?? '')}`] : []),
   ];
 }
 

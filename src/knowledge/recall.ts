@@ -223,7 +223,7 @@ function getDetails(document: KnowledgeDocument): Pick<KnowledgeHit, 'claim' | '
  * that the cause may still differ.
  */
 function describeMatch({ isSameSymptom, isSameNode, textSimilarity, words }: Match): string {
-  if (isSameSymptom) return `the same check failed${isSameNode ? ' on the same node' : ''}, and the cause may differ`;
+  if (isSameSymptom) return `the same check failed${isSameNode ? ' on the same node' : ''}, but the cause may differ`;
   if (textSimilarity === 0) return 'the same cause';
   const shared = words.toSorted((a, b) => b.length - a.length).slice(0, MAX_SHARED_WORDS);
   return `${isSameNode ? 'the same node, and ' : 'only '}words in common: ${shared.join(', ')}`;

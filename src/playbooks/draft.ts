@@ -56,7 +56,7 @@ export async function draftPlaybook(ticket: Ticket, deps: DraftDeps): Promise<Pl
   const typed = changes.map(({ change }) => change);
   const difference = found && getDifferenceValues(found, typed);
   if (getProbedFact(probe.call) !== null && !difference)
-    return unsuitable('no `diff` query on the ticket shows the change to the node that caused the fault');
+    return unsuitable('no `diff` query on the ticket shows which change on the node caused the fault');
   const repair = { probe, difference, changes: typed };
   const json = JSON.stringify([describeCall(probe.call), repair]);
   if (json.includes('{{')) return unsuitable('the repair contains `{{`, which a playbook would read as a placeholder');

@@ -55,7 +55,7 @@ export function checkApprovers(authority: Authority, scope: Scope): ApproverCove
     );
     return {
       kind: 'broken',
-      message: `on ${scope.subject}, ${problems.join('; ')}. Give a second person a role that can approve them, or remove them from each role's \`approve\` list`,
+      message: `on ${scope.subject}, ${problems.join('; ')}. Give a second person a role that can approve them, or remove that permission from each role's \`approve\` list`,
     };
   }
   const lines = needs.map(

@@ -168,7 +168,7 @@ function buildRollbackRepair({ deployed, change }: DeployContext): Pick<Candidat
   return {
     repair: {
       title: `roll back to ${good}`,
-      wouldHaveRefuted: `no commit between ${good} and ${now} that affects this service`,
+      wouldHaveRefuted: `evidence that no commit between ${good} and ${now} affects this service`,
       effect: `${good} replaces ${now}`,
       risk: 'the service runs without the changes in the newer revision until a fix is deployed; the schema has not changed',
       steps: [{ kind: 'action', action: ROLL_BACK, target: now }],

@@ -38,7 +38,7 @@ export interface MetricsOptions {
    * Checks whether this machine is too overloaded for Medic to measure response times reliably. Called on each scrape.
    */
   readonly isTooBusy?: () => boolean;
-  /** Returns the time for which the most overdue sample has been waiting. Called on each scrape. */
+  /** Returns the time for which the most overdue health poll has been waiting. Called on each scrape. */
   readonly getPollingDelayMs?: () => number;
 }
 
@@ -147,7 +147,7 @@ export function createMetrics({
   });
   const observations = new Counter({
     name: 'medic_observations_total',
-    help: 'Samples taken by the monitor, by service.',
+    help: 'Health polls made by the monitor, by service.',
     labelNames: ['subject'],
     registers,
   });
@@ -175,7 +175,7 @@ export function createMetrics({
   if (getPollingDelayMs)
     new Gauge({
       name: 'medic_polling_delay_seconds',
-      help: 'How long the most overdue sample has been delayed because this worker is overloaded.',
+      help: 'How long the most overdue health poll has been delayed because this worker is overloaded.',
       registers,
       collect() {
         this.set(getPollingDelayMs() / 1_000);
@@ -239,7 +239,7 @@ function registerObservationAge({ clock, registry }: { clock: MetricsOptions['cl
   const lastMs = new Map<string, number>();
   new Gauge({
     name: 'medic_last_observation_age_seconds',
-    help: 'Time since the last sample of a service, or since the worker started if there is no sample yet.',
+    help: 'Time since the last health poll of a service, or since the worker started if there has been none.',
     labelNames: ['subject'],
     registers: [registry],
     collect() {

@@ -53,7 +53,7 @@ export function formatKubernetesTable({ heads, rows, next }: Table, limit: numbe
   );
   const notes = [
     ...(rows.length > shown.length ? [`${rows.length - shown.length} more not shown`] : []),
-    ...(next ? [`incomplete: only the first ${rows.length} by name were read`] : []),
+    ...(next ? [`incomplete: only the first ${rows.length} objects, in name order, were read`] : []),
   ];
   return [...lines, ...(notes.length > 0 ? [`${NOTE_START}${notes.join('; ')})`] : [])].join('\n');
 }

@@ -19,7 +19,7 @@ export const REDIS_CHANGES: ChangeSupport<RedisState> = {
     // letters and hyphens in a setting name, so replace any digits first, or a harmless name with a digit would be
     // refused.
     if (classifyRedisCommand(['CONFIG', 'GET', name.replaceAll(/\d/g, 'x')], node).kind !== 'read')
-      return { refusal: `${name} may be a password` };
+      return { refusal: `the setting ${name} may contain a password` };
     return {
       read: buildRedisCall(node, 'CONFIG', 'GET', name),
       parse: (body) => parseSetting(body, name.toLowerCase()),

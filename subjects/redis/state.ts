@@ -15,7 +15,7 @@ export interface RedisState {
   readonly sentinels: readonly Sentinel[];
   /** `null` if this is not a Redis Cluster. */
   readonly cluster: Reading<ClusterState> | null;
-  /** The systemd units or containers that run the servers, on hosts that Medic can access. Omitted if unknown. */
+  /** The systemd units or containers that run the servers, on hosts that Medic can access. Omitted for a lab. */
   readonly units?: readonly Service[];
   /**
    * Describes the load on Medic's own machine. Set only if the machine was too busy for Medic to measure the servers'

@@ -52,7 +52,7 @@ function rejectDiscovery(): never {
   throw new MedicError(
     'MEDIC_USAGE',
     'Medic cannot discover nodes automatically for `type: service`',
-    'Describe it in medic.yaml: see docs/services.md.',
+    'Describe the service in medic.yaml: see docs/services.md.',
   );
 }
 

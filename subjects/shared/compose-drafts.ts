@@ -80,7 +80,7 @@ export function draftFromCompose(containers: readonly ComposeContainer[], option
 }
 
 function explainSkip({ role, isFinished, hasOwnNetwork }: ComposeNode): string | null {
-  if (role === 'other' && isFinished) return 'it is a job that has finished';
+  if (role === 'other' && isFinished) return 'the container ran a job that has finished';
   return hasOwnNetwork
     ? null
     : 'the container has no network of its own, so list it under `services` in the `hosts` entry for its machine';

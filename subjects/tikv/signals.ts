@@ -10,7 +10,7 @@ export const METRIC_SIGNALS: readonly (MetricSignal & { readonly cause: CauseNam
     cause: 'disk-slow',
     query: buildDiskLatencyQuery('write'),
     above: 16,
-    label: 'disk write latency on its host, in ms:',
+    label: "disk write latency on the store's host, in ms:",
     refutes: true,
     alerts: ['NODE_disk_write_latency_more_than_16ms', 'NODE_disk_read_latency_more_than_32ms'],
   },
@@ -18,7 +18,7 @@ export const METRIC_SIGNALS: readonly (MetricSignal & { readonly cause: CauseNam
     cause: 'cpu-starved',
     query: '1 - min(avg by (instance) (rate(node_cpu_seconds_total{mode="idle",instance=~"{{host}}:.*"}[1m])))',
     above: 0.9,
-    label: 'CPU utilization of its host (0 to 1):',
+    label: "CPU utilization of the store's host (0 to 1):",
     alerts: ['NODE_cpu_used_more_than_80%'],
   },
 ];

@@ -52,7 +52,7 @@ export const getStoreSources = (settings: TikvSettings | undefined): NonNullable
 function checkStoresStable(state: TikvState): Reading<true> {
   for (const store of state.vitals.stores) {
     const trouble = describeTrouble(state, store);
-    if (trouble) return gap(`${store.name} ${trouble}, which may be the cause`, getOrigin(state));
+    if (trouble) return gap(`${store.name} ${trouble}, which may affect this check`, getOrigin(state));
   }
   return known(true, getOrigin(state));
 }

@@ -77,7 +77,7 @@ describeContainers('a fault that Medic does not list, with a mock model', () => 
     await medic.approveUntil(first, 'resolved');
     expect(api.requests).toHaveLength(1);
     expect(JSON.stringify(await medic.timeline(first))).toMatch(
-      /the probe showed the fault \(e\d+\), and not on worker-2/,
+      /the probe showed the fault \(e\d+\), and did not show it on the healthy peer worker-2/,
     );
 
     const name = await until('the report to name the draft', async () => {

@@ -92,7 +92,7 @@ function findReasonerInput(modelRequest: ReceivedModelRequest): string {
 }
 
 function diagnose(inputText: string): Diagnosis | null {
-  const ended = findNodesInState(inputText, /exited with code \d+, not on request/);
+  const ended = findNodesInState(inputText, /exited with code \d+, no stop was requested/);
   const members = ended.filter((name) => name.startsWith('pd'));
   const again = ended.find((name) => new RegExp(`^- #\\d+ .*\\b${name}\\b.*, ran`, 'm').test(inputText));
   const [store] = ended.filter((name) => name.startsWith('tikv'));

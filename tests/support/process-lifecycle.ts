@@ -78,7 +78,7 @@ export const EXPECTED_LIFECYCLE = {
   first: 'running',
   STOP: 'paused',
   resume: 'running',
-  KILL: 'exited with code 137, not on request',
+  KILL: 'exited with code 137, no stop was requested',
   start: 'running',
   stop: 'exited with code 0, stopped by request',
 };

@@ -20,7 +20,7 @@ export function reasonableClaude(modelRequest: ReceivedModelRequest): ScriptedRe
   // A busy host may not respond the first time.
   if (!inspected?.[1] || /no answer|no response|exit [^:]*$|running/.test(inspected[2] ?? ''))
     return buildInitialQueries(store);
-  if (!/exited with code \d+, not on request/.test(inspected[2] ?? ''))
+  if (!/exited with code \d+, no stop was requested/.test(inspected[2] ?? ''))
     return respondWith(
       buildToolCall('escalate', { why: `${store}: the host says "${inspected[2]}"; that is not a death` }),
     );

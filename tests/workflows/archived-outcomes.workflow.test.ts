@@ -190,7 +190,7 @@ describe('the archive without a server', () => {
       expect(out).toContain('diverges in turn 2: the decision on #1');
       expect(out).toContain(`  recorded  ${recordedAnswer}`);
       expect(out).toMatch(
-        /stops here: .*needs data that is not in the recording: .*a sample of the health of the service after the actions ran$/,
+        /stops here: .*needs data that is not in the recording: .*a health check of the service after the actions ran$/,
       );
     });
 

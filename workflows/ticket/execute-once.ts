@@ -146,7 +146,7 @@ const RECONCILE_POLL_MS = 1_000;
 async function reconcileStep(run: TicketRun, at: StepContext): Promise<StepResult> {
   const { ref, step } = at;
   const reason =
-    'the worker was lost or the step was interrupted: Medic will not repeat the step, and is checking whether it ran and took effect';
+    'the Medic worker stopped responding or the step was interrupted: Medic will not repeat the step, and is checking whether it ran and took effect';
   recordOutcome(run, at, { outcome: 'unknown', exit: null, journal: '-', reason });
   const settled = await CancellationScope.nonCancellable(() => pollUntilFinished(ref, step));
   const done = settled.done === 'yes';

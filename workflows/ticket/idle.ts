@@ -53,7 +53,7 @@ export async function tryAutoClose(run: TicketRun, inbox: Inbox): Promise<boolea
   if (!(await waitForStability(run, () => !canAutoClose(run) || hasMessage(run, inbox)))) return false;
   const explanation =
     run.ticket.phase === 'escalated'
-      ? 'Medic took no action, and it is not known what fixed the problem'
+      ? 'and Medic took no action; it is not known what fixed the problem'
       : 'and no action was taken';
   run.transition('selfCleared', `no symptoms for ${Math.round(run.times.stabilityMs / 1000)} s, ${explanation}`);
   return true;

@@ -12,7 +12,7 @@ const canMerge = ({ phase, firstActAt, taken }: Ticket): boolean =>
  */
 export function requestMerge(run: TicketRun, into: TicketId): void {
   if (canMerge(run.ticket))
-    run.stopRequest ??= { kind: 'merge', into, by: 'medic', reason: `merged into ${into}, which covers the cause` };
+    run.stopRequest ??= { kind: 'merge', into, by: 'medic', reason: `merged into ${into}, which tracks the cause` };
 }
 
 /**

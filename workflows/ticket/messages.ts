@@ -102,7 +102,7 @@ function registerInterventions(run: TicketRun, inbox: Inbox): void {
   });
   registerSignal(run, inbox, {
     name: MESSAGES.close,
-    description: 'Close the ticket once it is idle.',
+    description: 'Close the ticket without interrupting work that is in progress.',
     example: stop,
     handle: (stopSignal) => setStopRequest(run, { kind: 'close', ...stopSignal }),
   });

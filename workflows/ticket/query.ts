@@ -39,7 +39,7 @@ export async function runQueries(run: TicketRun, calls: readonly Call[], why: st
 }
 
 function rejectEmptyQuery(run: TicketRun): void {
-  run.recordObjection('look', 'the query step contains no calls');
+  run.recordObjection('look', 'the step has no queries that can be run');
   run.recordProgress(trackQueryResults(run.ticket.progress, []));
 }
 

@@ -99,7 +99,8 @@ async function acquireLease(run: TicketRun, { permit, ref, step, undoes }: StepC
       summary: `not yet permitted to run: ${escapeMarkdown(answer.reason)}`,
     });
     run.updateState({ waitedMs: run.ticket.waitedMs + run.times.gateRetryMs });
-    if (run.stopRequest) return { kind: 'not-run', reason: `${run.stopRequest.kind} by ${run.stopRequest.by}` };
+    if (run.stopRequest)
+      return { kind: 'not-run', reason: `${run.stopRequest.by} asked to ${run.stopRequest.kind} the ticket` };
     if (isWithdrawn()) return { kind: 'not-run', reason: 'a person ran `medic retry`, which withdrew the plan' };
   }
 }

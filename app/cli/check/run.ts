@@ -53,7 +53,7 @@ export async function runChecks(id: string | undefined, options: RunOptions, scr
   const results = runs.flatMap((run) => run.results).filter(({ target }) => (options.node ?? target) === target);
   if (options.node !== undefined && results.length === 0 && chosen.length > 0) {
     const targets = [...new Set(runs.flatMap((run) => run.results.map(({ target }) => target)))];
-    throw new MedicError('MEDIC_USAGE', `no check covers the node ${options.node}`, suggestName(options.node, targets));
+    throw new MedicError('MEDIC_USAGE', `no check ran on the node ${options.node}`, suggestName(options.node, targets));
   }
   if (options.json) printJson(screen, 'check-run', { results, mistakes });
   else if (results.length > 0)

@@ -32,7 +32,7 @@ export function addChaosCommands(parent: ParentCommand, { screen, done }: Comman
   chaos
     .command('inject <fault>')
     .description('Inject a fault and wait until it takes effect')
-    .option('--target <node>', 'Target node (default: the store with the most leaders)')
+    .option('--target <node>', 'Target node (default: depends on the fault, such as the store with the most leaders)')
     .addOption(new Option('--seed <n>', 'Random seed for choosing the target').argParser(integerParser(0, 2 ** 31)))
     .addOption(homeOption())
     .addOption(machinesOption())

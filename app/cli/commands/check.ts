@@ -34,7 +34,7 @@ export function addCheckCommands(parent: ParentCommand, { screen, done }: Comman
     .option('--shipped', 'Run the built-in checks for this type of service, instead of your own')
     .option(
       '--samples <n>',
-      'Number of samples (default: 1, or 2 if a check uses a time window)',
+      'Number of times to read the data sources (default: 1, or 2 if a check uses a time window)',
       integerParser(1, 1_000),
     )
     .option('--interval <duration>', 'Time between samples (default: 5s)', parseDurationOption)

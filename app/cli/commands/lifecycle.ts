@@ -29,7 +29,7 @@ export function addLifecycleCommands(parent: ParentCommand, { screen, done }: Co
       '--unlisted',
       'Unless --fault is given, inject a fault for which Medic has no specific diagnostic rule, as `npm start` does',
     )
-    .option('--target <node>', 'Target node (default: the most important one)')
+    .option('--target <node>', 'Target node (default: depends on the fault, such as the store with the most leaders)')
     .addOption(reasonerOption())
     .option('--summary <file>', 'Write the results to a JSON file')
     .option('--knowledge <dir>', 'Directory of runbooks and post-mortems to read and add to (default: none)')

@@ -15,7 +15,7 @@ export function addMaintenanceCommands(parent: ParentCommand, { screen, done }: 
     .command('maintenance')
     .description('Start, list or end maintenance windows, in which failing checks are recorded but open no tickets')
     .option('--target <name>', 'Node or other target that is under maintenance')
-    .option('--all', 'Cover the whole service')
+    .option('--all', 'Put the whole service under maintenance')
     .option('--for <time>', 'Duration, such as 30m or 2h (at most 7d)')
     .option('--reason <text>', 'Reason to record')
     .addOption(subjectOption())

@@ -6,7 +6,7 @@ export function addPromptCommands(parent: ParentCommand, { screen, done }: Comma
   const prompts = parent.command('prompts').description('Show how a prompt change would have affected past tickets');
   prompts
     .command('diff <ticket...>')
-    .description('Rerun recorded investigation turns with the current prompt and list the decisions that differ')
+    .description('Rerun recorded investigation rounds with the current prompt and list the decisions that differ')
     .addOption(homeOption())
     .addOption(reasonerOption())
     .addOption(jsonOption())

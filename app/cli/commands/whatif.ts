@@ -16,7 +16,7 @@ import { whatIfReasonerOption } from './reasoner-option.js';
 export function addWhatIfCommands(parent: ParentCommand, { screen, done }: CommandDeps): void {
   parent
     .command('whatif <ticket-or-file>')
-    .description('Replay a ticket from a given turn with a hint, or different evidence, policy or model')
+    .description('Replay a ticket from an investigation round with a hint, or other evidence, policy or model')
     .addOption(
       new Option('--at <turn>', 'Turn (investigation round) to start from')
         .argParser(integerParser(1, 10_000))
@@ -51,7 +51,7 @@ export function addWhatIfCommands(parent: ParentCommand, { screen, done }: Comma
     .addOption(
       new Option('--policy <file>', 'Re-evaluate every recorded proposal with this policy').conflicts('prompt'),
     )
-    .addOption(new Option('--prompt <file>', 'Rerun every recorded turn with this system prompt or agent file'))
+    .addOption(new Option('--prompt <file>', 'Rerun each investigation round with this system prompt or agent file'))
     .addOption(new Option('--ceiling <usd>', 'Spending limit for all model calls').argParser(parseDollars).default(1))
     .addOption(homeOption())
     .addOption(jsonOption())

@@ -32,7 +32,7 @@ export async function slackFindings(config: MedicConfig, env: Env, reach: CheckS
 function describeMembers({ authority }: MedicConfig): Finding {
   const names = authority.people.filter(({ slack }) => slack).map(({ name }) => name);
   return names.length > 0
-    ? ok('slack members', `${names.join(', ')} can answer in Slack`)
+    ? ok('slack members', `${names.join(', ')} can respond to tickets in Slack`)
     : fix(
         'slack members',
         'no one can approve or deny plans in Slack: add a `slack` member ID to each person under `people`',

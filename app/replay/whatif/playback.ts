@@ -390,14 +390,14 @@ class Playback {
 }
 
 const ACTIVITY_LABELS: Readonly<Record<string, string>> = {
-  openTurn: 'start another turn',
+  openTurn: 'start another investigation round',
   lookAtPicture: 'read the cluster state',
-  look: 'look',
-  think: 'think',
+  look: 'run a query',
+  think: 'consult the model or rules',
   checkProbe: 'run the probe',
   judge: 'get a policy decision on the proposal',
   gate: 'request permission to make changes',
-  act: 'act',
+  act: 'run a repair step',
   sample: 'verify the repair',
   notify: 'notify a person',
 };

@@ -323,7 +323,7 @@ class RecordedResponder {
     const next = samples[this.sampled.get(this.world) ?? 0];
     return next
       ? { value: getActivityResult(next) }
-      : { missing: 'a sample of the health of the service after the actions ran' };
+      : { missing: 'a health check of the service after the actions ran' };
   }
 
   private getTurnOpening({ turn }: ActivityRequest): TurnOpened {

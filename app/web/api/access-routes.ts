@@ -51,7 +51,7 @@ export const ACCESS_ROUTES: readonly Route[] = [
       path: '/enrolment/challenge',
       summary: 'Get the options for creating a passkey from an enrolment link',
       input: z.strictObject({ code: Code }),
-      output: z.object({ name: z.string(), options: z.unknown().describe('The options of a WebAuthn `create`.') }),
+      output: z.object({ name: z.string(), options: z.unknown().describe('WebAuthn registration options.') }),
     },
     ({ deps, input }) => getEnrolmentOptions(deps.objects, { ...input, origin: deps.settings.url }, deps.now()),
   ),
@@ -61,7 +61,7 @@ export const ACCESS_ROUTES: readonly Route[] = [
       id: 'enrol',
       path: '/enrolment',
       summary: 'Submit a new passkey to the `medic passkey enrol` command that is waiting for it',
-      input: z.strictObject({ code: Code, response: z.looseObject({}).describe('The result of a WebAuthn `create`.') }),
+      input: z.strictObject({ code: Code, response: z.looseObject({}).describe('WebAuthn registration response.') }),
     },
     async ({ deps, input }) => {
       const name = await submitEnrolment(deps.objects, { ...input, origin: deps.settings.url }, deps.now());

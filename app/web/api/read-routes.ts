@@ -89,7 +89,7 @@ export const READ_ROUTES: readonly Route[] = [
       ...read,
       id: 'getTurn',
       path: `${TICKET_PATH}/turns/:turn`,
-      summary: 'Read one turn of the investigation',
+      summary: 'Read one round (`turn`) of the investigation',
       output: schemas.Turn,
     },
     ({ c, deps }) => readTurn(deps, getTicketParam(c), Number(c.req.param('turn'))),

@@ -37,7 +37,7 @@ export const AssertionOptions = z
     userVerification: z.literal('required'),
     allowCredentials: z.array(z.object({ type: z.literal('public-key'), id: z.string() })),
   })
-  .describe('The options of a WebAuthn `get`.');
+  .describe('The options for the WebAuthn call `navigator.credentials.get()`.');
 
 export const Challenge = named(
   'Challenge',

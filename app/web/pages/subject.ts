@@ -26,7 +26,7 @@ export function renderSubjectPage(subject: Subject, tickets: readonly TicketSumm
     html`<div id="state" data-live>
 <h1>${name}</h1>
 <p class="meta">${renderSubjectBadges(subject)}
-<span>${sampledAt ? `sampled ${formatTimeSince(sampledAt, viewer.now)} ago` : 'not sampled by this worker'}</span>
+<span>${sampledAt ? `polled ${formatTimeSince(sampledAt, viewer.now)} ago` : 'not polled by this worker'}</span>
 <a href="/archive?subject=${name}">Archived tickets</a></p>
 ${renderSections(sections.filter(({ lines }) => lines.length > 0))}
 ${tickets.length > 0 && html`<h2>Open tickets</h2>${renderTicketTable(tickets, viewer)}`}

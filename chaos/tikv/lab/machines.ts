@@ -46,7 +46,7 @@ export const TIKV_MACHINES: MachinesType = {
     if (other !== undefined)
       throw new MedicError(
         'MEDIC_USAGE',
-        `the lab does not run ${other}`,
+        `the lab does not support a program named ${other}`,
         'Specify pd-server, or both pd-server and tikv-server.',
       );
     if (pdServer || tikvServer) resolveNamedPrograms({ pdServer, tikvServer });

@@ -37,7 +37,7 @@ describe('replication', () => {
     const cluster = new Cluster(THREE_VOTERS);
     const leader = cluster.elect('a');
     expect(cluster.node('b').propose('x')).toEqual({ ok: false, leader: 'a' });
-    expect(() => leader.propose('')).toThrow('reserved for the no-op');
+    expect(() => leader.propose('')).toThrow("reserved for the leader's no-op");
   });
 
   it("does not count the leader's entry until it is on disk", () => {
@@ -122,7 +122,9 @@ describe('replication', () => {
       entries: [wrong],
       commit: 2,
     };
-    expect(() => cluster.node('b').step(append)).toThrow("entry 2 conflicts with the leader's, but 2 is committed");
+    expect(() => cluster.node('b').step(append)).toThrow(
+      "entry 2 conflicts with the leader's log, but the commit index is already 2",
+    );
   });
 
   it('does not treat replaced entries as durable when their write completes late', () => {
@@ -231,7 +233,7 @@ describe('a snapshot', () => {
 
   it('can cover only applied entries, and never fewer than the previous snapshot', () => {
     const { cluster, leader } = behind(0);
-    expect(() => leader.compact(9, 'state')).toThrow('cannot compact to 9: applied is 4');
+    expect(() => leader.compact(9, 'state')).toThrow('cannot compact to 9: the applied index is 4');
     leader.compact(3, 'older');
     cluster.deliverAll();
     expect(leader.snapshotIndex).toBe(4);

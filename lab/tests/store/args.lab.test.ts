@@ -27,7 +27,7 @@ describe("a store's command line", () => {
     const { profile } = parseStoreArgs([...COMMAND_LINE, '--max-peer-down-ms', '3000']);
     expect(profile).toEqual({ ...PROFILES.fast, cluster: { ...PROFILES.fast.cluster, peerDownMs: 3_000 } });
     expect(() => parseStoreArgs([...COMMAND_LINE, '--max-peer-down-ms', '3s'])).toThrow(
-      '--max-peer-down-ms 3s: a number of ms above 0 is needed',
+      '--max-peer-down-ms 3s: must be a positive integer',
     );
   });
 
@@ -37,7 +37,7 @@ describe("a store's command line", () => {
 
   it('rejects an unknown profile', () => {
     const line = COMMAND_LINE.map((word) => (word === 'fast' ? 'slow' : word));
-    expect(() => parseStoreArgs(line)).toThrow('--profile slow: there are only real and fast');
+    expect(() => parseStoreArgs(line)).toThrow('--profile slow: must be real or fast');
   });
 
   it('rejects different numbers of seed names and addresses', () => {

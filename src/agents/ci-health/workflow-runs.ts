@@ -92,7 +92,7 @@ export function readWorkflowRuns(json: unknown, file: string): readonly TestRun[
     return {
       name: file,
       source: 'workflow',
-      gaps: isKnown ? [] : [`${file}: the \`conclusion\` of a run is ${toOneLine(conclusion, 40)}`],
+      gaps: isKnown ? [] : [`${file}: a run has no known result: its \`conclusion\` is ${toOneLine(conclusion, 40)}`],
       at: Number.isNaN(at) ? null : at,
       commit: run.head_sha.toLowerCase(),
       by: run.head_commit?.author?.name ?? null,

@@ -104,7 +104,7 @@ export function readNpmAudit(json: unknown): AuditReport | null {
       typeof via !== 'string' || (advisories.length > 0 && Object.hasOwn(vulnerabilities, via));
     const unexplained = entries
       .filter(({ via }) => !via.some(isExplained))
-      .map(({ name }) => `it lists ${toOneLine(name, 80)} without an advisory`);
+      .map(({ name }) => `the report lists ${toOneLine(name, 80)} without an advisory`);
     return { kind: 'audit', advisories, gaps: [...unexplained, ...checkMetadata(json, entries.length)] };
   }
   const older = AuditReportV1Schema.safeParse(json);

@@ -67,7 +67,7 @@ export function readOsv(json: unknown): AuditReport | null {
   if (scan && (scan.results?.length || Object.keys(scan).every((key) => SCAN_KEY.test(key)))) {
     const packages = (scan.results ?? []).flatMap((result) => result.packages);
     const unlisted = packages.filter(({ groups, vulnerabilities }) => groups?.length && vulnerabilities.length === 0);
-    const gaps = unlisted.map((one) => `it lists ${toOneLine(one.package.name, 80)} without an advisory`);
+    const gaps = unlisted.map((one) => `the report lists ${toOneLine(one.package.name, 80)} without an advisory`);
     return { kind: 'scan', advisories: packages.flatMap(parseScannedPackage), gaps };
   }
   const { data: records } = OsvRecordListSchema.safeParse(json);

@@ -130,6 +130,9 @@ function findExtremes({ before, after }: Comparison, written: Comparison, direct
   return {
     direction,
     isLasting: trailing >= MIN_OUTAGE_POINTS,
-    text: `${usual} before, but reaching ${peak} in ${count} of ${after.length} values after${trailing > 0 ? ', including the latest' : ''}`,
+    text:
+      `median ${usual} before the deploy, but as ${direction === 1 ? 'high' : 'low'} as ${peak} after, ` +
+      `and ${count} of ${after.length} values ${count === 1 ? 'is an outlier' : 'are outliers'}` +
+      (trailing > 0 ? ', including the latest' : ''),
   };
 }

@@ -76,7 +76,7 @@ const securityAlert = (fields: z.ZodType<Record<string, string>>) =>
     .transform(({ action, alert }, context): Details => {
       const read = fields.safeParse(alert);
       if (!read.success) {
-        context.addIssue({ code: 'custom', message: 'another type of alert' });
+        context.addIssue({ code: 'custom', message: 'the alert does not have the fields of this event type' });
         return z.NEVER;
       }
       if (!OPENED.includes(action ?? '')) return { quiet: `the alert was ${action}` };

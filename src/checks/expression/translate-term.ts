@@ -62,7 +62,10 @@ function parseComparison(translation: Translation, args: readonly ASTNode[]): Te
   const group = translation.compileArgument(groupNode);
   const text = getConstant(translation, patternNode);
   if (typeof text !== 'string')
-    throw new ExpressionError('The ignored paths must be a quoted pattern or a parameter.', patternNode.start);
+    throw new ExpressionError(
+      'The third argument of `peerDifferences` (the paths to ignore) must be a quoted pattern or a parameter.',
+      patternNode.start,
+    );
   try {
     const pattern = RE2JS.compile(text);
     return { group, isIgnored: cacheMatches((path) => pattern.matches(path)) };

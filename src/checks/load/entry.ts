@@ -85,7 +85,8 @@ export function validateRoles(entry: Entry, roles: readonly string[] | undefined
 export function validatePlaceholders(entry: Entry, key: string, text: string, known: readonly string[]): void {
   for (const { 1: name = '', index } of text.matchAll(PLACEHOLDER)) {
     if (known.includes(name)) continue;
-    const advice = known.length === 0 ? 'With the scope `cluster`, there is no node.' : suggestName(name, known);
+    const advice =
+      known.length === 0 ? 'Node placeholders cannot be used with `scope: cluster`.' : suggestName(name, known);
     rejectEntry(entry, [key], `\`{{${name}}}\` is not a placeholder. ${advice}`, index);
   }
 }

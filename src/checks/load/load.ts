@@ -137,7 +137,11 @@ function define(
 function validateExplains({ entry, settings: { explains = [] } }: Definition, ids: ReadonlySet<string>): void {
   for (const [index, id] of explains.entries())
     if (!ids.has(id))
-      rejectEntry(entry, ['explains', index], `There is no check \`${id}\` to explain. ${suggestName(id, [...ids])}`);
+      rejectEntry(
+        entry,
+        ['explains', index],
+        `\`explains\` lists \`${id}\`, but no check has that ID. ${suggestName(id, [...ids])}`,
+      );
 }
 
 function validateTuning(

@@ -62,13 +62,13 @@ export interface ApprovalRequirement {
 export const hasEnoughApprovers = ({ people, unsigned, who }: ApprovalRequirement): boolean =>
   unsigned || who.length >= people;
 
-/** Describes who must approve, such as `two people of ana, ben, eva` or `anyone, no signature needed`. */
+/** Describes who must approve, such as `two people (eligible: ana, ben, eva)` or `anyone, no signature needed`. */
 export function describeRequiredApprovers({ people, unsigned, who }: ApprovalRequirement): string {
   if (unsigned) return 'anyone, no signature needed';
   const count = people === 2 ? 'two people' : 'one person';
   if (who.length === 0) return `${count}, but medic.yaml lists no eligible approver`;
   if (who.length < people) return `${count}, but medic.yaml lists only ${who.join(', ')}`;
-  return `${count} of ${who.join(', ')}`;
+  return `${count} (eligible: ${who.join(', ')})`;
 }
 
 /**

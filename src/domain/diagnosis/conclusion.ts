@@ -60,7 +60,7 @@ function checkCitedEvidence({ evidence: cited }: ConcludeStep, evidence: readonl
 function validateByKind(step: ConcludeStep, seen: ConclusionContext): ConclusionVerdict {
   switch (step.conclusion) {
     case 'transient':
-      return acceptIfHealthy(seen, 'the problem is not transient', '');
+      return acceptIfHealthy(seen, 'cannot conclude that the problem was transient', '');
     case 'monitoring-fault':
       return acceptIfHealthy(
         seen,

@@ -100,7 +100,7 @@ export function explainRepeatedRepair(
   const again = memory?.recurring.find((one) => formatCause(one.cause) === formatCause(cause));
   const same = actions.filter((action) => action !== null && again?.cures.includes(action));
   if (!again || same.length === 0) return null;
-  const recurrenceText = `${formatCause(cause)} for the ${formatOrdinal(again.names.length + 1)} time within ${RECURRENCE_DAYS} days`;
+  const recurrenceText = `${formatCause(cause)} has occurred for the ${formatOrdinal(again.names.length + 1)} time within ${RECURRENCE_DAYS} days`;
   return `${recurrenceText}: the earlier fix (${[...new Set(same)].join(', ')}) did not last, so a person must decide whether a different fix is needed`;
 }
 

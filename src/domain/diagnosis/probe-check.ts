@@ -44,7 +44,7 @@ export function listProbeObjections({ faultWhen }: Probe, { own, peer }: ProbeCh
 export function describeProbeCheck({ own, peer }: ProbeCheck): string {
   const comparison =
     peer.kind === 'compared'
-      ? `and not on ${peer.name} (${peer.run.evidence.id})`
+      ? `and did not show it on the healthy peer ${peer.name} (${peer.run.evidence.id})`
       : `but was not compared with a healthy peer: ${peer.why}`;
   return `the probe showed the fault (${own.evidence.id}), ${comparison}`;
 }
@@ -58,6 +58,6 @@ export function describeProbeSample({ showsFault, evidence }: ProbeRun): string 
 const describeRun = ({ evidence }: ProbeRun): string => `${evidence.id}, ${describeExit(evidence)}`;
 
 function describeExit({ call, exit }: Evidence): string {
-  if (exit === null) return 'refused or no response';
+  if (exit === null) return 'the query was refused or got no response';
   return call?.kind === 'shell' ? `exit ${exit}` : `HTTP ${exit}`;
 }

@@ -64,7 +64,10 @@ function findLeaseRefusal(
   const recent = countActionRuns(acts, { ...request, withinMs }, now);
   if (recent < times) return null;
   const span = `${Math.round(withinMs / 60_000)} min`;
-  return { why: 'rate', reason: `${request.action} ran ${recent} times on ${request.target} within ${span}` };
+  return {
+    why: 'rate',
+    reason: `rate limit reached: ${request.action} ran ${recent} times on ${request.target} within ${span}`,
+  };
 }
 
 /** Selects the action runs to count. */

@@ -5,11 +5,11 @@ import type { TicketUsage } from '../ticket/limits.js';
 export const dots = (filled: number, of: number): string =>
   '●'.repeat(Math.min(filled, of)) + '○'.repeat(Math.max(0, of - filled));
 
-/** Formats a ticket's usage, such as `2 turns · 5 queries · 1 act · 0.00 $`. */
+/** Formats a ticket's usage, such as `2 turns · 5 queries · 1 action · 0.00 $`. */
 export const formatTicketUsage = ({ turns, looks, acts, usd }: TicketUsage): string =>
-  `${formatCountWithNoun(turns, 'turn')} · ${formatCountWithNoun(looks, 'query')} · ${formatCountWithNoun(acts, 'act')} · ${usd.toFixed(2)} $`;
+  `${formatCountWithNoun(turns, 'turn')} · ${formatCountWithNoun(looks, 'query')} · ${formatCountWithNoun(acts, 'action')} · ${usd.toFixed(2)} $`;
 
-/** Formats a count with a singular or plural noun, such as `1 act` or `5 queries`. */
+/** Formats a count with a singular or plural noun, such as `1 action` or `5 queries`. */
 export const formatCountWithNoun = (count: number, noun: string): string =>
   `${count} ${count === 1 ? noun : `${noun}s`.replace(/([^aeiou])ys$/, '$1ies').replace(/(tch|sh|ss|x)s$/, '$1es')}`;
 

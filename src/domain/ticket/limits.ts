@@ -41,5 +41,5 @@ export function describeReachedLimit(limits: Limits, spent: TicketUsage): string
   if (!reached) return null;
   return reached === 'wallMs'
     ? `the time limit of ${Math.round(limits.wallMs / 60_000)} min was reached`
-    : `the limit of ${limits[reached]} ${reached === 'looks' ? 'queries' : reached} was reached`;
+    : `the limit of ${limits[reached]} ${reached === 'looks' ? 'queries' : 'investigation turns'} was reached`;
 }

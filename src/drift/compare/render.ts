@@ -77,10 +77,10 @@ const listChangedLines = ({ hunks = [] }: Difference): readonly string[] =>
 function describeDifference(difference: Difference): string {
   const { kind, name, descendants, movedTo, wasHealthyWith, filledBy } = difference;
   const notes = [
-    ...(descendants ? [`also ${descendants} below it`] : []),
+    ...(descendants ? [`and ${descendants} more under this path`] : []),
     ...(movedTo ? [`now at ${movedTo}`] : []),
     ...(filledBy ? [describeSpaceUser(filledBy)] : []),
-    ...(wasHealthyWith ? ['was healthy with this'] : []),
+    ...(wasHealthyWith ? ['the node was healthy with this value'] : []),
   ];
   return `${kind} ${name}: ${describeChange(difference)}${notes.length > 0 ? ` (${notes.join('; ')})` : ''}`;
 }

@@ -98,7 +98,9 @@ function listLineSignals(part: HunkPart, { file, comparison, clues }: LineContex
       return caused ? { points: POINTS.related, reason: `the changed setting can cause ${caused.name}` } : null;
     }),
     ...listValueSignals(subtractAssignments(listEffective(part.current), listEffective(part.healthy)), clues),
-    ...(lost ? [{ points: POINTS.related, reason: `it no longer names ${lost}, which the node needs` }] : []),
+    ...(lost
+      ? [{ points: POINTS.related, reason: `the edit removed a reference to ${lost}, which the node needs` }]
+      : []),
     ...(comparison.startup === 'stuck' && part.current.some((line) => mayBlock(line, file))
       ? [{ points: POINTS.related, reason: 'startup hangs in a command that runs before the program' }]
       : []),

@@ -140,7 +140,7 @@ const ERROR_CLASSES: readonly ErrorClass[] = [
     settings: /^(Exec(StartPre|StartPost|Condition)|Condition|Assert|Requi|BindsTo)/,
   },
   {
-    name: 'a unit that systemd rejects',
+    name: 'a failure to load the systemd unit',
     pattern: /LoadState=(bad-setting|error)/,
     kinds: [],
     settings: /^(Exec[A-Z]|(Type|User|Group|WorkingDirectory|Restart)$)/,

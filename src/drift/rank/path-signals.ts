@@ -24,20 +24,23 @@ export function listPathSignals(
   const fromError = findStrongest(clues, ({ label, paths, classes, isFatal }) => {
     const caused = classes.find(({ kinds }) => kinds.includes(kind));
     const isNamed = paths.includes(name);
-    if (isNew) return isNamed ? { points: POINTS.named + POINTS.weak, reason: `${label} names it` } : null;
+    if (isNew) return isNamed ? { points: POINTS.named + POINTS.weak, reason: `${label} names this path` } : null;
     // Some programs name the path that they could not use, but leave out the system's error message.
     if (isFatal && classes.length === 0 && difference.isAccessLost && paths.some((path) => isWithin(path, name)))
       return { points: POINTS.named, reason: `${label} names a path to which the node has lost access` };
     if (!caused)
       return isNamed && (kind === 'entry' || kind === 'program')
-        ? { points: POINTS.related, reason: `${label} names it` }
+        ? { points: POINTS.related, reason: `${label} names this path` }
         : null;
     if (isNamed || (name !== '/' && paths.some((path) => isWithin(path, name))))
-      return { points: harm === 0 ? POINTS.related : POINTS.named, reason: `${label} is ${caused.name} at this path` };
+      return {
+        points: harm === 0 ? POINTS.related : POINTS.named,
+        reason: `${label} indicates ${caused.name} at this path`,
+      };
     // Score lower if the error names a different path that the node needs, because the error is probably about that
     // other path.
     const isElsewhere = paths.some((path) => isNeededPath(path, comparison.dependencies) && !isWithin(name, path));
-    return { points: isElsewhere ? POINTS.weak : POINTS.related, reason: `it can cause ${caused.name}` };
+    return { points: isElsewhere ? POINTS.weak : POINTS.related, reason: `the change can cause ${caused.name}` };
   });
   const isOnPath = !isNew && harm > 0 && isNeededPath(name, comparison.dependencies);
   const { process, dependencies } = comparison;

@@ -105,7 +105,7 @@ function listDataSignals(clues: readonly Clue[]): readonly Signal[] {
 const listClassSignals = ({ kind }: Difference, clues: readonly Clue[]): readonly Signal[] =>
   findStrongest(clues, ({ classes }) => {
     const caused = classes.find(({ kinds }) => kinds.includes(kind));
-    return caused ? { points: POINTS.related, reason: `it can cause ${caused.name}` } : null;
+    return caused ? { points: POINTS.related, reason: `the change can cause ${caused.name}` } : null;
   });
 
 /**
@@ -153,7 +153,8 @@ function listFileSignals(
   const { process, startedAt, dependencies } = comparison;
   const isStartFile = dependencies.startFiles.includes(file.name);
   const isPending = process === 'running' && startedAt && file.changedAt && msBetween(startedAt, file.changedAt) > 0;
-  if (isStartFile && isPending) return [{ points: 0, reason: 'the file changed after the process started' }];
+  if (isStartFile && isPending)
+    return [{ points: 0, reason: 'the file changed after the process started, so the edit may not be in effect yet' }];
   const named = findStrongest(clues, ({ text, label, paths, classes, isFatal }) => {
     // If the file cannot be opened, its content is not the problem.
     const isAboutAccess = classes.some(({ kinds }) => kinds.includes('owner') || kinds.includes('entry'));

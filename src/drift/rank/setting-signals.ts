@@ -34,7 +34,7 @@ export function listSettingSignals(
     }),
     ...findStrongest(clues, (clue) => {
       const caused = findCausedClass(name, dependencies, clue);
-      return caused ? { points: POINTS.related, reason: `it can cause ${caused.name}` } : null;
+      return caused ? { points: POINTS.related, reason: `the change can cause ${caused.name}` } : null;
     }),
     ...(process === 'running' && isStarving(difference)
       ? [{ points: POINTS.related, reason: 'the new value is low enough to stall the process' }]

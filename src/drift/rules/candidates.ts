@@ -52,7 +52,7 @@ export function buildDifferenceCandidate<P>(
   return 'whyNot' in revert
     ? {
         ...candidate,
-        advice: `Medic does not revert this, because ${revert.whyNot}. \`medic diff ${node}\` has the details.`,
+        advice: `Medic does not revert this change, because ${revert.whyNot}. \`medic diff ${node}\` has the details.`,
       }
     : { ...candidate, repair: buildRepair(suspect, node, revert.changes) };
 }

@@ -105,7 +105,7 @@ function revertDifference(ranked: RankedDifference, { dependencies }: Comparison
         ? one({ kind: 'control-unit', unit, operation: 'stop' })
         : {
             whyNot:
-              'the process that holds the port or lock is not a systemd unit, so Medic could not restart it after stopping it',
+              'the process that holds the port or lock is not a systemd unit, so stopping it could not be rolled back',
           };
     }
     case 'job':

@@ -66,7 +66,7 @@ export function findForbiddenLookup(text: string): string | null {
     ...(values ?? []).flatMap(({ value, isExpression }) => findCalls(isExpression ? value : getJinja(value))),
   ];
   for (const { plugin, path } of calls) {
-    if (plugin === undefined) return 'a lookup whose plugin is chosen at run time';
+    if (plugin === undefined) return 'the lookup plugin is chosen at run time';
     if (!isAllowedLookup(plugin)) return `\`${plugin}\``;
     if (FILE_LOOKUPS.includes(getShortName(plugin)) && leavesFolder(path)) return `\`${plugin}\` of ${path}`;
   }

@@ -120,7 +120,9 @@ function checkData(
     (operation === 'mount' ? findContaining(paths, site) : findOverlap(paths, site)) ??
     (change.kind === 'move' ? findContaining(destinations, site) : findOverlap(destinations, site));
   if (directory !== undefined)
-    return forbid(`it would alter the data directory ${directory}, where only owners, modes and attributes may change`);
+    return forbid(
+      `the step would alter the data directory ${directory}, where only owners, modes and attributes may change`,
+    );
   // Skip the remaining check until the host has resolved the path, because a symlink could point anywhere.
   if (!site.hasUnknownData || site.realPath === undefined || change.kind === 'create-directory') return null;
   const unknown = [site.realPath, change.kind === 'move' ? site.realTo : undefined].find(

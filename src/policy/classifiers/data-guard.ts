@@ -18,7 +18,7 @@ export const buildDataGuard = (
   classify(argv, host) {
     const directory = findDataDestruction(argv, listDirectories(host));
     if (directory === null) return null;
-    const reason = `it could delete or overwrite data in ${directory}, a data directory of ${subject}: an operator must do this manually`;
+    const reason = `the command could delete or overwrite data in ${directory}, a data directory of ${subject}: an operator must do this manually`;
     return { kind: 'forbidden', reason };
   },
 });

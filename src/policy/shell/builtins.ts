@@ -10,8 +10,8 @@ import { isLiteral } from './words.js';
 const FORBIDDEN: Readonly<Record<string, string>> = {
   alias: 'it redefines command names',
   unalias: 'it redefines command names',
-  source: 'it runs a script that is not shown here',
-  '.': 'it runs a script that is not shown here',
+  source: 'it runs a script file that Medic cannot check',
+  '.': 'it runs a script file that Medic cannot check',
   let: 'it evaluates text as code',
   declare: 'it evaluates text as code',
   typeset: 'it evaluates text as code',

@@ -17,7 +17,7 @@ export function checkConstruct(node: bash.SyntaxNode): Refusal | null {
     case 'ArrayValue':
       return createParseRefusal('arrays are not allowed: bash evaluates their subscripts as code');
     case 'LocaleString':
-      return createDynamicRefusal('`$".."` is translated at run time');
+      return createDynamicRefusal('`$".."` is translated by locale, so its text is only known at run time');
     case 'FileDescriptorVariable':
     case 'Assignment':
       return checkVariableName(node.name);

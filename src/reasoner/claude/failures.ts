@@ -73,7 +73,7 @@ export function classifyCallFailure(error: unknown, context: FailureContext): Ca
  */
 export function toCredentialsFailure(error: unknown, model: string): ModelFailure {
   if (error instanceof MedicError) return new ModelFailure('final', `${model}: a secret is missing: ${error.message}`);
-  return new ModelFailure('retry', `${model}: no credentials were obtained: ${cleanReason(getMessage(error), [])}`);
+  return new ModelFailure('retry', `${model}: could not obtain credentials: ${cleanReason(getMessage(error), [])}`);
 }
 
 const getMessage = (error: unknown): string => (error instanceof Error ? error.message : String(error));

@@ -57,7 +57,7 @@ export function waitForClear<P>({
     return null;
   const [first] = board;
   const why = isBroken
-    ? 'some symptoms have recovered: checking whether the others recover too'
+    ? 'some symptoms have cleared: checking whether the others clear too'
     : 'no failing checks in the latest cluster state: checking that the cluster stays healthy';
   if (first) return requeryCandidate(reasonerInput, first.candidate, why);
   // There is no hypothesis to test, so wait and check again if the symptoms are gone. This can happen when the target

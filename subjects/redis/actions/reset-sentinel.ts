@@ -30,11 +30,11 @@ export const resetSentinel: Action<RedisState> = {
  * the next Sentinel must not be reset yet.
  */
 function checkResetIsComplete(state: RedisState, view: SentinelView): CheckVerdict {
-  if (listLeftoverSentinels(state, view).length > 0) return no('dead Sentinels are listed');
+  if (listLeftoverSentinels(state, view).length > 0) return no(`${view.sentinel.name} still lists dead Sentinels`);
   const peers = listAllSentinelViews(state).filter(({ name }) => name === view.name).length - 1;
   const replicas = listServersInSet(state, view.set).filter(({ upstream }) => upstream === view.primary).length;
   return view.others >= peers && view.replicas >= replicas
-    ? yes('no dead Sentinel is listed')
+    ? yes(`${view.sentinel.name} lists no dead Sentinels`)
     : no(`${view.sentinel.name} has not found all live Sentinels and replicas yet`);
 }
 

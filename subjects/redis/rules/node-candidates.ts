@@ -105,7 +105,7 @@ function buildPrimaryLostCandidate(node: Target, state: RedisState): RedisCandid
       const server = findServer(facts.state, node);
       const mayStart = failover.kind === 'by-hand' && server && explainUnsafeStart(facts.state, server) === null;
       if (mayStart)
-        return open(0.3, `${failover.why}, and ${node} would come back with its data`, { for: evidenceIds });
+        return open(0.3, `${failover.why}, and ${node} would still have its data if restarted`, { for: evidenceIds });
       return supported(0.97, `no server accepts writes, and ${holder.name} has the data; ${failover.why}`, {
         for: evidenceIds,
       });

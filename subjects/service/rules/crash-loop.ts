@@ -82,7 +82,7 @@ function describeLog(facts: Facts<ServiceState>, node: ServiceNode): Clue {
     }
   return (
     citeFatalError(facts, node.name) ?? {
-      text: logs.length > 0 ? 'it logged nothing' : 'its log could not be read',
+      text: logs.length > 0 ? 'the node logged nothing' : "the node's log could not be read",
       id: null,
     }
   );
@@ -97,5 +97,5 @@ const describeFullDisks = (facts: Facts<ServiceState>, node: ServiceNode): reado
       parseVolumes(body, node.dataDirs)
         .filter(({ data, free, size }) => data.length > 0 && free < FULL_DISK_FREE_RATIO * size)
         .slice(0, 1)
-        .map(({ mount }) => ({ text: `its data disk ${mount} has less than 1% free`, id: evidence.id })),
+        .map(({ mount }) => ({ text: `the data disk ${mount} has less than 1% free`, id: evidence.id })),
     );

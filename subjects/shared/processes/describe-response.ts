@@ -7,5 +7,5 @@ export function describeProcessResponse(manager: ProcessManager, call: ShellCall
   const answer = manager.parseOutput(call, body);
   if (answer?.kind === 'status')
     return typeof answer.status === 'string' ? answer.status : `${answer.node} ${describeProcessStatus(answer.status)}`;
-  return answer?.kind === 'log' ? (answer.end.lines.at(-1) ?? 'its log is empty') : null;
+  return answer?.kind === 'log' ? (answer.end.lines.at(-1) ?? 'the log is empty') : null;
 }

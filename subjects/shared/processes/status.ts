@@ -28,13 +28,13 @@ export interface ProcessStatus {
   readonly logFile?: string;
 }
 
-/** Describes a status, for example `running (pid 4711)` or `exited with code 137, not on request`. */
+/** Describes a status, for example `running (pid 4711)` or `exited with code 137, no stop was requested`. */
 export function describeProcessStatus(status: ProcessStatus): string {
   const { state, pid, exitCode, stoppedByRequest, failedToStart } = status;
   if (status.description) return status.description;
   if (failedToStart) return 'failed to start';
   if (state !== 'exited') return `${state} (pid ${pid ?? '-'})`;
-  return `exited with code ${exitCode ?? '-'}, ${stoppedByRequest ? 'stopped by request' : 'not on request'}`;
+  return `exited with code ${exitCode ?? '-'}, ${stoppedByRequest ? 'stopped by request' : 'no stop was requested'}`;
 }
 
 /**

@@ -68,14 +68,13 @@ function checkSchedulerPresent({ vitals: { scheduling } }: TikvState, target: st
   const foreign = listForeignSchedulers(scheduling);
   if (foreign === null) return unknown("PD's schedulers are not known");
   const ofStore = parseStoreScheduler(target);
-  const buildMessage = (is: string) => `PD ${is} ${target}`;
   if (!ofStore)
-    return foreign.includes(target) ? yes(buildMessage('has')) : no(buildMessage('has no non-default scheduler named'));
+    return foreign.includes(target) ? yes(`PD has ${target}`) : no(`PD has no non-default scheduler named ${target}`);
   if (!foreign.includes(ofStore.scheduler)) return no(`PD has no ${ofStore.scheduler}`);
   if (!scheduling.held.known) return unknown(`the stores that ${ofStore.scheduler} applies to are not known`);
   return scheduling.held.value[ofStore.scheduler]?.includes(ofStore.id)
-    ? yes(buildMessage('has'))
-    : no(buildMessage('has no'));
+    ? yes(`PD has ${target}`)
+    : no(`PD has no ${target}`);
 }
 
 function isPaused({ vitals: { scheduling } }: TikvState, target: string): CheckVerdict {

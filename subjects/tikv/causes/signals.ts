@@ -78,12 +78,12 @@ export function checkPdMajorityRunning(state: TikvState): CheckVerdict {
   const { voters, need } = getPdMajority(state);
   const verdicts = voters.map((voter) => checkHostReportsRunning(state, voter).verdict);
   const count = verdicts.filter((verdict) => verdict === 'yes').length;
-  const message = `the host shows ${count} of ${voters.length} PD processes running`;
+  const message = `the hosts show ${count} of ${voters.length} PD processes running`;
   if (count >= need) return yes(message);
   const unchecked = verdicts.filter((verdict) => verdict === 'unknown').length;
   if (count + unchecked >= need)
     return unknown(`the hosts of ${unchecked} of ${voters.length} PD members could not be checked`);
-  return no(`the host shows ${voters.length - count - unchecked} of ${voters.length} PD processes not running`);
+  return no(`the hosts show ${voters.length - count - unchecked} of ${voters.length} PD processes not running`);
 }
 
 /** Checks that this PD member responds and that its etcd reports a quorum. */

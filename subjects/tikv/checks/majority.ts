@@ -10,7 +10,7 @@ const MAX_NAMED_STORES = 5;
 /** Fails if regions no longer have a majority of their voters, and so can serve neither reads nor writes. */
 export const regionsHaveMajorityCheck: HealthCheck<TikvState> = {
   name: NAME,
-  title: 'every region has a majority of its voters',
+  title: 'every region has a majority of its voting replicas available',
   use: 'files',
   optional: true,
   check(state) {

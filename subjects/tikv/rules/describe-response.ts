@@ -58,7 +58,7 @@ function describeDropRules(firewall: string, ruleset: Ruleset): string {
   return `${firewall} has ${formatCountWithNoun(rules.length, 'drop rule')}: ${shown.join('; ')}${rules.length > shown.length ? '; ...' : ''}`;
 }
 
-/** Describes one node's process status, for example `tikv-2 exited with code 137, not on request`. */
+/** Describes one node's process status, for example `tikv-2 exited with code 137, no stop was requested`. */
 const describeNode = (node: Target, status: ProcessStatus | string): string =>
   typeof status === 'string' ? status : `${node} ${describeProcessStatus(status)}`;
 

@@ -161,7 +161,7 @@ function buildHostFaultCandidate(
       }
       const owner = origin && facts.getResponse(origin);
       const files = owner?.evidence.exit === 0 ? owner.body.trim().split('\n').slice(0, MAX_FILES_SHOWN) : [];
-      const by = files.length > 0 ? `; ${files.join(', ')} may add the rule again` : '';
+      const by = files.length > 0 ? `; a job in ${files.join(', ')} may add the rule again` : '';
       const because = describeHostFaults(kind, now) + by;
       return supported(0.97, because, { for: [...ids, by === '' ? null : (owner?.evidence.id ?? null)] });
     },

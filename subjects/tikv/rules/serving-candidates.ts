@@ -118,8 +118,9 @@ const describeAbandonedStore = (
   { store: { id, state }, silentMs }: Extract<PdStoreView, { kind: 'listed' }>,
   store: Target,
 ): string =>
-  `PD reports ${store} as ${state}, with no heartbeat for ${formatPreciseAge(silentMs ?? 0)} and no regions: its host was removed without ` +
-  `updating PD. If the store is no longer needed, remove it from PD (${formatStoreDeleteCommand(id)})`;
+  `PD reports ${store} as ${state}, with no heartbeat for ${formatPreciseAge(silentMs ?? 0)} and no regions: ` +
+  'its host was probably removed without updating PD. ' +
+  `If the store is no longer needed, remove it from PD (${formatStoreDeleteCommand(id)})`;
 
 export function buildDiskFullCandidate(store: Target, state: TikvState): TikvCandidate {
   const storeQuery = buildStoreQuery(getPdStoreId(state, store));

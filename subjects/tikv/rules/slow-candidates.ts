@@ -99,9 +99,11 @@ function assessCpu(slowness: SlownessFacts): Assessment {
       { for: all },
     );
   if (network.about.length > 1)
-    return refuted(`${describeNetworkScores(network)}, and slow_score of ${store} did not rise first`, {
-      against: all,
-    });
+    return refuted(
+      `${describeNetworkScores(network)}; CPU starvation would raise slow_score of ${store} first, ` +
+        'but that score has not risen',
+      { against: all },
+    );
   return (
     assessUnexplained(slowness, HOST_CPU_HINT) ?? refuted(`slow_score of ${store} has not risen`, { against: all })
   );
@@ -110,7 +112,10 @@ function assessCpu(slowness: SlownessFacts): Assessment {
 function assessDisk({ port, slow, store, all }: SlownessFacts): Assessment {
   if (!slow) return refuted(`slow_score of ${store} has not risen`, { against: all });
   if (isSlowToRespond(port))
-    return refuted(`a check that needs no disk I/O is also slow (${describeStatusPort(port)})`, { against: all });
+    return refuted(
+      `a check that needs no disk I/O is also slow (${describeStatusPort(port)}), which a slow disk would not explain`,
+      { against: all },
+    );
   return undecided(
     `${describeSlowScoreRise(slow)}, while a check that needs no disk I/O is not slow (${describeStatusPort(port)})`,
     { checkNext: HOST_DISK_HINT },

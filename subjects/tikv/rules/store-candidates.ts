@@ -289,11 +289,10 @@ function getRecentHeartbeatAgeMs(state: TikvState, store: Target, withinMs: numb
 function describeMissingHeartbeats(pdView: PdStoreView): string | null {
   if (pdView.kind !== 'listed' || pdView.store.state === 'Offline' || pdView.store.state === 'Tombstone') return null;
   const { state, leaders, pendingPeers } = pdView.store;
-  const age = pdView.silentMs === null ? 'ever' : `for ${formatPreciseAge(pdView.silentMs)}`;
-  const kept = leaders > 0 && pendingPeers === 0;
-  const reach = kept
-    ? `the store still has ${leaders} leaders, so only its connection to PD is down`
-    : "the store's leaders moved to other stores";
+  const age = pdView.silentMs === null ? 'received' : `for ${formatPreciseAge(pdView.silentMs)}`;
+  const inference = pendingPeers === 0 ? ', so only its connection to PD is down' : '';
+  const reach =
+    leaders > 0 ? `the store still has ${leaders} leaders${inference}` : "the store's leaders moved to other stores";
   return `PD reports the store as ${state}, with no heartbeat ${age}; ${reach}`;
 }
 

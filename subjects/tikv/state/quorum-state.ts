@@ -107,6 +107,7 @@ function describeStoreImpairment(
   if (pdView.kind === 'unlisted') return `PD does not list ${name}`;
   const silence = pdView.silentMs === null ? 'no heartbeat received' : formatPreciseAge(pdView.silentMs);
   if (pdView.store.state !== 'Up') return `${name} is ${pdView.store.state} (${silence})`;
+  if (pdView.silentMs === null) return `PD has received no heartbeat from ${name}`;
   return isHeartbeatOverdue(state, pdView) ? `${name} has sent no heartbeat for ${silence}` : null;
 }
 

@@ -75,7 +75,7 @@ describe('a question', () => {
       'start store tikv-2. Medic would propose this repair in a ticket; nothing has been changed',
     ]);
     expect(answer.queries).toContainEqual(
-      expect.stringMatching(/^e\d+ lab\$ labctl inspect tikv-2 -> tikv-2 exited with code 137, not on request$/),
+      expect.stringMatching(/^e\d+ lab\$ labctl inspect tikv-2 -> tikv-2 exited with code 137, no stop was requested$/),
     );
     expect(answer.broken).toContainEqual(expect.stringContaining('tikv-2 is not responding'));
   });

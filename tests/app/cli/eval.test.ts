@@ -142,7 +142,7 @@ it("resolves real binaries relative to the campaign's directory", async () => {
 
 it.each([
   [{ programs: { 'pd-server': 'gone' } }, 'gone is not an executable file'],
-  [{ programs: { pd: 'pd' } }, 'the lab does not run pd'],
+  [{ programs: { pd: 'pd' } }, 'the lab does not support a program named pd'],
   [{ programs: { 'tikv-server': 'pd' } }, 'a real TiKV needs a real PD'],
   [{ programs: { 'pd-server': 'pd' }, lab: 'local' }, 'requires `lab: machines`'],
   [{ requireRealPrograms: true, programs: { 'pd-server': 'pd' } }, 'requires real pd-server and tikv-server'],

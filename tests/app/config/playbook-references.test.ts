@@ -50,7 +50,7 @@ describe("a team's playbook", () => {
 
   it("is reported if `subjects` has a service's name instead of its type", async () => {
     expect(await listProblems({ subjects: ['mqtt'], cures: ['process-dead'] })).toEqual([
-      expect.stringContaining('`mqtt` is not one'),
+      expect.stringContaining('`mqtt`, which is not a service type'),
     ]);
   });
 });

@@ -56,7 +56,7 @@ describe('setup when the operator API is denied, as in Temporal Cloud', () => {
     await expect(ensureSearchAttributes(closed(namespace))).rejects.toMatchObject({
       code: 'MEDIC_TEMPORAL_SEARCH_ATTRIBUTE',
       message: expect.stringContaining(
-        'keyword search attributes MedicPhase, MedicSubject, MedicSeverity, MedicCause, MedicTarget,',
+        'keyword search attributes MedicPhase, MedicSubject, MedicSeverity, MedicCause, MedicTarget;',
       ),
       next: expect.stringContaining('--search-attribute MedicPhase=Keyword'),
     });

@@ -89,7 +89,7 @@ describe('a mistake in a source', () => {
     ['{ §htp: "http://db/" }', 'Did you mean `http`?'],
     ['{ http: "http://db/", tcp: §"db:1" }', 'exactly one'],
     ['{ tcp: §"{{hostname}}" }', 'a host and a port'],
-    ['{ tcp: "§{{address}}", scope: cluster }', 'there is no node'],
+    ['{ tcp: "§{{address}}", scope: cluster }', 'Node placeholders cannot be used with `scope: cluster`'],
     ['{ tcp: "db:1", token: §{ env: T } }', 'applies only to'],
     ['{ http: "https://db/", tls: §{ serverName: db } }', 'tlsConfig'],
     ['{ tcp: "db:1", timeout: §5m }', 'at most'],

@@ -79,7 +79,9 @@ describe('limits', () => {
 
   it('block another turn with a reason, and never go negative', () => {
     expect(describeReachedLimit(limits, ZERO_USAGE)).toBeNull();
-    expect(describeReachedLimit(limits, { ...ZERO_USAGE, turns: 2 })).toBe('the limit of 2 turns was reached');
+    expect(describeReachedLimit(limits, { ...ZERO_USAGE, turns: 2 })).toBe(
+      'the limit of 2 investigation turns was reached',
+    );
     expect(describeReachedLimit(limits, { ...ZERO_USAGE, wallMs: 60_000 })).toBe('the time limit of 1 min was reached');
     expect(getRemainingLimits(limits, { ...ZERO_USAGE, looks: 9 }).looks).toBe(0);
   });

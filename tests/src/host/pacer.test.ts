@@ -58,7 +58,7 @@ describe('the pacer of a fully busy process', () => {
       describePollingDelay({ schedule: () => {}, getDelayMs: (priority) => (priority === 'sample' ? sample : source) });
     expect(describeDelay(4_000, 50_000)).toBeNull();
     expect(describeDelay(12_000, 95_000)).toBe(
-      'the worker is overloaded and polls less often: samples start 12 s late, and reads of metrics and settings start 95 s late',
+      'the worker is overloaded and polls less often: health polls start 12 s late, and reads of metrics and settings start 95 s late',
     );
   });
 });

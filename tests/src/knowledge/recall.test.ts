@@ -60,7 +60,7 @@ describe('knowledge recall for a ticket', () => {
         outcome: 'resolved',
         cause: 'process-dead/tikv-2',
         repair: 'start-store',
-        because: 'the same check failed on the same node, and the cause may differ',
+        because: 'the same check failed on the same node, but the cause may differ',
         excerpt: 'It was started again.',
       },
     ]);

@@ -322,8 +322,8 @@ describe('the approval requirement', () => {
       const need = getApprovalRequirement(authority, buildRequest(part));
       return [describeRequiredApprovers(need), hasEnoughApprovers(need)];
     };
-    expect(describeRequirement({})).toEqual(['one person of ana, eva, ben', true]);
-    expect(describeRequirement({ steps: [step('irreversible')] })).toEqual(['two people of eva, ben', true]);
+    expect(describeRequirement({})).toEqual(['one person (eligible: ana, eva, ben)', true]);
+    expect(describeRequirement({ steps: [step('irreversible')] })).toEqual(['two people (eligible: eva, ben)', true]);
     expect(describeRequirement({ environment: 'lab' })).toEqual(['anyone, no signature needed', true]);
     expect(describeRequirement({}, EMPTY_AUTHORITY)).toEqual([
       'one person, but medic.yaml lists no eligible approver',

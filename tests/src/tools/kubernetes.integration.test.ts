@@ -64,7 +64,7 @@ describe('a Kubernetes list', () => {
     ['it has too many pages', 10_001, Number.POSITIVE_INFINITY, 10_000],
   ])('says that it is incomplete when %s', async (_, count, expiry, read) => {
     [rows, expiresAt] = [listPods(count), expiry];
-    expect((await get('/pods')).line).toContain(`incomplete: only the first ${read} by name were read`);
+    expect((await get('/pods')).line).toContain(`incomplete: only the first ${read} objects, in name order, were read`);
   });
 });
 

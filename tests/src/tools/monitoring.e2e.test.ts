@@ -66,7 +66,7 @@ describe("a team's Prometheus and Alertmanager", () => {
         await until('the slow disk and its alert', areThere, pollOptions);
         expect(diskIn(replies)).toMatchObject({
           status: 'supported',
-          because: expect.stringMatching(/^disk write latency on its host, in ms: 40; /),
+          because: expect.stringMatching(/^disk write latency on the store's host, in ms: 40; /),
         });
         const alone = replies.filter(({ call }) => call.kind === 'http' && call.api === 'alertmanager');
         expect(diskIn(alone)).toMatchObject({

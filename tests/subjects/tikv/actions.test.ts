@@ -38,7 +38,7 @@ describe('start-store', () => {
   it('is allowed for a store that died', () => {
     expect(checkStartPrecondition(justKilled())).toEqual({
       verdict: 'yes',
-      reason: 'tikv-2 exited with code 137, not on request',
+      reason: 'tikv-2 exited with code 137, no stop was requested',
     });
   });
 
@@ -158,7 +158,7 @@ describe('start-pd-member', () => {
   it('is allowed for a member that died, even though PD is unreadable', () => {
     expect(action.precondition(gone(), 'pd-1')).toEqual({
       verdict: 'yes',
-      reason: 'pd-1 exited with code 137, not on request; pd-1 still has its data',
+      reason: 'pd-1 exited with code 137, no stop was requested; pd-1 still has its data',
     });
   });
 
@@ -204,7 +204,12 @@ describe('cancel-removal', () => {
     ['is Up', inState('Up'), 'no', 'PD reports tikv-2 as Up'],
     ['is a Tombstone', inState('Tombstone'), 'no', 'PD reports tikv-2 as Tombstone'],
     ['is not listed', withStore(healthy(), 'tikv-2', { pd: fact(null) }), 'no', 'PD does not list tikv-2'],
-    ['died', inState('Offline', { witness: buildKilledStatus() }), 'no', 'tikv-2 exited with code 137, not on request'],
+    [
+      'died',
+      inState('Offline', { witness: buildKilledStatus() }),
+      'no',
+      'tikv-2 exited with code 137, no stop was requested',
+    ],
     ['has an unknown state in PD', pdUnreadable(), 'unknown', 'the state of tikv-2 in PD is unavailable: no answer'],
   ] as const)('is not allowed for a store that %s', (_, clusterState, verdict, reason) => {
     expect(action.precondition(clusterState, 'tikv-2')).toEqual({ verdict, reason });

@@ -168,10 +168,10 @@ describe('a cluster with host access', () => {
     const killed = buildSystemctlOutput({ ActiveState: 'failed', ExecMainCode: '2', ExecMainStatus: '9' });
     expect(assess('process-dead', killed)).toMatchObject({
       status: 'supported',
-      because: 'the host shows tikv-2 exited with code 137, not on request; status port: connection refused',
+      because: 'the host shows tikv-2 exited with code 137, no stop was requested; status port: connection refused',
       for: ['e2', 'e3'],
     });
-    expect(KEPT.describeResponse?.(inspect, killed)).toBe('tikv-2 exited with code 137, not on request');
+    expect(KEPT.describeResponse?.(inspect, killed)).toBe('tikv-2 exited with code 137, no stop was requested');
     const start = KEPT.actions.find(({ name }) => name === 'start-store')!;
     const command = 'systemctl start tikv-20160';
     expect(start.call('tikv-2', state())).toEqual({ kind: 'shell', host: 'kv-3', command });
@@ -185,7 +185,7 @@ describe('a cluster with host access', () => {
       status: 'open',
       tooEarly: true,
       because:
-        'the host shows tikv-2 exited with code 137, not on request, and the host is about to restart the process',
+        'the host shows tikv-2 exited with code 137, no stop was requested, and the host is about to restart the process',
     });
     const again = { ...waits, NRestarts: '11', ExecMainExitTimestamp: waits.ExecMainStartTimestamp };
     const looping = buildSystemctlOutput({ ...again, ExecMainStatus: '1' });

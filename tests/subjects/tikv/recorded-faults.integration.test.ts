@@ -96,7 +96,7 @@ describe('a recording of a killed store', () => {
     const dead = tickets[0]!.story.last.hypotheses.find(({ status }) => status === 'supported')!;
     expect(dead).toMatchObject({ confidence: 0.95, for: ['e2', 'e4', 'e3'], against: [] });
     expect(dead.because).toBe(
-      "the host shows tikv0 exited with code 137, not on request; status port: connection refused; the store's log ends abruptly",
+      "the host shows tikv0 exited with code 137, no stop was requested; status port: connection refused; the store's log ends abruptly",
     );
   });
 

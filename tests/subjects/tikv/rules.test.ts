@@ -178,7 +178,7 @@ describe('a crash loop', () => {
       status: 'supported',
       for: ['e2', 'e4'],
       because:
-        'the host shows tikv-2 exited with code 1, not on request, started 2 times and crashed again 0.4 s after the last start; ' +
+        'the host shows tikv-2 exited with code 1, no stop was requested, started 2 times and crashed again 0.4 s after the last start; ' +
         `last error in the log: "Unknown option '--block-cache-sise'"`,
     });
     expect(found['process-dead/tikv-2']).toMatchObject({ status: 'refuted', against: ['e2'] });
@@ -209,7 +209,7 @@ describe('a crash loop', () => {
     ).toMatchObject({
       status: 'supported',
       because: expect.stringMatching(
-        /^pd-0 exited with code 1, not on request \(started 2 times and crashed again 0\.4 s after the last start; "Unknown/,
+        /^pd-0 exited with code 1, no stop was requested \(started 2 times and crashed again 0\.4 s after the last start; "Unknown/,
       ),
     });
   });

@@ -61,12 +61,12 @@ describe('the quorum view', () => {
   });
 
   it.each([
-    ['killed but still Up in PD', justKilled(), 'no', 'tikv-2 exited with code 137, not on request'],
+    ['killed but still Up in PD', justKilled(), 'no', 'tikv-2 exited with code 137, no stop was requested'],
     [
       'killed and Disconnected',
       withStore(justKilled(), 'tikv-2', silentInPd(11)),
       'no',
-      'tikv-2 exited with code 137, not on request',
+      'tikv-2 exited with code 137, no stop was requested',
     ],
     [
       'Disconnected although its process is running',
@@ -78,7 +78,7 @@ describe('the quorum view', () => {
       'dead according to the host but alive according to PD and the client probe',
       withStore(healthy(), 'tikv-2', { witness: buildKilledStatus() }),
       'unknown',
-      'tikv-2 exited with code 137, not on request',
+      'tikv-2 exited with code 137, no stop was requested',
     ],
     [
       'paused',
@@ -105,7 +105,7 @@ describe('the quorum view', () => {
       isDown: true,
       id: 'pd-1',
       alive: 'no',
-      impaired: 'pd-1 exited with code 137, not on request',
+      impaired: 'pd-1 exited with code 137, no stop was requested',
     });
   });
 
@@ -181,7 +181,7 @@ describe('the summary', () => {
     const regions = { ...killed.vitals.regions, pendingPeer: fact(6) };
     expect(TIKV.summary({ ...killed, vitals: { ...killed.vitals, regions } })).toEqual([
       '3 of 4 stores Up, PD ok, 6 regions have a pending peer',
-      'tikv-2: PD reports Disconnected, heartbeat 11 s ago, 0 leaders, 6 pending peers; status port: connection refused; host: exited with code 137, not on request',
+      'tikv-2: PD reports Disconnected, heartbeat 11 s ago, 0 leaders, 6 pending peers; status port: connection refused; host: exited with code 137, no stop was requested',
       'PD: leader pd-1; pd-0 in quorum, pd-1 in quorum, pd-2 in quorum',
       'regions: 24, with a leader: 24, with a pending peer: 6, with a down peer: 0, missing a peer: 0',
       'leaders: tikv-2 0, 6 each on 3 other stores',

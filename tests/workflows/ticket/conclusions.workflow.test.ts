@@ -63,8 +63,8 @@ describe('a conclusion', () => {
       expect(await ticket.result()).toMatchObject({ phase: 'no-fault' });
     });
     expect(refusals).toEqual([
-      'a conclusion must cite evidence from this ticket; the problem is not transient: tikv-2: store-reachable',
-      'the problem is not transient: tikv-2: store-reachable',
+      'a conclusion must cite evidence from this ticket; cannot conclude that the problem was transient: tikv-2: store-reachable',
+      'cannot conclude that the problem was transient: tikv-2: store-reachable',
     ]);
   });
 

@@ -54,7 +54,7 @@ describe('a ticket', () => {
       ['process-dead', 1],
       ['process-dead', 1],
     ]);
-    expect(asked).toEqual([expect.stringMatching(/^process-dead\/tikv-2 for the 4th time within 7 days/)]);
+    expect(asked).toEqual([expect.stringMatching(/^process-dead\/tikv-2 has occurred for the 4th time within 7 days/)]);
   });
 
   it('drafts a post-mortem, and still closes if it cannot be written', async () => {

@@ -60,7 +60,7 @@ describe('a ticket without a repair', () => {
     await withTicket(temporal, { activities, input: ticketInput({}, { turns: 3 }) }, async (ticket) => {
       const now = await waitForPhase(ticket, 'escalated');
       expect(now.spent.turns).toBe(3);
-      expect(now.brief).toContain('the limit of 3 turns was reached');
+      expect(now.brief).toContain('the limit of 3 investigation turns was reached');
       expect(now.brief).toContain('e2 lab$ labctl ps');
       await ticket.signal(MESSAGES.hint, { by: 'ana', text: 'look at the disk' });
       await until('the hint', async () =>

@@ -89,7 +89,9 @@ describe('a proposal with a free-text cause and a probe', () => {
       expect((await ticket.result()).phase).toBe('resolved');
     });
     expect(ran).toHaveLength(3);
-    expect(calls.archived.at(-1)).toContain('the probe showed the fault (e2), and not on tikv-3 (e3)');
+    expect(calls.archived.at(-1)).toContain(
+      'the probe showed the fault (e2), and did not show it on the healthy peer tikv-3 (e3)',
+    );
     expect(calls.archived.at(-1)).toMatch(/e4 .* after the repair/);
   });
 

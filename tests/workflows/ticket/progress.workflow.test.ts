@@ -102,7 +102,7 @@ describe('a ticket that makes no progress', () => {
     };
     repeatStepsForever(activities, [queryStep('labctl ps')]);
     const { now } = await runUntilEscalated(activities, ticketInput({}, { turns: 9 }));
-    expect(now.brief).toContain('the limit of 9 turns was reached');
+    expect(now.brief).toContain('the limit of 9 investigation turns was reached');
   });
 
   it('resets its idle count when an operator gives a hint', async () => {

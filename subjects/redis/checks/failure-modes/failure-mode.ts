@@ -115,7 +115,7 @@ export function listModeCandidates(
       queries,
       assess({ state: seen, stateId, getResponse }) {
         const problem = findProblem(seen);
-        if (!problem) return refuted('the latest sample does not show this problem', { against: [stateId] });
+        if (!problem) return refuted('the latest observation does not show this problem', { against: [stateId] });
         const evidenceIds = [getResponse(problem.query)?.evidence.id ?? null, stateId];
         return supported(0.95, problem.message, { for: evidenceIds });
       },
@@ -127,8 +127,8 @@ export function listModeCandidates(
       queries,
       assess: ({ state: seen, stateId }) =>
         findProblem(seen)
-          ? refuted('the latest sample still shows the problem', { against: [stateId] })
-          : open(0.3, 'the latest sample does not show the problem', { for: [stateId] }),
+          ? refuted('the latest observation still shows the problem', { against: [stateId] })
+          : open(0.3, 'the latest observation does not show the problem', { for: [stateId] }),
     },
   ];
 }

@@ -91,7 +91,7 @@ function buildFinding(first: EvaluatedHit, all: readonly EvaluatedHit[], input: 
 
 function describeTrial({ from, to, result }: Trial, others: number): string {
   const connection = `${from.node} to ${to.node} on port ${to.port}`;
-  const more = others === 0 ? '' : ` (and ${others} more between members)`;
+  const more = others === 0 ? '' : ` (and ${others} more between cluster members)`;
   if (result === null) return `the connection from ${connection}${more} could not be tested`;
   if (!hasFailed(result)) return `the connection from ${connection}${more} succeeds`;
   const failed = result.refused + result.timedOut;

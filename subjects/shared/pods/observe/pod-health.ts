@@ -94,8 +94,9 @@ function findCrashLoop(pod: V1Pod, status: V1ContainerStatus, { nowMs, stableMs 
     return { kind: 'crash-loop', container: name, message };
   }
   const limit = listContainerSpecs(pod).find((spec) => spec.name === name)?.resources?.limits?.memory;
-  const where = limit ? `at its memory limit of ${limit}` : 'without a memory limit';
-  return { kind: 'out-of-memory', container: name, message: `is OOMKilled: container ${name} ${where} (${restarts})` };
+  const where = limit ? `at its memory limit of ${limit}` : 'while running without a memory limit';
+  const message = `is OOMKilled: container ${name} was killed ${where} (${restarts})`;
+  return { kind: 'out-of-memory', container: name, message };
 }
 
 /** Maps the `reason` of a waiting container to the kind of problem and to whether a retry may still succeed. */

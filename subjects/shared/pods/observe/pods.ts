@@ -57,7 +57,7 @@ export function createMissingPodTracker() {
             kind: 'stuck',
             message: `has not been created: the workload has ${pods.length} of ${workload.replicas} pods`,
           }
-        : { kind: 'starting', message: isWaiting ? `waits for ${blocker.name} to be ready` : 'is being created' };
+        : { kind: 'starting', message: isWaiting ? `is waiting for ${blocker.name} to be ready` : 'is being created' };
       return { name, health, containers: [], claims: [], nodes: [] };
     });
     return [...pods, ...missing].sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));

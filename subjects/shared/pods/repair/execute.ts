@@ -88,7 +88,7 @@ async function setConfigMap({ uid, configMap, from, to }: RepairOf<'restore-conf
   const [path, key] = [buildPath(namespace, 'configmaps', configMap), getConfigMapKey(workload, configMap)];
   const { goodConfigMaps, replacedConfigMaps } = await memory.reload();
   const wanted = [goodConfigMaps[key], replacedConfigMaps[key]].find((copy) => copy?.hash === to);
-  if (!wanted) refuse(`Medic has no copy ${to} of configmap/${configMap}`);
+  if (!wanted) refuse(`Medic has no saved copy of version ${to} of configmap/${configMap}`);
   const object = await readExpected<V1ConfigMap>(context, path, uid);
   const current = getContent(object);
   if (current.hash !== from) refuse(`configmap/${configMap} has changed again`);

@@ -75,7 +75,10 @@ function planConfigMapRestore(target: RepairTarget): PlannedRepair {
   if (!changed?.current || !changed.goodHash)
     return { refusal: `no ConfigMap of ${workload} is known to differ from its last known good version` };
   const { name: configMap, current, goodHash: to } = changed;
-  if (another) return { refusal: `both configmap/${configMap} and configmap/${another.name} have changed` };
+  if (another)
+    return {
+      refusal: `both configmap/${configMap} and configmap/${another.name} have changed, and Medic can restore only one`,
+    };
   if (current.owner)
     return { refusal: `${current.owner} controls configmap/${configMap}: change that resource instead` };
   const evict = toEvictions(listBrokenPods(target));
@@ -113,7 +116,7 @@ function checkUpdatable({ pod, workload }: RepairTarget): Refused | null {
   if (strategy.kind === 'paused') return { refusal: `the rollout of ${formatWorkload(workload)} is paused` };
   const isHeldBack = !owner && 'partition' in strategy && getOrdinal(pod) < strategy.partition;
   return isHeldBack
-    ? { refusal: `the partition of ${formatWorkload(workload)} excludes ${pod.name} from updates` }
+    ? { refusal: `the rollingUpdate partition of ${formatWorkload(workload)} excludes ${pod.name} from updates` }
     : null;
 }
 

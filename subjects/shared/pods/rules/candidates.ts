@@ -35,7 +35,7 @@ const DEFINITIONS: Readonly<Record<PodCause, Definition>> = {
   'stuck-rollout': { claim: 'was left on a bad revision', assess: assessStuckRollout, action: 'restart-pod' },
   'bad-configmap': { claim: 'was broken by a ConfigMap change', assess: assessConfigMap, action: 'restore-configmap' },
   'full-volume': { claim: 'has a full volume', assess: assessFullVolume },
-  'unbound-volume': { claim: 'waits for a volume', assess: assessUnboundVolume },
+  'unbound-volume': { claim: 'is waiting for a volume', assess: assessUnboundVolume },
   'oom-killed': { claim: 'runs out of memory', assess: assessOutOfMemory, action: 'raise-memory-limit' },
   'failing-probe': { claim: 'fails a probe', assess: assessProbe, action: 'restart-pod' },
   'crash-loop-backoff': { claim: 'exits soon after each start', assess: assessCrashLoop },

@@ -38,7 +38,7 @@ export function assessRollout(facts: PodFacts): Assessment {
   if (pod.uid && pod.revision !== revision) return refuted(`${pod.name} does not run the new revision`, cited);
   const relevant = RELEVANT_FIELDS[pod.health.kind];
   const changes = templateChanges.filter(({ path }) => relevant?.test(path) ?? !RESTART_STAMP.test(path));
-  if (changes.length === 0) return refuted(`revision ${revision} changed nothing that could cause this`, cited);
+  if (changes.length === 0) return refuted(`no change in revision ${revision} could cause the problem`, cited);
   const because = `${name} changed ${listTemplateChanges(changes)}, and since then ${describeExit(facts)}`;
   return supported(0.9, because, { for: [reportId, facts.log?.id ?? null] });
 }
@@ -107,5 +107,6 @@ function describeKeyChange({ key, removed, added }: ConfigChange): string {
   const [before, after] = [removed, added].map((lines) => lines.filter(Boolean).join(' | '));
   if (before && after) return `changed ${key} from "${before}" to "${after}"`;
   if (after) return `added "${after}" to ${key}`;
-  return before ? `removed "${before}" from ${key}` : `changed ${key} (the difference is binary, blank or redacted)`;
+  if (before) return `removed "${before}" from ${key}`;
+  return `changed ${key} (the change is in binary data, whitespace or redacted text)`;
 }

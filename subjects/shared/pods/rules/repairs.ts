@@ -29,7 +29,7 @@ function describeRepair(repair: Repair, workload: Workload): Omit<RepairPlan, 's
         title: `restart pod ${pod}`,
         wouldHaveRefuted: `a report that shows Kubernetes already restarting ${pod}`,
         effect: repair.viaOperator
-          ? `TiDB Operator moves the leaders away from ${pod}, and then replaces it`
+          ? `TiDB Operator moves the region leaders away from ${pod}, and then replaces the pod`
           : `Kubernetes replaces ${pod}, unless a disruption budget refuses the eviction`,
         risk: `${pod} is out of service until it has started, and the problem may return`,
       };

@@ -128,7 +128,7 @@ describe('a what-if run of a recorded ticket', () => {
       turn: 2,
       what: 'the next step',
       recorded: 'get a policy decision on the proposal',
-      now: 'start another turn',
+      now: 'start another investigation round',
     });
     expect(notes).toContain(
       'the current code diverges from the recording in turn 2, even without your what-if changes',

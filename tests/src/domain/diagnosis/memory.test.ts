@@ -26,7 +26,7 @@ const hit: KnowledgeHit = {
 describe('a repair that did not last', () => {
   it('needs approval the fourth time within a week', () => {
     expect(explainRepeatedRepair(memory, { cause: dead, actions: ['start-store'] })).toBe(
-      'process-dead/tikv-2 for the 4th time within 7 days: the earlier fix (start-store) did not last, so a person must decide whether a different fix is needed',
+      'process-dead/tikv-2 has occurred for the 4th time within 7 days: the earlier fix (start-store) did not last, so a person must decide whether a different fix is needed',
     );
   });
 

@@ -66,7 +66,7 @@ describe('the action lease', () => {
     expect(grantLease(second, third, at(3)).answer).toEqual({
       granted: false,
       why: 'rate',
-      reason: 'start-store ran 2 times on tikv-2 within 60 min',
+      reason: 'rate limit reached: start-store ran 2 times on tikv-2 within 60 min',
     });
     expect(grantLease(second, { ...third, target: 'tikv-3' }, at(3)).answer.granted).toBe(true);
     expect(grantLease(second, third, at(3_602)).answer.granted).toBe(true);

@@ -23,7 +23,7 @@ const STORE = {
 
 describe('the one-line summary of a TiKV response', () => {
   it.each<[string, Call, unknown, string]>([
-    ['a dead node', shell('labctl inspect tikv-2'), DEAD, 'tikv-2 exited with code 137, not on request'],
+    ['a dead node', shell('labctl inspect tikv-2'), DEAD, 'tikv-2 exited with code 137, no stop was requested'],
     [
       'a node that was stopped on request',
       shell('labctl inspect tikv-2'),
@@ -35,7 +35,7 @@ describe('the one-line summary of a TiKV response', () => {
       'all nodes',
       shell('labctl ps --json'),
       [ALIVE, DEAD],
-      '2 nodes, 1 running; tikv-2 exited with code 137, not on request',
+      '2 nodes, 1 running; tikv-2 exited with code 137, no stop was requested',
     ],
     ['all nodes when all are running', shell('labctl ps --json'), [ALIVE], '1 node, 1 running'],
     [
