@@ -8,7 +8,7 @@ export interface Comparison extends Pick<Series, 'name' | 'kind' | 'unit'> {
 }
 
 /** The result of one check of whether a deploy made a metric series worse. */
-export interface Judgement {
+export interface Assessment {
   readonly says: 'worse' | 'well' | 'unknown';
   readonly because: string;
   /** True if a `worse` result is uncertain enough that a person should review it before the deploy is rolled back. */
@@ -16,9 +16,9 @@ export interface Judgement {
 }
 
 /** The outcomes, worst first. */
-export const OUTCOME_ORDER: readonly Judgement['says'][] = ['worse', 'unknown', 'well'];
+export const OUTCOME_ORDER: readonly Assessment['says'][] = ['worse', 'unknown', 'well'];
 
-export const byOutcome = (a: Judgement, b: Judgement): number =>
+export const byOutcome = (a: Assessment, b: Assessment): number =>
   OUTCOME_ORDER.indexOf(a.says) - OUTCOME_ORDER.indexOf(b.says);
 
 /** Number of consecutive bad values that count as an outage rather than a spike. */

@@ -1,13 +1,13 @@
 import type { Objective } from '../../domain/agents/objective.js';
 import { median } from '../../util/statistics.js';
 import { max, type Series, sum } from '../series/series.js';
-import { byOutcome, type Comparison, type Judgement } from './comparison.js';
+import { assessChange } from './assess-change.js';
+import { assessObjective } from './assess-objective.js';
+import { type Assessment, byOutcome, type Comparison } from './comparison.js';
 import { inferBadDirection } from './direction.js';
-import { judgeChange } from './judge-change.js';
-import { judgeObjective } from './judge-objective.js';
 
 /** The verdict on a deploy, based on one series. */
-export interface SeriesVerdict extends Judgement {
+export interface SeriesVerdict extends Assessment {
   readonly series: string;
   /** Link to view the series. Omitted if the series came from an input file. */
   readonly seenAt?: string;
@@ -34,7 +34,7 @@ const MIN_SILENCE_MS = 2 * 60_000;
 
 /** Compares a series before and after a deploy. */
 export const evaluateSeries = (series: Series, evaluation: Evaluation): SeriesVerdict => {
-  const { says, because, needsReview } = judgeSeries(series, evaluation);
+  const { says, because, needsReview } = assessSeries(series, evaluation);
   return { series: series.name, says, because, needsReview: needsReview || mayBeQuietCounter(series) };
 };
 
@@ -47,7 +47,7 @@ const mayBeQuietCounter = ({ name, kind, points }: Series): boolean =>
   /^[\w:]+_(?:count|sum|bucket)(?:\{|$)/.test(name) &&
   points.every(({ value }, at) => value >= (points[at - 1]?.value ?? value));
 
-function judgeSeries(series: Series, evaluation: Evaluation): Judgement {
+function assessSeries(series: Series, evaluation: Evaluation): Assessment {
   const { at, objectives } = evaluation;
   const comparison = compare(series, at, MAX_WINDOW_MS);
   const { before, after } = comparison;
@@ -59,14 +59,15 @@ function judgeSeries(series: Series, evaluation: Evaluation): Judgement {
       says: 'unknown',
       because: `${before.length} values before the deploy and ${after.length} after; at least ${MIN_POINTS} of each are needed${hint}`,
     };
-  const judgement = judge(comparison, objectives);
-  if (judgement.says !== 'well') return judgement;
+  const assessment = assessComparison(comparison, objectives);
+  if (assessment.says !== 'well') return assessment;
   const silence = describeSilence(series, evaluation) ?? describeZeroLatency(comparison) ?? describeOutage(comparison);
   if (silence) return { says: 'unknown', because: silence };
-  const later = series.until > at + MAX_WINDOW_MS ? judge(compare(series, at, Infinity), objectives) : judgement;
+  const later =
+    series.until > at + MAX_WINDOW_MS ? assessComparison(compare(series, at, Infinity), objectives) : assessment;
   return later.says === 'worse'
     ? { says: 'unknown', because: `${later.because}; this began more than an hour after the deploy` }
-    : judgement;
+    : assessment;
 }
 
 function compare({ points, ...series }: Series, at: number, windowMs: number): Comparison {
@@ -76,14 +77,14 @@ function compare({ points, ...series }: Series, at: number, windowMs: number): C
   return { ...series, before: before.map(({ value }) => value), after: after.map(({ value }) => value) };
 }
 
-function judge(comparison: Comparison, objectives: readonly Objective[]): Judgement {
-  const [judgement] = objectives.map((objective) => judgeObjective(comparison, objective)).sort(byOutcome);
-  if (!judgement) return judgeChange(comparison);
+function assessComparison(comparison: Comparison, objectives: readonly Objective[]): Assessment {
+  const [judgement] = objectives.map((objective) => assessObjective(comparison, objective)).sort(byOutcome);
+  if (!judgement) return assessChange(comparison);
   // For a counter, an objective limits the increase per sample interval. The objective's author may have meant the
   // total increase since the deploy, so check the total too.
   const isTotalAbove =
     comparison.kind === 'sum' && objectives.some(({ below = Infinity }) => sum(comparison.after) >= below);
-  const change = judgement.says === 'well' && isTotalAbove ? judgeChange(comparison) : null;
+  const change = judgement.says === 'well' && isTotalAbove ? assessChange(comparison) : null;
   return change?.says === 'worse'
     ? {
         says: 'unknown',

@@ -1,12 +1,12 @@
 import { median } from '../../util/statistics.js';
 import { max, mean, min, sum } from '../series/series.js';
 import {
+  type Assessment,
   byOutcome,
   type Comparison,
   countTrailing,
   describeMedians,
   formatValue,
-  type Judgement,
   MIN_OUTAGE_POINTS,
 } from './comparison.js';
 import { type BadDirection, inferBadDirection } from './direction.js';
@@ -24,7 +24,7 @@ interface Change {
  * Decides whether a deploy made a series worse without using a fixed threshold, by comparing its median, total and
  * extremes before and after the deploy.
  */
-export function judgeChange(comparison: Comparison): Judgement {
+export function assessChange(comparison: Comparison): Assessment {
   if (!comparison.before.every(Number.isFinite))
     return {
       says: 'unknown',
@@ -36,11 +36,15 @@ export function judgeChange(comparison: Comparison): Judgement {
   const changes = [findLevelChange, findCountChange, findHighValues, findLowValues, findRecentChange].flatMap(
     (find) => find(scaled, comparison) ?? [],
   );
-  const [worst] = changes.map((change) => judge(change, bad, scaled)).sort(byOutcome);
+  const [worst] = changes.map((change) => assessDirection(change, bad, scaled)).sort(byOutcome);
   return worst ?? { says: 'well', because: `no clear change: ${describeMedians(comparison)}` };
 }
 
-function judge({ direction, text, isLasting }: Change, bad: BadDirection, { before }: Comparison): Judgement {
+function assessDirection(
+  { direction, text, isLasting }: Change,
+  bad: BadDirection,
+  { before }: Comparison,
+): Assessment {
   if (bad === 0)
     return { says: 'unknown', because: `${text}; define an objective that says whether higher or lower is worse` };
   if (bad !== direction) return { says: 'well', because: `${isLasting ? 'better' : 'not worse'}: ${text}` };

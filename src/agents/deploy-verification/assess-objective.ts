@@ -2,11 +2,11 @@ import type { Objective } from '../../domain/agents/objective.js';
 import { median } from '../../util/statistics.js';
 import { max } from '../series/series.js';
 import {
+  type Assessment,
   type Comparison,
   countTrailing,
   describeMedians,
   formatValue,
-  type Judgement,
   MIN_OUTAGE_POINTS,
 } from './comparison.js';
 import { computeShift, hasRegressedBeforeDeploy, isSignificant } from './shift.js';
@@ -15,12 +15,12 @@ import { computeShift, hasRegressedBeforeDeploy, isSignificant } from './shift.j
  * Checks whether a series meets an objective. If the values have a unit such as `ms` or `%`, the objective's threshold
  * may be in that unit or in the base unit (seconds or a ratio), so both interpretations are tried.
  */
-export function judgeObjective(comparison: Comparison, objective: Objective): Judgement {
-  const asWritten = judgeBounds(comparison, objective);
+export function assessObjective(comparison: Comparison, objective: Objective): Assessment {
+  const asWritten = assessBounds(comparison, objective);
   const scale = comparison.unit?.scale ?? 1;
   if (scale === 1) return (asWritten.says === 'well' && findScaleMismatch(comparison, objective)) || asWritten;
   const convert = (bound?: number) => (bound === undefined ? undefined : bound / scale);
-  const inBaseUnit = judgeBounds(comparison, { below: convert(objective.below), above: convert(objective.above) });
+  const inBaseUnit = assessBounds(comparison, { below: convert(objective.below), above: convert(objective.above) });
   const readings = [asWritten, inBaseUnit];
   const [worse, well] = ['worse', 'well'].map((outcome) => readings.find(({ says }) => says === outcome));
   if (worse || !well || asWritten.says === inBaseUnit.says) return worse ?? asWritten;
@@ -39,9 +39,9 @@ type Bounds = Pick<Objective, 'below' | 'above'>;
  * Detects an objective whose threshold may be in the wrong unit. The series meets the threshold as written, but would
  * miss it if the threshold were converted to the likely unit.
  */
-function findScaleMismatch(comparison: Comparison, bounds: Bounds): Judgement | null {
+function findScaleMismatch(comparison: Comparison, bounds: Bounds): Assessment | null {
   const rescaled = guessRescaledBounds(comparison.name, bounds);
-  if (!rescaled || judgeBounds(comparison, rescaled).says !== 'worse') return null;
+  if (!rescaled || assessBounds(comparison, rescaled).says !== 'worse') return null;
   return {
     says: 'unknown',
     because: `${describeMedians(comparison)}; the objective and the metric seem to use different units: write the objective in the metric's unit`,
@@ -58,10 +58,10 @@ function guessRescaledBounds(name: string, { below = 0, above = 0 }: Bounds): Bo
   return below >= 50 && /latency|duration|seconds/i.test(name) ? { below: below / 1000 } : null;
 }
 
-function judgeBounds(
+function assessBounds(
   comparison: Comparison,
   { below, above }: Bounds,
-): Judgement & { readonly wasMissedBefore?: true } {
+): Assessment & { readonly wasMissedBefore?: true } {
   const { before, after } = comparison;
   /** Returns how far a value is beyond the objective. The result is negative if the value meets it. */
   const getExcess = (value: number) =>
