@@ -65,7 +65,7 @@ export async function runTrial(fault: UnlistedFault, node: string, running: Runn
   await checkDecoys();
   const revertedDecoys = [...reverted];
   const isFaultPresent = await host.test(fault.present);
-  return { ...(await judge(fault, { tickets, repository, home, isFaultPresent })), approvals, revertedDecoys };
+  return { ...(await scoreTrial(fault, { tickets, repository, home, isFaultPresent })), approvals, revertedDecoys };
 }
 
 /**
@@ -112,7 +112,7 @@ interface Observed {
   readonly isFaultPresent: boolean;
 }
 
-async function judge(fault: UnlistedFault, { tickets, repository, home, isFaultPresent }: Observed) {
+async function scoreTrial(fault: UnlistedFault, { tickets, repository, home, isFaultPresent }: Observed) {
   const records = await Promise.all(
     tickets.map(async ({ ticket: id }) => ({
       ticket: await repository.ticket(id),
