@@ -1,10 +1,10 @@
 import type { Action } from '../../src/subject/action.js';
 import { cancelRemoval } from './actions/cancel-removal.js';
+import { disableSystemdOverride } from './actions/disable-systemd-override.js';
 import { enableCompaction } from './actions/enable-compaction.js';
 import { deleteFilterRule, deleteQueue } from './actions/host-faults.js';
 import { restoreAddPeerLimit, restoreLimit, restoreRemovePeerLimit } from './actions/limits.js';
 import { moveFileAside } from './actions/move-file-aside.js';
-import { putBackSetting } from './actions/put-back-setting.js';
 import { resumeProcess } from './actions/resume-process.js';
 import { removeScheduler, resumeScheduler } from './actions/schedulers.js';
 import { startPdMember, startStore } from './actions/start-node.js';
@@ -26,6 +26,6 @@ export const ACTIONS: readonly Action<TikvState>[] = [
   deleteFilterRule,
   deleteQueue,
   moveFileAside,
-  putBackSetting,
+  disableSystemdOverride,
   enableCompaction,
 ];

@@ -14,7 +14,7 @@ import { buildRootCall, getTargetItem, getTargetNode } from './on-host.js';
  * Reverts a systemd override by moving its file aside, so that the unit's previous settings apply. The file is kept.
  * The target is the node name followed by the path.
  */
-export const putBackSetting: Action<TikvState> = {
+export const disableSystemdOverride: Action<TikvState> = {
   name: 'put-back-setting',
   describe: (target) => `disable the systemd override ${getTargetItem(target)} and start ${getTargetNode(target)}`,
   cures: ['crash-loop'],
