@@ -3,14 +3,14 @@ import type { ReasonerResult } from '../../src/domain/diagnosis/next-step.js';
 import { MedicError } from '../../src/domain/errors.js';
 import type { TicketId } from '../../src/domain/ids.js';
 import type { Archive } from '../../src/evidence/archive.js';
-import type { RecordedThought } from '../../src/reasoner/recorded.js';
+import type { RecordedReasonerResult } from '../../src/reasoner/recorded.js';
 import type { ReasonerActivities } from '../../workflows/activity-contract.js';
 import { type History, loadEarlierHistories, parseHistory } from '../client/history.js';
 
 type ReasoningActivityInput = Parameters<ReasonerActivities['think']>[0];
 
 /** A recorded decision of the model or the rules, with the input that it was based on. */
-export interface RecordedTurn extends RecordedThought {
+export interface RecordedTurn extends RecordedReasonerResult {
   readonly digest: ReasoningActivityInput['digest'];
 }
 

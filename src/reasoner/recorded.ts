@@ -3,7 +3,7 @@ import { MedicError } from '../domain/errors.js';
 import type { Reasoner } from './reasoner.js';
 
 /** One archived turn (investigation round). */
-export interface RecordedThought {
+export interface RecordedReasonerResult {
   readonly turn: number;
   readonly thought: ReasonerResult;
 }
@@ -14,7 +14,7 @@ export interface RecordedThought {
  *
  * @throws MedicError `MEDIC_REASONER_NOTHING_RECORDED` from `reason`, for a round that is not in the archive.
  */
-export function createRecordedReasoner(archive: readonly RecordedThought[]): Reasoner {
+export function createRecordedReasoner(archive: readonly RecordedReasonerResult[]): Reasoner {
   const byTurn = new Map(archive.map(({ turn, thought }) => [turn, thought]));
   return {
     name: 'recorded',

@@ -1,6 +1,6 @@
 import type { PolicyDecision } from '../../../src/domain/approval/proposal.js';
 import type { EvidenceStore } from '../../../src/evidence/store.js';
-import type { RecordedThought } from '../../../src/reasoner/recorded.js';
+import type { RecordedReasonerResult } from '../../../src/reasoner/recorded.js';
 import type {
   PolicyEvaluation,
   PolicyEvaluationInput,
@@ -118,7 +118,7 @@ function promptRow({ turn, recorded, now, differs, note, usd }: TurnComparison):
   };
 }
 
-const nonModelRow = ({ turn, thought }: RecordedThought): Omit<BacktestRow, 'ticket'> => ({
+const nonModelRow = ({ turn, thought }: RecordedReasonerResult): Omit<BacktestRow, 'ticket'> => ({
   turn,
   what: 'next step',
   recorded: thought.nextStep.kind,
