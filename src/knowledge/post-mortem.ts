@@ -100,7 +100,7 @@ function buildFrontMatter(
     cause: named,
     ...(cause && { claim: cause.claim }),
     confirmed: cause?.status === 'confirmed' ? 'by the proof' : 'no',
-    cure: listCures(ticket),
+    cure: listRepairs(ticket),
     outcome: ticket.phase,
     ...(contradicts.length > 0 ? { contradicts } : {}),
     // Medic uses this field to detect later edits.
@@ -112,7 +112,7 @@ function buildFrontMatter(
  * Lists the repairs that fixed the service. Medic's own steps are left out if a person fixed the service or if it
  * recovered by itself.
  */
-function listCures({ fixedBy, phase, applied }: Ticket): string[] | null {
+function listRepairs({ fixedBy, phase, applied }: Ticket): string[] | null {
   if (fixedBy) return [describeManualFix(fixedBy)];
   const repairs = new Set(
     applied.flatMap(({ action, describe, isCheck }) => getPolicyActionName(action) ?? (isCheck ? [] : describe)),
