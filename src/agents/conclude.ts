@@ -33,20 +33,20 @@ export const inconclusive = (reason: string, { gaps, notes }: Pick<Analysis, 'ga
  */
 export function concludeReport({ status, reason, checked, notes = [], ...analysis }: Analysis): AgentReport {
   const gaps = [...new Set(analysis.gaps)];
-  const doubt = status === 'attention' ? null : findDoubt(checked, gaps);
-  const verdict = doubt === null ? analysis.verdict : CANNOT_TELL;
+  const missingEvidence = status === 'attention' ? null : describeMissingEvidence(checked, gaps);
+  const verdict = missingEvidence === null ? analysis.verdict : CANNOT_TELL;
   return {
     ...analysis,
     verdict,
-    needs: status === 'clear' && doubt === null ? 'nobody' : 'person',
-    summary: `${verdict}: ${doubt ?? reason}`,
+    needs: status === 'clear' && missingEvidence === null ? 'nobody' : 'person',
+    summary: `${verdict}: ${missingEvidence ?? reason}`,
     plan: [...new Set(analysis.plan)],
     gaps,
     ...(notes.length > 0 && { notes: [...new Set(notes)] }),
   };
 }
 
-function findDoubt(checked: number, [first, ...others]: readonly string[]): string | null {
+function describeMissingEvidence(checked: number, [first, ...others]: readonly string[]): string | null {
   if (first === undefined) return checked > 0 ? null : 'the agent found nothing to check in its input files';
   return `the evidence is incomplete: ${first}${others.length > 0 ? ` (and ${others.length} more)` : ''}`;
 }
