@@ -1,4 +1,4 @@
-import { type ApprovalFacts, basisChanges, type Step } from '../src/domain/approval/proposal.js';
+import { type ApprovalFacts, listChangedFacts, type Step } from '../src/domain/approval/proposal.js';
 import type { Evidence } from '../src/domain/diagnosis/evidence.js';
 import type { ShellCall } from '../src/domain/diagnosis/query.js';
 import { MedicError } from '../src/domain/errors.js';
@@ -79,7 +79,7 @@ async function executeStep(deps: ActDeps, input: ActionInput): Promise<ActionOut
   if (input.undoes) {
     if (!isApprovedRollback(seen, input.plan)) return refused('the command does not match the rollback in the plan');
   } else {
-    const changes = basisChanges(seen, basis);
+    const changes = listChangedFacts(seen, basis);
     if (changes.length > 0) return refused('the conditions under which this step was approved have changed', changes);
   }
 

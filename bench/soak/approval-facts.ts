@@ -4,7 +4,7 @@ import { contentFiles } from '../../app/config/content.js';
 import type { RunningMedic } from '../../app/instance/bring-up.js';
 import { loadAgent } from '../../src/config/agent.js';
 import { loadPolicy } from '../../src/config/policy.js';
-import { type ApprovalFacts, basisChanges, type Step } from '../../src/domain/approval/proposal.js';
+import { type ApprovalFacts, listChangedFacts, type Step } from '../../src/domain/approval/proposal.js';
 import type { ProfileName } from '../../src/domain/profile.js';
 import { EMPTY_AUTHORITY } from '../../src/policy/authority.js';
 import { evaluatePlanPolicy } from '../../src/policy/evaluate.js';
@@ -68,7 +68,7 @@ export async function watchApprovalFacts(
     const { basis } = await rule();
     hashes.add(hashApprovalFacts(basis));
     first ??= basis;
-    for (const change of basisChanges(first, basis)) changes.set(change, (changes.get(change) ?? 0) + 1);
+    for (const change of listChangedFacts(first, basis)) changes.set(change, (changes.get(change) ?? 0) + 1);
     rulings += 1;
   });
   return {

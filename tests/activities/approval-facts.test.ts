@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { hashApprovalFacts } from '../../activities/approval-facts-hash.js';
 import { buildPolicyInput, type PolicyDecisionDeps } from '../../activities/policy-decision.js';
 import type { SubjectContext } from '../../activities/subject-context.js';
-import { type ApprovalFacts, basisChanges, type Step } from '../../src/domain/approval/proposal.js';
+import { type ApprovalFacts, listChangedFacts, type Step } from '../../src/domain/approval/proposal.js';
 import { instant } from '../../src/domain/ids.js';
 import { EMPTY_AUTHORITY } from '../../src/policy/authority.js';
 import { evaluatePlanPolicy } from '../../src/policy/evaluate.js';
@@ -111,7 +111,7 @@ describe('the approval facts of a proposal', () => {
         const { at, clusterState } = buildBusyState(load);
         const now = await getFactsForState(clusterState, { at });
         expect(hashApprovalFacts(now)).toBe(hashApprovalFacts(idle));
-        expect(basisChanges(idle, now)).toEqual([]);
+        expect(listChangedFacts(idle, now)).toEqual([]);
       }),
       { numRuns: 100 },
     );
@@ -133,7 +133,7 @@ describe('the approval facts of a proposal', () => {
   ])('get a different hash when %s, and report what changed', async (_what, clusterState, step = STOP) => {
     const [before, now] = [await getFactsForState(healthy()), await getFactsForState(clusterState, { step })];
     expect(hashApprovalFacts(now)).not.toBe(hashApprovalFacts(before));
-    expect(basisChanges(before, now)).not.toEqual([]);
+    expect(listChangedFacts(before, now)).not.toEqual([]);
   });
 
   it.each<[string, TikvState, string]>([
@@ -149,7 +149,7 @@ describe('the approval facts of a proposal', () => {
     ],
   ])('report a change when %s, but not when that recovers', async (_what, clusterState, word) => {
     const [before, now] = [await getFactsForState(healthy()), await getFactsForState(clusterState)];
-    expect(basisChanges(before, now).join()).toContain(word);
-    expect(basisChanges(now, before)).toEqual([]);
+    expect(listChangedFacts(before, now).join()).toContain(word);
+    expect(listChangedFacts(now, before)).toEqual([]);
   });
 });

@@ -2,7 +2,7 @@ import { patched, uuid4 } from '@temporalio/workflow';
 import { hasEnoughApprovers } from '../../src/domain/approval/approval.js';
 import { listPlanChanges } from '../../src/domain/approval/changes.js';
 import { listUnrefutedUpstream } from '../../src/domain/approval/justification.js';
-import { basisChanges, hasCardFact, type Proposal, type StepDraft } from '../../src/domain/approval/proposal.js';
+import { hasCardFact, listChangedFacts, type Proposal, type StepDraft } from '../../src/domain/approval/proposal.js';
 import { toCanonicalJson } from '../../src/domain/canonical.js';
 import { explainRepeatedRepair } from '../../src/domain/diagnosis/memory.js';
 import { proposalId } from '../../src/domain/ids.js';
@@ -159,7 +159,7 @@ function reuseApprovalRequest(
   now: PolicyEvaluation,
 ): PolicyEvaluation {
   const isSame = hasCardFact(basis) && run === now.run && toCanonicalJson(steps) === toCanonicalJson(now.steps);
-  if (!isSame || !ruling || !steps || basisChanges(basis, now.basis).length > 0) return now;
+  if (!isSame || !ruling || !steps || listChangedFacts(basis, now.basis).length > 0) return now;
   return { ...now, proposal, ruling, steps, basis, basisHash, margin };
 }
 

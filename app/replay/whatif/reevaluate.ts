@@ -1,7 +1,7 @@
 import { createPolicyActivities } from '../../../activities/evaluate-proposal.js';
 import type { SubjectContext } from '../../../activities/subject-context.js';
 import type { Agent } from '../../../src/domain/agents/agent.js';
-import { type ApprovalFacts, basisChanges } from '../../../src/domain/approval/proposal.js';
+import { type ApprovalFacts, listChangedFacts } from '../../../src/domain/approval/proposal.js';
 import { describeCall } from '../../../src/domain/diagnosis/query.js';
 import type { ActionRecord } from '../../../src/domain/dispatch/dispatcher.js';
 import { countActionRuns } from '../../../src/domain/dispatch/lease.js';
@@ -91,11 +91,11 @@ async function evaluateOnRecordedState(request: ReevaluateRequest, deps: Reevalu
 }
 
 /**
- * Lists the differences between two sets of facts behind a policy decision. `basisChanges` ignores facts that improved,
+ * Lists the differences between two sets of facts behind a policy decision. `listChangedFacts` skips facts that improved,
  * but those could change the decision too, so it is called in both directions.
  */
 const diffApprovalFacts = (a: ApprovalFacts, b: ApprovalFacts): string[] => [
-  ...new Set([...basisChanges(a, b), ...basisChanges(b, a)]),
+  ...new Set([...listChangedFacts(a, b), ...listChangedFacts(b, a)]),
 ];
 
 /**

@@ -1,4 +1,4 @@
-import { type ApprovalFacts, basisChanges, type PolicyDecision } from './proposal.js';
+import { type ApprovalFacts, listChangedFacts, type PolicyDecision } from './proposal.js';
 
 /**
  * Two versions of a plan's policy decision and of the facts that its approval is based on: the version that a user last
@@ -16,7 +16,7 @@ export interface PlanComparison {
 
 /** Lists the changes since a user last saw the plan, one per line: each changed fact, then the policy decision. */
 export function listPlanChanges({ before, now, reportedChanges }: PlanComparison): readonly string[] {
-  const facts = basisChanges(before.basis, now.basis);
+  const facts = listChangedFacts(before.basis, now.basis);
   const policyChanges =
     before.ruling.kind === now.ruling.kind
       ? []

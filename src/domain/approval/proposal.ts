@@ -176,7 +176,7 @@ export const getStrictestDecision = (rulings: readonly PolicyDecision[]): Policy
  * Compares the facts on which a plan was approved with the current facts, and returns one line for each change that
  * invalidates the approval. A safety margin that was unknown and is now known is an improvement, so it is not listed.
  */
-export function basisChanges(before: ApprovalFacts, now: ApprovalFacts): string[] {
+export function listChangedFacts(before: ApprovalFacts, now: ApprovalFacts): string[] {
   const current = new Map(now.map((fact) => [fact.fact, fact.value]));
   const changed = before.filter(isSubjectFact).flatMap((fact) => {
     const value = current.get(fact.fact);

@@ -2,8 +2,8 @@ import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 import {
   type ApprovalFact,
-  basisChanges,
   getStrictestDecision,
+  listChangedFacts,
   serializeApprovalFacts,
 } from '../../../src/domain/approval/proposal.js';
 import { toCanonicalJson } from '../../../src/domain/canonical.js';
@@ -41,18 +41,18 @@ describe('the set of facts on which an approval is based', () => {
 
   it('stays valid when a margin improves, and is invalidated when it shrinks or disappears', () => {
     const margin = (value: number): ApprovalFact[] => [facts[0]!, { fact: 'margin', value, compare: 'margin' }];
-    expect(basisChanges(facts, margin(2))).toEqual([]);
-    expect(basisChanges(facts, margin(0))).toEqual(['margin: 1 -> 0']);
-    expect(basisChanges(facts, [facts[0]!])).toEqual(['margin: 1 -> unknown']);
+    expect(listChangedFacts(facts, margin(2))).toEqual([]);
+    expect(listChangedFacts(facts, margin(0))).toEqual(['margin: 1 -> 0']);
+    expect(listChangedFacts(facts, [facts[0]!])).toEqual(['margin: 1 -> unknown']);
     expect(serializeApprovalFacts(margin(2))).toBe(serializeApprovalFacts(facts));
   });
 
   it('stays valid when fewer other nodes are impaired, and is invalidated when another becomes impaired', () => {
     const amiss = (value: string): ApprovalFact[] => [{ fact: 'impaired elsewhere', value, compare: 'fewer' }];
-    expect(basisChanges(amiss('tikv-0, tikv-1'), amiss('tikv-1'))).toEqual([]);
-    expect(basisChanges(amiss('tikv-0'), amiss('none'))).toEqual([]);
-    expect(basisChanges(amiss('none'), amiss('tikv-3'))).toEqual(['impaired elsewhere: none -> tikv-3']);
-    expect(basisChanges(amiss('tikv-0'), amiss('tikv-0, tikv-3'))).toHaveLength(1);
+    expect(listChangedFacts(amiss('tikv-0, tikv-1'), amiss('tikv-1'))).toEqual([]);
+    expect(listChangedFacts(amiss('tikv-0'), amiss('none'))).toEqual([]);
+    expect(listChangedFacts(amiss('none'), amiss('tikv-3'))).toEqual(['impaired elsewhere: none -> tikv-3']);
+    expect(listChangedFacts(amiss('tikv-0'), amiss('tikv-0, tikv-3'))).toHaveLength(1);
     expect(serializeApprovalFacts(amiss('tikv-0'))).toBe(serializeApprovalFacts(amiss('none')));
   });
 
@@ -62,7 +62,7 @@ describe('the set of facts on which an approval is based', () => {
       facts[1]!,
       { fact: 'other', value: 'x', compare: 'equal' },
     ];
-    expect(basisChanges(facts, now)).toEqual(['process: exited -> running', 'other: new, x']);
+    expect(listChangedFacts(facts, now)).toEqual(['process: exited -> running', 'other: new, x']);
   });
 });
 

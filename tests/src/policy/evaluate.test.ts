@@ -1,7 +1,7 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: the strings hold bash
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
-import { basisChanges, type Step, serializeApprovalFacts } from '../../../src/domain/approval/proposal.js';
+import { listChangedFacts, type Step, serializeApprovalFacts } from '../../../src/domain/approval/proposal.js';
 import {
   evaluatePlanPolicy,
   evaluateQueryPolicy,
@@ -369,8 +369,8 @@ describe('the approval facts of a policy decision', () => {
   it('stay valid when PD becomes readable again, but not when it becomes unreadable', () => {
     const readable = evaluateStepPolicy(input()).basis;
     const unreadable = evaluateStepPolicy(input({ quorum: cluster([DEAD], { gap: 'PD unreadable' }) })).basis;
-    expect(basisChanges(unreadable, readable)).toEqual([]);
-    expect(basisChanges(readable, unreadable)).toEqual([
+    expect(listChangedFacts(unreadable, readable)).toEqual([]);
+    expect(listChangedFacts(readable, unreadable)).toEqual([
       'gaps in the cluster state: none -> it cannot be relied on',
       'tightest quorum margin: 0 -> unknown',
     ]);
@@ -379,7 +379,7 @@ describe('the approval facts of a policy decision', () => {
   it('change when a second member becomes impaired, but not when a quorum margin improves', () => {
     const before = evaluateStepPolicy(input()).basis;
     const worse = evaluateStepPolicy(input({ quorum: cluster([DEAD, member('tikv-3', 'no', 'paused')]) })).basis;
-    expect(basisChanges(before, worse)).toEqual([
+    expect(listChangedFacts(before, worse)).toEqual([
       'impaired elsewhere: none -> tikv-3',
       'tightest quorum margin: 0 -> -1',
     ]);
@@ -387,7 +387,7 @@ describe('the approval facts of a policy decision', () => {
     const strong = evaluateStepPolicy(
       input({ quorum: cluster([DEAD], { groups: [group('region-9', ['tikv-1', 'tikv-3', 'tikv-4'])] }) }),
     ).basis;
-    expect(basisChanges(before, strong)).toEqual([]);
+    expect(listChangedFacts(before, strong)).toEqual([]);
     expect(serializeApprovalFacts(strong)).toBe(serializeApprovalFacts(before));
     expect(serializeApprovalFacts(stronger)).toBe(serializeApprovalFacts(before));
   });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { basisChanges } from '../../../../src/domain/approval/proposal.js';
+import { listChangedFacts } from '../../../../src/domain/approval/proposal.js';
 import type { Call, HttpCall } from '../../../../src/domain/diagnosis/query.js';
 import { createKubernetes } from '../../../../src/tools/kubernetes.js';
 import { withTools } from '../../../../src/tools/with-tools.js';
@@ -73,7 +73,7 @@ describe('rolling back a revision', () => {
     const status = { ...crashing().status, restartCount: 6, state: { running: { startedAt: ago(1) } } };
     cluster.setPods({ 'web-2': { status, revision: 'new' } });
     expect(before.kind).toBe('needs-approval');
-    expect(basisChanges(before.basis, (await decide(open, 'web-2', 'roll-back-revision')).basis)).toEqual([]);
+    expect(listChangedFacts(before.basis, (await decide(open, 'web-2', 'roll-back-revision')).basis)).toEqual([]);
   });
 
   it('patches the template conditionally, evicts the stuck pod, and changes nothing a second time', async () => {
