@@ -108,11 +108,11 @@ function checkPersistence(name: string, state: RedisState): readonly Finding[] {
   return listReplicaSets(state).flatMap((set) => {
     const primary = state.servers.find((server) => server.set === set && isRisk(server));
     if (!primary || (getLastInfo(primary)?.replicas.length ?? 0) === 0) return [];
-    const who = listSentinelViews(state, set).length > 0 ? 'before Sentinel fails over, ' : '';
+    const when = listSentinelViews(state, set).length > 0 ? ' before Sentinel fails over' : '';
     return [
       fix(
         `${name} data`,
-        `${primary.name} has no persistence: if it restarts ${who}it comes back empty and its replicas discard their data. Set \`appendonly yes\`, or disable automatic restarts in its service unit`,
+        `${primary.name} has no persistence: if it restarts${when}, it comes back empty and its replicas discard their data. Set \`appendonly yes\`, or disable automatic restarts in its service unit`,
       ),
     ];
   });

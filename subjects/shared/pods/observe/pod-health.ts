@@ -1,5 +1,6 @@
 import type { V1Container, V1ContainerStatus, V1Pod, V1PodCondition, V1Probe } from '@kubernetes/client-node';
 import type { ProfileName } from '../../../../src/domain/profile.js';
+import { formatCountWithNoun } from '../../../../src/domain/render/format-values.js';
 import { toOneLine } from '../../../../src/domain/text/plain-text.js';
 import type { PodHealth, PodProblem } from '../state.js';
 
@@ -87,7 +88,7 @@ function findCrashLoop(pod: V1Pod, status: V1ContainerStatus, { nowMs, stableMs 
     ? nowMs - startedMs < stableMs && (wasShortRun || startedMs - toMs(exit.finishedAt) >= MIN_BACK_OFF_MS)
     : state.waiting?.reason === 'CrashLoopBackOff' || (isBetweenRuns && (wasShortRun || exit.reason === 'StartError'));
   if (!isLooping) return null;
-  const restarts = `${restartCount} restarts`;
+  const restarts = formatCountWithNoun(restartCount, 'restart');
   if (exit.reason !== 'OOMKilled') {
     const detail = exit.message ? `: ${shorten(exit.message)}` : '';
     const message = `is in CrashLoopBackOff: container ${name} exited with code ${exit.exitCode} (${restarts})${detail}`;
