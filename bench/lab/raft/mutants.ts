@@ -212,18 +212,18 @@ export const MUTANTS = {
   },
   'votes twice in a term': { Node: VotesTwice, shows: ['two-leaders'] },
   'votes for outdated logs': { Node: VotesForOldLogs, shows: ['leader-lacks-committed', 'states-differ'] },
-  'forgets at a restart that a lease may count on it': {
+  'votes right after a restart, while a lease may be active': {
     Node: ForgetsPromise,
     from: 164,
     shows: ['lease-broken', 'stale-read'],
   },
-  'counts the lease from the answer': {
+  'starts its lease at the heartbeat response': {
     Node: StartsLeaseOnReply,
     from: 78,
     shows: ['lease-broken', 'stale-read'],
     clientsSee: true,
   },
-  'believes in its lease for longer than voters are silent': {
+  'keeps its lease after voters may vote again': {
     options: { maxClockDrift: 0.5 },
     from: 78,
     shows: ['lease-broken', 'stale-read'],
@@ -239,7 +239,7 @@ export const MUTANTS = {
     shows: ['stale-read', 'not-linearizable'],
     clientsSee: true,
   },
-  'answers a read before it has applied what was committed when it was asked': {
+  'serves a read before applying earlier commits': {
     answers: 'at-once',
     from: 26,
     shows: ['stale-read', 'not-linearizable'],
@@ -251,23 +251,23 @@ export const MUTANTS = {
     shows: ['not-linearizable'],
     clientsSee: true,
   },
-  'commits by the new half of a joint configuration': {
+  'commits with only the new voters of a joint configuration': {
     Node: CommitsByNewHalf,
     from: 26,
     shows: ['leader-lacks-committed', 'states-differ', 'write-lost', 'stale-read', 'stuck'],
     clientsSee: true,
   },
-  'counts what learners hold': {
+  'counts learners towards a commit': {
     Node: CommitsByLearners,
     shows: ['leader-lacks-committed', 'states-differ', 'write-lost', 'stale-read', 'stuck'],
     clientsSee: true,
   },
-  'goes on leading after its removal': { Node: LeadsAfterRemoval, shows: ['outsider-stands'] },
+  'remains leader after its removal': { Node: LeadsAfterRemoval, shows: ['outsider-stands'] },
   'stands for election with a committed change unapplied': {
     Node: CampaignsBeforeApplying,
     from: 130,
     shows: ['outsider-stands', 'two-leaders', 'leader-lacks-committed', 'states-differ', 'lease-broken'],
   },
   'leaves the commit of a change unsynced': { Node: LeavesChangeUnsynced, from: 142, shows: ['stuck'] },
-  'learns from no vote what is committed': { Node: IgnoresCommitInVotes, from: 45, shows: ['stuck'] },
+  'ignores the commit index in votes': { Node: IgnoresCommitInVotes, from: 45, shows: ['stuck'] },
 } satisfies Record<string, KnownMutant>;

@@ -10,7 +10,7 @@ describe('reproduce', () => {
   });
 
   it('shrinks a failing schedule to a few events that fail the same way every time', () => {
-    const mutant = MUTANTS['goes on leading after its removal'];
+    const mutant = MUTANTS['remains leader after its removal'];
     const schedule = findFailingSchedule((candidate) => simulate({ schedule: candidate, mutant }).violation !== null);
     const found = reproduce(schedule, { mutant });
     expect(found).toMatchObject({ kind: 'outsider-stands' });
