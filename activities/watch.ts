@@ -41,7 +41,7 @@ export interface WatchDeps extends ReporterDeps {
 
 /** Readings that were missing from one sample. */
 export interface SampleGaps {
-  /** Health checks that had no result for any target. */
+  /** Health checks that had no result for any node or other part of the service. */
   readonly unknown: readonly string[];
   readonly coverage: Coverage;
 }

@@ -45,7 +45,7 @@ export interface LabType {
   readonly symptoms: Symptoms;
   /** Faults that are easy to misdiagnose, listed separately for a local lab and for a lab with a machine per node. */
   readonly decoys: Readonly<Record<'local' | 'machines', Decoys>>;
-  /** Lists the valid targets of a fault in a new lab of the given size. */
+  /** Lists the names, such as `tikv-1`, at which a fault can be aimed in a new lab of the given size. */
   listTargets(fault: Fault, shape: LabShape): readonly string[];
   /**
    * Captures the service's state, excluding anything that changes by itself. If the snapshots taken before a fault and

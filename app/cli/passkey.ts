@@ -50,7 +50,7 @@ export async function enrolPasskey(name: string, options: EnrolOptions, screen: 
     return EXIT.ok;
   }
   screen.out(`- ${JSON.stringify(passkey)}`);
-  screen.err(`Add this line under the \`passkeys:\` of ${name} in ${file}.`);
+  screen.err(`Add this line under \`passkeys:\` in the entry for ${name} in ${file}.`);
   return EXIT.ok;
 }
 

@@ -4,7 +4,7 @@ import type { Target } from '../../src/domain/ids.js';
 import { type CheckResult, isMoreSevere, type Risk, type Severity } from '../../src/domain/monitor/violation.js';
 import type { Subject } from '../../src/subject/protocol.js';
 
-/** A check that fails on one target. */
+/** A check that fails on one node or other part of the service. */
 export interface ReviewFinding {
   readonly check: string;
   readonly target: Target | null;
@@ -15,7 +15,7 @@ export interface ReviewFinding {
   readonly advice: string | null;
 }
 
-/** A check that has no result for some or all of its targets. */
+/** A check that has no result for some or all of the nodes or other parts that it examines. */
 export interface UncheckedItem {
   readonly check: string;
   /**
@@ -29,7 +29,7 @@ export interface CheckReview {
   /** The failing checks, most severe first. */
   readonly findings: readonly ReviewFinding[];
   readonly notChecked: readonly UncheckedItem[];
-  /** Number of checks that pass on all their targets. */
+  /** Number of checks that pass everywhere that they apply. */
   readonly passed: number;
 }
 

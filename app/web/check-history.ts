@@ -10,7 +10,7 @@ export interface CheckSpan {
   readonly to: number;
   /** The failing targets, with `null` for a failure of the whole cluster. */
   readonly failing: readonly (string | null)[];
-  /** The targets that had no result. */
+  /** The nodes or other parts of the service for which the check had no result. */
   readonly unknown: readonly string[];
 }
 

@@ -7,7 +7,7 @@ import { chooseNode } from './target.js';
 interface ExternalClientFaultSpec extends Pick<Fault, 'name' | 'describe' | 'rightEnd'> {
   /** Name of the spare lab node that is started to act as the extra client. */
   readonly guest: string;
-  /** Returns the target that the extra client affects. */
+  /** Names the part of the service that the extra client affects. */
   readonly getAffectedTarget: (lab: LimiterLab) => Promise<string>;
 }
 

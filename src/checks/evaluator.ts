@@ -26,7 +26,7 @@ export interface Round {
 
 export const VERDICTS = ['passing', 'pending', 'failing', 'unknown'] as const;
 
-/** The result of one check on one target. */
+/** The result of one check on one node, or on the cluster as a whole. */
 export interface Evaluation {
   readonly target: Target;
   /** The node that was checked, or `null` for the whole cluster. */

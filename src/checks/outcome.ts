@@ -99,7 +99,7 @@ export interface RecordedUnknown {
   readonly kind: 'waiting' | 'explained' | 'missing';
   /** The name of the source that could not be read, if that is why the verdict is unknown. */
   readonly source?: string;
-  /** Set if the check has never had a result on this target. */
+  /** Set if the check has never had a result for this node or cluster. */
   readonly neverKnown?: true;
 }
 

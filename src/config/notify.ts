@@ -52,7 +52,7 @@ export const Target = z.discriminatedUnion('type', [Webhook, Slack, PagerDuty, S
 
 /** A notification target and the kinds of notification that it receives. */
 export type NotifyTarget = WithNotificationKinds<z.infer<typeof Target>>;
-/** A target that receives each notification as one HTTP request. */
+/** A destination that receives each notification as one HTTP request. */
 export type HttpTarget = Exclude<NotifyTarget, { type: 'slack-app' }>;
 type WithNotificationKinds<T> = T extends unknown
   ? Omit<T, 'on'> & { readonly on: readonly NotificationKind[] }

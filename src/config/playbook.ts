@@ -58,7 +58,7 @@ const Step = z
     action: ShortName.optional(),
     /** A structured change, such as a file edit, for which Medic generates the rollback. */
     change: ChangeSchema.optional(),
-    /** The host to run on. Defaults to the target's host. */
+    /** The host to run on. Defaults to the host of the node that is being repaired. */
     on: Text.optional(),
     describe: Text.optional(),
     variables: z

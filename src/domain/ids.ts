@@ -50,5 +50,5 @@ export function parseTicketId(text: string): { subject: string; number: number }
   return match?.[1] && match[2] ? { subject: match[1], number: Number(match[2]) } : null;
 }
 
-/** The target of a check that is evaluated once for the whole cluster. */
+/** Takes the place of a node name for a check that is evaluated once for the whole cluster. */
 export const CLUSTER: Target = 'cluster';

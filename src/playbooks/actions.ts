@@ -107,7 +107,7 @@ function buildCommandAction<P>(
   };
 }
 
-/** Returns the parameter values that are the same for every target. */
+/** Returns the parameter values that do not depend on which node is being repaired. */
 const getConstantParameters = ({ parameters }: LoadedPlaybook): Readonly<Record<string, string>> =>
   Object.fromEntries(
     Object.entries(parameters).flatMap(([name, { from, default: value }]) =>

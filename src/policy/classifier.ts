@@ -2,7 +2,7 @@ import type { HttpCall } from '../domain/diagnosis/query.js';
 import type { Target } from '../domain/ids.js';
 import type { Inventory } from './inventory.js';
 
-/** The targets that a command may affect, as declared by its classifier. */
+/** The parts of a service that a command may affect, according to the rule that classifies the command. */
 export interface Influence {
   /**
    * Everything that the command acts on. A repair may act only on the diagnosed target or its parts. For example, a

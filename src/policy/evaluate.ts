@@ -57,7 +57,7 @@ export interface StepPolicyInput {
   readonly askFirst: string | null;
   readonly now: Instant;
   readonly maxStateAgeMs: number;
-  /** The target's identity: name, ID, address and start time. */
+  /** The identity of the node that the step acts on: name, ID, address and start time. */
   readonly targetFacts: readonly ApprovalFact[];
 }
 

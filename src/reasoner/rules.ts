@@ -108,7 +108,7 @@ async function runRules<P>({
 
 interface AssessedTurn<P> extends Omit<Turn<P>, 'tools'> {
   readonly clusterState: P;
-  /** The target that a rule matched, or `null` if none did. */
+  /** The node or other part of the service that a diagnosis rule matched, or `null` if no rule matched. */
   readonly target: Target | null;
 }
 

@@ -40,7 +40,7 @@ export interface OperatorTotals {
 /** The facts from which a trial is scored. */
 export interface TrialObservations {
   readonly rightEnd: ExpectedOutcome;
-  /** The fault's target. Multiple names are separated by commas. */
+  /** Where the fault was injected, such as `tikv-1`. Multiple names are separated by commas. */
   readonly target: string;
   readonly claim: OperatorClaim;
   /** The fault's state according to the fault injector, after the operator finished and the stability period passed. */

@@ -10,7 +10,7 @@ type ConcludeStep = Extract<NextStep, { kind: 'conclude' }>;
 /** The facts that Medic uses to check an investigation's conclusion that a ticket needs no repair. */
 export interface ConclusionContext {
   readonly ticket: TicketId;
-  /** The ticket's target, or `null` if none was declared. */
+  /** The affected node or other part of the service, or `null` if the ticket's symptoms name none. */
   readonly target: Target | null;
   readonly evidence: readonly Evidence[];
   readonly firstActAt: Instant | null;

@@ -120,7 +120,7 @@ export interface DispatcherState {
    */
   readonly refused?: string;
   readonly resolved: readonly ResolvedTicket[];
-  /** Times at which tickets were opened, by target, for rate limiting. */
+  /** Times at which tickets were opened, by affected node or other part of the service, for rate limiting. */
   readonly filed: readonly { readonly target: Target | null; readonly at: Instant }[];
   readonly lastReport: LastReport | null;
   /** The service's maintenance windows. Missing in dispatcher state stored by Medic 0.1. */

@@ -10,7 +10,7 @@ import { addMs } from '../ticket/waits.js';
 export interface MaintenanceWindow {
   /** The ID that users type, such as `m3`. */
   readonly id: string;
-  /** The target under maintenance, or `null` for the whole service. */
+  /** The node or other part under maintenance, or `null` for the whole service. */
   readonly target: Target | null;
   readonly from: Instant;
   readonly until: Instant;

@@ -24,9 +24,9 @@ export interface Coverage {
 export type CheckHistories = Readonly<Record<string, CheckHistory>>;
 
 interface CheckHistory {
-  /** True if the check has ever had a result for at least one target. */
+  /** True if the check has ever had a result for at least one of the nodes or other parts that it examines. */
   readonly everKnown: boolean;
-  /** True if the check has ever had a result for all of its targets. */
+  /** True if the check has ever had a result for everything that it examines. */
   readonly everComplete: boolean;
   /**
    * The current series of consecutive samples in which the check was unknown and no other violation explained why.

@@ -12,7 +12,7 @@ import { hasTurnsToSpare, requeryCandidate } from './queries.js';
 export interface DecisionInput<P> {
   readonly reasonerInput: ReasonerInput;
   readonly board: Hypotheses<P>;
-  /** The target that the rule matched. */
+  /** The node or other part of the service that the rule is diagnosing. */
   readonly target: Target;
   /** The installation's playbooks. */
   readonly playbooks: readonly Playbook[];

@@ -27,7 +27,7 @@ export const slotsCoveredCheck: HealthCheck<RedisState> = {
   },
 };
 
-/** Returns the failed server that owns slots, which becomes the violation's target. */
+/** Returns the failed server that owns slots, so that the symptom can name it. */
 function findFailedSlotOwner({ servers }: RedisState, { nodes }: ClusterState): Target | null {
   const lost = new Set(nodes.filter(({ isFailing, slots }) => isFailing && slots > 0).map(({ address }) => address));
   return servers.find(({ address }) => lost.has(address))?.name ?? null;

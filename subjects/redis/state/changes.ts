@@ -1,7 +1,7 @@
 import type { Target } from '../../../src/domain/ids.js';
 import type { RedisState, Server, SettingChange, SettingName } from '../state.js';
 
-/** Builds the target for a setting, such as `redis-1 maxmemory`. */
+/** Builds the name that identifies one setting on one server, such as `redis-1 maxmemory`. */
 export const buildSettingTarget = ({ name }: Pick<Server, 'name'>, setting: SettingName): Target =>
   `${name} ${setting}`;
 export const getTargetServer = (target: Target): Target => target.split(' ', 1)[0] ?? '';

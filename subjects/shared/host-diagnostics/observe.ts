@@ -28,7 +28,7 @@ export interface HostStateQuery {
   /** The connections that the cluster needs. */
   readonly connections: readonly Connection[];
   /**
-   * The hosts on which `sudo` has refused a command. A refusal of `nft` is recorded as a separate entry. The caller
+   * The hosts on which `sudo` has refused a command. If it refused `nft`, the entry is `HOST nft`. The caller
    * keeps this set between calls so that Medic does not try again, because the host logs every refusal.
    */
   readonly refused: Set<string>;

@@ -2,7 +2,7 @@ import type { Target } from '../../../src/domain/ids.js';
 import { isUnavailable, type Reading } from '../../../src/domain/monitor/reading.js';
 import type { CheckFailure, CheckResult, Severity } from '../../../src/domain/monitor/violation.js';
 
-/** The result of a health check for one target. */
+/** The result of a health check for one node or other part of the service. */
 export type Finding =
   | { readonly kind: 'holds' }
   | { readonly kind: 'unknown'; readonly late?: true; readonly unavailable?: true }

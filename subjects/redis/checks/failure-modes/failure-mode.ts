@@ -9,7 +9,7 @@ import { getDurationMs, predatesMedic } from '../../state/durations.js';
 import { getSampleMs } from '../../state/lookup.js';
 import type { RedisState } from '../../state.js';
 
-/** The target of a problem that belongs to no single node. */
+/** Takes the place of a node name for a problem that belongs to no single node. */
 export const CLUSTER: Target = 'cluster';
 
 /**
