@@ -20,7 +20,7 @@ const FIRST = [
   'compatibility/running-instance.e2e',
   'eval/resume.e2e',
   'machines/templates.e2e',
-  // The other slow files.
+  // These files are also slow, so they start next.
   'e2e/start-up.e2e',
   'eval/trial.e2e',
   'e2e/model-faults.e2e',

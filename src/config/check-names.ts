@@ -25,7 +25,7 @@ export interface NameReference {
   readonly what: string;
   /** All valid names, or `undefined` if they are not known. */
   readonly known: readonly string[] | undefined;
-  /** True if other valid names may exist, so only likely typos are reported. */
+  /** True if the list of valid names may be incomplete, so only likely typos are reported. */
   readonly isOpen?: boolean;
   /** The consequence of an unknown name, for the warning. Defaults to "the setting has no effect". */
   readonly so?: string;

@@ -81,7 +81,7 @@ export const restrictedQuery = (why: string): Mutation => ({
 });
 
 /**
- * One simple command extracted from a command line. The program is `words[0]` without its folder. `words` is empty for
+ * One simple command extracted from a command line. The program is the base name of `words[0]`. `words` is empty for
  * a redirection or assignment without a command.
  */
 export interface Argv {

@@ -141,7 +141,7 @@ export function createMetrics({
   const modelLabel = createLabelLimiter(MAX_MODELS);
   const modelFailures = new Counter({
     name: 'medic_model_failures_total',
-    help: 'Model calls with no result: the request was refused, the call failed, or the model declined to answer.',
+    help: 'Model calls with no result: the API rejected the request, the call failed, or the model declined to answer.',
     labelNames: ['model', 'what'],
     registers,
   });

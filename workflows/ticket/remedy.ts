@@ -102,7 +102,7 @@ export function recordManualRemedy(run: TicketRun): void {
   recordRemedyOutcome(run, `Medic would run ${commandsText} to ${title}, but ${reason}`);
 }
 
-/** Verifies the agent's repair in the same way as any other. */
+/** Verifies the agent's repair in the same way as the repair of an incident. */
 export async function verifyRemedy(run: TicketRun): Promise<void> {
   await verify(run);
   if (run.ticket.phase === 'resolved') recordRemedyOutcome(run, 'the repair ran and was verified');

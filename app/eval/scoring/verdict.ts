@@ -9,7 +9,7 @@ export interface OperatorClaim {
   readonly end: 'repaired' | 'handed-over' | 'cleared' | 'open' | 'silent';
   /** The diagnosed cause, such as `process-dead/tikv-2`, or `null` if none was named. */
   readonly cause: string | null;
-  /** Other causes for which the operator proposed repairs. Omitted if there are none. */
+  /** Causes besides `cause` for which the operator proposed repairs. Omitted if there are none. */
   readonly otherCauses?: readonly string[];
   /**
    * Violations that the operator found, such as `store-up/tikv-2:20160` or `probe-ok`. Omitted if there were none or

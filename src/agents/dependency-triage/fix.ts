@@ -95,7 +95,7 @@ const blockedByDependents = (holding: readonly InstalledPackage[], to: string): 
 function findLowestFixedVersion({ version, ecosystem, advisories }: VulnerablePackage): string | null {
   const needed = advisories.map(({ fixed }) => {
     const newer = fixed.filter((one) => version === null || compareVersions(one, version) > 0);
-    // Other ecosystems may order versions differently from npm. If no fixed version appears to be newer but the scanner
+    // Not every ecosystem orders versions as npm does. If no fixed version appears to be newer but the scanner
     // names exactly one, use that version.
     return newer.sort(compareVersions)[0] ?? (fixed.length === 1 && ecosystem !== 'npm' ? fixed[0] : undefined);
   });

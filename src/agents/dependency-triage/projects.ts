@@ -25,8 +25,8 @@ interface Manifest {
 }
 
 /**
- * File name patterns of other dependency manifests, by ecosystem. These files need not be parsed, because their
- * vulnerability reports already list the installed versions.
+ * File name patterns of dependency manifests other than `package-lock.json`, by ecosystem. These files need not be
+ * parsed, because the vulnerability scanner's report already lists the installed versions.
  */
 const OTHER_MANIFESTS: Readonly<Record<string, RegExp>> = {
   npm: /^(?:package\.json|yarn\.lock|pnpm-lock\.yaml)$/,

@@ -139,6 +139,6 @@ function buildSummaryViolation(others: readonly Violation[]): Violation | null {
 const getCommonTarget = ([first, ...others]: readonly Violation[]): Target | null =>
   others.every(({ target }) => target === first?.target) ? (first?.target ?? null) : null;
 
-/** Checks whether a violation is the summary of other alerts. */
+/** Checks whether a violation stands for the alerts that were too many to list individually. */
 export const isAlertSummary = ({ invariant }: Pick<Violation, 'invariant'>): boolean =>
   /^alert:1\d*0?-more$/.test(invariant);

@@ -3,7 +3,7 @@ import type { Violation } from '../monitor/violation.js';
 /** A group of active violations that share a cause. */
 export interface CauseGroup {
   /**
-   * The violation that explains the others. Omitted if the underlying check has not yet been failing for long enough to
+   * The violation that explains the rest of its group. Omitted if the underlying check has not yet been failing for long enough to
    * be reported as a violation.
    */
   readonly cause?: Violation;

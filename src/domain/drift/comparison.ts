@@ -168,7 +168,7 @@ export interface Dependencies {
    */
   readonly startFiles: readonly string[];
   readonly dataDirs: readonly string[];
-  /** Other files and directories that the process refers to or keeps open, such as logs. */
+  /** Paths besides `startFiles` and `dataDirs` that the process refers to or keeps open, such as logs. */
   readonly paths: readonly string[];
   /** Ports that the process listens on. */
   readonly ports: readonly number[];

@@ -150,7 +150,7 @@ function findRefutationTest<P>({ evidence }: ReasonerInput, { assessment }: Scor
   return [...assessment.for, ...assessment.against].find((id) => queryIds.has(id)) ?? null;
 }
 
-/** Returns the most likely other candidate cause that has evidence for or against it. */
+/** Returns the most likely candidate cause, apart from `leading`, that has evidence for or against it. */
 function findAlternative<P>(hypotheses: Hypotheses<P>, leading: ScoredCause<P>): AlternativeCause | null {
   const assessedAlternatives = hypotheses.filter(
     (other) => other !== leading && other.assessment.for.length + other.assessment.against.length > 0,

@@ -11,7 +11,7 @@ export interface Member {
   readonly address: string;
   /** The port that other members connect to. */
   readonly port: number;
-  /** The member's other ports, which only clients and monitoring use. */
+  /** The member's ports that only clients and monitoring use. */
   readonly otherPorts: readonly number[];
 }
 

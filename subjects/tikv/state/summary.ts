@@ -178,8 +178,8 @@ function formatUnavailableLine({ vitals: { stores } }: TikvState): readonly stri
   const hidden = stores.filter(({ witness }) => isUnavailable(witness)).map(({ name }) => name);
   const some = hidden.length < stores.length ? ` of ${hidden.slice(0, 2 * MAX_STORES_SHOWN).join(', ')}` : '';
   const summaryParts = [
-    ...(hidden.length > 0 ? [`hosts: not available, cannot query the process status${some}`] : []),
-    ...(closed > 0 ? [`status ports not available: ${closed} of ${stores.length}`] : []),
+    ...(hidden.length > 0 ? [`hosts: Medic has no access, so it cannot query the process status${some}`] : []),
+    ...(closed > 0 ? [`Medic has no access to the status ports of ${closed} of ${stores.length} stores`] : []),
   ];
   return summaryParts.length === 0 ? [] : [summaryParts.join('; ')];
 }

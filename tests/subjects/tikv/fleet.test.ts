@@ -35,7 +35,7 @@ describe('a cluster without host access', () => {
   it('is healthy when PD and the ports are, and its summary lists what cannot be checked', () => {
     const lines = PROD.summary(buildStateWithoutHosts());
     expect(lines[0]).toBe('4 of 4 stores Up, PD ok');
-    expect(lines.at(-1)).toBe('hosts: not available, cannot query the process status');
+    expect(lines.at(-1)).toBe('hosts: Medic has no access, so it cannot query the process status');
     expect(lines.some((line) => line.startsWith('tikv-'))).toBe(false);
     expect(lines).toContain('probe: not available: Medic does not write test keys to prod');
   });
@@ -161,7 +161,9 @@ describe('a cluster with host access', () => {
 
   it('lists only the nodes without host access in its summary', () => {
     const lines = KEPT.summary(withStore(buildStateWithoutHosts(), 'tikv-2', { witness: buildProcessStatus() }));
-    expect(lines.at(-1)).toBe('hosts: not available, cannot query the process status of tikv-0, tikv-1, tikv-3');
+    expect(lines.at(-1)).toBe(
+      'hosts: Medic has no access, so it cannot query the process status of tikv-0, tikv-1, tikv-3',
+    );
   });
 
   it('learns from its hosts which store died and how to start it', () => {
