@@ -87,6 +87,7 @@ it('lets an operator view the approval card, amend the plan, take over the ticke
       ],
     });
 
+    await waitForPhase(ticket, 'awaiting-approval');
     const lines = ['e 2', 't', 'mine'];
     const { screen, out } = createMockScreen({ columns: 80 });
     const dialogue = { ask: async () => lines.shift() ?? null };
