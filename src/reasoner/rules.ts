@@ -65,9 +65,6 @@ async function runRules<P>({
   tools,
 }: Turn<P>): Promise<Pick<ReasonerResult, 'nextStep' | 'hypotheses'>> {
   const clusterState = JSON.parse(await tools.body(reasonerInput.picture.evidence)) as P;
-  const healthyConclusion = concludeIfHealthy({ reasonerInput, checks: ruleSet.checks, clusterState });
-  if (healthyConclusion) return { nextStep: healthyConclusion, hypotheses: [] };
-
   if (reasonerInput.violations.length > 0 && reasonerInput.violations.every(({ unknown }) => unknown))
     return { nextStep: { kind: 'escalate', why: describeUnknownChecks(reasonerInput) }, hypotheses: [] };
 
@@ -87,6 +84,9 @@ async function runRules<P>({
     body: tools.body,
   });
   const known = discountEarlierCrashes(assessCandidates(candidates, facts), reasonerInput);
+  const healthyConclusion = concludeIfHealthy({ reasonerInput, checks: ruleSet.checks, clusterState, board: known });
+  if (healthyConclusion) return { nextStep: healthyConclusion, hypotheses: [] };
+
   const compared = {
     ...nodes,
     reasonerInput,

@@ -13,6 +13,7 @@ import { listStoreCandidates } from './rules/store-candidates.js';
 import { listUpstreamCandidates } from './rules/upstream-candidates.js';
 import { withNoHostFallback } from './rules/without-host.js';
 import { buildPdMembersQuery, buildSchedulersQuery } from './services.js';
+import { checkHostFaults, HOST_FAULT_KINDS } from './state/host-faults.js';
 import { findStore, getTimings, isResponding } from './state/lookup.js';
 import { getPdMajority, listMembersInQuorum } from './state/pd-quorum.js';
 import {
@@ -168,7 +169,7 @@ export const RULES: readonly Rule[] = [
  * Version of the diagnosis rules. Change it whenever a rule, query or confidence changes. A hash of the version is
  * recorded with each result that the rules produce.
  */
-export const RULES_VERSION = 'tikv-rules-24';
+export const RULES_VERSION = 'tikv-rules-25';
 
 function findViolationTarget(violations: readonly Violation[], checkName: string): Target | null {
   return violations.find((violation) => violation.invariant === checkName && violation.target !== null)?.target ?? null;
@@ -187,8 +188,8 @@ function listPdGroupCandidates(state: TikvState): readonly CandidateCause<TikvSt
 }
 
 /**
- * Picks the most suspicious store. The strongest signals come first: a stopped process, an unresponsive port, reports
- * of slowness, then pending peers.
+ * Picks the most suspicious store. The strongest signals come first: a stopped process, an unresponsive port, a
+ * measured network fault, reports of slowness, then pending peers.
  */
 function findOutlierStore(state: TikvState): Target | null {
   const names = state.vitals.stores.map(({ name }) => name);
@@ -197,6 +198,7 @@ function findOutlierStore(state: TikvState): Target | null {
     first((name) => isExitedOrPaused(state, name)) ??
     first((name) => getUnresponsiveMs(state, name) > getTimings(state).storeHeartbeatMs / 2) ??
     first((name) => isClientPortRefusing(state, name)) ??
+    first((name) => HOST_FAULT_KINDS.some((kind) => checkHostFaults(state, name, kind).obstacles.length > 0)) ??
     first((name) => getValueOrNull(getSlowScoreRise(state, name)) !== null) ??
     findMostBlamedStore(state) ??
     first((name) => getStoreLatency(state, name)?.isSlow ?? false) ??

@@ -134,7 +134,7 @@ export const getConfidence = (hypothesis: Hypothesis): number => hypothesis.conf
  * Checks whether any hypothesis that has not been refuted has an intermittent cause. If so, having no violations now
  * does not mean that the problem is over.
  */
-export const hasIntermittentCause = (hypotheses: readonly Hypothesis[]): boolean =>
+export const hasIntermittentCause = (hypotheses: readonly Pick<Hypothesis, 'status' | 'returnsWithinMs'>[]): boolean =>
   hypotheses.some(({ status, returnsWithinMs }) => status !== 'refuted' && returnsWithinMs !== undefined);
 
 /**

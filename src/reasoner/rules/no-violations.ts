@@ -11,6 +11,8 @@ export interface RecoveryInput<P> {
   readonly reasonerInput: ReasonerInput;
   readonly checks: readonly HealthCheck<P>[];
   readonly clusterState: P;
+  /** The candidate causes, assessed against `clusterState`. */
+  readonly board: Hypotheses<P>;
 }
 
 /**
@@ -20,9 +22,14 @@ export interface RecoveryInput<P> {
  * - No intermittent cause is suspected.
  * - No action has run. After an action, verification decides the outcome instead.
  */
-export function concludeIfHealthy<P>({ reasonerInput, checks, clusterState }: RecoveryInput<P>): NextStep | null {
-  if (reasonerInput.violations.length > 0 || hasActed(reasonerInput) || hasIntermittentCause(reasonerInput.board))
-    return null;
+export function concludeIfHealthy<P>({
+  reasonerInput,
+  checks,
+  clusterState,
+  board,
+}: RecoveryInput<P>): NextStep | null {
+  const mayReturn = hasIntermittentCause([...reasonerInput.board, ...board.map(({ assessment }) => assessment)]);
+  if (reasonerInput.violations.length > 0 || hasActed(reasonerInput) || mayReturn) return null;
   const ticketingResults = checks
     .filter(({ use }) => use === 'files')
     .map((healthCheck) => healthCheck.check(clusterState));
@@ -43,12 +50,7 @@ export function concludeIfHealthy<P>({ reasonerInput, checks, clusterState }: Re
  * continues until the recovery is confirmed or the symptoms return. Returns `null` if the evidence points to a cause,
  * or if too few investigation rounds remain.
  */
-export function waitForClear<P>({
-  reasonerInput,
-  checks,
-  clusterState,
-  board,
-}: RecoveryInput<P> & { readonly board: Hypotheses<P> }): NextStep | null {
+export function waitForClear<P>({ reasonerInput, checks, clusterState, board }: RecoveryInput<P>): NextStep | null {
   const about = new Set(reasonerInput.violations.map(({ invariant }) => invariant));
   const counts = checks.filter(({ name, use }) => use === 'files' || about.has(name));
   const isBroken = counts.some((healthCheck) => healthCheck.check(clusterState).broken.length > 0);
@@ -78,7 +80,7 @@ const MAX_RECEDING_TURNS = 6;
  * Checks whether some symptoms have cleared. Symptoms clear one by one, because scores and metrics measured over a time
  * window take several seconds to reflect a recovery.
  */
-function isReceding<P>({ reasonerInput, checks, clusterState }: RecoveryInput<P>): boolean {
+function isReceding<P>({ reasonerInput, checks, clusterState }: Omit<RecoveryInput<P>, 'board'>): boolean {
   const about = new Set(reasonerInput.violations.map(({ invariant }) => invariant));
   const found = checks.filter(({ name }) => about.has(name)).map((healthCheck) => healthCheck.check(clusterState));
   return (

@@ -30,7 +30,7 @@ export function planNextQueries<P>({
   const calls = listCandidateQueries(board.map(({ candidate }) => candidate));
   const missing = calls.filter((call) => isMissing(reasonerInput, call));
   if (missing.length > 0) return buildQueryStep(missing, `checking possible causes: ${formatClaims(board)}`);
-  if (!hasTurnsToSpare(reasonerInput)) return null;
+  if (!hasTurnsToSpare(reasonerInput) || hasSupportedIntermittentCause(board)) return null;
   return waitForRecurrence(board) ?? requeryIfUnknown(reasonerInput, calls) ?? waitIfTooEarly(board);
 }
 
@@ -83,6 +83,10 @@ function isMissing(reasonerInput: ReasonerInput, call: Call): boolean {
 
 const hasSupportedCause = <P>(hypotheses: Hypotheses<P>): boolean =>
   hypotheses.some(({ assessment }) => assessment.status === 'supported');
+
+/** Checks whether the evidence supports a cause that needs repair even while its symptoms are absent. */
+const hasSupportedIntermittentCause = <P>(hypotheses: Hypotheses<P>): boolean =>
+  hypotheses.some(({ assessment }) => assessment.status === 'supported' && assessment.returnsWithinMs !== undefined);
 
 const formatClaims = <P>(hypotheses: Hypotheses<P>): string =>
   hypotheses.map(({ candidate }) => candidate.claim).join(' | ');

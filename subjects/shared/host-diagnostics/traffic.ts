@@ -42,6 +42,8 @@ export interface RuleFinding {
    * - `unverified`: the rule may block a connection, but no attempt could confirm this or rule it out.
    */
   readonly status: 'blocks' | 'suspected' | 'unverified';
+  /** Set if the rule matches a random share of packets. */
+  readonly isRandom?: boolean;
   readonly connections: readonly { readonly from: Target; readonly to: Target }[];
   /** A sentence that describes the measurement. */
   readonly evidence: string;

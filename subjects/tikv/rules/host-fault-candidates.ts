@@ -163,7 +163,8 @@ function buildHostFaultCandidate(
       const files = owner?.evidence.exit === 0 ? owner.body.trim().split('\n').slice(0, MAX_FILES_SHOWN) : [];
       const by = files.length > 0 ? `; a job in ${files.join(', ')} may add the rule again` : '';
       const because = describeHostFaults(kind, now) + by;
-      return supported(0.97, because, { for: [...ids, by === '' ? null : (owner?.evidence.id ?? null)] });
+      const assessment = supported(0.97, because, { for: [...ids, by === '' ? null : (owner?.evidence.id ?? null)] });
+      return now.some(({ isIntermittent }) => isIntermittent) ? markIntermittent(assessment, facts.state) : assessment;
     },
     ...(found.length > 0 && found.every(({ removal }) => removal)
       ? { repair: planRemoval(kind, found), reverts: REVERTED_CHANGES[kind] }
@@ -178,8 +179,13 @@ function buildHostFaultCandidate(
  */
 function assessBeforeQuery(kind: HostFaultKind, measured: readonly HostFault[], state: TikvState): Assessment {
   if (measured.length === 0) return open(0.3, "the node's host has not been queried yet");
-  return { ...open(0.6, describeHostFaults(kind, measured)), returnsWithinMs: getTimings(state).disconnectedMs };
+  return markIntermittent(open(0.6, describeHostFaults(kind, measured)), state);
 }
+
+const markIntermittent = (assessment: Assessment, state: TikvState): Assessment => ({
+  ...assessment,
+  returnsWithinMs: getTimings(state).disconnectedMs,
+});
 
 /**
  * Lists the firewall rules or traffic shapers that one repair plan removes. These are all the faults on the host of

@@ -34,6 +34,8 @@ export interface HostFault {
   readonly removal: Removal | null;
   /** True if deleting the firewall rule also lets in addresses outside the cluster. */
   readonly opensPort: boolean;
+  /** True if the fault lets some traffic through, so that its symptoms come and go with chance or load. */
+  readonly isIntermittent: boolean;
 }
 
 /**
@@ -70,6 +72,7 @@ function checkRules(state: TikvState, node: Target, { rules, rulesGap }: HostTra
       affects: rule.connections.flatMap(({ from, to }) => [from, to]),
       removal: rule.scope === 'other' || isAllowlist(state, rule) || asksToKeep(rule.name) ? null : rule.removal,
       opensPort: rule.scope === 'ports',
+      isIntermittent: rule.isRandom === true,
     })),
     doubt:
       rulesGap ?? (unclear ? `the firewall rule \`${unclear.name}\` may block traffic: ${unclear.evidence}` : null),
@@ -106,6 +109,7 @@ function checkQueues(state: TikvState, node: Target, { queues, rulesGap }: HostT
             affects: [node],
             removal,
             opensPort: false,
+            isIntermittent: true,
           },
         ]
       : [],

@@ -76,6 +76,19 @@ describe('a firewall rule', () => {
     expect(keepsOpen(assessNode(blocked))).toBe(false);
   });
 
+  it('keeps a ticket open after the diagnosis if it drops packets at random', () => {
+    const found = assessNode(buildDisconnectedState(hostState({ rules: [{ ...BLOCKING_RULE, isRandom: true }] })));
+    expect(found['packet-filter/tikv-2']).toMatchObject({ status: 'supported' });
+    expect(hasIntermittentCause([found['packet-filter/tikv-2']])).toBe(true);
+  });
+
+  it('is diagnosed even if no symptom names a node', () => {
+    const { units, hosts } = buildDisconnectedState(hostState({ rules: [BLOCKING_RULE] }));
+    const replies = [{ call: hostQuery('tikv-2'), exit: 0 }];
+    const found = assessCandidates({ ...healthy(), units, hosts }, replies, ['symptoms-only', 'cluster']);
+    expect(found['packet-filter/tikv-2']).toMatchObject({ status: 'supported' });
+  });
+
   it('is listed in the cluster state under the target name that a model must use', () => {
     expect(summarizeTikvState(buildDisconnectedState(hostState({ rules: [BLOCKING_RULE] }))).at(-1)).toContain(
       `\`${target}\` disrupts traffic`,

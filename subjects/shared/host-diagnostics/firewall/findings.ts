@@ -82,6 +82,7 @@ function buildFinding(first: EvaluatedHit, all: readonly EvaluatedHit[], input: 
     name: rule.name,
     position: rule.position,
     status: first.status,
+    ...(rule.isRandom && { isRandom: true }),
     connections: trials.map(({ from, to }) => ({ from: from.node, to: to.node })),
     evidence: `${describeTrial(first.trial, trials.length - 1)}, and ${describeCounter(first, input.growth(first.hit))}`,
     scope,

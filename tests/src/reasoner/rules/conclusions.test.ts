@@ -206,6 +206,15 @@ describe('a transient conclusion by the rules engine', () => {
     });
   });
 
+  it('is replaced by a repair when the evidence supports an intermittent cause', async () => {
+    const loose = buildCandidate('unplugged', { ...supported, returnsWithinMs: 20_000 }, { repair: REPAIR_PLAN });
+    const engine = createEngine(buildCandidate('burnt', refuted), loose);
+    expect(await getNextStep(engine, recoveredInput, { lit: 'all' })).toMatchObject({
+      kind: 'propose',
+      proposal: { cause: loose.cause },
+    });
+  });
+
   it.each(['cannot see', 'some'] as const)(
     'is replaced by another query, and then escalation, when the cluster state shows %s',
     async (lit) => {

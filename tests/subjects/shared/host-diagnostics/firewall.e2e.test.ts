@@ -153,6 +153,7 @@ describeNamespaces('real firewalls and shapers', () => {
     const found = await diagnose();
     expect(found['packet-filter'].status).toBe('supported');
     expect(found['packet-filter'].cure.steps).toHaveLength(steps);
+    expect(found['packet-filter'].returnsWithinMs !== undefined).toBe(script.includes('--probability 0.3 -j DROP'));
     const rollBack = repair(found, found['packet-filter']);
     expect(await network.listWorking()).toHaveLength(12);
     rollBack();
@@ -263,6 +264,7 @@ describeNamespaces('real firewalls and shapers', () => {
     network.run('kv-1', 'tc qdisc add dev eth0 root tbf rate 64kbit burst 1600 limit 6000');
     const [slow, quick] = await underLoad(async () => [await diagnose(100), await diagnose()]);
     expect([slow['slow-queue'].status, quick['slow-queue'].status]).toEqual(['supported', 'refuted']);
+    expect(slow['slow-queue'].returnsWithinMs).toBeGreaterThan(0);
     const rollBack = repair(slow, slow['slow-queue']);
     expect(network.run('kv-1', 'tc qdisc show dev eth0')).not.toContain('tbf');
     rollBack();
