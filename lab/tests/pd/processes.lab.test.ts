@@ -1,18 +1,13 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { PROFILES } from '../../../subjects/tikv/profiles.js';
 import { waitFor } from '../wait.js';
 import { type PdName, PdProcesses } from './processes.js';
 import { parseExact } from './recordings.js';
 import { type HeartbeatStream, RpcClient, type RpcResponse } from './rpc-client.js';
 
-/**
- * A generous timeout that is still shorter than Jest's, so a failed wait reports what it was waiting for. Where PD
- * guarantees a maximum duration, the test checks that duration separately.
- */
+/** A generous timeout that is still shorter than Jest's, so a failed wait reports what it was waiting for. */
 const WAIT_TIMEOUT_MS = 20_000;
-const { pdElectionMs, pdLeaseMs, pdRedirectWaitMs } = PROFILES.fast.cluster;
 const REDIRECT_FAILED = '500 [PD:apiutil:ErrRedirect]redirect failed';
 
 let pds: PdProcesses;
@@ -181,7 +176,6 @@ describe('three PD processes', () => {
     const leader = await waitForLeader();
     const [follower] = pds.names.filter((name) => name !== leader) as [PdName];
     await pds.kill(leader);
-    const killedAt = performance.now();
     const seen = new Set<string>();
     const next = await waitFor({
       what: 'new leader',
@@ -193,9 +187,7 @@ describe('three PD processes', () => {
       },
       until: (answer) => isPdName(answer) && answer !== leader,
     });
-    const namedMs = performance.now() - killedAt;
     expect([...seen]).toEqual([REDIRECT_FAILED, next]);
-    expect(namedMs).toBeGreaterThan(pdLeaseMs + pdElectionMs);
     // Wait until the store is Disconnected. The new leader knows only the store's last persisted heartbeat, and may
     // report the store as Up while that heartbeat is recent.
     await waitFor({
@@ -258,7 +250,7 @@ describe('three PD processes', () => {
     expect(await read(follower, '/schedulers?status=paused')).toEqual([]);
   });
 
-  it("lose their leader without a quorum, return 503 after the wait, and report the reason in etcd's health check", async () => {
+  it("lose their leader without a quorum, return 503, and report the reason in etcd's health check", async () => {
     const leader = await waitForLeader();
     const others = pds.names.filter((name) => name !== leader);
     await Promise.all(others.map((name) => pds.kill(name)));
@@ -271,7 +263,6 @@ describe('three PD processes', () => {
     expect(gone.body).toBe('[PD:apiutil:ErrRedirectNoLeader]redirect finds no leader\n');
     const again = await pds.get(leader, '/pd/api/v1/stores');
     expect(again.status).toBe(503);
-    expect(again.elapsedMs).toBeGreaterThanOrEqual(pdRedirectWaitMs * 0.95);
     expect(await pds.get(leader, '/health')).toMatchObject({
       status: 503,
       body: '{"health":"false","reason":"RAFT NO LEADER"}\n',

@@ -16,7 +16,6 @@ export type PdName = (typeof NAMES)[number];
 export interface HttpResult {
   readonly status: number | null;
   readonly body: string;
-  readonly elapsedMs: number;
 }
 
 /** Three compiled PD processes on loopback. `dist/` must be built. */
@@ -86,14 +85,12 @@ export class PdProcesses {
     path: string,
     { method = 'GET', withinMs = 8_000, body = null as string | null } = {},
   ): Promise<HttpResult> {
-    const began = performance.now();
-    const elapsed = () => performance.now() - began;
     try {
       const signal = AbortSignal.timeout(withinMs);
       const answer = await fetch(`${this.clientUrl(name)}${path}`, { method, body, signal });
-      return { status: answer.status, body: await answer.text(), elapsedMs: elapsed() };
+      return { status: answer.status, body: await answer.text() };
     } catch (error) {
-      return { status: null, body: String(error), elapsedMs: elapsed() };
+      return { status: null, body: String(error) };
     }
   }
 

@@ -1,6 +1,6 @@
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import { until } from '../../../tests/support/until.js';
 import { type LinkServer, listen } from '../../peer-link.js';
 import { createStoreClient, type StoreClient } from '../../store/client.js';
@@ -40,6 +40,7 @@ beforeEach(async () => {
 });
 
 afterEach(async () => {
+  jest.restoreAllMocks();
   client.close();
   shortTimeoutClient.close();
   await Promise.all(servers.map((server) => server.close()));
@@ -94,16 +95,19 @@ describe('a store client', () => {
   });
 
   it('gives up at its deadline and returns every failed attempt instead of throwing', async () => {
-    answers.one = replyWithError({ kind: 'ServerIsBusy', reason: 'no lease' });
-    const startedAt = performance.now();
-    const result = await shortTimeoutClient.put('a', '1');
-    expect(result).toMatchObject({ ok: false, reason: 'gave-up' });
-    expect(performance.now() - startedAt).toBeGreaterThanOrEqual(1_990);
-    const kinds = result.failures.map(({ kind }) => kind);
-    expect(kinds.length).toBeGreaterThan(3);
-    expect(new Set(kinds.slice(0, -1))).toEqual(new Set(['ServerIsBusy']));
-    // The last attempt gets only the remaining time, so it may time out before the response arrives.
-    expect(['ServerIsBusy', 'timeout']).toContain(kinds.at(-1));
+    const [attemptMs, giveUpMs] = [10_000, 3_600_000];
+    // The clock advances only when the store responds. The fourth response leaves time for exactly one more attempt.
+    const responseTimesMs = [1, 2, 3, giveUpMs - attemptMs, giveUpMs];
+    const now = jest.spyOn(performance, 'now').mockReturnValue(0);
+    answers.one = (request) => {
+      now.mockReturnValue(responseTimesMs[requestedStores.length - 1] ?? Number.POSITIVE_INFINITY);
+      return replyWithError({ kind: 'ServerIsBusy', reason: 'no lease' })(request);
+    };
+    const longTimeoutClient = createStoreClient({ pd: [pdUrl], attemptMs, giveUpMs });
+    const result = await longTimeoutClient.put('a', '1');
+    longTimeoutClient.close();
+    const failures = responseTimesMs.map(() => ({ kind: 'ServerIsBusy', address: addresses[0] }));
+    expect(result).toEqual({ ok: false, reason: 'gave-up', failures });
   });
 
   it('reports no response as a timeout', async () => {

@@ -6,6 +6,8 @@ export interface KillRow {
   readonly s: number;
   /** Store state according to PD. */
   readonly state: string;
+  /** Timestamp of the store's last heartbeat according to PD. Recordings do not include it. */
+  readonly lastHeartbeat?: string | undefined;
   readonly leaders: number;
   readonly pending: number;
   readonly slowScore: number;

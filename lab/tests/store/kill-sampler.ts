@@ -59,6 +59,7 @@ export function createSampler({ pd, load, stores, target }: SamplerOptions): Sam
       const row: KillRow = {
         s,
         state: store.state_name,
+        lastHeartbeat: stats.last_heartbeat_ts,
         leaders: stats.leader_count ?? 0,
         pending: stats.pending_peer_count ?? 0,
         slowScore: stats.slow_score ?? 1,

@@ -130,7 +130,14 @@ describe('many regions in one store', () => {
   it('do not flood an unreachable peer with messages', async () => {
     cutOff.add(3);
     await stores.get(1)!.write(first, { key: regionKey(0), value: '1' });
-    const before = { delivered, at: performance.now() };
+    const deliveredBefore = delivered;
+    const { node } = stores.get(3)!.region(first)!;
+    const tick = node.tick.bind(node);
+    let ticks = 0;
+    node.tick = () => {
+      ticks += 1;
+      tick();
+    };
     await until(
       'store 3 gives up on its leader',
       () => stores.get(3)!.region(first)!.node.leader === null || undefined,
@@ -138,8 +145,8 @@ describe('many regions in one store', () => {
         deadlineMs: 10_000,
       },
     );
-    const perSecond = (delivered - before.delivered) / ((performance.now() - before.at) / 1_000);
-    expect(perSecond).toBeLessThan(200);
+    const messagesPerTick = (delivered - deliveredBefore) / ticks;
+    expect(messagesPerTick).toBeLessThan(40);
   });
 
   it('respond with StaleCommand to a write whose leader was partitioned, and keep acknowledged writes', async () => {

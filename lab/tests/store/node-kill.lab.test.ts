@@ -109,9 +109,11 @@ describe('a killed simulated store, compared with the recording of a real one,',
     expect(rows.filter(({ networkSlow, slowScore }) => networkSlow || slowScore !== 1)).toEqual([]);
   });
 
-  it('is marked Up again only at its first heartbeat, one interval after it starts', () => {
-    const times = extractKillTimes(rows, healedAtS);
-    expect(times['Up and busy']! - healedAtS).toBeGreaterThan(8);
-    expect(times['Up and busy']! - times['status answers']!).toBeLessThan(20);
+  it('is marked Up again only at its first heartbeat', () => {
+    const beforeRestart = rows.findLast(({ s }) => s < healedAtS)!;
+    const afterRestart = rows.filter(({ s }) => s >= healedAtS);
+    const firstHeartbeat = afterRestart.find(({ lastHeartbeat }) => lastHeartbeat !== beforeRestart.lastHeartbeat);
+    expect(firstHeartbeat).toMatchObject({ state: 'Up', isBusy: true });
+    expect(afterRestart.find(({ state }) => state === 'Up')).toBe(firstHeartbeat);
   });
 });

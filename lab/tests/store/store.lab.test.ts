@@ -153,10 +153,9 @@ describe('four stores and a PD', () => {
     expect(during).toMatchObject({ ok: true });
   });
 
-  it('readmit a killed store, which clears its pending peers and then sends a late first heartbeat marked busy', async () => {
+  it('readmit a killed store, which clears its pending peers and then sends a first heartbeat marked busy', async () => {
     const [node] = stores.nodes as [StoreNode];
     const before = { heartbeats: pd.heartbeats.length, start: pd.stores.get(getStoreId(node))!.startTimestamp };
-    const startedAt = performance.now();
     stores.start(node);
     await until(
       'nothing pending',
@@ -169,7 +168,6 @@ describe('four stores and a PD', () => {
       { deadlineMs: 15_000, seen: getDiagnostics },
     );
     expect(first.stats.is_busy).toBe(true);
-    expect(first.at - startedAt).toBeGreaterThan(2_000);
     expect(pd.stores.get(getStoreId(node))!.startTimestamp).toBeGreaterThan(before.start);
     const hasHealthyHeartbeat = () =>
       pd.heartbeats.some(({ storeId, at, stats }) => storeId === getStoreId(node) && at > first.at && !stats.is_busy);

@@ -1,16 +1,19 @@
 import type { InterceptingCall, InterceptorOptions, NextCall } from '@grpc/grpc-js';
-import { describe, expect, it } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import { createDeadlineInterceptor } from '../../../app/client/connection.js';
 
 const SERVICE = '/temporal.api.workflowservice.v1.WorkflowService';
 
 describe('the deadline of a call to Temporal', () => {
+  beforeEach(() => void jest.useFakeTimers());
+  afterEach(() => void jest.useRealTimers());
+
   it('is short for an ordinary call', () => {
-    expect(secondsLeft(getCallDeadline('DescribeNamespace'))).toBeCloseTo(15, 0);
+    expect(secondsLeft(getCallDeadline('DescribeNamespace'))).toBe(15);
   });
 
   it('is longer for a long poll', () => {
-    expect(secondsLeft(getCallDeadline('GetWorkflowExecutionHistory'))).toBeCloseTo(60, 0);
+    expect(secondsLeft(getCallDeadline('GetWorkflowExecutionHistory'))).toBe(60);
   });
 
   it('is unchanged if the caller set one', () => {

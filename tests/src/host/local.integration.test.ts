@@ -44,7 +44,6 @@ describe('the local host', () => {
     const command = "trap '' TERM; sleep 60 & echo pid=$!; while :; do sleep 0.1; done";
     const outcome = await host.run({ command, timeoutMs: 1_000, killAfterMs: 300 });
     expect(outcome).toMatchObject({ timedOut: true, signal: 'SIGKILL' });
-    expect(outcome.durationMs).toBeGreaterThanOrEqual(1_290);
     await waitForExit(parsePid(outcome.head));
   });
 

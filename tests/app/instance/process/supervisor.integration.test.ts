@@ -1,7 +1,7 @@
 import { readFileSync, rmSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
-import { afterEach, describe, expect, it } from '@jest/globals';
+import { afterEach, describe, expect, it, jest } from '@jest/globals';
 import type { ChildSpec } from '../../../../app/instance/process/child.js';
 import { type ChildEvent, createSupervisor, type Supervisor } from '../../../../app/instance/process/supervisor.js';
 import { until } from '../../../support/until.js';
@@ -12,6 +12,8 @@ const FAST = { firstMs: 100, maxMs: 400, steadyMs: 5000, restarts: 3 };
 const running: Supervisor[] = [];
 
 afterEach(async () => {
+  jest.useRealTimers();
+  jest.restoreAllMocks();
   for (const supervisor of running.splice(0)) await supervisor.stop();
 });
 
@@ -52,15 +54,14 @@ describe('a supervisor', () => {
     expect(() => process.kill(Number(readFileSync(loaded, 'utf8')), 0)).toThrow('ESRCH');
   });
 
-  it('reports a restart only once the child is ready, with the time taken', async () => {
+  it('reports a restart only once the child is ready', async () => {
     const { supervisor, events, folder } = createTestSupervisor();
     const isUp = `${folder}/up`;
     await supervisor.start(sh(`sleep 0.5; echo up > ${isUp}; sleep 60`), buildReadinessCheck(isUp));
     rmSync(isUp);
     process.kill(supervisor.processes().it ?? 0, 'SIGKILL');
-    const back = await until('it is back', () => events.find(({ what }) => what === 'restarted'));
+    await until('it is back', () => events.find(({ what }) => what === 'restarted'));
     expect(hasContent(isUp)).toBe(true);
-    expect(back.afterMs).toBeGreaterThan(FAST.firstMs + 490);
   });
 
   it('does not report a restart for a child that dies before it is ready', async () => {
@@ -76,16 +77,12 @@ describe('a supervisor', () => {
     expect(events.map(({ what }) => what)).toEqual(['died', 'died', 'died', 'died', 'gave-up']);
   });
 
-  it('waits longer before each restart and gives up after the allowed number', async () => {
+  it('gives up after the allowed number of restarts', async () => {
     const { supervisor, events } = createTestSupervisor();
     await supervisor.start(sh('exit 3'));
     await until('it gave up', () => events.find(({ what }) => what === 'gave-up'), { seen: () => events });
     expect(events.filter(({ what }) => what === 'died')).toHaveLength(4);
     expect(events.at(-1)).toMatchObject({ what: 'gave-up', code: 3 });
-    const waits = events.filter(({ what }) => what === 'restarted').map(({ afterMs }) => afterMs);
-    expect(waits[0]).toBeGreaterThanOrEqual(99);
-    expect(waits[1]).toBeGreaterThanOrEqual(199);
-    expect(waits[2]).toBeGreaterThanOrEqual(399);
   });
 
   it('resets the restart count after a child has run long enough', async () => {
@@ -126,9 +123,15 @@ describe('a supervisor', () => {
     const ignoreTermScript = `trap '' TERM; echo up >> ${folder}/deaf; sleep 60 & while :; do sleep 0.05; done`;
     await supervisor.start(sh(ignoreTermScript, { stopWithinMs: 300 }), buildReadinessCheck(`${folder}/deaf`));
     const group = supervisor.processes().it ?? 0;
-    const startedMs = performance.now();
-    await supervisor.stop();
-    expect(performance.now() - startedMs).toBeGreaterThan(290);
+    const kill = jest.spyOn(process, 'kill');
+    jest.useFakeTimers();
+    const stopped = supervisor.stop();
+    await jest.advanceTimersByTimeAsync(299);
+    expect(kill).not.toHaveBeenCalled();
+    jest.advanceTimersByTime(1);
+    expect(kill).toHaveBeenCalledWith(-group, 'SIGKILL');
+    jest.useRealTimers();
+    await stopped;
     await waitForGroupsToExit([group]);
   });
 

@@ -1,9 +1,8 @@
-import { describe, expect, it } from '@jest/globals';
+import { afterEach, describe, expect, it, jest } from '@jest/globals';
 import { totalStallMs } from '../../../../src/host/responsive-clock.js';
 import { TIKV } from '../../../../subjects/tikv/lab.js';
 import { discountLocalStall, isSomethingDown } from '../../../../subjects/tikv/observe/local-stall.js';
 import type { TikvState } from '../../../../subjects/tikv/state.js';
-import { until } from '../../../support/until.js';
 import {
   buildKilledStatus,
   buildProcessStatus,
@@ -117,13 +116,20 @@ describe('Medic on an overloaded machine', () => {
 });
 
 describe('the stall counter', () => {
-  it('includes a stall both before and after the next tick', async () => {
+  afterEach(() => {
+    jest.restoreAllMocks();
+    jest.useRealTimers();
+  });
+
+  it('includes a stall both before and after the next tick', () => {
+    jest.useFakeTimers();
+    const now = jest.spyOn(performance, 'now').mockReturnValue(0);
     const beforeMs = totalStallMs();
-    const blockedAt = performance.now();
-    while (performance.now() - blockedAt < 300);
-    expect(totalStallMs() - beforeMs).toBeGreaterThan(200);
-    await until('the late tick came', () => (performance.now() - blockedAt > 360 ? true : undefined));
-    expect(totalStallMs() - beforeMs).toBeGreaterThan(200);
+    now.mockReturnValue(300);
+    // The first 30 ms count as the normal time between two ticks.
+    expect(totalStallMs() - beforeMs).toBe(270);
+    jest.advanceTimersToNextTimer();
+    expect(totalStallMs() - beforeMs).toBe(270);
   });
 });
 
