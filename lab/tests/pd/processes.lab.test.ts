@@ -1,29 +1,29 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
 import { waitFor } from '../wait.js';
-import { type PdName, PdProcesses } from './processes.js';
+import { PD_NAMES, type PdName, PdProcesses } from './processes.js';
 import { parseExact } from './recordings.js';
 import { type HeartbeatStream, RpcClient, type RpcResponse } from './rpc-client.js';
 
 /** A generous timeout that is still shorter than Jest's, so a failed wait reports what it was waiting for. */
 const WAIT_TIMEOUT_MS = 20_000;
 const REDIRECT_FAILED = '500 [PD:apiutil:ErrRedirect]redirect failed';
+const STORE = { id: 1, address: '127.0.0.1:20160', version: '8.5.5', start_timestamp: 1_796_040_000 };
+const STORE_STATS = { store_id: 1, capacity: 2 ** 37, available: 2 ** 36 };
+const PEER = { id: 3, store_id: 1 };
+const REGION = { id: 2, region_epoch: { conf_ver: 1, version: 1 }, peers: [PEER] };
 
 let pds: PdProcesses;
 const clients: RpcClient[] = [];
 
-beforeAll(async () => {
-  pds = await PdProcesses.create();
-  pds.startAll();
-});
+describe('three bootstrapped PD processes', () => {
+  beforeAll(async () => {
+    await startCluster();
+    await bootstrapCluster();
+  });
+  afterAll(stopCluster);
 
-afterAll(async () => {
-  for (const client of clients) client.close();
-  await pds.close();
-});
-
-describe('three PD processes', () => {
   it('agree on a leader, and each reports it over HTTP and gRPC on a single port', async () => {
     const leader = await waitForLeader();
     for (const name of pds.names) {
@@ -44,57 +44,10 @@ describe('three PD processes', () => {
     }
   });
 
-  it('respond as not bootstrapped before the first store joins', async () => {
-    const leader = await waitForLeader();
-    const { status, body } = await pds.get(leader, '/pd/api/v1/stores');
-    expect([status, JSON.parse(body)]).toEqual([
-      500,
-      '[PD:cluster:ErrNotBootstrapped]TiKV cluster not bootstrapped, please start TiKV first',
-    ]);
-    expect(await callRpc(leader, 'GetStore', { store_id: 1 })).toMatchObject({
-      header: { error: { type: 'NOT_BOOTSTRAPPED', message: 'cluster is not bootstrapped' } },
-    });
-  });
-
-  it("accept a store's bootstrap, registration and heartbeats", async () => {
-    const leader = await waitForLeader();
-    const { id } = (await callRpc(leader, 'AllocID', {})) as RpcResponse;
-    expect(id).toBe('1');
-    const store = { id: 1, address: '127.0.0.1:20160', version: '8.5.5', start_timestamp: 1_796_040_000 };
-    const region = { id: 2, region_epoch: { conf_ver: 1, version: 1 }, peers: [{ id: 3, store_id: 1 }] };
-    expect(await callRpc(leader, 'Bootstrap', { store, region: { ...region, peers: [] } })).toMatchObject({
-      header: {
-        error: { type: 'UNKNOWN', message: expect.stringContaining('invalid first region peer count 0, must be 1') },
-      },
-    });
-    expect(await callRpc(leader, 'Bootstrap', { store, region })).toMatchObject({ header: { error: null } });
-    expect(await callRpc(leader, 'Bootstrap', { store, region })).toMatchObject({
-      header: { error: { type: 'ALREADY_BOOTSTRAPPED' } },
-    });
-    expect(JSON.parse((await pds.get(leader, '/pd/api/v1/regions/count')).body)).toEqual({ count: 1, regions: null });
-    expect(await callRpc(leader, 'PutStore', { store })).toMatchObject({ header: { error: null } });
-    expect(await callRpc(leader, 'PutStore', { store: { ...store, id: 4 } })).toMatchObject({
-      header: { error: { message: expect.stringMatching(/^duplicated store address: .*already registered by id:1 /) } },
-    });
-    expect(
-      await callRpc(leader, 'PutStore', { store: { ...store, id: 4, address: 'old:1', version: '7.1.0' } }),
-    ).toMatchObject({
-      header: { error: { message: 'version should compatible with version  8.5.5, got 7.1.0' } },
-    });
-    expect(await readStoreState(leader)).toBe('Down');
-    expect(
-      await callRpc(leader, 'StoreHeartbeat', { stats: { store_id: 1, capacity: 2 ** 37, available: 2 ** 36 } }),
-    ).toMatchObject({
-      header: { error: null },
-      cluster_version: '8.5.5',
-    });
-    expect(await readStoreState(leader)).toBe('Up');
-  });
-
   it('receive region heartbeats on a stream that is silent on success and returns errors in the header', async () => {
     const leader = await waitForLeader();
     const { stream, answers } = openStream(leader);
-    const heartbeat = await regionHeartbeat(leader);
+    const heartbeat = { ...(await regionHeartbeat(leader)), approximate_size: 5 * 2 ** 20 };
     stream.write(heartbeat);
     stream.write({ ...heartbeat, region: { ...heartbeat.region, region_epoch: { conf_ver: 1, version: 0 } } });
     const [complaint] = await waitFor({
@@ -111,7 +64,7 @@ describe('three PD processes', () => {
     });
     expect(answers).toHaveLength(1);
     const { body } = await pds.get(leader, '/pd/api/v1/region/id/2');
-    expect(JSON.parse(body)).toMatchObject({ id: 2, leader: { store_id: 1 }, approximate_size: 1 });
+    expect(JSON.parse(body)).toMatchObject({ id: 2, leader: { store_id: 1 }, approximate_size: 5 });
     expect(await callRpc(leader, 'ScanRegions', {})).toMatchObject({
       regions: [{ region: { id: '2' }, leader: { store_id: '1' } }],
     });
@@ -175,6 +128,7 @@ describe('three PD processes', () => {
   it('forward to a killed leader until its key expires, then restore persisted regions and stores', async () => {
     const leader = await waitForLeader();
     const [follower] = pds.names.filter((name) => name !== leader) as [PdName];
+    expect(await callRpc(leader, 'AllocID', {})).toMatchObject({ id: '1' });
     await pds.kill(leader);
     const seen = new Set<string>();
     const next = await waitFor({
@@ -228,12 +182,9 @@ describe('three PD processes', () => {
   it('accept changes through any member, show them on all, and lose only pauses when the leader changes', async () => {
     const leader = await waitForLeader();
     const [follower] = pds.names.filter((name) => name !== leader) as [PdName];
-    expect(await post(follower, '/store/1/weight', { leader: 2, region: 0.5 })).toBe("The store's weight is updated.");
-    expect(await post(follower, '/store/1/limit', { rate: 3 })).toBe("The store's limit is updated.");
-    expect(await post(leader, '/schedulers', { name: 'evict-leader-scheduler', store_id: 1 })).toBe(
-      'The scheduler is created.',
-    );
-    expect(await post(leader, '/config', { 'schedule.leader-schedule-limit': 6 })).toBe('The config is updated.');
+    // A member that has restarted runs no schedulers until the region has been reported again.
+    await reportRegion(leader);
+    await applyChanges(leader);
     expect(await post(leader, '/schedulers/balance-leader-scheduler', { delay: 600 })).toBe(
       'Pause or resume the scheduler successfully.',
     );
@@ -272,9 +223,61 @@ describe('three PD processes', () => {
     for (const name of others) pds.start(name);
     await waitForLeader();
   });
+});
+
+describe('three new PD processes', () => {
+  beforeEach(startCluster);
+  afterEach(stopCluster);
+
+  it('respond as not bootstrapped before the first store joins', async () => {
+    const leader = await waitForLeader();
+    const { status, body } = await pds.get(leader, '/pd/api/v1/stores');
+    expect([status, JSON.parse(body)]).toEqual([
+      500,
+      '[PD:cluster:ErrNotBootstrapped]TiKV cluster not bootstrapped, please start TiKV first',
+    ]);
+    expect(await callRpc(leader, 'GetStore', { store_id: 1 })).toMatchObject({
+      header: { error: { type: 'NOT_BOOTSTRAPPED', message: 'cluster is not bootstrapped' } },
+    });
+  });
+
+  it("accept a store's bootstrap, registration and heartbeats", async () => {
+    const leader = await waitForLeader();
+    const { id } = (await callRpc(leader, 'AllocID', {})) as RpcResponse;
+    expect(id).toBe('1');
+    expect(await callRpc(leader, 'Bootstrap', { store: STORE, region: { ...REGION, peers: [] } })).toMatchObject({
+      header: {
+        error: { type: 'UNKNOWN', message: expect.stringContaining('invalid first region peer count 0, must be 1') },
+      },
+    });
+    expect(await callRpc(leader, 'Bootstrap', { store: STORE, region: REGION })).toMatchObject({
+      header: { error: null },
+    });
+    expect(await callRpc(leader, 'Bootstrap', { store: STORE, region: REGION })).toMatchObject({
+      header: { error: { type: 'ALREADY_BOOTSTRAPPED' } },
+    });
+    expect(JSON.parse((await pds.get(leader, '/pd/api/v1/regions/count')).body)).toEqual({ count: 1, regions: null });
+    expect(await callRpc(leader, 'PutStore', { store: STORE })).toMatchObject({ header: { error: null } });
+    expect(await callRpc(leader, 'PutStore', { store: { ...STORE, id: 4 } })).toMatchObject({
+      header: { error: { message: expect.stringMatching(/^duplicated store address: .*already registered by id:1 /) } },
+    });
+    expect(
+      await callRpc(leader, 'PutStore', { store: { ...STORE, id: 4, address: 'old:1', version: '7.1.0' } }),
+    ).toMatchObject({
+      header: { error: { message: 'version should compatible with version  8.5.5, got 7.1.0' } },
+    });
+    expect(await readStoreState(leader)).toBe('Down');
+    expect(await callRpc(leader, 'StoreHeartbeat', { stats: STORE_STATS })).toMatchObject({
+      header: { error: null },
+      cluster_version: '8.5.5',
+    });
+    expect(await readStoreState(leader)).toBe('Up');
+  });
 
   it('keep the cluster, its stores and its regions when all members restart', async () => {
+    await bootstrapCluster();
     const first = await waitForLeader();
+    await applyChanges(first);
     const before = parseExact((await pds.get(first, '/pd/api/v1/members')).body) as { header: { cluster_id: bigint } };
     // Wait until every member has saved its regions to disk. A member that is killed before that can learn the regions
     // only from new region heartbeats.
@@ -369,8 +372,46 @@ describe('one of three PDs, started alone', () => {
   });
 });
 
+async function startCluster(): Promise<void> {
+  pds = await PdProcesses.create();
+  pds.startAll();
+}
+
+async function stopCluster(): Promise<void> {
+  for (const client of clients.splice(0)) client.close();
+  await pds.close();
+}
+
+/** Registers one store with one region. */
+async function bootstrapCluster(): Promise<void> {
+  const leader = await waitForLeader();
+  const accepted = { header: { error: null } };
+  expect(await callRpc(leader, 'Bootstrap', { store: STORE, region: REGION })).toMatchObject(accepted);
+  expect(await callRpc(leader, 'PutStore', { store: STORE })).toMatchObject(accepted);
+  expect(await callRpc(leader, 'StoreHeartbeat', { stats: STORE_STATS })).toMatchObject(accepted);
+  await reportRegion(leader);
+}
+
+/** Sends a region heartbeat, and waits until every member knows the region's leader. */
+async function reportRegion(leader: PdName): Promise<void> {
+  const { stream } = openStream(leader);
+  const heartbeat = await regionHeartbeat(leader);
+  stream.write(heartbeat);
+  const request = { header: heartbeat.header, region_id: REGION.id };
+  for (const name of pds.names) {
+    const client = rpc(name);
+    await waitFor({
+      what: `region leader on ${name}`,
+      withinMs: WAIT_TIMEOUT_MS,
+      poll: () => client.call('GetRegionByID', request, { 'pd-allow-follower-handle': 'true' }),
+      until: (response) => Boolean((response as RpcResponse).leader),
+    });
+  }
+  stream.end();
+}
+
 function isPdName(text: string): boolean {
-  return (pds.names as readonly string[]).includes(text);
+  return (PD_NAMES as readonly string[]).includes(text);
 }
 
 /** Returns the leader that all running members agree on. */
@@ -406,13 +447,23 @@ async function callRpc(name: PdName, method: string, request: object): ReturnTyp
   return rpc(name).call(method, { header: await fetchHeader(name), ...request });
 }
 
-/** The PD settings that the tests above change through the API. */
+/** The PD settings that `applyChanges` sets through the API. */
 const CHANGES = {
   weight: { leader_weight: 2, region_weight: 0.5 },
   limit: { 'add-peer': 3, 'remove-peer': 3 },
   leaderScheduleLimit: 6,
   evicted: ['1'],
 };
+
+async function applyChanges(leader: PdName): Promise<void> {
+  const follower = pds.names.find((name) => name !== leader)!;
+  expect(await post(follower, '/store/1/weight', { leader: 2, region: 0.5 })).toBe("The store's weight is updated.");
+  expect(await post(follower, '/store/1/limit', { rate: 3 })).toBe("The store's limit is updated.");
+  expect(await post(leader, '/schedulers', { name: 'evict-leader-scheduler', store_id: 1 })).toBe(
+    'The scheduler is created.',
+  );
+  expect(await post(leader, '/config', { 'schedule.leader-schedule-limit': 6 })).toBe('The config is updated.');
+}
 
 async function readChangesFrom(name: PdName): Promise<typeof CHANGES> {
   const { status } = (await read(name, '/store/1')) as { status: typeof CHANGES.weight };
@@ -442,11 +493,10 @@ async function readStoreState(name: PdName): Promise<string> {
 }
 
 async function regionHeartbeat(name: PdName) {
-  const peer = { id: 3, store_id: 1 };
   return {
     header: await fetchHeader(name),
-    region: { id: 2, region_epoch: { conf_ver: 1, version: 1 }, peers: [peer] },
-    leader: peer,
+    region: REGION,
+    leader: PEER,
     term: 5,
     approximate_size: 1,
   };

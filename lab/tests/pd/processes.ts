@@ -8,9 +8,9 @@ import { compiledFile } from '../../../src/util/package-root.js';
 import { parseExact } from './recordings.js';
 
 const MAIN = compiledFile('lab/pd/main.ts');
-const NAMES = ['pd-0', 'pd-1', 'pd-2'] as const;
+export const PD_NAMES = ['pd-0', 'pd-1', 'pd-2'] as const;
 
-export type PdName = (typeof NAMES)[number];
+export type PdName = (typeof PD_NAMES)[number];
 
 /** An HTTP response. `status` is `null` if none arrived. */
 export interface HttpResult {
@@ -20,7 +20,7 @@ export interface HttpResult {
 
 /** Three compiled PD processes on loopback. `dist/` must be built. */
 export class PdProcesses {
-  readonly names: readonly PdName[] = NAMES;
+  readonly names: readonly PdName[] = PD_NAMES;
   readonly #processes = new Map<PdName, ChildProcess>();
   readonly #logs = new Map<PdName, string>();
 
@@ -30,16 +30,16 @@ export class PdProcesses {
   ) {}
 
   static async create(): Promise<PdProcesses> {
-    return new PdProcesses(await mkdtemp(join(tmpdir(), 'medic-pd-')), await findFreePorts(2 * NAMES.length));
+    return new PdProcesses(await mkdtemp(join(tmpdir(), 'medic-pd-')), await findFreePorts(2 * PD_NAMES.length));
   }
 
   clientUrl(name: PdName): string {
-    return `http://127.0.0.1:${this.ports[NAMES.indexOf(name)]}`;
+    return `http://127.0.0.1:${this.ports[PD_NAMES.indexOf(name)]}`;
   }
 
   start(name: PdName): void {
-    const list = (url: (each: PdName) => string) => NAMES.map((each) => `${each}=${url(each)}`).join(',');
-    const peerUrl = (each: PdName) => `http://127.0.0.1:${this.ports[NAMES.length + NAMES.indexOf(each)]}`;
+    const list = (url: (each: PdName) => string) => PD_NAMES.map((each) => `${each}=${url(each)}`).join(',');
+    const peerUrl = (each: PdName) => `http://127.0.0.1:${this.ports[PD_NAMES.length + PD_NAMES.indexOf(each)]}`;
     const options = {
       name,
       'data-dir': join(this.dir, name),
@@ -58,7 +58,7 @@ export class PdProcesses {
   }
 
   startAll(): void {
-    for (const name of NAMES) this.start(name);
+    for (const name of PD_NAMES) this.start(name);
   }
 
   /** Sends SIGKILL and waits for the process to exit. */
