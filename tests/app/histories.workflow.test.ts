@@ -1,5 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { gunzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import type { Runtime } from '@temporalio/worker';
 import { parseHistory } from '../../app/client/history.js';
@@ -8,9 +9,13 @@ import { installQuietRuntime, replay } from '../../app/replay/replay.js';
 import { renderTimelineEvent } from '../../src/domain/render/narrative.js';
 import type { TimelineEvent } from '../../src/domain/ticket/timeline.js';
 import { packageRoot } from '../../src/util/package-root.js';
+import * as workflows from '../../workflows/all.js';
+import { fixturePath, readJsonFixture } from '../compatibility/fixtures.js';
 
 const folder = join(packageRoot(), 'tests', 'histories');
 const histories = readdirSync(folder).filter((name) => name.endsWith('.json'));
+/** Histories of the workflow types that are newer than the compatibility fixtures. */
+const newerHistories = readdirSync(join(folder, 'workflows')).map((name) => join('workflows', name));
 
 async function replayToTimeline(text: string, source: string): Promise<TimelineEvent[]> {
   const events: TimelineEvent[] = [];
@@ -30,6 +35,22 @@ describe('a recorded history', () => {
     runtime = installQuietRuntime();
   });
   afterAll(() => runtime?.shutdown());
+
+  it.each(newerHistories)('%s replays on the current code', async (name) => {
+    expect(await replayToTimeline(readFileSync(join(folder, name), 'utf8'), name)).toEqual([]);
+  });
+
+  it('exists for every exported workflow type', () => {
+    const released = Object.keys(readJsonFixture<object>('histories/workflow-ids.json'));
+    const texts = [
+      ...released.map((name) => gunzipSync(readFileSync(fixturePath(`histories/${name}.json.gz`))).toString()),
+      ...[...histories, ...newerHistories].map((name) => readFileSync(join(folder, name), 'utf8')),
+    ];
+    const recordedTypes = texts.map(
+      (text) => parseHistory(text, 'fixture').events?.[0]?.workflowExecutionStartedEventAttributes?.workflowType?.name,
+    );
+    expect(Object.keys(workflows).filter((type) => !recordedTypes.includes(type))).toEqual([]);
+  });
 
   it('exists for three runs in which the worker was killed', () => {
     expect(histories).toEqual([
