@@ -2,15 +2,20 @@ import { describe, expect, it } from '@jest/globals';
 import { connectClient } from '../../../app/client/connection.js';
 import { isTemporalResponding } from '../../../app/instance/process/dev-server.js';
 import { startSilentServer } from '../../support/silent-server.js';
-import { withTemporalServer } from '../../support/temporal-server.js';
+import { withTemporal } from '../../support/temporal.js';
 
-const server = withTemporalServer();
+const temporal = withTemporal();
 
 describe('connecting to Temporal', () => {
   it('returns a client for the namespace', async () => {
-    const { client } = server.connected;
-    expect(client.options.namespace).toBe('default');
-    expect((await client.workflow.count('WorkflowId = "none"')).count).toBe(0);
+    const { address, namespace } = temporal;
+    const { client, connection } = await connectClient({ address, namespace });
+    try {
+      expect(client.options.namespace).toBe(namespace);
+      expect((await client.workflow.count('WorkflowId = "none"')).count).toBe(0);
+    } finally {
+      await connection.close();
+    }
   });
 
   it('names the address when no server responds', async () => {
@@ -30,8 +35,8 @@ describe('connecting to Temporal', () => {
   });
 
   it('distinguishes an existing namespace from a missing one', async () => {
-    const { address } = server;
-    expect(await isTemporalResponding({ address, namespace: 'default' })).toBe(true);
+    const { address, namespace } = temporal;
+    expect(await isTemporalResponding({ address, namespace })).toBe(true);
     expect(await isTemporalResponding({ address, namespace: 'nowhere' })).toBe(false);
   });
 });

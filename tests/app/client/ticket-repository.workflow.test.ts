@@ -5,16 +5,16 @@ import { DEFAULT_WAITS } from '../../../app/worker/settings.js';
 import { createArchive } from '../../../src/evidence/archive.js';
 import { createFileStore } from '../../../src/evidence/file-store.js';
 import { withHome } from '../../src/evidence/home.js';
-import { withTemporalServer } from '../../support/temporal-server.js';
+import { withTemporal } from '../../support/temporal.js';
 import { until } from '../../support/until.js';
 
-const server = withTemporalServer();
+const temporal = withTemporal();
 const ZERO_USAGE = { turns: 0, looks: 0, acts: 0, tokens: 0, usd: 0, wallMs: 0 };
 
 describe('the list of open tickets', () => {
   it('includes a ticket that no worker has started, without querying a worker', () =>
     withHome(async (home) => {
-      const { client } = server.connected;
+      const { client } = temporal;
       const archive = createArchive({ home });
       const deps = { client, evidence: createFileStore({ home }), secrets: [], now: Date.now };
       const id = await startAgentRun(

@@ -4,10 +4,10 @@ import { prepareStage } from '../../../app/instance/instance-handle.js';
 import { claimPort } from '../../../app/instance/process/ports.js';
 import { createSupervisor } from '../../../app/instance/process/supervisor.js';
 import { buildWorkerSettings, startWorker, workerChild } from '../../../app/instance/start-worker.js';
-import { withTemporalServer } from '../../support/temporal-server.js';
+import { withTemporal } from '../../support/temporal.js';
 import { createTemporaryFolder } from './process/temporary.js';
 
-const server = withTemporalServer();
+const temporal = withTemporal();
 const supervisor = createSupervisor({ report: () => undefined });
 afterAll(() => supervisor.stop());
 
@@ -28,7 +28,7 @@ describe('worker startup', () => {
         labDir: null,
         subjects: [subject],
         metricsPort,
-        temporal: { address: server.address, namespace: 'default' },
+        temporal: { address: temporal.address, namespace: temporal.namespace },
       },
     );
     await expect(startWorker(supervisor, { stage: home, settings, worker })).rejects.toMatchObject({
