@@ -36,9 +36,14 @@ async function runWithSharedModules(globalConfig, config, testPath) {
   Error.prepareStackTrace = undefined;
   process.setSourceMapsEnabled(true);
   filesRun += 1;
-  const { testTimeout, testNamePattern } = globalConfig;
+  const { testTimeout, testNamePattern, randomize, seed } = globalConfig;
   resetState();
-  Object.assign(getState(), { testTimeout, testNamePattern: testNamePattern && new RegExp(testNamePattern, 'i') });
+  Object.assign(getState(), {
+    testTimeout,
+    testNamePattern: testNamePattern && new RegExp(testNamePattern, 'i'),
+    randomize,
+    seed,
+  });
 
   const env = { ...process.env };
   const recordUncaught = (error) => getState().unhandledErrors.push(error);
