@@ -1,4 +1,4 @@
-import { afterAll, beforeAll } from '@jest/globals';
+import { afterAll, afterEach, beforeAll, beforeEach } from '@jest/globals';
 import { PROFILES } from '../../../subjects/tikv/profiles.js';
 import { until } from '../../../tests/support/until.js';
 import { createStoreClient, type StoreClient } from '../../store/client.js';
@@ -61,12 +61,13 @@ const WAIT_TIMEOUT_MS = scaleDuration(90_000);
 /** Time after which region leaders report a silent peer as down. */
 const PEER_DOWN_MS = scaleDuration(3_000);
 
-/** Starts a cluster before the tests in a file and stops it afterwards. */
-export function withCluster(): Cluster {
+/** Starts a cluster before the tests in a file and stops it afterwards. With `perTest`, each test gets its own. */
+export function withCluster({ perTest = false } = {}): Cluster {
+  const [setUp, tearDown] = perTest ? [beforeEach, afterEach] : [beforeAll, afterAll];
   let pd: PdUnderTest | undefined;
   let stores: Stores | undefined;
   let client: StoreClient | undefined;
-  beforeAll(async () => {
+  setUp(async () => {
     pd = await startPdUnderTest();
     const { name: profile } = PROFILE;
     stores = await createStoreProcesses({
@@ -83,7 +84,7 @@ export function withCluster(): Cluster {
     });
     for (const node of stores.nodes) stores.start(node);
   }, WAIT_TIMEOUT_MS + 10_000);
-  afterAll(async () => {
+  tearDown(async () => {
     client?.close();
     await stores?.stop();
     await pd?.stop();
@@ -135,6 +136,6 @@ async function isResponding(url: string): Promise<boolean> {
 }
 
 function requireStarted<T>(value: T | undefined): T {
-  if (value === undefined) throw new Error('the cluster is not there before beforeAll has run');
+  if (value === undefined) throw new Error('the cluster has not been started yet');
   return value;
 }

@@ -1,13 +1,13 @@
-import { beforeAll, describe, expect, it } from '@jest/globals';
+import { beforeEach, describe, expect, it } from '@jest/globals';
 import { until } from '../../../tests/support/until.js';
 import { regionKey } from '../../store/layout.js';
 import { type ListedRegion, type ListedStore, REGIONS, scaleDuration, withCluster } from './cluster.js';
 
 /**
- * Tests PD's automatic scheduling of the lab's stores. The tests run in sequence, and each continues from the state
- * that the previous one left.
+ * Tests PD's automatic scheduling of the lab's stores. Each test gets a new cluster, because PD does not restore the
+ * original placement of leaders and peers, and a deleted store cannot return.
  */
-const cluster = withCluster();
+const cluster = withCluster({ perTest: true });
 /**
  * Difference in leader count that PD tolerates between two stores. Before comparing them, PD subtracts 5 from the
  * higher count and adds 5 to the lower one.
@@ -22,7 +22,7 @@ const hasAllLeaders = (stores: readonly ListedStore[]) =>
   stores.reduce((sum, one) => sum + getLeaderCount(one), 0) === REGIONS;
 const regions = async () => (await cluster.get<{ regions: ListedRegion[] }>('regions')).regions;
 
-beforeAll(async () => {
+beforeEach(async () => {
   await cluster.waitForStores('four stores Up with all regions led', (seen) => {
     return seen.length === 4 && seen.every(({ store }) => store.state_name === 'Up') && hasAllLeaders(seen);
   });
