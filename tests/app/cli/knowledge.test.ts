@@ -1,13 +1,13 @@
 import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { createCommandRunner } from './command-runner.js';
 
 const medic = createCommandRunner(['knowledge', 'knowledge-publish']);
 
 let dir: string;
-beforeAll(async () => {
+beforeEach(async () => {
   dir = await mkdtemp(join(tmpdir(), 'medic-knowledge-'));
   await mkdir(join(dir, 'notes'));
   await writeFile(join(dir, 'medic.yaml'), 'version: 1\nknowledge: {folder: notes}\n');
@@ -17,7 +17,7 @@ beforeAll(async () => {
     '---\nticket: tikv/1\ndrafted: process-dead/tikv-2 0123456789ab\n---\n# Gone\n\nIt died because of me.\n',
   );
 });
-afterAll(() => rm(dir, { recursive: true, force: true }));
+afterEach(() => rm(dir, { recursive: true, force: true }));
 
 const knowledge = (...argv: string[]) =>
   medic('knowledge', ...argv, '--config', join(dir, 'medic.yaml'), '--home', join(dir, 'home'));
