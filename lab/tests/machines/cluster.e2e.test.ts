@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { afterAll, beforeAll, expect, it } from '@jest/globals';
+import { afterAll, afterEach, beforeEach, expect, it } from '@jest/globals';
 import { takeBaseline } from '../../../chaos/baseline.js';
 import { getInjectedFault } from '../../../chaos/faults.js';
 import { openChaosJournal } from '../../../chaos/journal.js';
@@ -23,22 +23,38 @@ import type { Lab } from '../../labd/client.js';
 import { DEFAULT_SHAPE } from '../../labd/topology.js';
 import { getSshConfigPath } from '../../machines/access.js';
 import { getClientsUrl } from '../../machines/cluster.js';
-import { launchMachines, stopMachines } from '../../machines/launch.js';
+import { areMachinesRunning, launchMachines, stopMachines } from '../../machines/launch.js';
 import { listMountsBelow } from '../../machines/mounts.js';
 import { describeMachines, START_TIMEOUT_MS } from './describe-machines.js';
 
-/** Follows one PD and three stores through their lifecycle. Each test continues from the previous one. */
+/** Faults that kill a store turn off its automatic restarts, and healing does not turn them back on. */
+const ENABLE_RESTARTS = `file=/run/systemd/system/tikv-20160.service.d/lab.conf
+if [ -e $file ]; then rm $file && systemctl daemon-reload; fi`;
+const SAVE_FIREWALL = 'iptables-save > /run/saved-firewall';
+/** Removes the rules of `buildCommonFirewalls`, and loads the saved rules. */
+const RESTORE_FIREWALL = `set -e
+for chain in INPUT FORWARD OUTPUT; do iptables -P $chain ACCEPT; done
+for table in raw nat filter; do iptables -t $table -F; iptables -t $table -X; done
+if nft list tables | grep -q firewalld; then nft delete table inet firewalld; fi
+iptables-restore < /run/saved-firewall`;
+
+/** The tests share one PD and three stores, which are started again only if a test has shut them down. */
 describeMachines('a cluster on machines', () => {
   const folder = mkdtempSync(join(tmpdir(), 'medic-machines-'));
   const dir = join(folder, 'machines');
   const journal = openChaosJournal(join(folder, 'chaos'));
   const shape = { ...DEFAULT_SHAPE, pds: 1, stores: 3 };
   let lab: Lab;
-  beforeAll(async () => {
+  beforeEach(async () => {
     const onProgress = (what: string) => void process.stderr.write(`${what}\n`);
-    lab = await launchMachines({ dir, spec: { profile: 'fast', shape }, parentLink: 'pipe', onProgress });
+    if (!areMachinesRunning(dir))
+      lab = await launchMachines({ dir, spec: { profile: 'fast', shape }, parentLink: 'pipe', onProgress });
     expect(await lab.waitHealthy({ deadlineMs: 90_000, leaders: 'anywhere' })).toMatchObject({ healthy: true });
   }, START_TIMEOUT_MS);
+  afterEach(async () => {
+    if (!areMachinesRunning(dir)) return;
+    for (const { name } of lab.topology().stores) await lab.hosts.run(name, ENABLE_RESTARTS);
+  });
   afterAll(async () => {
     await stopMachines(dir);
     rmSync(folder, { recursive: true, force: true });
@@ -56,12 +72,13 @@ describeMachines('a cluster on machines', () => {
 
   it('has systemd restart a crashed process', async () => {
     const target = { pick: 'named', name: 'tikv-0' } as const;
+    const { starts } = await lab.inspect('tikv-0');
     const { injection } = await injectFault({ fault: 'node_restart', labDir: dir, target, journal });
     await until('systemd to start it', async () => (await getNodeState('tikv-0')) === 'running' || undefined, {
       deadlineMs: 30_000,
     });
     expect(injection.target).toBe('tikv-0');
-    expect((await lab.inspect('tikv-0')).starts).toBe(2);
+    expect((await lab.inspect('tikv-0')).starts).toBe(starts + 1);
   }, 60_000);
 
   it('leaves a permanently killed process down until it is started explicitly', async () => {
@@ -103,7 +120,6 @@ describeMachines('a cluster on machines', () => {
   ])(
     'injects %s on the right hosts, and leaves no trace after healing',
     async (fault) => {
-      expect(await lab.waitHealthy({ deadlineMs: 90_000, leaders: 'anywhere' })).toMatchObject({ healthy: true });
       const before = await takeBaseline(TIKV_LAB, lab);
       const target = { pick: 'seeded', seed: 7 } as const;
       const { injection } = await injectFault({ fault, labDir: dir, target, journal });
@@ -125,7 +141,6 @@ describeMachines('a cluster on machines', () => {
     const names = [...pd, ...stores].map(({ name }) => name);
     const address = (name: string) => getNodeAddress(lab, name).host;
     const firewalls = Object.values(buildCommonFirewalls(address('tikv-0').replace(/\d+$/, '0/24')));
-    for (const [at, name] of names.entries()) await lab.hosts.run(name, firewalls[at]);
     const services = names.map((name) => ({ node: name, host: name, name, sudo: true }));
     const from = createLocalHost({ name: 'local', path: '/usr/bin:/bin' });
     const hosts = new Map(
@@ -142,12 +157,18 @@ describeMachines('a cluster on machines', () => {
       expect(names.map((name) => states[name].value.traffic.rulesGap)).toEqual([null, null, null, null]);
       return names.flatMap((name) => states[name].value.traffic.rules.map((rule) => [name, rule.status, rule.name]));
     };
-    expect(await findings()).toEqual([]);
-    for (const name of ['tikv-0', 'tikv-1', 'tikv-2']) {
-      const rule = `OUTPUT -d ${address('pd-0')}/32 -j DROP`;
-      await lab.hosts.run(name, `iptables -A ${rule}`);
-      expect(await findings()).toEqual([[name, 'blocks', rule]]);
-      await lab.hosts.run(name, `iptables -D ${rule}`);
+    for (const name of names) await lab.hosts.run(name, SAVE_FIREWALL);
+    try {
+      for (const [at, name] of names.entries()) await lab.hosts.run(name, firewalls[at]);
+      expect(await findings()).toEqual([]);
+      for (const name of ['tikv-0', 'tikv-1', 'tikv-2']) {
+        const rule = `OUTPUT -d ${address('pd-0')}/32 -j DROP`;
+        await lab.hosts.run(name, `iptables -A ${rule}`);
+        expect(await findings()).toEqual([[name, 'blocks', rule]]);
+        await lab.hosts.run(name, `iptables -D ${rule}`);
+      }
+    } finally {
+      for (const name of names) await lab.hosts.run(name, RESTORE_FIREWALL);
     }
   }, 120_000);
 
