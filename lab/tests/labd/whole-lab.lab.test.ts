@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { createServer, type Server } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { afterAll, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
 import { readTotalProcessCost } from '../../../bench/process-cost.js';
 import { getInjectedFault } from '../../../chaos/faults.js';
 import { openChaosJournal } from '../../../chaos/journal.js';
@@ -14,7 +14,6 @@ import { isAlive } from '../../labd/process-status.js';
 import { createStoreClient } from '../../store/client.js';
 import { regionKey } from '../../store/layout.js';
 
-/** Follows one lab through its lifecycle. Each test continues from the previous one. */
 describe('the whole lab', () => {
   const dir = mkdtempSync(join(tmpdir(), 'medic-whole-lab-'));
   const journalDir = mkdtempSync(join(tmpdir(), 'medic-chaos-'));
@@ -25,6 +24,13 @@ describe('the whole lab', () => {
     launched = launchLab({ dir });
     lab = await launched.ready;
     await healthy(30_000);
+  }, 60_000);
+  // The tests share one lab. Start it again if a test has shut it down.
+  beforeEach(async () => {
+    if (launched.process.exitCode === null && launched.process.signalCode === null) return;
+    launched = launchLab({ dir });
+    lab = await launched.ready;
+    await healthy(30_000, 'anywhere');
   }, 60_000);
   afterAll(async () => {
     await launched?.stop();
@@ -95,6 +101,7 @@ describe('the whole lab', () => {
   }, 60_000);
 
   it('leaves no node running within 5 s of kill -9 of labd, and keeps its data for the next labd even on other ports', async () => {
+    await writeAll('three');
     const before = await nodes();
     expect(before.filter(isAlive)).toHaveLength(7);
     launched.process.kill('SIGKILL');
@@ -108,7 +115,7 @@ describe('the whole lab', () => {
     lab = await launched.ready;
     expect(lab.topology().pd[0]?.clientUrl).not.toContain(port);
     await healthy(30_000, 'anywhere');
-    expect(await readAll()).toEqual(regions.map(() => 'two'));
+    expect(await readAll()).toEqual(regions.map(() => 'three'));
   }, 60_000);
 
   it('exits within 2 s of SIGTERM', async () => {
