@@ -78,7 +78,8 @@ export async function createStoreProcesses({
     new Promise<number | null>((resolve) => {
       if (node.child === null || node.child.exitCode !== null || node.child.signalCode !== null)
         resolve(node.child?.exitCode ?? null);
-      else node.child.once('exit', (code) => resolve(code));
+      // Wait for `close`, because `exit` can fire before the last output has been read.
+      else node.child.once('close', (code) => resolve(code));
     });
   return {
     nodes,

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
 import { checkHistory } from '../../../bench/lab/linearizability/history.js';
 import { until } from '../../../tests/support/until.js';
 import { startLoad } from '../../clients/load.js';
@@ -17,20 +17,25 @@ let stores: Stores;
 let client: StoreClient;
 let busy: BusyClients | undefined;
 
-beforeAll(async () => {
+/** Starts a PD and four stores, and writes a probe key to every region. */
+async function startCluster(): Promise<void> {
   pd = await startMiniPd();
   stores = await createStoreProcesses({ pd: [pd.url], count: 4 });
   for (const node of stores.nodes) stores.start(node);
   client = createStoreClient({ pd: [pd.url], attemptMs: 1_000, giveUpMs: 20_000 });
-});
+  await waitForInitialLeaders();
+  await writeProbes();
+  await waitForNoPendingPeers();
+}
 
-afterAll(async () => {
+async function stopCluster(): Promise<void> {
   // Ignore client errors during cleanup, because the test itself reports them.
   await busy?.stop().catch(() => undefined);
+  busy = undefined;
   client.close();
   await stores.stop();
   await pd.close();
-});
+}
 
 const seedRegions = () => [...pd.regions.values()].filter(({ version }) => version > 1);
 const leaders = () =>
@@ -42,6 +47,18 @@ const getDiagnostics = () => ({
   tails: stores.nodes.map(({ output }) => output.slice(-3)),
 });
 const toPollCondition = (condition: () => boolean) => () => condition() || undefined;
+const waitForInitialLeaders = () =>
+  until(
+    '24 regions, led as laid out',
+    toPollCondition(() => leaders().join() === '6,6,6,6'),
+    { deadlineMs: 30_000, seen: getDiagnostics },
+  );
+const waitForNoPendingPeers = () =>
+  until(
+    'nothing pending',
+    toPollCondition(() => pending().length === 0),
+    { seen: getDiagnostics },
+  );
 const getStoreId = (node: StoreNode) => [...pd.stores.values()].find(({ address }) => address === node.address)!.id;
 /** Sends a scheduling command to the region's current leader, as PD does. */
 const sendOperatorStep = (id: number, step: object) => {
@@ -65,25 +82,76 @@ const families = readFileSync(
   'utf8',
 ).split('\n');
 
-/** The tests in this file run in sequence. Each continues from the state that the previous one left. */
+const PROBE_VALUES = Array.from({ length: 24 }, (_, index) => `value-${index}`);
+const OUTAGE_VALUE = 'written while one store is dead';
+
+async function writeProbes(): Promise<void> {
+  for (const [index, value] of PROBE_VALUES.entries())
+    expect(await client.put(regionKey(index, '-probe'), value)).toMatchObject({ ok: true });
+}
+
+/** Kills a store, and expects one pending peer for each lost leader. Then overwrites the first probe key. */
+async function killAndExpectFailover(node: StoreNode): Promise<void> {
+  const id = getStoreId(node);
+  await stores.kill(node, 'SIGKILL');
+  await until(
+    'no leader on the dead store',
+    toPollCondition(() => seedRegions().every((region) => region.leaderStore !== id)),
+    {
+      deadlineMs: 15_000,
+      seen: getDiagnostics,
+    },
+  );
+  expect(pending()).toEqual([id, id, id, id, id, id]);
+  const during = await client.put(regionKey(0, '-probe'), OUTAGE_VALUE);
+  expect(during).toMatchObject({ ok: true });
+}
+
+/** Starts a killed store, and expects it to clear its pending peers and send a first heartbeat marked busy. */
+async function restartAndExpectReadmission(node: StoreNode): Promise<void> {
+  const before = { heartbeats: pd.heartbeats.length, start: pd.stores.get(getStoreId(node))!.startTimestamp };
+  stores.start(node);
+  await until(
+    'nothing pending',
+    toPollCondition(() => pending().length === 0),
+    { deadlineMs: 15_000, seen: getDiagnostics },
+  );
+  const first = await until(
+    'its first heartbeat',
+    () => pd.heartbeats.slice(before.heartbeats).find(({ storeId }) => storeId === getStoreId(node)),
+    { deadlineMs: 15_000, seen: getDiagnostics },
+  );
+  expect(first.stats.is_busy).toBe(true);
+  expect(pd.stores.get(getStoreId(node))!.startTimestamp).toBeGreaterThan(before.start);
+  const hasHealthyHeartbeat = () =>
+    pd.heartbeats.some(({ storeId, at, stats }) => storeId === getStoreId(node) && at > first.at && !stats.is_busy);
+  await until('a heartbeat that is not busy', toPollCondition(hasHealthyHeartbeat), {
+    deadlineMs: 15_000,
+    seen: getDiagnostics,
+  });
+}
+
+/** Kills all stores at once, restarts them, and expects the probe keys to hold the given values. */
+async function crashAllAndExpectProbes(values: readonly string[]): Promise<void> {
+  await Promise.all(stores.nodes.map((node) => stores.kill(node, 'SIGKILL')));
+  for (const node of stores.nodes) stores.start(node);
+  for (const [index, value] of values.entries())
+    expect(await client.get(regionKey(index, '-probe'))).toMatchObject({ ok: true, value });
+}
+
 describe('four stores and a PD', () => {
+  beforeAll(startCluster);
+  afterAll(stopCluster);
+
   it('bootstrap once and report 24 regions with six leaders on each store and nothing pending', async () => {
-    await until(
-      '24 regions, led as laid out',
-      toPollCondition(() => leaders().join() === '6,6,6,6'),
-      { deadlineMs: 30_000, seen: getDiagnostics },
-    );
-    await until(
-      'nothing pending',
-      toPollCondition(() => pending().length === 0),
-      { seen: getDiagnostics },
-    );
+    await waitForInitialLeaders();
+    await waitForNoPendingPeers();
     expect(pd.bootstraps).toBe(1);
   });
 
   it('serve writes and reads of a key in every region', async () => {
     for (let index = 0; index < 24; index += 1) {
-      const key = regionKey(index, '-probe');
+      const key = regionKey(index, '-written');
       expect(await client.put(key, `value-${index}`)).toMatchObject({ ok: true });
       expect(await client.get(key)).toMatchObject({ ok: true, value: `value-${index}` });
     }
@@ -135,49 +203,21 @@ describe('four stores and a PD', () => {
     expect(text).toContain('tikv_raftstore_slow_score{type="network"} 1');
     expect(text).toMatch(/tikv_grpc_msg_duration_seconds_count\{type="raw_put",priority="medium"\} [1-9]/);
   });
+});
 
-  it('fail over when one store is killed, with one pending peer for each lost leader', async () => {
+describe('four stores and a PD, when disrupted', () => {
+  // Each test needs a new cluster, because the mock PD does not move leaders or peers back.
+  beforeEach(startCluster);
+  afterEach(stopCluster);
+
+  it('fail over from a killed store, readmit it, and keep every acknowledged write when all are killed', async () => {
     const [node] = stores.nodes as [StoreNode];
-    const id = getStoreId(node);
-    await stores.kill(node, 'SIGKILL');
-    await until(
-      'no leader on the dead store',
-      toPollCondition(() => seedRegions().every((region) => region.leaderStore !== id)),
-      {
-        deadlineMs: 15_000,
-        seen: getDiagnostics,
-      },
-    );
-    expect(pending()).toEqual([id, id, id, id, id, id]);
-    const during = await client.put(regionKey(0, '-probe'), 'written while one store is dead');
-    expect(during).toMatchObject({ ok: true });
+    await killAndExpectFailover(node);
+    await restartAndExpectReadmission(node);
+    await crashAllAndExpectProbes(PROBE_VALUES.with(0, OUTAGE_VALUE));
   });
 
-  it('readmit a killed store, which clears its pending peers and then sends a first heartbeat marked busy', async () => {
-    const [node] = stores.nodes as [StoreNode];
-    const before = { heartbeats: pd.heartbeats.length, start: pd.stores.get(getStoreId(node))!.startTimestamp };
-    stores.start(node);
-    await until(
-      'nothing pending',
-      toPollCondition(() => pending().length === 0),
-      { deadlineMs: 15_000, seen: getDiagnostics },
-    );
-    const first = await until(
-      'its first heartbeat',
-      () => pd.heartbeats.slice(before.heartbeats).find(({ storeId }) => storeId === getStoreId(node)),
-      { deadlineMs: 15_000, seen: getDiagnostics },
-    );
-    expect(first.stats.is_busy).toBe(true);
-    expect(pd.stores.get(getStoreId(node))!.startTimestamp).toBeGreaterThan(before.start);
-    const hasHealthyHeartbeat = () =>
-      pd.heartbeats.some(({ storeId, at, stats }) => storeId === getStoreId(node) && at > first.at && !stats.is_busy);
-    await until('a heartbeat that is not busy', toPollCondition(hasHealthyHeartbeat), {
-      deadlineMs: 15_000,
-      seen: getDiagnostics,
-    });
-  });
-
-  it('move a voter to a new store in the steps that PD requests, and make it the leader', async () => {
+  it('move a voter to a new store as PD requests, make it the leader, and keep the data after a crash', async () => {
     const { id, raw, leaderStore } = seedRegions().find(({ startKey }) => startKey === regionKey(1))!;
     const { peers } = raw.region;
     const peerToRemove = peers.find(({ store_id }) => Number(store_id) !== leaderStore)!;
@@ -212,15 +252,7 @@ describe('four stores and a PD', () => {
     expect(region.raft_status.id).toBe(9_001);
     expect(await client.get(regionKey(1, '-probe'))).toMatchObject({ ok: true, value: 'value-1' });
     expect(await client.put(regionKey(1, '-probe'), 'value-1')).toMatchObject({ ok: true });
-  });
-
-  it('keep every acknowledged write when all are killed at once', async () => {
-    await Promise.all(stores.nodes.map((node) => stores.kill(node, 'SIGKILL')));
-    for (const node of stores.nodes) stores.start(node);
-    for (let index = 0; index < 24; index += 1) {
-      const value = index === 0 ? 'written while one store is dead' : `value-${index}`;
-      expect(await client.get(regionKey(index, '-probe'))).toMatchObject({ ok: true, value });
-    }
+    await crashAllAndExpectProbes(PROBE_VALUES);
   });
 
   it('keep every key linearizable while leaders move, one store freezes and resumes, and another dies', async () => {
@@ -291,14 +323,9 @@ describe('four stores and a PD', () => {
   }, 60_000);
 
   it('exit on SIGTERM once PD has moved their leaders, and immediately when the pipe to the parent closes', async () => {
-    // Pick the stores that lead the most regions. A recently killed store leads none, because the mock PD does no
-    // balancing.
-    const getLedRegions = (node: StoreNode) =>
-      seedRegions().filter(({ leaderStore }) => leaderStore === getStoreId(node));
-    const byLeaders = () => stores.nodes.toSorted((a, b) => getLedRegions(b).length - getLedRegions(a).length);
-    const [first, second] = byLeaders() as [StoreNode, StoreNode];
+    const [first, second] = stores.nodes as [StoreNode, StoreNode];
     const id = getStoreId(first);
-    const led = () => getLedRegions(first);
+    const led = () => seedRegions().filter(({ leaderStore }) => leaderStore === id);
     expect(led().length).toBeGreaterThan(0);
     const ended = stores.kill(first, 'SIGTERM');
     await until('it says that it is stopping', () => pd.heartbeats.find(({ stats }) => stats.is_stopping), {
