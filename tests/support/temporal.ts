@@ -40,6 +40,8 @@ export interface TestTemporal {
   readonly namespace: string;
   /** Runs a worker for the duration of `work`, on a new queue unless one is given. */
   withWorker<T>(activities: object, work: (queue: string) => Promise<T>, options?: WorkerOptions): Promise<T>;
+  /** Disconnects early, so that the code under test can install its own SDK runtime. The shared server keeps running. */
+  disconnect(): Promise<void>;
 }
 
 /** Without these settings a timer fires up to a second late, and each task waits 50 ms. */
@@ -75,12 +77,17 @@ export function withTemporal({ config }: { config?: Readonly<Record<string, stri
     const shared = process.env.MEDIC_TEST_TEMPORAL_ADDRESS;
     env = await (shared && !config ? connectToNewNamespace(shared) : startOwnServer(config));
   });
-  afterAll(async () => {
+  let isDisconnected = false;
+  async function disconnect(): Promise<void> {
+    if (isDisconnected) return;
+    isDisconnected = true;
     await env?.teardown();
     await Runtime.instance().shutdown();
     restore();
-  });
+  }
+  afterAll(disconnect);
   return {
+    disconnect,
     get client() {
       return need().client;
     },

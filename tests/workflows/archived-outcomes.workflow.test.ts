@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, it } from '@jest/globals';
+import { beforeAll, describe, expect, it } from '@jest/globals';
 import { fetchHistoryText } from '../../app/client/history.js';
 import { contentFiles } from '../../app/config/content.js';
 import { openInstance } from '../../app/instance/process/instance.js';
@@ -29,9 +29,9 @@ import {
 import { type TicketHandle, waitForPhase, withTicket } from './ticket-run.js';
 
 /*
- * Tests two unresolved tickets that were archived using a real Temporal server, which is then stopped. One ticket is
- * waiting for an operator, and the other was aborted by an operator. Their cluster states and policy decisions are
- * real, so the tickets can be evaluated against another policy.
+ * Tests two unresolved tickets that were archived using a real Temporal server. One ticket is waiting for an operator,
+ * and the other was aborted by an operator. Their cluster states and policy decisions are real, so the tickets
+ * can be evaluated against another policy.
  */
 
 const home = createTemporaryFolder();
@@ -91,33 +91,33 @@ async function medic(...argv: string[]) {
 
 const ids: Record<'escalated' | 'aborted', TicketId | null> = { escalated: null, aborted: null };
 
-describe('unresolved tickets while the server is running', () => {
-  const temporal = withTemporal();
+const temporal = withTemporal();
 
-  const withRecorded = async (work: (ticket: TicketHandle) => Promise<void>): Promise<TicketId> => {
-    const input = ticketInput();
-    await withTicket(temporal, { activities: createArchivingActivities(temporal, input), input }, work);
-    return input.filing.id;
-  };
+const withRecorded = async (work: (ticket: TicketHandle) => Promise<void>): Promise<TicketId> => {
+  const input = ticketInput();
+  await withTicket(temporal, { activities: createArchivingActivities(temporal, input), input }, work);
+  return input.filing.id;
+};
 
-  it('are archived when they are escalated', async () => {
-    ids.escalated = await withRecorded(async (ticket) => {
-      const { pending } = await waitForPhase(ticket, 'awaiting-approval');
-      const { proposal, basisHash } = pending!;
-      const denied: Decision = { proposal: proposal.id, basisHash, by: 'ana', note: 'not now', answer: 'deny' };
-      await ticket.executeUpdate(MESSAGES.decide, { args: [denied] });
-      await until('the archive', async () => (await archive.list())[0]);
-    });
-    expect((await archive.load(ids.escalated))?.phase).toBe('escalated');
+beforeAll(async () => {
+  ids.escalated = await withRecorded(async (ticket) => {
+    const { pending } = await waitForPhase(ticket, 'awaiting-approval');
+    const { proposal, basisHash } = pending!;
+    const denied: Decision = { proposal: proposal.id, basisHash, by: 'ana', note: 'not now', answer: 'deny' };
+    await ticket.executeUpdate(MESSAGES.decide, { args: [denied] });
+    await until('the archive', async () => (await archive.list())[0]);
   });
+  ids.aborted = await withRecorded(async (ticket) => {
+    await waitForPhase(ticket, 'awaiting-approval');
+    await ticket.signal(MESSAGES.abort, { by: 'ana', reason: 'wrong road' });
+    await ticket.result();
+  });
+  await temporal.disconnect();
+});
 
-  it('are archived when they are aborted', async () => {
-    ids.aborted = await withRecorded(async (ticket) => {
-      await waitForPhase(ticket, 'awaiting-approval');
-      await ticket.signal(MESSAGES.abort, { by: 'ana', reason: 'wrong road' });
-      await ticket.result();
-    });
-    expect((await archive.load(ids.aborted))?.phase).toBe('aborted');
+describe('unresolved tickets while the server is running', () => {
+  it.each(['escalated', 'aborted'] as const)('are archived when they are %s', async (phase) => {
+    expect((await archive.load(ids[phase]))?.phase).toBe(phase);
   });
 
   it('are read from the archive while no worker responds, with a warning', async () => {

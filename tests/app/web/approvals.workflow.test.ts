@@ -11,13 +11,7 @@ import { withTemporal } from '../../support/temporal.js';
 import { until } from '../../support/until.js';
 import { withDispatcher } from '../../workflows/dispatcher-run.js';
 import { createLampHarness, type LampHarness } from '../../workflows/lamp-harness.js';
-import {
-  queryTimeline,
-  type TicketHandle,
-  waitForApprovalRequest,
-  waitForPhase,
-  withTicket,
-} from '../../workflows/ticket-run.js';
+import { queryTimeline, type TicketHandle, waitForApprovalRequest, withTicket } from '../../workflows/ticket-run.js';
 import { LOCAL, type TestWeb, withTestWeb } from './test-web.js';
 
 const temporal = withTemporal();
@@ -112,8 +106,9 @@ it('needs two people for an irreversible plan, and refuses a replay', async () =
     await until(
       'the open ticket in the audit export',
       async () => {
-        const { entries } = (await web.get(`/api/v1/audit?from=${today}&to=${new Date().toISOString()}`)).json;
-        return entries.find(({ event, by }: Record<string, string>) => event === 'approved' && by === 'eva');
+        const { json } = await web.get(`/api/v1/audit?from=${today}&to=${new Date().toISOString()}`);
+        expect(json).toHaveProperty('entries');
+        return json.entries.find(({ event, by }: Record<string, string>) => event === 'approved' && by === 'eva');
       },
       { everyMs: 2_000 },
     );
@@ -136,7 +131,8 @@ it('refuses an approval from before a restart, and keeps the replaced run for th
     for await (const record of web.archive.readAllRuns()) runs.push(record.run);
     expect([runs, lamp.commandCount()]).toEqual([[run], 0]);
     await web.post(`${page}/close`, { reason: 'enough' });
-    await waitForPhase(ticket, 'closed-by-person');
+    const latestRun = temporal.client.workflow.getHandle(ticket.workflowId);
+    expect(await latestRun.result()).toMatchObject({ phase: 'closed-by-person' });
   }));
 
 it('needs no passkey in a lab that lists no people', async () => {
