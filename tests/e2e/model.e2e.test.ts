@@ -49,33 +49,34 @@ const medic = withMedic({
   }),
 });
 
+let ticket: TicketId;
+let victim: string;
+let ledger: Awaited<ReturnType<typeof readLedger>>;
+
+// Test key rotation: the dispatcher (the workflow that opens tickets) starts without payload encryption, the ticket
+// starts with one key, and the replacement worker uses a different key.
+beforeAll(async () => {
+  await medic.waitUntilIdle();
+  keys.write(FIRST_KEY);
+  const requestCount = api.requests.length;
+  script = (request, number) => (number === requestCount + 1 ? { kind: 'hangs' } : reasonableClaude(request));
+  victim = await medic.kill({ pick: 'named', name: 'tikv-1' });
+  ticket = await medic.waitForNextTicket();
+  await until('the model to be asked', () => (api.requests.length > requestCount ? true : undefined), {
+    deadlineMs: 60_000,
+  });
+  keys.write(SECOND_KEY, FIRST_KEY);
+  await medic.killChild('worker');
+  await medic.result(ticket);
+  ledger = await readLedger(medic.running.client);
+}, 240_000);
+
 describe('a worker killed during a model call', () => {
-  let ticket: TicketId;
-  let victim: string;
-
-  // Test key rotation: the dispatcher (the workflow that opens tickets) starts without payload encryption, the ticket
-  // starts with one key, and the replacement worker uses a different key.
-  beforeAll(async () => {
-    await medic.waitUntilIdle();
-    keys.write(FIRST_KEY);
-    const requestCount = api.requests.length;
-    script = (request, number) => (number === requestCount + 1 ? { kind: 'hangs' } : reasonableClaude(request));
-    victim = await medic.kill({ pick: 'named', name: 'tikv-1' });
-    ticket = await medic.waitForNextTicket();
-    await until('the model to be asked', () => (api.requests.length > requestCount ? true : undefined), {
-      deadlineMs: 60_000,
-    });
-    keys.write(SECOND_KEY, FIRST_KEY);
-    await medic.killChild('worker');
-    await medic.result(ticket);
-  }, 240_000);
-
   it('costs one lost call, which stays fully reserved, and the ticket is still resolved', async () => {
     expect(await medic.result(ticket)).toMatchObject({ phase: 'resolved' });
     expect(medic.journal()).toHaveLength(1);
     expect(await medic.running.lab.inspect(victim)).toMatchObject({ state: 'running' });
 
-    const ledger = await readLedger(medic.running.client);
     const run = ledger?.open[0]?.id.split('.')[0];
     expect(ledger?.open.map(({ id }) => id)).toEqual([`${run}.1.1.1`]);
     // The worker was killed during the first model call, after the ticket's initial queries had run. The retry

@@ -1,6 +1,6 @@
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { createLocalHost } from '../../../src/host/local.js';
 import { LABCTL } from '../../../subjects/shared/processes/labctl.js';
 import { createListenerLabs } from '../../../tests/support/listener-nodes.js';
@@ -13,13 +13,14 @@ describe('labctl', () => {
   const labs = createListenerLabs();
   let lab: Lab;
   let launched: LaunchedLab;
-  beforeAll(async () => {
+  beforeEach(async () => {
     ({ lab, launched } = await labs.up({ dir: labs.createFolder(), pds: 1, stores: 3 }));
-    await until('tikv-0 runs its script', async () =>
-      (await lab.logs('tikv-0')).join().includes('starts as') ? lab : undefined,
-    );
+    for (const { name } of await lab.ps())
+      await until(`${name} runs its script`, async () =>
+        (await lab.logs(name)).join().includes('starts as') ? lab : undefined,
+      );
   });
-  afterAll(() => labs.close());
+  afterEach(() => labs.close());
 
   const labctl = (...args: string[]) =>
     new Promise<{ exit: number | string; out: string; err: string }>((resolve) => {
@@ -70,6 +71,7 @@ describe('labctl', () => {
       out: `tikv-2 is already running, pid ${pid}\n`,
       err: '',
     });
+    await lab.stop('tikv-1');
     expect(await labctl('unpause', 'tikv-1')).toEqual({
       exit: 1,
       out: '',

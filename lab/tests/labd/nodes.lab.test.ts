@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { createListenerLabs } from '../../../tests/support/listener-nodes.js';
 import { until } from '../../../tests/support/until.js';
 import type { Lab } from '../../labd/client.js';
@@ -9,11 +9,11 @@ import type { NodeReport } from '../../labd/report.js';
 describe('a node under labd', () => {
   const labs = createListenerLabs();
   let lab: Lab;
-  beforeAll(async () => {
+  beforeEach(async () => {
     ({ lab } = await labs.up({ dir: labs.createFolder(), pds: 1, stores: 5 }));
     await Promise.all((await lab.ps()).map(({ name }) => started(name)));
   });
-  afterAll(() => labs.close());
+  afterEach(() => labs.close());
 
   /** Waits for the node's start message. Before that, the node does not handle signals. */
   const started = (name: string, times = 1) =>

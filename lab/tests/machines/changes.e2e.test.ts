@@ -217,6 +217,7 @@ describeMachines('typed changes on a real host', () => {
       await sh('systemd-run --quiet --unit needy -p Requires=squatter.service sleep 1000');
       for (const unit of ['ssh', 'sshd', 'systemd-journald', 'medic', 'multi-user.target', 'squatter'])
         expect((await runner.judge(control('stop', unit))).ruling.kind).toBe('forbidden');
+      await sh('systemctl stop needy');
     },
     TEST_TIMEOUT_MS,
   );

@@ -93,10 +93,15 @@ describeMachines('comparing a node on a real machine', () => {
       withoutSnapshots.compare('n7001', options),
     ]);
 
-  it('finds nothing after a restart, and says what it cannot read without sudo', async () => {
+  // Compare the healthy node before any test leaves errors in its logs.
+  let afterRestart: Awaited<ReturnType<typeof compareAll>>;
+  beforeAll(async () => {
     await run(RESTART);
+    afterRestart = await compareAll({ isUp: true });
+  }, 60_000);
 
-    const [root, user, firstDay] = await compareAll({ isUp: true });
+  it('finds nothing after a restart, and says what it cannot read without sudo', () => {
+    const [root, user, firstDay] = afterRestart;
 
     for (const comparison of [root, user, firstDay])
       expect(comparison).toMatchObject({ process: 'running', differences: [], errors: [] });
@@ -226,6 +231,8 @@ describeMachines('comparing a node on a real machine', () => {
       mv /deploy/app-7001/conf/app.toml /deploy/app-7001/app.20261; systemctl daemon-reload; ${RESTART_AND_FAIL}`);
 
     const { differences, errors } = await withoutSudo.compare('n7001', { isUp: false });
+    await run(`rm -r /etc/systemd/system/app-7001.service.d
+      mv /deploy/app-7001/app.20261 /deploy/app-7001/conf/app.toml; ${RESTART}`);
 
     expect([...differences].sort((a, b) => a.name.localeCompare(b.name))).toMatchObject([
       { kind: 'file', name: '/deploy/app-7001/conf/app.toml', current: null, movedTo: '/deploy/app-7001/app.20261' },

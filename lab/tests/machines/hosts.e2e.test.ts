@@ -193,7 +193,7 @@ describeMachines('a host transport', () => {
       failure:
         'the connection to kv was lost while the command was running; the host will stop the command when it times out',
     });
-    await waitForFailure(as('medic'), 'pgrep -u lost sleep');
+    await waitForFailure(as('medic'), "pgrep -u lost -fx 'sleep 600'");
   }, 60_000);
 
   /** Returns the addresses and ports of the connection that a command uses. */

@@ -39,7 +39,7 @@ describeMachines('machines', () => {
   });
 
   it(
-    'are hosts with their own systemd, reachable over SSH, that leave only their files behind',
+    'are hosts with systemd and SSH that leave only their files behind, whether stopped or abandoned',
     async () => {
       const end = await start();
       expect(on('one', 'hostname; sudo -n systemctl is-active ssh; cat /proc/1/comm')).toBe('one\nactive\nsystemd');
@@ -47,18 +47,13 @@ describeMachines('machines', () => {
       on('one', 'echo kept > note; sync');
       await end();
       expect(traces()).toEqual(NOTHING);
-    },
-    START_TIMEOUT_MS,
-  );
 
-  it(
-    'left by a killed process are cleaned up by the next start, which keeps their files',
-    async () => {
+      // Abandon the machines, as a killed process would. The next start must clean up after it.
       await start();
       expect(traces()).toMatchObject({ network: true });
-      const end = await start();
+      const endAgain = await start();
       expect(on('one', 'cat note')).toBe('kept');
-      await end();
+      await endAgain();
       expect(traces()).toEqual(NOTHING);
     },
     START_TIMEOUT_MS,

@@ -2,7 +2,7 @@ import { execFileSync, spawn } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { afterAll, beforeAll, expect, it } from '@jest/globals';
+import { afterAll, beforeAll, beforeEach, expect, it } from '@jest/globals';
 import { ansibleSearch, createAnsibleHost } from '../../../app/config/playbooks.js';
 import { runAndCollect } from '../../../src/host/collect.js';
 import type { Host } from '../../../src/host/host.js';
@@ -75,6 +75,7 @@ describeMachines('an Ansible play over SSH', () => {
     const machines = [{ name: 'kv', address: `${network.prefix}.10` }];
     end = await startMachines({ dir, network, machines, onProgress: (what) => process.stderr.write(`${what}\n`) });
   }, START_TIMEOUT_MS);
+  beforeEach(() => void onHost('rm -f /root/ran /etc/motto'));
   afterAll(async () => {
     await end?.();
     rmSync(dir, { recursive: true, force: true });
@@ -97,7 +98,6 @@ describeMachines('an Ansible play over SSH', () => {
   }, 180_000);
 
   it('continues when its worker dies, is tracked to completion, and never runs twice', async () => {
-    onHost('rm -f /root/ran');
     const command = await buildPlayCommand('lost', {}, 'once');
     const key = { run: 'r1', proposal: 'p1', step: 1, try: 1 };
     const once = { key, command, limits: { timeoutMs: 150_000 } };

@@ -136,18 +136,19 @@ describeMachines('the service templates, with the real programs', () => {
     expect(brief).toContain('unknown directive "bogus"');
   }
 
-  it(
-    'pass doctor with only the permissions that they list, and all of their checks pass',
-    async () => {
-      const [doctor, checks] = await Promise.all([medic.cli('doctor'), medic.cli('check', 'run')]);
-      expect(doctor.stdout).toMatch(/^etcd host etcd-3\tok/m);
-      expect(doctor.stdout).not.toMatch(/^(etcd|postgresql|nginx) .*\tfix\t/m);
-      // Ignore failing latency checks, because they mostly measure the speed of the machine that runs this test.
-      const rows = checks.stdout.split('\n').filter((row) => !/\tslow-\w+\t.*\tfailing\t/.test(row));
-      expect(new Set(rows.map((row) => row.split('\t')[3]))).toEqual(new Set(['passing']));
-    },
-    TEST_TIMEOUT_MS,
-  );
+  let beforeFaults: readonly { stdout: string }[];
+  beforeAll(async () => {
+    beforeFaults = await Promise.all([medic.cli('doctor'), medic.cli('check', 'run')]);
+  }, TEST_TIMEOUT_MS);
+
+  it('pass doctor with only the permissions that they list, and all of their checks pass', () => {
+    const [doctor, checks] = beforeFaults;
+    expect(doctor.stdout).toMatch(/^etcd host etcd-3\tok/m);
+    expect(doctor.stdout).not.toMatch(/^(etcd|postgresql|nginx) .*\tfix\t/m);
+    // Ignore failing latency checks, because they mostly measure the speed of the machine that runs this test.
+    const rows = checks.stdout.split('\n').filter((row) => !/\tslow-\w+\t.*\tfailing\t/.test(row));
+    expect(new Set(rows.map((row) => row.split('\t')[3]))).toEqual(new Set(['passing']));
+  });
 
   describe('under faults, all at the same time', () => {
     const SCENARIOS = {

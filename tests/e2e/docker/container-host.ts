@@ -29,6 +29,12 @@ export function describeContainerHost(getEngine: () => DockerEngine): void {
       (await getEngine().host.run('sh', ['-c', `docker cp db:${path} - | tar -xO`])).stdout;
     const createRunner = () => createChangeRunner(createHostContext(host), { home: folder });
 
+    async function startContainer(): Promise<void> {
+      const mounts = ['--volume', `${folder}/extra.conf:${MOUNTED}:ro`, '--volume', 'db:/data'];
+      await docker('run', '--detach', '--name', 'db', '--memory', '64m', ...mounts, IMAGE, 'redis-server', IN_IMAGE);
+      host = openContainerHost(getEngine(), 'db');
+    }
+
     beforeAll(async () => {
       folder = join(getEngine().host.folder, 'a container');
       mkdirSync(folder);
@@ -38,9 +44,7 @@ export function describeContainerHost(getEngine: () => DockerEngine): void {
         '/etc/ld.so.cache': 'not a cache',
       };
       await getEngine().loadImage({ name: IMAGE, layers: [await redisLayer(), { files, folders: ['/data'] }] });
-      const mounts = ['--volume', `${folder}/extra.conf:${MOUNTED}:ro`, '--volume', 'db:/data'];
-      await docker('run', '--detach', '--name', 'db', '--memory', '64m', ...mounts, IMAGE, 'redis-server', IN_IMAGE);
-      host = openContainerHost(getEngine(), 'db');
+      await startContainer();
     }, TIMEOUT_MS);
     afterAll(() => docker('rm', '--force', 'db'), TIMEOUT_MS);
 
@@ -154,6 +158,8 @@ export function describeContainerHost(getEngine: () => DockerEngine): void {
           expect(await run('ip -o link | cut -d : -f 2')).not.toMatch(/docker0|node0|eth0/);
         } finally {
           await nodes.close();
+          await docker('rm', '--force', 'db');
+          await startContainer();
         }
       },
       TIMEOUT_MS,

@@ -44,6 +44,10 @@ export function describeComposeTikv(getEngine: () => DockerEngine): void {
       });
       allowRepairs(folder, `http://${await faults.getIp('clients')}:9180`);
       medic = await startIsolatedMedic(engine.host, folder, { profile: IS_REAL_TIKV ? 'real' : 'fast' });
+      // Inject this fault before any test runs, because the other faults also move region leaders and could leave
+      // behind an open ticket about leader distribution.
+      await faults.concentrateLeaders('tikv0');
+      await waitForRepair('foreign-scheduler/');
     }, TIMEOUT_MS);
     afterAll(() => medic?.stop(), TIMEOUT_MS);
 
@@ -66,11 +70,7 @@ export function describeComposeTikv(getEngine: () => DockerEngine): void {
       );
     const itRepairs = (what: string, test: () => Promise<void>) => it(`repairs ${what}`, test, TIMEOUT_MS);
 
-    // This test runs first, because the other faults also move region leaders and could leave behind an open ticket
-    // about leader distribution.
     itRepairs('leader concentration', async () => {
-      await faults.concentrateLeaders('tikv0');
-      await waitForRepair('foreign-scheduler/');
       expect(await faults.callPd('/schedulers')).not.toContain('evict-leader-scheduler');
     });
 

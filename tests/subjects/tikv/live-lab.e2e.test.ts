@@ -31,10 +31,7 @@ import { until } from '../../support/until.js';
 const { watch } = PROFILES.fast;
 const TICKET_CHECKS = TIKV.checks.filter(({ use }) => use === 'files');
 
-/**
- * The tests share one lab, in which a store is killed only once. Each test continues from the state that the previous
- * test left.
- */
+/** The tests share one lab, in which a store is killed only once. */
 describe('the observer of a live lab', () => {
   let observer: SubjectObserver<TikvState>;
   let client: StoreClient;
