@@ -193,7 +193,7 @@ describeMachines('a host transport', () => {
       failure:
         'the connection to kv was lost while the command was running; the host will stop the command when it times out',
     });
-    await waitForFailure(as('medic'), "pgrep -u lost -fx 'sleep 600'");
+    await waitForFailure(as('medic'), 'pgrep -u lost sleep');
   }, 60_000);
 
   /** Returns the addresses and ports of the connection that a command uses. */
@@ -250,6 +250,13 @@ describeMachines('a host transport', () => {
     root(silenced.replace('-A', '-D'));
     expect(failure).toContain('was lost while the command was running');
     expect(timedOut).toBe(false);
+    // The command outlives its connection. Wait for it to end, so that other tests do not see it.
+    await until(
+      'the command to end',
+      async () =>
+        (await as('medic').run({ command: 'pgrep -u lost sleep', timeoutMs: 20_000 })).exitCode === 1 || undefined,
+      { deadlineMs: 60_000, everyMs: 1_000 },
+    );
   }, 90_000);
 
   it('lets an action continue after its connection is lost, and returns the result later', async () => {
