@@ -6,7 +6,8 @@ import { getTicketSubject, instant } from '../src/domain/ids.js';
 import { isInTicketScope } from '../src/domain/ticket/ticket-scope.js';
 import { describeEvidence } from '../src/evidence/describe.js';
 import type { EvidenceStore } from '../src/evidence/store.js';
-import { explainMissingExitCode, runAndCollect } from '../src/host/collect.js';
+import { explainMissingExitCode } from '../src/host/collect.js';
+import { runRead } from '../src/host/read.js';
 import { listExpectedCauseQueries } from '../src/reasoner/rules/expected.js';
 import type { QueryActivities, StateObservation } from '../workflows/activity-contract.js';
 import { getCancellationSignal } from './cancellation.js';
@@ -153,9 +154,9 @@ async function runShellQuery(
   if (!host) return failedResponse(call.host, context.noHostReason ?? `no host named ${call.host}`);
   const refused = deps.getRefusalReason(context, call);
   if (refused) return failedResponse(call.host, refused);
-  const { outcome, output } = await runAndCollect(
+  const { outcome, output } = await runRead(
     host,
-    { command: call.command, timeoutMs: QUERY_TIMEOUT_MS, maxBytes: MAX_QUERY_OUTPUT_BYTES, canShareConnection: true },
+    { command: call.command, timeoutMs: QUERY_TIMEOUT_MS, maxBytes: MAX_QUERY_OUTPUT_BYTES },
     getCancellationSignal(),
   );
   const failure = explainMissingExitCode(outcome);
