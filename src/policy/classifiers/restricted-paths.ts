@@ -29,6 +29,15 @@ const STDIN_ALIASES: Readonly<Record<string, string>> = { '/dev/stdin': '-', '/d
 const SECRET_NAME =
   /^\.(ssh|aws|azure|gnupg|kube|docker|config|netrc|pgpass|my\.cnf|mylogin\.cnf|\w*history|git-credentials|env(\..+)?|vault-token)$|^id_(rsa|dsa|ecdsa|ed25519)$|_key$|[-_.]?key\.pem$|\.(key|p12|pfx|jks|keystore|keytab|kdbx|ovpn)$|^(credentials?|secrets?|passwords?|passwd-s3fs|tokens?)(\.\w+)?$/i;
 
+/**
+ * What {@link getPathAccess} calls secret, for a script that walks a folder on a host. `names` is matched against each
+ * file name with `grep -iP`, and `paths` are globs.
+ */
+export const SECRET_PATTERNS = {
+  names: SECRET_NAME.source,
+  paths: RESTRICTED_PATHS.map((segments) => `/${segments.join('/')}`),
+};
+
 /** One example of each kind of secret name, used to test whether a glob could match it. */
 const SECRET_NAME_EXAMPLES = [
   ...[
