@@ -1,7 +1,8 @@
 import { explainMissingExitCode } from '../src/host/collect.js';
-import type { CommandOutcome, Host } from '../src/host/host.js';
+import type { Host } from '../src/host/host.js';
 import type { HttpReply, SendOnceResult } from '../src/host/http-journal.js';
-import type { RunOnceResult } from '../src/host/journal.js';
+import type { RunOnceResult, StepOutcome } from '../src/host/journal.js';
+import { MAX_LISTED_PROCESSES } from '../src/host/journal-scripts.js';
 import type { ActionOutcome } from '../workflows/activity-contract.js';
 
 /** Maximum number of output characters included in a step's outcome. */
@@ -34,7 +35,7 @@ const abandonedOutcome = (journal: string): ActionOutcome => ({
   changes: [],
 });
 
-function completedShellOutcome(outcome: CommandOutcome, journal: string): ActionOutcome {
+function completedShellOutcome(outcome: StepOutcome, journal: string): ActionOutcome {
   const { exitCode, tail, head } = outcome;
   const shown = (tail || head).trim().slice(-MAX_OUTPUT_CHARS);
   const exitText =
@@ -43,9 +44,15 @@ function completedShellOutcome(outcome: CommandOutcome, journal: string): Action
     outcome: exitCode === 0 && explainMissingExitCode(outcome) === null ? 'ok' : 'failed',
     exit: exitCode,
     journal,
-    reason: exitText,
+    reason: exitText + describeBackground(outcome),
     tail: shown,
   };
+}
+
+function describeBackground({ background, escaped }: StepOutcome): string {
+  if (background.length === 0) return escaped ? '; a process that it started is still running' : '';
+  const names = background.map(({ pid, name }) => `${name} (PID ${pid})`).join(', ');
+  return `; still running in the background: ${names}${background.length < MAX_LISTED_PROCESSES ? '' : ' and possibly more'}`;
 }
 
 /** Matches the errors that `sudo -n` prints when the user lacks passwordless access. */

@@ -110,7 +110,7 @@ interface StepContext {
  */
 function buildCommand(
   { deps, subjectContext, key }: StepContext,
-  { call, timeoutMs, isCheck, patch }: Step,
+  { call, timeoutMs, isCheck, patch, change }: Step,
 ): (() => Promise<() => ActionOutcome>) | string {
   const journal = formatJournalKey(key);
   if (patch) return async () => () => ({ outcome: 'ok', exit: null, journal, reason: 'deployed manually', tail: '' });
@@ -125,7 +125,8 @@ function buildCommand(
   if (!host) return `no host named ${call.host}`;
   return async () => {
     const onHost = createJournal({ host, dir: deps.journalDir });
-    const once = await onHost.runOnce({ key, command: call.command, limits: { timeoutMs } }, getCancellationSignal());
+    const limits = { timeoutMs, ignoresDetached: change !== undefined };
+    const once = await onHost.runOnce({ key, command: call.command, limits }, getCancellationSignal());
     const isWanted = once.kind === 'ran' && (isCheck || once.outcome.bytes > MAX_OUTPUT_CHARS);
     const printed = isWanted ? await storeOutput(once.outcome, { call, deps }) : null;
     return () => ({ ...toShellOutcome(once, { journal, host }), ...(printed ? { printed } : {}) });

@@ -11,6 +11,7 @@ export interface WrapperInput extends SupervisedCommand {
   readonly entry: string;
   /** Maximum amount of output that the journal keeps. */
   readonly outBytes: number;
+  readonly ignoresDetached?: boolean;
 }
 
 /**
@@ -22,8 +23,10 @@ export const buildWrapperScript = (input: WrapperInput): string =>
   [
     `entry=${quote(input.entry)}`,
     `cap=${Math.ceil(input.outBytes / 1024)}`,
+    `untagged=${input.ignoresDetached ? 1 : ''}`,
     buildSupervisorScript(input),
     SHARED_FUNCTIONS,
+    DESCENDANT_FUNCTIONS,
     WRAPPER,
   ].join('\n');
 
@@ -73,19 +76,56 @@ claimed() { while IFS='=' read -r name value; do
 supervised() { [ "$BOOT" = "$booted" ] && kill -0 "$pid" && [ "$BORN" = "$was" ]; }
 `;
 
+/** The most background processes that a journal entry names. */
+export const MAX_LISTED_PROCESSES = 10;
+
+/*
+ * Shell functions for the processes that a command has started. A daemon leaves its process group and parent, closes
+ * its descriptors and may overwrite its environment, but it keeps its resource limits. The command is therefore tagged
+ * with a unique value of the limit on file locks, which Linux does not enforce.
+ *
+ * `find_descendants` stores their IDs in `found`, and `ID:NAME` pairs in `named`. It omits a process that has moved to
+ * another cgroup, because a service manager or container engine has taken that one over.
+ */
+const DESCENDANT_FUNCTIONS = `
+find_descendants() {
+  local LC_ALL=C pid stat name count=0
+  found=; named=
+  for pid in $({ grep -l "^Max file locks  *$tag " /proc/[0-9]*/limits
+    grep -l ") . [0-9]* $group " /proc/[0-9]*/stat; } | cut -d/ -f3 | sort -nu); do
+    read -r stat < /proc/$pid/stat && [[ $stat != *') Z '* ]] || continue
+    [ "$(< /proc/$pid/cgroup)" = "$(< /proc/$$/cgroup)" ] || continue
+    name=\${stat#*(}; name=\${name%)*}; found="$found $pid"; count=$((count + 1))
+    [ $count -gt ${MAX_LISTED_PROCESSES} ] || named="$named $pid:\${name//[^[:alnum:]._-]/_}"
+  done
+  [ -n "$found" ]
+}
+end_descendants() {
+  sweep
+  find_descendants || return 0
+  leftover=1; kill -TERM $found
+  while find_descendants && now && [ $NOW -lt $killAt ]; do sleep 0.1; done
+  for _ in 1 2 3; do find_descendants && kill -KILL $found && sleep 0.05; done
+}
+`;
+
 /*
  * The script that runs a command at most once. It claims the journal entry by hard-linking a fully written file, so the
  * claim is atomic and a script killed before then has claimed nothing.
  *
  * Space for the result is reserved before the command starts, because the command may fill the disk. Output beyond the
  * size limit is discarded, so that a full journal never interrupts a repair.
+ *
+ * If the command exits by itself, whatever it started keeps running. Such a process would die of SIGPIPE if nothing
+ * read its output, so the collector has its own process group and lasts until the last writer has gone. The script
+ * waits about a second for them, so that it does not report a process that fails at once as running.
  */
 const WRAPPER = String.raw`
 umask 077; home=$PWD
 mkdir -p "$entry" && cd "$entry" || exit ${EXIT_UNWRITABLE}
 asked=
 trap 'asked=1' TERM INT HUP
-printf '%s' "$command" > command.$$ && printf '%200s\n' '' > exit.$$ && claim || exit ${EXIT_UNWRITABLE}
+printf '%s' "$command" > command.$$ && printf '%500s\n' '' > exit.$$ && claim || exit ${EXIT_UNWRITABLE}
 exec 2>/dev/null
 if ! ln started.$$ started; then
   rm -f started.$$ command.$$ exit.$$
@@ -93,16 +133,21 @@ if ! ln started.$$ started; then
   exit ${EXIT_UNWRITABLE}
 fi
 mv command.$$ command; rm -f started.$$; sync started exit.$$ .
-exec 8> >(trap '' HUP INT TERM XFSZ; exec > /dev/null; ulimit -f "$cap"; cat > out; wc -c > dropped)
+exec 8> >(trap '' HUP INT TERM XFSZ; exec > /dev/null; set -m; (ulimit -f "$cap"; cat > out; wc -c > dropped) <&0 & wait)
 collector=$!
-launch
+tag=$((NOW * 100000 + $$ % 100000))
+[ -n "$untagged" ] || ulimit -S -x $tag
+launch; ulimit -S -x hard
 printf '%s\n' "$group" > group
 attend
-escaped=0; tries=0
-while kill -0 $collector && [ $tries -lt 20 ]; do sleep 0.05; tries=$((tries + 1)); done
-kill -0 $collector && escaped=1
+leftover=0
+[ $why = exited ] || end_descendants
+now; settled=$((NOW + 1000))
+while { find_descendants || kill -0 $collector; } && now && [ $NOW -lt $settled ]; do sleep 0.05; done
+escaped=0; kill -0 $collector && escaped=1 && kill -KILL $collector
 now
-printf 'finishedAt=%s\ncode=%s\nwhy=%s\nleftover=%s\nescaped=%s\n' "$NOW" "$code" $why $leftover $escaped 1<> exit.$$
+printf 'finishedAt=%s\ncode=%s\nwhy=%s\nleftover=%s\nescaped=%s\nbackground=%s\n' \
+  "$NOW" "$code" $why $leftover $escaped "$named" 1<> exit.$$
 sync exit.$$; mv exit.$$ exit; sync .
 exit 0
 `;

@@ -28,6 +28,11 @@ export interface JournalLimits {
   readonly outBytes?: number;
   /** Resource limits. Defaults to 4 GiB of memory and 1,000 processes. */
   readonly ceiling?: ResourceLimits;
+  /**
+   * Set if processes that leave the command's process group are not part of it, and must outlive even its timeout. A
+   * typed change starts its rollback timer in that way.
+   */
+  readonly ignoresDetached?: boolean;
   readonly headBytes?: number;
   readonly tailBytes?: number;
 }
@@ -45,13 +50,18 @@ export type JournalEntry =
       readonly state: 'finished';
       readonly startedAt: Instant;
       readonly finishedAt: Instant;
-      readonly outcome: CommandOutcome;
+      readonly outcome: StepOutcome;
     };
+
+export interface StepOutcome extends CommandOutcome {
+  /** Processes that the command started and that were still running when its result was recorded. */
+  readonly background: readonly { readonly pid: number; readonly name: string }[];
+}
 
 type Output = Pick<CommandOutcome, 'head' | 'tail' | 'bytes'>;
 
 export type RunOnceResult =
-  | { readonly kind: 'ran'; readonly outcome: CommandOutcome }
+  | { readonly kind: 'ran'; readonly outcome: StepOutcome }
   /** This command's idempotency key was already used, so nothing was run this time. */
   | { readonly kind: 'already'; readonly entry: JournalEntry }
   /** The command definitely did not run. */
@@ -64,7 +74,8 @@ export interface Journal {
   /**
    * Runs the command unless the key was already used. A wrapper on the host records the start and the result, and
    * enforces the timeout and limits. The command and its records therefore survive the death of the caller.
-   * Cancellation terminates the whole process group, even on a remote machine, and is recorded.
+   * A timeout or cancellation terminates everything that the command started, even on a remote machine, and is
+   * recorded. If the command exits by itself, its background processes keep running.
    */
   runOnce(once: RunOnceRequest, signal?: AbortSignal): Promise<RunOnceResult>;
   read(key: JournalKey, signal?: AbortSignal): Promise<JournalEntry>;
@@ -116,7 +127,8 @@ export function createJournal({ host, dir: ofThisMachine }: { host: Host; dir: s
         { command: buildWrapperScript({ ...all, entry, command }), timeoutMs, killAfterMs },
         signal,
       );
-      if (signal?.aborted && host.isRemote)
+      // The wrapper outlives the connection or shell that started it, and needs time to end the command.
+      if (signal?.aborted && (host.isRemote || run.failure === null))
         await host.run({
           command: buildStopperScript({ entry, waitMs: killAfterMs }),
           timeoutMs: killAfterMs + READ_TIMEOUT_MS,
@@ -214,11 +226,15 @@ function toEntry(fields: Fields, output: Output): JournalEntry {
   return { state, startedAt, finishedAt, outcome: toOutcome(fields, output) };
 }
 
-const toOutcome = (fields: Fields, output: Output): CommandOutcome => ({
+const toOutcome = (fields: Fields, output: Output): StepOutcome => ({
   ...EMPTY_OUTCOME,
   ...output,
   ...parseSupervisorExit({ code: getNumberField(fields, 'code'), why: fields.get('why') }),
   leftover: fields.get('leftover') === '1',
   escaped: fields.get('escaped') === '1',
+  background: [...(fields.get('background') ?? '').matchAll(/(\d+):(\S*)/g)].map(([, pid, name = '']) => ({
+    pid: Number(pid),
+    name,
+  })),
   durationMs: getNumberField(fields, 'finishedAt') - getNumberField(fields, 'startedAt'),
 });

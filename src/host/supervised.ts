@@ -166,7 +166,7 @@ trap 'asked=1' TERM INT HUP
 [ -n "$XDG_RUNTIME_DIR" ] || [ ! -d "/run/user/$UID" ] || export XDG_RUNTIME_DIR="/run/user/$UID"
 exec 8>&1 2>/dev/null < /dev/null
 printf '%s\n' "$mark"
-launch; attend
+launch; attend; sweep
 printf '\n%s %s %s %s\n' "$mark" "$code" $why $leftover
 exit
 `;

@@ -18,9 +18,9 @@ export interface SupervisedCommand {
 /**
  * Builds bash functions (for bash 4.2 or later) that run and terminate one command on the host, even if the caller is
  * gone. `launch` starts the command as a process group leader, with its output on descriptor 8. `attend` waits for it
- * and sets three shell variables: `code` (the exit code), `why` (the reason that it ended) and `leftover` (1 if child
- * processes outlived it). The calling script sets the variable `home` to the working directory, and sets `asked` to
- * cancel the command.
+ * and sets the shell variables `code` (the exit code) and `why` (the reason that it ended). `sweep` terminates what is
+ * left of the group, and sets `leftover` to 1 if there was anything. The calling script sets the variable `home` to the
+ * working directory, and sets `asked` to cancel the command.
  */
 export const buildSupervisorScript = ({ command, timeoutMs, killAfterMs, ceiling }: SupervisedCommand): string =>
   [
@@ -81,6 +81,8 @@ attend() {
     elif [ $NOW -ge $killAt ]; then kill -KILL -- -$group; fi
   done
   code=$code$part
+}
+sweep() {
   leftover=0
   if kill -0 -- -$group; then
     sleep 0.15

@@ -158,6 +158,17 @@ describeMachines('a host transport', () => {
     expect(mapValues(seen, summarizeResult)).toEqual(forAllHosts('ran: exit 3, done'));
   }, 60_000);
 
+  it('leaves the background processes of an action running after its session has ended', async () => {
+    const seen = await runOnAllHosts(async (host) => {
+      const once = await act(host, 'nohup sleep 600 & setsid tail -f /dev/null > /dev/null 2>&1 &');
+      const background = once.kind === 'ran' ? once.outcome.background : [];
+      const pids = background.map(({ pid }) => pid).join(' ');
+      const { head } = await host.run({ command: `ps -o comm= ${pids} | sort; kill ${pids}`, timeoutMs: 20_000 });
+      return { reported: background.map(({ name }) => name).sort(), running: head };
+    });
+    expect(seen).toEqual(forAllHosts({ reported: ['sleep', 'tail'], running: 'sleep\ntail\n' }));
+  }, 60_000);
+
   it('kills a remote command and its children on timeout', async () => {
     const command = 'echo $$; sleep 600 & sleep 600';
     const seen = await runOnAllHosts(async (host) => {

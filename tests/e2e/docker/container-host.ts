@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { runAndCollect } from '../../../src/host/collect.js';
 import type { Host } from '../../../src/host/host.js';
+import { createJournal } from '../../../src/host/journal.js';
 import { createServicesManager } from '../../../subjects/redis/processes.js';
 import { createChangeRunner, createHostContext } from '../../support/change-runner.js';
 import { openComparedNodes } from '../../support/compared-nodes.js';
@@ -56,6 +57,19 @@ export function describeContainerHost(getEngine: () => DockerEngine): void {
         expect(
           await run(`tail -qn 1 ${IN_IMAGE} ${MOUNTED}; ip -o -4 address show eth0 | grep -o 'inet [0-9.]*'`),
         ).toBe(`maxclients 100\ntimeout 0\ninet ${ip}`);
+      },
+      TIMEOUT_MS,
+    );
+
+    it(
+      "leaves a step's background process running",
+      async () => {
+        const key = { run: 'r', proposal: 'background', step: 1, try: 1 };
+        const step = { key, command: 'nohup sleep 600 &', limits: { timeoutMs: 60_000 } };
+        const once = await createJournal({ host, dir: '' }).runOnce(step);
+        expect(once).toMatchObject({ outcome: { exitCode: 0, background: [{ name: 'sleep' }] } });
+        const pid = once.kind === 'ran' ? once.outcome.background[0]?.pid : null;
+        expect(await run(`cat /proc/${pid}/comm && kill ${pid}`)).toBe('sleep');
       },
       TIMEOUT_MS,
     );

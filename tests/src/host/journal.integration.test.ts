@@ -183,24 +183,6 @@ describe('the host journal', () => {
     });
   });
 
-  it('kills processes that the command left behind, and keeps their late output', async () => {
-    const answer = await journal.runOnce({
-      key: newKey(),
-      command: '(while kill -0 $$ 2>&-; do :; done; echo late; sleep 60) & exit 0',
-      limits,
-    });
-    expect(answer).toMatchObject({
-      kind: 'ran',
-      outcome: { exitCode: 0, leftover: true, escaped: false, head: 'late\n' },
-    });
-  });
-
-  it('does not wait for a process that left its group', async () => {
-    const answer = await journal.runOnce({ key: newKey(), command: 'setsid sleep 8 & echo pid=$!', limits });
-    expect(answer).toMatchObject({ kind: 'ran', outcome: { exitCode: 0, escaped: true } });
-    process.kill(Number(/pid=(\d+)/.exec(answer.kind === 'ran' ? answer.outcome.head : '')?.[1]), 'SIGKILL');
-  });
-
   it('discards output beyond the limit instead of killing the command', async () => {
     const key = newKey();
     const answer = await journal.runOnce({
