@@ -22,6 +22,7 @@ const FIRST = [
   'machines/templates.e2e',
   // These files are also slow, so they start next.
   'e2e/start-up.e2e',
+  'compatibility/pending-approval.e2e',
   'eval/trial.e2e',
   'e2e/model-faults.e2e',
   'e2e/one-medic.e2e',

@@ -1,6 +1,5 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { gunzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import type { Runtime } from '@temporalio/worker';
 import { parseHistory } from '../../app/client/history.js';
@@ -10,7 +9,7 @@ import { renderTimelineEvent } from '../../src/domain/render/narrative.js';
 import type { TimelineEvent } from '../../src/domain/ticket/timeline.js';
 import { packageRoot } from '../../src/util/package-root.js';
 import * as workflows from '../../workflows/all.js';
-import { fixturePath, readJsonFixture } from '../compatibility/fixtures.js';
+import { listReleasedHistories } from '../compatibility/fixtures.js';
 
 const folder = join(packageRoot(), 'tests', 'histories');
 const histories = readdirSync(folder).filter((name) => name.endsWith('.json'));
@@ -41,9 +40,8 @@ describe('a recorded history', () => {
   });
 
   it('exists for every exported workflow type', () => {
-    const released = Object.keys(readJsonFixture<object>('histories/workflow-ids.json'));
     const texts = [
-      ...released.map((name) => gunzipSync(readFileSync(fixturePath(`histories/${name}.json.gz`))).toString()),
+      ...listReleasedHistories().map(({ text }) => text),
       ...[...histories, ...newerHistories].map((name) => readFileSync(join(folder, name), 'utf8')),
     ];
     const recordedTypes = texts.map(

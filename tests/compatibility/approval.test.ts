@@ -5,13 +5,16 @@ import { hashApprovalFacts } from '../../activities/approval-facts-hash.js';
 import { createAuthoriseActivities } from '../../activities/authorise.js';
 import { parseMedicConfig } from '../../app/config/medic.js';
 import type { AuthoriseInput } from '../../workflows/activity-contract.js';
-import { readJsonFixture } from './fixtures.js';
+import { RELEASES, readJsonFixture } from './fixtures.js';
 
 /** The input of the `authorise` activity as the released build recorded it, and the configuration at that time. */
-const { input, config } = readJsonFixture<{ input: Required<AuthoriseInput>; config: object }>('approval.json');
+interface RecordedApproval {
+  readonly input: Required<AuthoriseInput>;
+  readonly config: object;
+}
 
 /** Runs the current build's `authorise` activity one minute before the approval expires. */
-function verifyApproval(decision: AuthoriseInput['decision']): Promise<unknown> {
+function verifyApproval({ input, config }: RecordedApproval, decision: AuthoriseInput['decision']): Promise<unknown> {
   const activities = createAuthoriseActivities({
     authority: async () => parseMedicConfig({ path: 'medic.yaml', text: JSON.stringify(config) }).authority,
     policy: async () => ({ version: 1, environment: 'production', autonomy: 'ask', preApproved: [] }),
@@ -22,14 +25,17 @@ function verifyApproval(decision: AuthoriseInput['decision']): Promise<unknown> 
   return environment.run(activities.authorise, { ...input, decision });
 }
 
-describe('an approval that was signed with the released build', () => {
+describe.each(RELEASES)('an approval that was signed with release %s', (release) => {
+  const recorded = readJsonFixture<RecordedApproval>(release, 'approval.json');
+  const { input } = recorded;
+
   it('is still accepted', async () => {
-    expect(await verifyApproval(input.decision)).toEqual({ kind: 'counts', approvals: [input.decision] });
+    expect(await verifyApproval(recorded, input.decision)).toEqual({ kind: 'counts', approvals: [input.decision] });
   });
 
   it('is refused if it was changed after signing', async () => {
     const changed = { ...input.decision, note: 'changed' };
-    expect(await verifyApproval(changed)).toMatchObject({ kind: 'refused', code: 'MEDIC_DECIDE_FORGED' });
+    expect(await verifyApproval(recorded, changed)).toMatchObject({ kind: 'refused', code: 'MEDIC_DECIDE_FORGED' });
   });
 
   it('names the hash that the current build computes from the same facts', () => {

@@ -15,7 +15,10 @@ import { createMetrics } from '../../src/telemetry/metrics.js';
 import { listKnownTypes } from '../../subjects/registry.js';
 import * as workflows from '../../workflows/all.js';
 import { MESSAGES, QUERIES, SEARCH_ATTRIBUTES } from '../../workflows/contract.js';
+import { listLibraryTypes, listLibraryValues } from './current-library.js';
+import { filterServedPaths, listApiKeys, listWebRoutes } from './current-routes.js';
 import { WORKFLOW_BUNDLE } from './fixtures.js';
+import { listSchemaKeys } from './schema-keys.js';
 
 /**
  * Lists this build's names that must stay backward compatible, such as commands, error codes and metrics. The keys
@@ -26,7 +29,7 @@ export const CURRENT_NAMES = {
   exitCodes: () => Object.values(EXIT).map(String),
   errorCodes: () => (Object.keys(ERRORS) as ErrorCode[]).map((code) => `${code} exits ${getExitCode(code)}`),
   metrics: listMetrics,
-  settings: () => listSettings(z.toJSONSchema(buildMedicConfigSchema(), { io: 'input', unrepresentable: 'any' }), ''),
+  settings: () => listSchemaKeys(z.toJSONSchema(buildMedicConfigSchema(), { io: 'input', unrepresentable: 'any' }), ''),
   mcpTools: listMcpTools,
   workflowTypes: () => Object.keys(workflows),
   activities: () =>
@@ -38,7 +41,12 @@ export const CURRENT_NAMES = {
   searchAttributes: () => [...SEARCH_ATTRIBUTES],
   patchIds: listPatchIds,
   subjectIds: listSubjectIds,
-} satisfies Record<string, () => string[] | Promise<string[]>>;
+  webRoutes: listWebRoutes,
+  apiKeys: listApiKeys,
+  intakeAndMetricsPaths: filterServedPaths,
+  libraryValues: listLibraryValues,
+  libraryTypes: listLibraryTypes,
+} satisfies Record<string, (released: readonly string[]) => string[] | Promise<string[]>>;
 
 /**
  * Returns a placeholder for dependencies that a factory function stores but does not use while it builds its result.
@@ -83,23 +91,6 @@ function listMetrics(): string[] {
     const { labelNames } = metric as typeof metric & { labelNames: string[] };
     return [`${metric.name} ${metric.type}`, ...labelNames.map((label) => `${metric.name}{${label}}`)];
   });
-}
-
-/** Lists each setting as a dotted path, and each enumerated value as `path=value`. */
-function listSettings(schema: z.core.JSONSchema._JSONSchema | undefined, path: string): string[] {
-  if (typeof schema !== 'object') return [];
-  const { properties = {}, additionalProperties, items = [], anyOf = [], oneOf = [], allOf = [] } = schema;
-  const values = schema.enum ?? (schema.const === undefined ? [] : [schema.const]);
-  return [
-    ...values.map((value) => `${path}=${value}`),
-    ...Object.entries(properties).flatMap(([key, child]) => {
-      const childPath = path ? `${path}.${key}` : key;
-      return [childPath, ...listSettings(child, childPath)];
-    }),
-    ...listSettings(additionalProperties, `${path}.*`),
-    ...[items].flat().flatMap((item) => listSettings(item, `${path}[]`)),
-    ...[...anyOf, ...oneOf, ...allOf].flatMap((variant) => listSettings(variant, path)),
-  ];
 }
 
 async function listMcpTools(): Promise<string[]> {

@@ -1,17 +1,18 @@
 import { beforeAll, describe, expect, it } from '@jest/globals';
 import { findMissingKeys } from './cli.js';
-import { findMissing, readJsonFixture } from './fixtures.js';
+import { findMissing, RELEASES, readJsonFixture } from './fixtures.js';
 import { type InstanceObservation, observeRunningInstance } from './running-instance.js';
 
 type ReleasedObservation = Omit<InstanceObservation, 'outputs'> & { outputs: Record<string, string[]> };
 
-describe('a running instance', () => {
-  const released = readJsonFixture<ReleasedObservation>('running-instance.json');
-  let current: InstanceObservation;
+let current: InstanceObservation;
 
-  beforeAll(async () => {
-    current = await observeRunningInstance();
-  }, 300_000);
+beforeAll(async () => {
+  current = await observeRunningInstance();
+}, 300_000);
+
+describe.each(RELEASES)('a running instance, compared with release %s', (release) => {
+  const released = readJsonFixture<ReleasedObservation>(release, 'running-instance.json');
 
   it.each(Object.entries(released.outputs))('keeps the released keys of `medic %s --json`', (command, keys) => {
     expect(findMissingKeys(keys, current.outputs[command]!)).toEqual([]);

@@ -3,19 +3,22 @@ import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { findMissingKeys, type JsonOutput, spawnMedic } from './cli.js';
-import { readJsonFixture } from './fixtures.js';
-import { runOfflineCommands, STORED_HOME_ENV, unpackStoredHome } from './stored-home.js';
+import { RELEASES, readJsonFixture } from './fixtures.js';
+import { describeStoredHome, getStoredHomeEnv, runOfflineCommands, unpackStoredHome } from './stored-home.js';
 
-describe('a home that the released build stored', () => {
-  const released = readJsonFixture<Record<string, string[]>>('stored-home-outputs.json');
+describe.each(RELEASES)('a home that release %s stored', (release) => {
+  const stored = describeStoredHome(release);
+  const { exported, cause } = stored;
+  const env = getStoredHomeEnv(stored);
+  const released = readJsonFixture<Record<string, string[]>>(release, 'stored-home-outputs.json');
   let workDir: string;
   let outputs: Record<string, JsonOutput>;
   const getValue = (command: string) => (outputs[command]!.document as { value: unknown }).value;
   const readJson = (file: string) => JSON.parse(readFileSync(join(workDir, file), 'utf8'));
 
   beforeAll(async () => {
-    workDir = await unpackStoredHome();
-    outputs = await runOfflineCommands(workDir);
+    workDir = await unpackStoredHome(stored);
+    outputs = await runOfflineCommands(stored, workDir);
   }, 300_000);
   afterAll(() => rmSync(workDir, { recursive: true, force: true }));
 
@@ -23,46 +26,42 @@ describe('a home that the released build stored', () => {
     expect(findMissingKeys(keys, outputs[command]!)).toEqual([]);
   });
 
-  it.each([
-    ['show tikv/1', 0],
-    ['replay tikv/1', 0],
-    ['knowledge check', 0],
-    ['backtest --policy policy.yaml', 3],
-    ['agent run ci-health --input builds', 3],
-    ['policy test cases.jsonl', 3],
-  ])('keeps the exit code of `medic %s`', (command, exitCode) => {
+  it.each(Object.entries(stored.exitCodes))('keeps the exit code of `medic %s`', (command, exitCode) => {
     expect(outputs[command]!.exitCode).toBe(exitCode);
   });
 
   it('shows the archived ticket with its whole timeline', () => {
-    expect(getValue('tickets --all')).toMatchObject([
-      { ticket: 'tikv/1', phase: 'resolved', belief: { cause: 'process-dead/tikv-0' } },
-    ]);
+    expect(getValue('tickets --all')).toMatchObject(stored.archived);
     expect(getValue('timeline tikv/1')).toMatchObject(readJson('home/tickets/tikv-1.json').trail);
   });
 
   it('counts the recorded spending', () => {
-    expect(getValue('budget')).toMatchObject({ total: { spentMicros: 700, reservedMicros: 0, calls: 1 } });
+    expect(getValue('budget')).toMatchObject({ total: stored.spending });
   });
 
   it('finds the post-mortem', () => {
-    expect(getValue('knowledge search store')).toMatchObject([{ cause: 'process-dead/tikv-0', outcome: 'resolved' }]);
+    expect(getValue('knowledge search store')).toContainEqual(expect.objectContaining({ cause, outcome: 'resolved' }));
   });
 
   it('exports the ticket with all of its evidence', async () => {
     const readEvidence = (file: string) => JSON.parse(gunzipSync(readFileSync(join(workDir, file))).toString()).bodies;
-    expect(await spawnMedic(workDir, ['export', 'tikv/1', 'new.medic.gz'], STORED_HOME_ENV)).toMatchObject({
+    expect(await spawnMedic(workDir, ['export', exported.ticket, 'new.medic.gz'], env)).toMatchObject({
       exitCode: 0,
     });
-    expect(Object.keys(readEvidence('new.medic.gz'))).toHaveLength(9);
-    expect(readEvidence('new.medic.gz')).toEqual(readEvidence('tikv-1.medic.gz'));
+    expect(Object.keys(readEvidence('new.medic.gz'))).toHaveLength(exported.evidenceCount);
+    expect(readEvidence('new.medic.gz')).toEqual(readEvidence(exported.file));
   }, 120_000);
 
   it('imports the released export into an empty home', async () => {
-    const listEvidence = (home: string) => readdirSync(join(workDir, home, 'evidence'), { recursive: true }).sort();
-    const args = ['import', 'tikv-1.medic.gz', '--home', 'empty'];
-    expect(await spawnMedic(workDir, args, STORED_HOME_ENV)).toMatchObject({ exitCode: 0 });
-    expect(readJson('empty/tickets/tikv-1.json').trail).toMatchObject(readJson('home/tickets/tikv-1.json').trail);
-    expect(listEvidence('empty')).toEqual(listEvidence('home'));
+    const record = `tickets/${exported.ticket.replace('/', '-')}.json`;
+    const listEvidence = (home: string) =>
+      readdirSync(join(workDir, home, 'evidence'), { recursive: true, encoding: 'utf8' }).filter((name) =>
+        name.includes('/'),
+      );
+    const args = ['import', exported.file, '--home', 'empty'];
+    expect(await spawnMedic(workDir, args, env)).toMatchObject({ exitCode: 0 });
+    expect(readJson(`empty/${record}`).trail).toMatchObject(readJson(`home/${record}`).trail);
+    expect(listEvidence('empty')).toHaveLength(exported.evidenceCount);
+    expect(listEvidence('home')).toEqual(expect.arrayContaining(listEvidence('empty')));
   }, 120_000);
 });

@@ -1,12 +1,30 @@
 import { execa } from 'execa';
 import { createWorkDir, type JsonOutput, runJson } from './cli.js';
-import { fixturePath } from './fixtures.js';
+import { fixturePath, readJsonFixture } from './fixtures.js';
 
-/** The mock current time for these tests: a few minutes after a Medic release wrote the home directory fixture. */
-const RECORDED_AT = '2026-12-25T22:10:00Z';
+/** What a release's stored home contains, as that release reported it. */
+export interface StoredHome {
+  readonly release: string;
+  /** The mock current time for the tests: a few minutes after the release wrote the home. */
+  readonly recordedAt: string;
+  readonly exitCodes: Readonly<Record<string, number>>;
+  readonly archived: readonly { readonly ticket: string; readonly phase: string }[];
+  /** The cause of `tikv/1`. */
+  readonly cause: string;
+  readonly postMortem: string;
+  readonly spending: { readonly spentMicros: number; readonly reservedMicros: number; readonly calls: number };
+  readonly exported: { readonly ticket: string; readonly file: string; readonly evidenceCount: number };
+  /** A ticket that waits for approval. Its plan names absolute paths, so the home must run in `workDir`. */
+  readonly pending?: { readonly ticket: string; readonly target: string; readonly workDir: string };
+}
+
+export const describeStoredHome = (release: string): StoredHome => ({
+  release,
+  ...readJsonFixture<Omit<StoredHome, 'release'>>(release, 'stored-home.json'),
+});
 
 /** Commands that do not change the home directory, so they can run in any order. */
-const READING_COMMANDS = [
+const listReadingCommands = ({ postMortem }: StoredHome) => [
   'tickets --all',
   'show tikv/1',
   'watch tikv/1',
@@ -19,7 +37,7 @@ const READING_COMMANDS = [
   'prompts diff tikv/1',
   'knowledge search store',
   'knowledge check',
-  'knowledge publish 2026-12-25-tikv-1 --to markdown --file published.md',
+  `knowledge publish ${postMortem} --to markdown --file published.md`,
   'chaos list',
   'eval status',
   'eval compare one one',
@@ -34,33 +52,32 @@ const READING_COMMANDS = [
 ];
 
 /** Commands that run last and in this order, because they change what other commands read. */
-const WRITING_COMMANDS = [
+const listWritingCommands = ({ postMortem }: StoredHome) => [
   'identity create --name ben',
   'identity show',
   'knowledge add runbook.md',
-  'knowledge forget 2026-12-25-tikv-1 --reason obsolete',
+  `knowledge forget ${postMortem} --reason obsolete`,
 ];
 
-/** Unpacks the files saved from the released version, such as its home directory, into a new temporary folder. */
-export async function unpackStoredHome(): Promise<string> {
-  const workDir = createWorkDir();
-  await execa('tar', ['-xzf', fixturePath('stored-home.tar.gz'), '--no-same-owner', '-C', workDir]);
+/** Unpacks the files saved from a release, such as its home directory, by default into a new temporary folder. */
+export async function unpackStoredHome({ release }: StoredHome, workDir = createWorkDir()): Promise<string> {
+  await execa('tar', ['-xzf', fixturePath(release, 'stored-home.tar.gz'), '--no-same-owner', '-C', workDir]);
   return workDir;
 }
 
-export const STORED_HOME_ENV = {
+export const getStoredHomeEnv = ({ recordedAt }: StoredHome) => ({
   NODE_OPTIONS: `--import ${new URL('shift-clock.mjs', import.meta.url)}`,
-  COMPATIBILITY_NOW: RECORDED_AT,
-};
+  COMPATIBILITY_NOW: recordedAt,
+});
 
 /** Runs the CLI commands that work while Medic is stopped, and returns the `--json` output of each. */
-export async function runOfflineCommands(workDir: string): Promise<Record<string, JsonOutput>> {
+export async function runOfflineCommands(stored: StoredHome, workDir: string): Promise<Record<string, JsonOutput>> {
   const outputs: Record<string, JsonOutput> = {};
   const runEach = async (commands: Iterable<string>) => {
-    for (const command of commands) outputs[command] = await runJson(workDir, command, STORED_HOME_ENV);
+    for (const command of commands) outputs[command] = await runJson(workDir, command, getStoredHomeEnv(stored));
   };
-  const queue = READING_COMMANDS.values();
+  const queue = listReadingCommands(stored).values();
   await Promise.all([runEach(queue), runEach(queue)]);
-  await runEach(WRITING_COMMANDS);
+  await runEach(listWritingCommands(stored));
   return outputs;
 }

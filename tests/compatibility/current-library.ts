@@ -1,0 +1,31 @@
+import { join } from 'node:path';
+import ts from 'typescript';
+import * as library from '../../src/index.js';
+import { PROJECT_ROOT } from './fixtures.js';
+
+export const listLibraryValues = (): string[] =>
+  Object.entries(library).map(([name, value]) => `${name}: ${typeof value}`);
+
+/** Lists the types that the built package exports, with their members, and says which members are optional. */
+export function listLibraryTypes(): string[] {
+  const entry = join(PROJECT_ROOT, 'dist/types/src/index.d.ts');
+  const program = ts.createProgram([entry], { module: ts.ModuleKind.NodeNext, lib: ['lib.es2023.d.ts'], types: [] });
+  const checker = program.getTypeChecker();
+  const exports = checker.getExportsOfModule(checker.getSymbolAtLocation(program.getSourceFile(entry)!)!);
+  return exports.flatMap((exported) => {
+    const symbol = exported.flags & ts.SymbolFlags.Alias ? checker.getAliasedSymbol(exported) : exported;
+    if (!(symbol.flags & ts.SymbolFlags.Type)) return [];
+    const type = checker.getDeclaredTypeOfSymbol(symbol);
+    const members = (type.isUnion() ? type.types : [type]).flatMap((variant) =>
+      variant.isStringLiteral() ? [`=${variant.value}`] : variant.getProperties().flatMap(describeMember),
+    );
+    return ['', ...members].map((member) => `${exported.name}${member}`);
+  });
+}
+
+/** Leaves out the members of built-in types, such as those of a branded string, and members named by a symbol. */
+function describeMember({ name, flags, declarations = [] }: ts.Symbol): string[] {
+  const isBuiltIn = declarations.some((node) => node.getSourceFile().fileName.includes('/node_modules/'));
+  if (isBuiltIn || name.startsWith('__')) return [];
+  return flags & ts.SymbolFlags.Optional ? [`.${name}`, `.${name} is optional`] : [`.${name}`];
+}

@@ -1,0 +1,75 @@
+import { mkdirSync, readFileSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { tryReadInstance } from '../../app/instance/process/instance.js';
+import type { TicketId } from '../../src/domain/ids.js';
+import type { TimelineEvent } from '../../src/domain/ticket/timeline.js';
+import { createArchive } from '../../src/evidence/archive.js';
+import { acquireLock } from '../../src/util/process-lock.js';
+import { until } from '../support/until.js';
+import { runJson, spawnMedic } from './cli.js';
+import { RELEASES } from './fixtures.js';
+import { describeStoredHome, unpackStoredHome } from './stored-home.js';
+
+const WAIT = { deadlineMs: 180_000, everyMs: 200 };
+
+const homes = RELEASES.map(describeStoredHome).flatMap((stored) =>
+  stored.pending ? [{ release: stored.release, stored, ...stored.pending }] : [],
+);
+
+describe.each(homes)(
+  'a home that release $release left with a pending approval',
+  ({ stored, ticket, target, workDir }) => {
+    const home = join(workDir, 'home');
+    let unlock: (() => void) | undefined;
+    let up: ReturnType<typeof spawnMedic> | undefined;
+    const readValue = async (command: string) =>
+      ((await runJson(workDir, command)).document as { value: unknown }).value;
+
+    beforeAll(async () => {
+      // The folder has a fixed path, so two test runs on one machine take turns.
+      const tryLock = () => {
+        const lock = acquireLock(`${workDir}.lock`);
+        return lock.taken ? lock.release : undefined;
+      };
+      unlock = await until('another test run to finish', tryLock, WAIT);
+      rmSync(workDir, { recursive: true, force: true });
+      mkdirSync(workDir, { mode: 0o700 });
+      await unpackStoredHome(stored, workDir);
+      up = spawnMedic(workDir, ['up', '--profile', 'fast', '--stores', '3', '--reasoner', 'rules']);
+      const hasExited = up.then(({ stdout, stderr }) =>
+        Promise.reject(new Error(`medic up exited: ${stdout}${stderr}`)),
+      );
+      await Promise.race([hasExited, until('medic up to start', () => tryReadInstance(home) ?? undefined, WAIT)]);
+    }, 400_000);
+
+    afterAll(async () => {
+      up?.kill('SIGINT');
+      await up;
+      if (unlock) rmSync(workDir, { recursive: true, force: true });
+      unlock?.();
+    }, 60_000);
+
+    it('compares the node with the stored snapshot, and runs the stored plan to resolution once it is approved', async () => {
+      const configFile = join(home, `lab/conf/${target}.json`);
+      expect(JSON.stringify(await readValue(`diff ${target}`))).toContain('--block-cache-sise');
+      expect(await spawnMedic(workDir, ['approve', ticket, '--reason', 'agreed', '--unsigned'])).toMatchObject({
+        exitCode: 0,
+      });
+
+      const archive = createArchive({ home });
+      const load = async () => (await archive.loadSummary(ticket as TicketId)) ?? undefined;
+      const { phase, trail } = await until('the ticket to end', load, WAIT);
+
+      const select = (type: TimelineEvent['type']) => trail.filter((event) => event.type === type);
+      expect(phase).toBe('resolved');
+      expect(select('proposed')).toHaveLength(1);
+      expect(select('decided')).toMatchObject([{ proposal: 1, answer: 'approve' }]);
+      expect(select('acted')).toMatchObject([
+        { proposal: 1, outcome: 'ok' },
+        { proposal: 1, outcome: 'ok' },
+      ]);
+      expect(JSON.parse(readFileSync(configFile, 'utf8'))).toEqual([]);
+    }, 300_000);
+  },
+);
