@@ -1,4 +1,5 @@
 import type { Instant } from '../../src/domain/ids.js';
+import { markLineBreaks } from '../../src/domain/render/card.js';
 import type { Screen } from './screen.js';
 import { wrap } from './wrap.js';
 
@@ -24,7 +25,7 @@ export const MAX_WIDTH = 120;
  * timestamp and no right-aligned text.
  */
 export function printParagraph(screen: Screen, { tag, lines, at, right = '' }: ScreenParagraph): void {
-  lines.forEach((line, i) => {
+  lines.flatMap(markLineBreaks).forEach((line, i) => {
     const label = i === 0 ? tag : '';
     if (screen.isTty) printWrapped(screen, { label, line, right: i === 0 ? right : '' });
     else screen.out(`${at} ${formatTag(label)}${line}`);
@@ -44,13 +45,15 @@ function printWrapped(
 
 /** Prints a line without a label. The line is wrapped only on a terminal. */
 export function printLine(screen: Screen, line: string, paint: (text: string) => string = (text) => text): void {
-  const lines = screen.isTty ? wrap(line, { first: Math.min(screen.columns, MAX_WIDTH) }) : [line];
+  const first = Math.min(screen.columns, MAX_WIDTH);
+  const lines = markLineBreaks(line).flatMap((part) => (screen.isTty ? wrap(part, { first }) : [part]));
   for (const text of lines) screen.out(paint(text));
 }
 
 /** Prints lines with a label on the left. The lines are wrapped only on a terminal. */
 export function printSection(screen: Screen, name: string, lines: readonly string[]): void {
   lines
+    .flatMap(markLineBreaks)
     .flatMap((line) => (screen.isTty ? wrap(line, { first: textWidth(screen) }) : [line]))
     .forEach((line, i) => {
       screen.out(formatTag(i === 0 ? name : '') + line);

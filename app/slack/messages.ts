@@ -4,6 +4,7 @@ import {
   buildPlanSections,
   buildRationaleSections,
   formatCardTitle,
+  markSectionLineBreaks,
   type Section,
 } from '../../src/domain/render/card.js';
 import { formatUtcTime } from '../../src/domain/render/format-time.js';
@@ -89,7 +90,7 @@ function buildCardSections(ticket: Ticket, open: OpenProposal): readonly Section
     ['approvers', need ? [`${describeRequiredApprovers(need)}${given}`] : []],
     ['expires', [`${formatUtcTime(expiresAt)}. Nothing runs unless the plan is approved.`]],
   ];
-  return sections.filter(([, lines]) => lines.length > 0);
+  return sections.filter(([, lines]) => lines.length > 0).map(markSectionLineBreaks);
 }
 
 const shorten = (sections: readonly Section[]): readonly Section[] =>

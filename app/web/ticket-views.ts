@@ -5,6 +5,7 @@ import {
   buildPlanSections,
   buildRationaleSections,
   formatCardTitle,
+  markLineBreaks,
   type Section as RenderedSection,
 } from '../../src/domain/render/card.js';
 import { formatEvidenceLine, renderTimelineEvent } from '../../src/domain/render/narrative.js';
@@ -80,7 +81,7 @@ function buildCard(ticket: Ticket, verification: readonly RenderedSection[]): Ca
     title: formatCardTitle(proposal).replace(/^PROPOSAL #\d+\s+/, ''),
     plan: toSections([...buildPlanSections(pending), ...verification]),
     rationale: toSections(rationale),
-    changes: [...changes],
+    changes: changes.flatMap(markLineBreaks),
     isIrreversible: proposal.steps.some(({ inverse }) => inverse.kind === 'irreversible'),
     expiresAt,
     approvers: need ? { ...need, who: [...need.who] } : null,
@@ -89,7 +90,7 @@ function buildCard(ticket: Ticket, verification: readonly RenderedSection[]): Ca
 }
 
 const toSections = (sections: readonly RenderedSection[]): Section[] =>
-  sections.map(([name, lines]) => ({ name: name.trim(), lines: [...lines] }));
+  sections.map(([name, lines]) => ({ name: name.trim(), lines: lines.flatMap(markLineBreaks) }));
 
 function getWorkflowUrl({ settings: { temporalUi }, client }: WebDeps, id: TicketId): string | null {
   if (temporalUi === undefined) return null;

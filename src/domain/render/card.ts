@@ -24,6 +24,17 @@ import { describeJustification, describeRollback, formatAuthor, formatPolicyDeci
 /** One labelled section of an approval request or a ticket overview, such as `risk`, with its lines. */
 export type Section = readonly [name: string, lines: readonly string[]];
 
+/**
+ * Splits a line at the line breaks that a model or a person put into it, and indents and marks each further part, so
+ * that it cannot pass for a line of Medic's own. Apply it only for display: an approval's hash covers the unmarked text.
+ */
+export function markLineBreaks(line: string): string[] {
+  const indent = /^ */.exec(line)?.[0] ?? '';
+  return line.split('\n').map((part, i) => (i === 0 ? part : `${indent}    ↳ ${part}`));
+}
+
+export const markSectionLineBreaks = ([name, lines]: Section): Section => [name, lines.flatMap(markLineBreaks)];
+
 /** The rationale for a proposal, which is known before policy evaluates it. */
 export interface ProposalRationale {
   readonly id: TicketId;

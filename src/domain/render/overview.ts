@@ -15,7 +15,7 @@ import { describeManualFix } from '../ticket/manual-fix.js';
 import { isClosed } from '../ticket/phases.js';
 import { listCurrentEvidence } from '../ticket/retry.js';
 import { getTicketTarget, type PendingProposal, type Ticket } from '../ticket/ticket.js';
-import type { Section } from './card.js';
+import { markSectionLineBreaks, type Section } from './card.js';
 import { formatUtcTime } from './format-time.js';
 import { capitalise, dots, formatCountWithNoun, formatTicketUsage } from './format-values.js';
 import { formatEvidenceLine } from './narrative.js';
@@ -42,9 +42,9 @@ export const buildOverview = (ticket: Ticket, now?: Instant): readonly Section[]
 export function buildOverviewParts(ticket: Ticket, now?: Instant) {
   const { errand, symptom, phase, spent } = ticket;
   return {
-    problem: dropEmpty([errand ? ['Input', [symptom]] : ['Symptom', listSymptoms(ticket, now)]]),
-    diagnosis: dropEmpty(errand ? buildAgentFindings(ticket) : buildDiagnosis(ticket, now)),
-    response: dropEmpty([
+    problem: toShownSections([errand ? ['Input', [symptom]] : ['Symptom', listSymptoms(ticket, now)]]),
+    diagnosis: toShownSections(errand ? buildAgentFindings(ticket) : buildDiagnosis(ticket, now)),
+    response: toShownSections([
       ['Merged', ticket.duplicateOf ? [`into ${ticket.duplicateOf}, which now tracks these symptoms`] : []],
       ['Tried', keepLastLines(formatPastProposals(ticket))],
       ['Retry', formatRetry(ticket)],
@@ -57,8 +57,8 @@ export function buildOverviewParts(ticket: Ticket, now?: Instant) {
   };
 }
 
-const dropEmpty = (sections: readonly Section[]): readonly Section[] =>
-  sections.filter(([, lines]) => lines.length > 0);
+const toShownSections = (sections: readonly Section[]): readonly Section[] =>
+  sections.filter(([, lines]) => lines.length > 0).map(markSectionLineBreaks);
 
 const buildDiagnosis = (ticket: Ticket, now?: Instant): readonly Section[] => [
   ['Impact', formatImpact(ticket, now)],
