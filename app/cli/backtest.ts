@@ -12,6 +12,7 @@ import { unpackBundle } from '../../src/evidence/bundle.js';
 import { createFileStore } from '../../src/evidence/file-store.js';
 import { createOverlayStore } from '../../src/evidence/overlay-store.js';
 import type { EvidenceStore } from '../../src/evidence/store.js';
+import { skipUnreadable } from '../../src/evidence/unreadable-record.js';
 import type { Reasoner } from '../../src/reasoner/reasoner.js';
 import { capBudget } from '../budget/capped-budget.js';
 import { hasModelAccess } from '../config/claude.js';
@@ -112,9 +113,14 @@ async function loadPastTickets(files: readonly string[], { home }: BacktestOptio
   const evidence = createFileStore({ home: resolve(home) });
   const runs = once(() => loadKnownRuns({ archive, own: [] }));
   const here: TicketOrMissing[] = [];
-  for (const id of await archive.ids()) {
+  async function addTicket(id: TicketId): Promise<void> {
     const archived = await archive.load(id);
     if (archived) here.push(toBacktestTicket(id, await loadArchivedRecording(archived, archive), { evidence, runs }));
+  }
+  for (const id of await archive.ids()) {
+    await addTicket(id).catch(
+      skipUnreadable(id, ({ error }) => here.push({ name: id, missing: `${error.code} ${error.message}` })),
+    );
   }
   return [...here, ...(await Promise.all(files.map(loadBundleTicket)))];
 }

@@ -1,6 +1,7 @@
-import { MedicError } from '../../src/domain/errors.js';
+import { formatErrorLine, MedicError } from '../../src/domain/errors.js';
 import type { ProfileName } from '../../src/domain/profile.js';
 import { computeSlowdown, describeSlowdown, isTooSlowFor, readSchedulerStats } from '../../src/host/slowdown.js';
+import { findFullDisk } from '../instance/home-disk.js';
 import { describeOverload, fetchWorkerHealth } from '../worker/worker-client.js';
 import type { LinePrinter } from './demo-lines.js';
 
@@ -80,4 +81,17 @@ export function warnWhenBusy({ metricsUrl }: { readonly metricsUrl: string }, pr
     if (overload && times === BUSY_POLLS_BEFORE_WARNING) printLine('busy', overload);
   };
   setInterval(() => void pollHealth(), POLL_INTERVAL_MS).unref();
+}
+
+/** Prints `MEDIC_DISK_FULL` when the home directory's disk fills up, and another message when it has room again. */
+export function warnWhenDiskFull(home: string, printLine: LinePrinter, everyMs = POLL_INTERVAL_MS): () => void {
+  let wasFull = false;
+  const pollDisk = async () => {
+    const full = await findFullDisk(home);
+    if (wasFull === (full !== null)) return;
+    wasFull = full !== null;
+    printLine('disk', full ? formatErrorLine(full) : 'the disk has free space again');
+  };
+  const timer = setInterval(() => void pollDisk(), everyMs).unref();
+  return () => clearInterval(timer);
 }

@@ -1,5 +1,6 @@
 import { type Command, CommanderError } from '@commander-js/extra-typings';
 import { formatErrorLine, MedicError } from '../../src/domain/errors.js';
+import { findFullDisk } from '../instance/home-disk.js';
 import { toConnectionError } from './connection-errors.js';
 import { EXIT, getExitCode } from './exit-codes.js';
 import { findSubcommand } from './find-command.js';
@@ -21,10 +22,18 @@ export async function runCommandLine(argv: readonly string[], screen: Screen): P
   try {
     if (wantsHelp(argv, { subcommand, rest })) subcommand.outputHelp();
     else await program.parseAsync([...(argv[0] === 'help' ? rest : argv)], { from: 'user' });
-    return code;
   } catch (error) {
-    return await reportFailure(error, { screen, program, subcommand });
+    code = await reportFailure(error, { screen, program, subcommand });
+    if (error instanceof CommanderError || (error instanceof MedicError && error.code === 'MEDIC_DISK_FULL'))
+      return code;
   }
+  // Temporal stops answering when its disk is full, and its errors do not say why. Even a command that succeeded, such
+  // as `hint`, has no effect until there is room again.
+  const home = subcommand.getOptionValue('home');
+  const full = typeof home === 'string' && (await findFullDisk(home));
+  if (full)
+    printError(screen, new MedicError(full.code, full.message, formatNextStep(full.next, { program, subcommand })));
+  return code;
 }
 
 /** Checks for `help COMMAND`, or for a command group given without a subcommand. */

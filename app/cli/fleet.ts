@@ -10,7 +10,7 @@ import type { FleetSubject } from '../config/subject.js';
 import { bringUpFleet, type FleetOptions, type RunningFleet } from '../instance/bring-up-fleet.js';
 import type { WorkerSettings } from '../worker/settings.js';
 import { buildPolicy } from '../worker/subject-policy.js';
-import { warnWhenBusy } from './busy.js';
+import { warnWhenBusy, warnWhenDiskFull } from './busy.js';
 import { describeChildEvent } from './child-events.js';
 import { createLinePrinter, printHeading } from './demo-lines.js';
 import { getConnectionDeps } from './discovery-options.js';
@@ -61,6 +61,7 @@ export async function runFleet(
     report: (event) => printLine('process', describeChildEvent(event)),
   });
   warnWhenBusy(running, printLine);
+  warnWhenDiskFull(options.home, printLine);
   const ui = running.uiUrl === null ? '' : ` · ui ${running.uiUrl}`;
   printLine(
     'up',

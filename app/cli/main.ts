@@ -2,8 +2,13 @@ import { runCommandLine } from './command-line.js';
 import { unsetEmptyVariables } from './empty-variables.js';
 import { createScreen } from './screen.js';
 
-// `medic timeline 1 | head` closes the pipe early, which is not a failure.
-process.stdout.on('error', (error: NodeJS.ErrnoException) => process.exit(error.code === 'EPIPE' ? 0 : 1));
+let hasLostOutput = false;
+process.stdout.on('error', ({ code }: NodeJS.ErrnoException) => {
+  // `medic timeline 1 | head` closes the pipe early, which is not a failure.
+  if (code !== 'ENOSPC' && code !== 'EDQUOT') process.exit(code === 'EPIPE' ? 0 : 1);
+  // `medic up > log` must keep running while the log's disk is full.
+  hasLostOutput = true;
+});
 
 // Keep the process alive. Node 20's `fetch` can miss that a server closed a new connection, and then waits for its
 // timeout. The timer behind `AbortSignal.timeout()` does not keep a process alive, so without this interval Node would
@@ -17,4 +22,4 @@ const exitCode = await runCommandLine(process.argv.slice(2), screen);
 await Promise.all(
   [process.stdout, process.stderr].map((stream) => new Promise((resolve) => stream.write('', resolve))),
 );
-process.exit(exitCode);
+process.exit(hasLostOutput ? 1 : exitCode);

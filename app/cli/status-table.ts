@@ -1,3 +1,4 @@
+import type { ErrorCode } from '../../src/domain/errors.js';
 import type { Instant } from '../../src/domain/ids.js';
 import type { Coverage } from '../../src/domain/monitor/unknown-checks.js';
 import { formatAge } from '../../src/domain/text/age.js';
@@ -8,6 +9,8 @@ import type { Table } from './table.js';
 /** The data that `medic status` shows. Parts that could not be queried are `null`. */
 export interface MedicStatus {
   readonly home: string;
+  /** `MEDIC_DISK_FULL` if the home directory has no room. */
+  readonly homeError?: ErrorCode;
   /** The Medic process, or `null` if no instance is running. */
   readonly medic: { readonly pid: number; readonly since: string; readonly isUp: boolean } | null;
   readonly temporal: { readonly address: string; readonly ui: string | null; readonly answers: boolean } | null;
@@ -70,7 +73,7 @@ export const statusTable = (seen: MedicStatus, tableOptions: StatusTableOptions)
   heads: ['WHAT', 'STATE'],
   rows: [
     ['medic', formatInstanceStatus(seen, tableOptions)],
-    ['home', seen.home],
+    ['home', seen.homeError ? `${seen.home} · ${seen.homeError}: tickets cannot progress` : seen.home],
     ...(seen.temporal ? [['temporal', formatTemporalStatus(seen.temporal)]] : []),
     ...(seen.worker ? [['worker', formatWorkerStatus(seen.worker)]] : []),
     ...seen.labs.map((lab) => ['lab', formatLabStatus(lab)]),

@@ -5,10 +5,12 @@ import { connectToLab } from '../../chaos/labs.js';
 import type { Phase } from '../../src/domain/ticket/phases.js';
 import { createArchive } from '../../src/evidence/archive.js';
 import { getSharedStoreLocation } from '../../src/evidence/home.js';
+import type { OnUnreadable } from '../../src/evidence/unreadable-record.js';
 import type { TicketRow } from '../../workflows/contract.js';
 import { type NamedDispatcher, readDispatchersWithHolds } from '../client/dispatcher-states.js';
 import { createTicketRepository } from '../client/ticket-repository.js';
 import type { Watcher } from '../client/watchers.js';
+import { findFullDisk } from '../instance/home-disk.js';
 import { getHomeLockHolder, type RunningInstance, tryReadInstance } from '../instance/process/instance.js';
 import { fetchWorkerHealth, fetchWorkerLists } from '../worker/worker-client.js';
 import { EXIT } from './exit-codes.js';
@@ -17,27 +19,31 @@ import { printJson, type Screen } from './screen.js';
 import { createArchiveRepository } from './session.js';
 import { type MedicStatus, statusTable } from './status-table.js';
 import { printTable } from './table.js';
+import { withUnreadableRecords } from './unreadable-records.js';
 
 /** Timeout for each query. The queries run concurrently. */
 const QUERY_TIMEOUT_MS = 3_000;
 const NO_LISTS = { running: null, desks: null, watchers: null };
 const WAITING_PHASES: readonly Phase[] = ['escalated', 'awaiting-approval'];
 
-/** Implements `medic status`. Exits with 4 if no instance is running or a component is not responding. */
-export async function status(
-  options: { readonly home: string; readonly json?: boolean },
-  screen: Screen,
-): Promise<number> {
-  const seen = await collectStatus(options.home);
-  if (options.json) printJson(screen, 'status', seen);
-  else printTable(screen, statusTable(seen, { home: options.home, now: Date.now() }));
-  return seen.medic?.isUp && seen.temporal?.answers && seen.worker?.answers ? EXIT.ok : EXIT.connection;
-}
+/** Implements `medic status`. Exits with 4 if no instance is running or a component is not responding, and otherwise with 1 if the disk is full. */
+export const status = (options: { readonly home: string; readonly json?: boolean }, screen: Screen): Promise<number> =>
+  withUnreadableRecords(screen, async (onUnreadable) => {
+    const seen = await collectStatus(options.home, onUnreadable);
+    if (options.json) printJson(screen, 'status', seen);
+    else printTable(screen, statusTable(seen, { home: options.home, now: Date.now() }));
+    if (!seen.medic?.isUp || !seen.temporal?.answers || !seen.worker?.answers) return EXIT.connection;
+    return seen.homeError ? EXIT.failure : EXIT.ok;
+  });
 
-async function collectStatus(home: string): Promise<MedicStatus> {
+async function collectStatus(home: string, onUnreadable: OnUnreadable): Promise<MedicStatus> {
   const holder = getHomeLockHolder(home);
   const instance = holder ? tryReadInstance(home) : null;
-  const [worker, labs] = await Promise.all([getWorkerHealth(instance), getLabStatuses(home, instance)]);
+  const [worker, labs, full] = await Promise.all([
+    getWorkerHealth(instance),
+    getLabStatuses(home, instance),
+    findFullDisk(home),
+  ]);
   const lists = worker && (await fetchWorkerLists(home, ['running', 'desks', 'watchers']));
   // Tell `queryTemporal` whether a worker is running. Without a worker, it must skip the ticket queries, because each
   // of them would time out.
@@ -48,6 +54,7 @@ async function collectStatus(home: string): Promise<MedicStatus> {
     : Object.entries(worker?.watched ?? {}).map(([name, lastLook]) => ({ name, lastLook }));
   return {
     home: resolve(home),
+    ...(full && { homeError: full.code }),
     medic: holder ? { pid: holder.pid, since: holder.since, isUp: instance !== null } : null,
     temporal: instance && { address: instance.address, ui: instance.uiUrl ?? null, answers: live !== null },
     worker: instance && { answers: worker !== null, busy: worker?.busy ?? null, metrics: getMetricsUrl(instance) },
@@ -55,7 +62,7 @@ async function collectStatus(home: string): Promise<MedicStatus> {
     subjects: subjects.map((subject) => ({ ...subject, ...worker?.coverage?.[subject.name] })),
     frozen: desks && listFrozenSubjects(desks),
     tickets: summariseTickets(
-      await createArchiveRepository(home).listOpen(running ?? []),
+      await createArchiveRepository(home).listOpen(running ?? [], onUnreadable),
       running ? 'temporal' : 'archive',
     ),
   };

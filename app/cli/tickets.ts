@@ -1,6 +1,7 @@
 import { getMaintenanceState } from '../../src/domain/dispatch/dispatcher.js';
 import { formatAge } from '../../src/domain/text/age.js';
 import { describeStatus } from '../../src/domain/ticket/status.js';
+import type { OnUnreadable } from '../../src/evidence/unreadable-record.js';
 import type { TicketRow } from '../../workflows/contract.js';
 import { allSettled } from '../client/all-settled.js';
 import { type NamedDispatcher, readDispatchersWithHolds } from '../client/dispatcher-states.js';
@@ -12,6 +13,7 @@ import { formatCliCommand } from './format-command.js';
 import { printJson, type Screen } from './screen.js';
 import { archiveOnlyNotice, createArchiveRepository, withSession } from './session.js';
 import { printTable, type Table } from './table.js';
+import { withUnreadableRecords } from './unreadable-records.js';
 
 export interface TicketsOptions {
   readonly home: string;
@@ -19,18 +21,23 @@ export interface TicketsOptions {
   readonly all?: boolean;
 }
 
+type Listing = TicketsOptions & { readonly onUnreadable: OnUnreadable };
+
 /** Implements `medic tickets`. Prints one row per open ticket. `--all` includes closed tickets. */
-export async function listTickets(options: TicketsOptions, screen: Screen): Promise<number> {
-  const { home, all, json } = options;
+export const listTickets = (options: TicketsOptions, screen: Screen): Promise<number> =>
+  withUnreadableRecords(screen, (onUnreadable) => listFromWorkerOrTemporal({ ...options, onUnreadable }, screen));
+
+async function listFromWorkerOrTemporal(options: Listing, screen: Screen): Promise<number> {
+  const { home, all, json, onUnreadable } = options;
   const lists = all || json ? null : await fetchWorkerLists(home, ['running', 'desks']);
   if (!lists) return listFromTemporal(options, screen);
   const repository = createArchiveRepository(home);
-  await printTickets(await repository.listOpen(lists.running), { ...options, repository }, screen);
+  await printTickets(await repository.listOpen(lists.running, onUnreadable), { ...options, repository }, screen);
   for (const line of listDispatcherNotices(lists.desks, home)) screen.err(line);
   return EXIT.ok;
 }
 
-const listFromTemporal = (options: TicketsOptions, screen: Screen): Promise<number> =>
+const listFromTemporal = (options: Listing, screen: Screen): Promise<number> =>
   withSession({ home: options.home, screen }, async ({ repository, client, taskQueue, why, isSilent }) => {
     const [shown, pollers, desks] = await allSettled([
       loadTickets(repository, options),
@@ -56,9 +63,12 @@ async function printTickets(
 }
 
 /** Returns the tickets to list. JSON output gets the full status of each. */
-async function loadTickets(repository: TicketRepository, { all, json }: TicketsOptions): Promise<readonly TicketRow[]> {
-  if (all) return repository.list();
-  const open = await repository.listOpen();
+async function loadTickets(
+  repository: TicketRepository,
+  { all, json, onUnreadable }: Listing,
+): Promise<readonly TicketRow[]> {
+  if (all) return repository.list(onUnreadable);
+  const open = await repository.listOpen(undefined, onUnreadable);
   return json ? Promise.all(open.map(({ ticket }) => repository.status(ticket))) : open;
 }
 

@@ -1,8 +1,10 @@
 import { createArchive } from '../../src/evidence/archive.js';
+import type { OnUnreadable } from '../../src/evidence/unreadable-record.js';
 import { type ActionTrackRecord, computeTrackRecords } from '../eval/scoring/trust.js';
 import { EXIT } from './exit-codes.js';
 import { printJson, type Screen } from './screen.js';
 import { printTable } from './table.js';
+import { withUnreadableRecords } from './unreadable-records.js';
 
 export interface TrustOptions {
   readonly home: string;
@@ -25,8 +27,15 @@ const ADVICE: Readonly<Record<ActionTrackRecord['advice'], string>> = {
  * Implements `medic trust`. Shows each action's success rate and suggests which to pre-approve. The decision is left to
  * the user.
  */
-export async function trust({ home, bar, json }: TrustOptions, screen: Screen): Promise<number> {
-  const archived = await createArchive({ home }).list();
+export const trust = (options: TrustOptions, screen: Screen): Promise<number> =>
+  withUnreadableRecords(screen, (onUnreadable) => printTrust(options, screen, onUnreadable));
+
+async function printTrust(
+  { home, bar, json }: TrustOptions,
+  screen: Screen,
+  onUnreadable: OnUnreadable,
+): Promise<number> {
+  const archived = await createArchive({ home }).list(onUnreadable);
   const tickets = archived
     .toSorted((a, b) => a.closedAt.localeCompare(b.closedAt))
     .map(({ ticket: { subject, agent }, trail }) => ({ subject, agent, trail }));

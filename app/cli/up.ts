@@ -5,7 +5,7 @@ import { formatMsAsSeconds } from '../../src/domain/render/format-values.js';
 import { loadMedicConfig, loadWebConfig } from '../config/medic.js';
 import { bringUp, type RunningMedic } from '../instance/bring-up.js';
 import type { WorkerSettings } from '../worker/settings.js';
-import { chooseTimingProfile, warnWhenBusy, withOverloadHint } from './busy.js';
+import { chooseTimingProfile, warnWhenBusy, warnWhenDiskFull, withOverloadHint } from './busy.js';
 import { describeChildEvent } from './child-events.js';
 import { resolveValidatedConfig } from './config-file.js';
 import { createLinePrinter, printHeading } from './demo-lines.js';
@@ -86,6 +86,7 @@ export async function up(flags: UpOptions, screen: Screen): Promise<number> {
   );
   if (running.webUrl) printLine('web', running.webUrl);
   warnWhenBusy(running, printLine);
+  warnWhenDiskFull(options.home, printLine);
   const next = ['tickets', `chaos inject ${kind.faults[0]?.name}`].map((commandText) =>
     formatCliCommand(commandText, options.home),
   );

@@ -8,6 +8,7 @@ import { buildCommonStatus } from '../../src/domain/ticket/status.js';
 import type { Ticket } from '../../src/domain/ticket/ticket.js';
 import type { TimelineEvent } from '../../src/domain/ticket/timeline.js';
 import type { Archive, ArchivedSummary, ArchivedTicket } from '../../src/evidence/archive.js';
+import { isUnreadableRecord, type OnUnreadable, type UnreadableRecord } from '../../src/evidence/unreadable-record.js';
 import { MEMO_KEYS, QUERIES, type TicketRow, type TicketStatus } from '../../workflows/contract.js';
 import { allSettled } from './all-settled.js';
 import { findOpenRunId, isNotFound } from './open-run.js';
@@ -31,14 +32,15 @@ export interface TicketRepository {
    * `MEDIC_TICKET_UNKNOWN`.
    */
   resolve(text: string): Promise<TicketId>;
-  list(): Promise<TicketStatus[]>;
+  /** Lists all tickets. As in `Archive`, a damaged record is an error unless `onUnreadable` is given. */
+  list(onUnreadable?: OnUnreadable): Promise<TicketStatus[]>;
   /** Lists tickets with a running workflow. It avoids querying each one, because their worker may be busy. */
   listRunning(): Promise<TicketRow[]>;
   /**
    * Lists the tickets that are not closed, without reading the others. Pass `running` if the running tickets have
    * already been listed.
    */
-  listOpen(running?: readonly TicketRow[]): Promise<TicketRow[]>;
+  listOpen(running?: readonly TicketRow[], onUnreadable?: OnUnreadable): Promise<TicketRow[]>;
   /** Counts the archived tickets and the running tickets by their IDs, without reading the tickets themselves. */
   count(): Promise<number>;
   status(id: TicketId): Promise<TicketStatus>;
@@ -60,9 +62,18 @@ export function createTicketRepository({ client, archive }: TicketRepositoryOpti
     id: TicketId,
     query: string,
     args: readonly unknown[],
-    fallback: (a: ArchivedTicket) => T,
+    fallback: (a: ArchivedSummary) => T,
   ): Promise<T> {
-    const archived = await archive.load(id);
+    const archived = await archive.loadSummary(id).catch((error: unknown) => {
+      if (!isUnreadableRecord(error)) throw error;
+      return error;
+    });
+    if (archived instanceof MedicError) {
+      // Temporal may still have the ticket whose record is damaged.
+      const recovered = client && (await queryLive<T>(client, id, query, args));
+      if (!recovered) throw archived;
+      return recovered.value;
+    }
     // An archived ticket may have been reopened by a workflow reset, so check Temporal for an open run before using the
     // archived copy.
     if (archived && !(client && (await findOpenRunId(client, id)))) return fallback(archived);
@@ -77,7 +88,9 @@ export function createTicketRepository({ client, archive }: TicketRepositoryOpti
     async resolve(text) {
       if (parseTicketId(text)) return text as TicketId;
       if (!/^[1-9][0-9]*$/.test(text)) throw new MedicError('MEDIC_TICKET_UNKNOWN', `\`${text}\` is not a ticket ID`);
-      const known = await repository.list();
+      const unreadable: UnreadableRecord[] = [];
+      const known = await repository.list((record) => unreadable.push(record));
+      if (known.length === 0 && unreadable[0]) throw unreadable[0].error;
       // Runs of agents such as `ci-health` are tickets too (`isErrand`). A bare number refers to one of those only if
       // there are no incident tickets.
       const incidents = known.filter(({ isErrand }) => !isErrand);
@@ -91,8 +104,8 @@ export function createTicketRepository({ client, archive }: TicketRepositoryOpti
           : `there is no ticket ${text}: there are no tickets yet`,
       );
     },
-    async list() {
-      const archived = new Map((await archive.list()).map((a) => [a.ticket.id, archivedStatus(a)]));
+    async list(onUnreadable) {
+      const archived = new Map((await archive.list(onUnreadable)).map((a) => [a.ticket.id, archivedStatus(a)]));
       const listed = client ? await listKnownTickets(client) : new Map<TicketId, boolean>();
       const idsToQuery = [...listed].flatMap(([id, isOpen]) => (isOpen || !archived.has(id) ? [id] : []));
       const live = await allSettled(idsToQuery.map((id) => repository.status(id).catch(nullIfUnknown)));
@@ -105,10 +118,10 @@ export function createTicketRepository({ client, archive }: TicketRepositoryOpti
       const rows = running.map(({ id, row }) => turns(async () => row ?? repository.status(id).catch(nullIfUnknown)));
       return (await allSettled(rows)).filter((row) => row !== null);
     },
-    async listOpen(listed) {
+    async listOpen(listed, onUnreadable) {
       const runningTickets = Promise.resolve(listed ?? repository.listRunning());
       const ids = runningTickets.then((running) => new Set(running.map(({ ticket }) => ticket)));
-      const [running, archived] = await allSettled([runningTickets, archive.listOpen(ids)]);
+      const [running, archived] = await allSettled([runningTickets, archive.listOpen(ids, onUnreadable)]);
       const open = new Map<TicketId, TicketRow>(archived.map((a) => [a.ticket.id, archivedStatus(a)]));
       for (const row of running) open.set(row.ticket, row);
       return [...open.values()].filter(({ phase }) => !isClosed(phase as Phase)).sort(byAge);

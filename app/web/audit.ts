@@ -2,6 +2,7 @@ import pLimit from 'p-limit';
 import { MedicError } from '../../src/domain/errors.js';
 import type { Instant } from '../../src/domain/ids.js';
 import type { TimelineEvent } from '../../src/domain/ticket/timeline.js';
+import type { OnUnreadable, UnreadableRecord } from '../../src/evidence/unreadable-record.js';
 import type { AuditEntry } from './api/schemas.js';
 import type { WebDeps } from './deps.js';
 
@@ -41,9 +42,25 @@ export async function exportAudit(
   await pLimit(MAX_CONCURRENT_QUERIES).map(running, async ({ ticket }) =>
     collect(ticket, await repository.timeline(ticket)),
   );
-  for await (const { ticket, trail } of archive.readAllRuns()) collect(ticket.id, trail);
+  const onUnreadable: OnUnreadable = (record) => entries.set(record.error.message, toGapEntry(record, from));
+  for await (const { ticket, trail } of archive.readAllRuns(onUnreadable)) collect(ticket.id, trail);
   return [...entries.values()].sort((a, b) => a.at.localeCompare(b.at));
 }
+
+/** Marks the export as incomplete. The record's times are unknown, so the entry is at the start of every period. */
+const toGapEntry = ({ ticket, error }: UnreadableRecord, at: Instant): AuditEntry => ({
+  at,
+  ticket,
+  event: 'unreadable',
+  proposal: null,
+  title: '',
+  by: '',
+  signature: '',
+  commands: [],
+  outcome: error.code,
+  note: error.message,
+  basisHash: '',
+});
 
 type Details = Pick<AuditEntry, 'event' | 'proposal'> & Partial<AuditEntry>;
 

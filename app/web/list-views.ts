@@ -1,8 +1,9 @@
 import { type DispatcherState, getMaintenanceState } from '../../src/domain/dispatch/dispatcher.js';
 import { MedicError } from '../../src/domain/errors.js';
-import { getTicketSubject, instant } from '../../src/domain/ids.js';
+import { getTicketSubject, instant, type TicketId } from '../../src/domain/ids.js';
 import { sanitizeForDisplay } from '../../src/domain/text/clean.js';
 import { describeStatus } from '../../src/domain/ticket/status.js';
+import { skipUnreadable, type UnreadableRecord } from '../../src/evidence/unreadable-record.js';
 import type { TicketRow } from '../../workflows/contract.js';
 import { getSubjectControls } from '../client/subject-controls.js';
 import { archivedStatus } from '../client/ticket-repository.js';
@@ -32,6 +33,11 @@ function toListedTicket(row: SummarySource, { secrets }: WebDeps): TicketSummary
   return { ...listed, summary: sanitizeForDisplay(listed.summary, { known: secrets }) };
 }
 
+const describeUnreadable = (records: readonly UnreadableRecord[], { secrets }: WebDeps): ArchivePage['unreadable'] =>
+  records.map(({ ticket, error: { code, message } }) =>
+    sanitizeForDisplay({ ticket, code, message }, { known: secrets }),
+  );
+
 const needsPerson = ({ phase, taken }: TicketRow): boolean =>
   phase === 'awaiting-approval' || (phase === 'escalated' && !taken);
 
@@ -40,8 +46,12 @@ const byUrgency = (a: TicketRow, b: TicketRow): number =>
   SEVERITY_ORDER.indexOf(a.severity ?? 'info') - SEVERITY_ORDER.indexOf(b.severity ?? 'info');
 
 export async function readOpenTickets(deps: WebDeps): Promise<OpenTickets> {
-  const { at, tickets } = await deps.overview.read();
-  return { asOf: instant(at), tickets: tickets.toSorted(byUrgency).map((row) => toListedTicket(row, deps)) };
+  const { at, tickets, unreadable = [] } = await deps.overview.read();
+  return {
+    asOf: instant(at),
+    tickets: tickets.toSorted(byUrgency).map((row) => toListedTicket(row, deps)),
+    unreadable: describeUnreadable(unreadable, deps),
+  };
 }
 
 export async function readArchivePage(
@@ -50,12 +60,16 @@ export async function readArchivePage(
 ): Promise<ArchivePage> {
   const ids = (await deps.archive.ids()).filter((id) => !subject || getTicketSubject(id) === subject).reverse();
   const shown = ids.slice((page - 1) * ARCHIVE_PAGE_SIZE, page * ARCHIVE_PAGE_SIZE);
-  const records = await Promise.all(shown.map((id) => deps.archive.loadSummary(id)));
+  const unreadable: UnreadableRecord[] = [];
+  const read = (id: TicketId) =>
+    deps.archive.loadSummary(id).catch(skipUnreadable(id, (record) => unreadable.push(record)));
+  const records = await Promise.all(shown.map(read));
   return {
     total: ids.length,
     page,
     pages: Math.ceil(ids.length / ARCHIVE_PAGE_SIZE),
     tickets: records.flatMap((record) => (record ? [toListedTicket(archivedStatus(record), deps)] : [])),
+    unreadable: describeUnreadable(unreadable, deps),
   };
 }
 

@@ -1,9 +1,11 @@
+import type { UnreadableRecord } from '../../src/evidence/unreadable-record.js';
 import type { TicketRow } from '../../workflows/contract.js';
 import type { NamedDispatcher } from '../client/dispatcher-states.js';
 
 /** The open tickets, and the status of each service that is frozen or under maintenance. */
 export interface OverviewLists {
   readonly tickets: readonly TicketRow[];
+  readonly unreadable?: readonly UnreadableRecord[];
   readonly dispatchers: readonly NamedDispatcher[];
 }
 

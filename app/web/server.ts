@@ -3,6 +3,7 @@ import { createServer } from 'node:http';
 import { getRequestListener } from '@hono/node-server';
 import type { SubjectContext, SubjectContexts } from '../../activities/subject-context.js';
 import { openHomeStore } from '../../src/evidence/home.js';
+import type { UnreadableRecord } from '../../src/evidence/unreadable-record.js';
 import { listen } from '../../src/telemetry/listen.js';
 import { readDispatchersWithHolds } from '../client/dispatcher-states.js';
 import { createTicketRepository } from '../client/ticket-repository.js';
@@ -39,8 +40,12 @@ export async function startWeb({ home, configFile, subjectContexts, ...given }: 
   const objects = openHomeStore(home);
   const repository = createTicketRepository({ client, archive });
   const fetchLists = async () => {
-    const [tickets, dispatchers] = await Promise.all([repository.listOpen(), readDispatchersWithHolds(client)]);
-    return { tickets, dispatchers };
+    const unreadable: UnreadableRecord[] = [];
+    const [tickets, dispatchers] = await Promise.all([
+      repository.listOpen(undefined, (record) => unreadable.push(record)),
+      readDispatchersWithHolds(client),
+    ]);
+    return { tickets, unreadable, dispatchers };
   };
   const deps: WebDeps = {
     ...given,

@@ -4,13 +4,24 @@ import type { Phase } from '../domain/ticket/phases.js';
 import type { Ticket } from '../domain/ticket/ticket.js';
 import type { TimelineEvent } from '../domain/ticket/timeline.js';
 
+/** The fields that every listing reads. A record without them would make the whole listing fail. */
+const ListedTicket = z.object({
+  id: z.string(),
+  phase: z.string(),
+  symptom: z.string(),
+  openedAt: z.string(),
+  board: z.array(z.object({ cause: z.object({}) })),
+});
+
 /** The on-disk record format. Increment `v` when a reader of the old format would misread the new one. */
 const ArchiveRecord = z.object({
   v: z.literal(1),
-  ticket: z.custom<Ticket>((value) => typeof (value as Ticket | null)?.id === 'string'),
+  ticket: z.custom<Ticket>((value) => ListedTicket.safeParse(value).success),
   closedAt: z.string(),
   phase: z.custom<Phase>((value) => typeof value === 'string'),
-  trail: z.custom<readonly TimelineEvent[]>(Array.isArray),
+  trail: z.custom<readonly TimelineEvent[]>(
+    (value) => Array.isArray(value) && value.every((event) => typeof event?.type === 'string'),
+  ),
   report: z.string(),
   /** The workflow history, gzipped and base64-encoded. This shrinks it to about 10% of its size. */
   historyGz: z.string().nullable(),

@@ -12,6 +12,7 @@ import type { ArchiveRecord } from './archive-record.js';
 import { openClosedRecordsCache } from './closed-records.js';
 import { openHomeStore } from './home.js';
 import type { ObjectStore } from './object-store.js';
+import { isUnreadableRecord, type OnUnreadable, skipUnreadable } from './unreadable-record.js';
 
 /**
  * The permanent record of a ticket that ended or was handed to a person. It does not depend on Temporal's history
@@ -40,12 +41,16 @@ export interface ArchivedTicket {
 /** An archived ticket as needed for listings. Omits the history, which is by far the largest part. */
 export type ArchivedSummary = Omit<ArchivedTicket, 'history'>;
 
-/** The ticket archive. Read-only commands fall back to it when Temporal does not know a ticket or is not responding. */
+/**
+ * The ticket archive. Read-only commands fall back to it when Temporal does not know a ticket or is not responding.
+ * A listing passes each damaged record to `onUnreadable` and continues. Without that callback, it throws
+ * `MEDIC_ARCHIVE_UNREADABLE`.
+ */
 export interface Archive {
   /**
    * Writes the record and the report, and returns the report's path. It is safe to repeat. The last write wins, except
    * that a late retry cannot replace a closed record with an open one from the same run. A record from another run is
-   * preserved in `earlier/`.
+   * preserved in `earlier/`, and so is an unreadable record.
    *
    * Throws `MEDIC_DISK_FULL`, leaving the previously archived data unchanged.
    */
@@ -59,8 +64,8 @@ export interface Archive {
   load(id: TicketId): Promise<ArchivedTicket | null>;
   /** Like `load`, but does not decompress the history. */
   loadSummary(id: TicketId): Promise<ArchivedSummary | null>;
-  /** Reads every archived run of every ticket, a few at a time. Throws `MEDIC_ARCHIVE_UNREADABLE`. */
-  readAllRuns(): AsyncIterable<ArchivedSummary>;
+  /** Reads every archived run of every ticket, a few at a time. */
+  readAllRuns(onUnreadable?: OnUnreadable): AsyncIterable<ArchivedSummary>;
   /**
    * Returns the history of one run of a ticket, which may since have continued in other runs. Returns `null` if it is
    * not archived.
@@ -68,18 +73,20 @@ export interface Archive {
   getRunHistory(id: TicketId, run: string): Promise<string | null>;
   /** Returns the IDs of all archived tickets in the same order as `list`, without reading the records. */
   ids(): Promise<TicketId[]>;
-  /** Lists all archived tickets, sorted by service and then by number. Throws `MEDIC_ARCHIVE_UNREADABLE`. */
-  list(): Promise<ArchivedSummary[]>;
+  /** Lists all archived tickets, sorted by service and then by number. */
+  list(onUnreadable?: OnUnreadable): Promise<ArchivedSummary[]>;
   /**
    * Lists the tickets that were open when they were archived, in the same order as `list`, excluding those in `known`.
    * A closed ticket is not read again until another run of it is archived.
    */
-  listOpen(known?: Promise<ReadonlySet<TicketId>>): Promise<ArchivedSummary[]>;
+  listOpen(known?: Promise<ReadonlySet<TicketId>>, onUnreadable?: OnUnreadable): Promise<ArchivedSummary[]>;
   /** Returns the service's highest archived ticket number plus one, or 1 if there is none. */
   nextNumber(subject: string): Promise<number>;
 }
 
 const MAX_CONCURRENT_READS = 32;
+/** Errors that concern one file, and not the whole store. */
+const FILE_ERROR_CODES = ['EACCES', 'EIO', 'EISDIR', 'ELOOP', 'ERR_FS_FILE_TOO_LARGE'];
 const TICKETS_FOLDER = 'tickets';
 const EARLIER_RUNS_FOLDER = `${TICKETS_FOLDER}/earlier`;
 
@@ -101,7 +108,11 @@ export function createArchive({ home }: { readonly home: string }): Archive {
   async function save(archived: ArchivedTicket): Promise<string> {
     const { id } = archived.ticket;
     const report = objects.getLocation(`${getObjectName(id)}.md`);
-    const before = await readRecord(objects, getRecordName(id));
+    const before = await readRecord(objects, getRecordName(id)).catch(async (error: unknown) => {
+      if (!isUnreadableRecord(error)) throw error;
+      await objects.link(getRecordName(id), `${getEarlierRunName(archived)}.unreadable`);
+      return null;
+    });
     const isSameRun = before?.run === archived.run;
     if (before && isSameRun && isClosed(before.phase) && !isClosed(archived.phase)) return report;
     if (before && !isSameRun) await keepEarlier(before);
@@ -161,12 +172,19 @@ export function createArchive({ home }: { readonly home: string }): Archive {
       return record && toSummary(record);
     },
 
-    async *readAllRuns() {
-      const current = (await allIds()).map(getRecordName);
-      const earlier = (await objects.list(EARLIER_RUNS_FOLDER)).filter((name) => name.endsWith('.json'));
-      const names = [...current, ...earlier.map((name) => `${EARLIER_RUNS_FOLDER}/${name}`)];
-      for (let start = 0; start < names.length; start += MAX_CONCURRENT_READS) {
-        const batch = names.slice(start, start + MAX_CONCURRENT_READS).map((name) => readRecord(objects, name));
+    async *readAllRuns(onUnreadable) {
+      const current = (await allIds()).map((id) => ({ id, name: getRecordName(id) }));
+      const earlier = (await objects.list(EARLIER_RUNS_FOLDER)).flatMap((name) =>
+        parseIdFromFileName(name.replace(/\..*\.json$/, '.json')).map((id) => ({
+          id,
+          name: `${EARLIER_RUNS_FOLDER}/${name}`,
+        })),
+      );
+      const runs = [...current, ...earlier];
+      for (let start = 0; start < runs.length; start += MAX_CONCURRENT_READS) {
+        const batch = runs
+          .slice(start, start + MAX_CONCURRENT_READS)
+          .map(({ id, name }) => readRecord(objects, name).catch(skipUnreadable(id, onUnreadable)));
         for (const record of await Promise.all(batch)) if (record) yield toSummary(record);
       }
     },
@@ -175,15 +193,16 @@ export function createArchive({ home }: { readonly home: string }): Archive {
 
     ids,
 
-    async list() {
-      const read = async (id: TicketId) => turns(async () => readRecord(objects, getRecordName(id)));
+    async list(onUnreadable) {
+      const read = async (id: TicketId) =>
+        turns(async () => readRecord(objects, getRecordName(id)).catch(skipUnreadable(id, onUnreadable)));
       const records = await Promise.all(
         (await ids()).map(async (id) => read(id).then((found) => found && toSummary(found))),
       );
       return records.filter((record) => record !== null);
     },
 
-    async listOpen(known = Promise.resolve(new Set())) {
+    async listOpen(known = Promise.resolve(new Set()), onUnreadable = undefined) {
       const [closed, all, earlier, elsewhere] = await Promise.all([
         remembered.read(),
         allIds(),
@@ -194,7 +213,7 @@ export function createArchive({ home }: { readonly home: string }): Archive {
       const isRemembered = (id: TicketId) => closed.get(id) === (before.get(toFileName(id)) ?? '');
       const ended: TicketId[] = [];
       const readOpen = async (id: TicketId): Promise<ArchivedSummary[]> => {
-        const record = await readRecord(objects, getRecordName(id));
+        const record = await readRecord(objects, getRecordName(id)).catch(skipUnreadable(id, onUnreadable));
         if (record && !isClosed(record.phase)) return [toSummary(record)];
         // `earlier/` contains the records of a ticket's previous workflow runs. If this record is already linked there,
         // a new run is about to replace it, so do not cache the ticket as closed.
@@ -248,7 +267,13 @@ async function decompressHistory(path: string, { historyGz }: ArchiveRecord): Pr
 const toSummary = ({ v: _v, historyGz: _history, ...rest }: ArchiveRecord): ArchivedSummary => rest;
 
 async function readRecord(objects: ObjectStore, name: string): Promise<ArchiveRecord | null> {
-  const content = await objects.read(name);
+  const content = await objects.read(name).catch((failure: NodeJS.ErrnoException) => {
+    if (!FILE_ERROR_CODES.includes(failure.code ?? '')) throw failure;
+    throw new MedicError(
+      'MEDIC_ARCHIVE_UNREADABLE',
+      `${objects.getLocation(name)}: the file cannot be read (${failure.code})`,
+    );
+  });
   if (content === null) return null;
   // Imported lazily, because a listing usually reads no records.
   const { parseRecord } = await import('./archive-record.js');

@@ -1,5 +1,6 @@
 import { parseTicketId, type TicketId, ticketId } from '../../../src/domain/ids.js';
 import type { Archive } from '../../../src/evidence/archive.js';
+import { skipUnreadable } from '../../../src/evidence/unreadable-record.js';
 import { listExecutedActions, loadArchivedRecording, type Recording } from './recording.js';
 import type { KnownRuns } from './reevaluate.js';
 
@@ -17,7 +18,8 @@ export interface KnownRunsOptions {
 export async function loadKnownRuns({ archive, own }: KnownRunsOptions): Promise<(of: TicketId) => KnownRuns> {
   const known = new Map<TicketId, Recording>(own.map((recording) => [recording.input.filing.id, recording]));
   for (const id of (await archive?.ids()) ?? []) {
-    const archived = known.has(id) ? null : await archive?.load(id);
+    // A ticket whose record is unreadable counts as missing.
+    const archived = known.has(id) ? null : await archive?.load(id).catch(skipUnreadable(id, () => {}));
     const recording = archive && archived && (await loadArchivedRecording(archived, archive));
     if (recording) known.set(id, recording);
   }

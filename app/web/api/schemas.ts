@@ -36,17 +36,28 @@ const TicketSummary = named(
   }),
 );
 
+const Unreadable = z
+  .array(z.object({ ticket: z.string(), code: z.string(), message: z.string() }))
+  .describe('Archive records that are left out of `tickets` because they cannot be read.');
+
 export const OpenTickets = named(
   'OpenTickets',
   z.object({
     asOf: Time.describe('When the list was last refreshed. With many open tickets, it can be up to a minute old.'),
     tickets: z.array(TicketSummary).describe('Tickets that need a person come first, and then the most severe.'),
+    unreadable: Unreadable,
   }),
 );
 
 export const ArchivePage = named(
   'ArchivePage',
-  z.object({ total: z.number(), page: z.number(), pages: z.number(), tickets: z.array(TicketSummary) }),
+  z.object({
+    total: z.number(),
+    page: z.number(),
+    pages: z.number(),
+    tickets: z.array(TicketSummary),
+    unreadable: Unreadable,
+  }),
 );
 
 const Section = named('Section', z.object({ name: z.string(), lines: Lines }));
@@ -167,7 +178,7 @@ const AuditEntry = named(
   z.object({
     at: Time,
     ticket: z.string(),
-    event: z.enum(['approved', 'denied', 'rejected', 'ran', 'not-run', 'rollback']),
+    event: z.enum(['approved', 'denied', 'rejected', 'ran', 'not-run', 'rollback', 'unreadable']),
     proposal: z.number().nullable(),
     title: z.string(),
     by: z

@@ -11,12 +11,17 @@ import { formatTimeSince, type Html, renderBadge, renderPage, type Viewer } from
 const CURRENT_FOR_MS = 10_000;
 const DEFAULT_AUDIT_MS = 30 * 86_400_000;
 
-export function renderOverviewPage({ asOf, tickets }: OpenTickets, subjects: readonly Subject[], viewer: Viewer): Html {
+export function renderOverviewPage(
+  { asOf, tickets, unreadable }: OpenTickets,
+  subjects: readonly Subject[],
+  viewer: Viewer,
+): Html {
   const isOld = viewer.now - Date.parse(asOf) > CURRENT_FOR_MS;
   return renderPage(
     { title: `${formatCountWithNoun(tickets.length, 'open ticket')}`, viewer, poll: '/tickets' },
     html`<section id="tickets" data-live>
 <h1>Open tickets <span class="muted">${tickets.length}${isOld && `, as of ${formatTimeSince(asOf, viewer.now)} ago`}</span></h1>
+${renderUnreadable(unreadable)}
 ${tickets.length > 0 ? renderTicketTable(tickets, viewer) : html`<p class="empty">No open tickets.</p>`}
 </section>
 <section id="clusters" data-live>
@@ -25,6 +30,9 @@ ${tickets.length > 0 ? renderTicketTable(tickets, viewer) : html`<p class="empty
 </section>`,
   );
 }
+
+const renderUnreadable = (records: ArchivePage['unreadable']): Html[] =>
+  records.map(({ ticket, code, message }) => html`<p class="notice">${ticket} is not listed: ${code} ${message}</p>`);
 
 const renderCluster = (subject: Subject): Html => html`<li>
 <a class="id" href="${getSubjectPath(subject.name)}">${subject.name}</a>
@@ -56,12 +64,13 @@ export const renderTicketTable = (tickets: readonly TicketSummary[], { now }: Vi
 </table>`;
 
 export function renderArchivePage(archive: ArchivePage, subject: string | undefined, viewer: Viewer): Html {
-  const { total, page, pages, tickets } = archive;
+  const { total, page, pages, tickets, unreadable } = archive;
   const link = (to: number, label: string) =>
     to >= 1 && to <= pages && html`<a href="/archive?page=${to}${subject && `&subject=${subject}`}">${label}</a>`;
   return renderPage(
     { title: 'Archive', viewer },
     html`<h1>Archived tickets${subject && ` of ${subject}`} <span class="muted">${total}</span></h1>
+${renderUnreadable(unreadable)}
 ${tickets.length > 0 ? renderTicketTable(tickets, viewer) : html`<p class="empty">No archived tickets.</p>`}
 ${
   pages > 1 &&

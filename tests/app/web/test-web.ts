@@ -14,6 +14,7 @@ import type { WebSettings } from '../../../src/config/web.js';
 import { createArchive } from '../../../src/evidence/archive.js';
 import { createFileStore } from '../../../src/evidence/file-store.js';
 import { openFolder } from '../../../src/evidence/folder.js';
+import type { UnreadableRecord } from '../../../src/evidence/unreadable-record.js';
 
 export const LOCAL: WebSettings = {
   listen: { host: '127.0.0.1', port: 8470 },
@@ -78,7 +79,14 @@ export function withTestWeb() {
       objects,
       evidence: createFileStore({ home }),
       overview: createOverviewCache(
-        async () => ({ tickets: await repository.listOpen(), dispatchers: [] }),
+        async () => {
+          const unreadable: UnreadableRecord[] = [];
+          return {
+            tickets: await repository.listOpen(undefined, (record) => unreadable.push(record)),
+            unreadable,
+            dispatchers: [],
+          };
+        },
         () => 0,
       ),
       subjects: createSubjectStates(subjects),
