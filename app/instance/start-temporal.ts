@@ -1,7 +1,9 @@
+import { readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Connection } from '@temporalio/client';
 import { msNumberToTs } from '@temporalio/common/lib/time.js';
 import { CODEC_PATH } from '../../src/config/web.js';
+import { MedicError } from '../../src/domain/errors.js';
 import { type ConnectedClient, connectClient } from '../client/connection.js';
 import { type DevServerOptions, devServerChild } from './process/dev-server.js';
 import type { ChildEvent, Supervisor } from './process/supervisor.js';
@@ -21,6 +23,8 @@ interface Retention {
 export const NAMESPACE = 'default';
 const RETENTION_DAYS = 30;
 const TEMPORAL_START_TIMEOUT_MS = 30_000;
+/** SQLite's messages for a truncated, an overwritten and an empty database file. */
+const DAMAGED_DATABASE_PATTERN = /database disk image is malformed|file is not a database|no such table/;
 
 export interface Ports {
   readonly temporal: number;
@@ -44,17 +48,25 @@ export async function startTemporal(
   const cli = await temporalCli({
     onProgress: (message) => report({ name: 'temporal', what: 'fetching', words: message }),
   });
+  const dbFile = join(stage, 'temporal.db');
   const child = devServerChild({
     cli: cli.path,
     port: ports.temporal,
     uiPort: ports.ui,
     codecEndpoint: webUrl && process.env.MEDIC_PAYLOAD_KEYS_FILE ? `${webUrl}${CODEC_PATH}` : undefined,
-    dbFile: join(stage, 'temporal.db'),
+    dbFile,
     isDisposable,
     logFile: join(stage, 'logs', 'temporal.log'),
   });
   const isUp = () => connectOnce(address).then((up) => up !== null);
-  await supervisor.start(child, { isUp, port: ports.temporal, withinMs: TEMPORAL_START_TIMEOUT_MS });
+  const loggedBytes = (await stat(child.logFile).catch(() => null))?.size ?? 0;
+  await supervisor
+    .start(child, { isUp, port: ports.temporal, withinMs: TEMPORAL_START_TIMEOUT_MS })
+    .catch(async (error) => {
+      const log = await readFile(child.logFile).catch(() => null);
+      const damage = DAMAGED_DATABASE_PATTERN.exec(log?.subarray(loggedBytes).toString() ?? '');
+      throw damage ? new MedicError('MEDIC_TEMPORAL_DB_DAMAGED', `${dbFile} cannot be opened: ${damage[0]}`) : error;
+    });
   const connected = await connectClient({ address, namespace: NAMESPACE });
   await setRetention({ connection: connected.connection, namespace: NAMESPACE, days: RETENTION_DAYS });
   await ensureSearchAttributes({ connection: connected.connection, namespace: NAMESPACE });

@@ -38,7 +38,8 @@ export async function claimWebSettings(
 async function claimUsualPort(claim: InstanceHandle['port'], home: string): Promise<number> {
   const file = join(home, 'web-port');
   const usual = Number(await readFile(file, 'utf8').catch(() => ''));
-  const isKnown = Number.isInteger(usual) && usual > 0 && usual < 65_000;
+  // Medic never chooses a privileged port, so a smaller number is what remains of a truncated file.
+  const isKnown = Number.isInteger(usual) && usual >= 1024 && usual < 65_000;
   const port = await claim('the web page', isKnown ? usual : DEFAULT_WEB_PORT);
   // Ignore a failed write, so that Medic can start even if the disk is full.
   if (!isKnown) await writeAtomically(file, `${port}\n`).catch(() => undefined);

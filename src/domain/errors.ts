@@ -23,6 +23,10 @@ export const ERRORS = {
     what: "One of this instance's processes failed to start.",
     next: 'Check the end of the log file shown.',
   },
+  MEDIC_TEMPORAL_DB_DAMAGED: {
+    what: "The database of Medic's own Temporal server is damaged.",
+    next: 'Restore `temporal.db` from a backup, or move it and its `-wal` and `-shm` files away. Without it, open tickets are lost and archived tickets are kept.',
+  },
   MEDIC_TEMPORAL_UNREACHABLE: {
     what: 'The Temporal server is not responding.',
     next: 'Check TEMPORAL_ADDRESS, or start a server with `./medic up`.',
@@ -295,7 +299,7 @@ export const ERRORS = {
     next: "Check the storage's address, credentials and network connectivity. Pending work resumes automatically.",
   },
   MEDIC_DISK_FULL: {
-    what: "The disk with Medic's home directory is full, so evidence or an archived ticket could not be stored. Data that was already stored is intact.",
+    what: "The disk with Medic's home directory is full, so Medic cannot store evidence or the progress of tickets. Data that was already stored is intact.",
     next: 'Free disk space. Pending work resumes automatically; resume escalated tickets with `./medic hint TICKET TEXT`.',
   },
   MEDIC_BUNDLE_UNREADABLE: {

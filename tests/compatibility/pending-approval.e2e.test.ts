@@ -1,4 +1,4 @@
-import { mkdirSync, readFileSync, rmSync } from 'node:fs';
+import { mkdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { tryReadInstance } from '../../app/instance/process/instance.js';
@@ -71,5 +71,9 @@ describe.each(homes)(
       ]);
       expect(JSON.parse(readFileSync(configFile, 'utf8'))).toEqual([]);
     }, 300_000);
+
+    it.each(['temporal.db', 'temporal.db-wal', 'temporal.db-shm'])('makes %s private', (name) => {
+      expect(statSync(join(home, name)).mode & 0o777).toBe(0o600);
+    });
   },
 );

@@ -2,6 +2,7 @@ import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { MedicError } from '../../../src/domain/errors.js';
 import { acquireLock, type LockHolder, readLockHolder } from '../../../src/util/process-lock.js';
+import { makeHomePrivate } from '../private-home.js';
 
 /** Details of a running instance that other CLI commands need. */
 export interface InstanceInfo {
@@ -40,7 +41,7 @@ export interface Instance {
 }
 
 /**
- * Locks `home` as this process's home directory.
+ * Locks `home` as this process's home directory, and makes Medic's files in it private.
  *
  * @throws MedicError `MEDIC_INSTANCE_RUNNING` if another running process holds the lock, or `MEDIC_HOME_UNWRITABLE` if
  *   the directory cannot be created or written.
@@ -49,6 +50,7 @@ export function openInstance({ home }: { home: string }): Instance {
   const folder = resolve(home);
   const lock = withUnwritableHomeError(folder, () => {
     mkdirSync(folder, { recursive: true, mode: 0o700 });
+    makeHomePrivate(folder);
     return acquireLock(lockFile(folder));
   });
   if (!lock.taken) throw new MedicError('MEDIC_INSTANCE_RUNNING', describeRunningInstance({ home, ...lock.holder }));

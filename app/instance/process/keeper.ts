@@ -10,6 +10,8 @@ import { constants } from 'node:os';
 import { dieWithParent } from './die-with-parent.js';
 
 const [termToKillMs, command = '', ...args] = process.argv.slice(2);
+// Temporal creates its database, which holds every open ticket, with the default mode.
+process.umask(0o077);
 const childProcess = spawn(command, args, { stdio: ['ignore', 'inherit', 'inherit'] });
 
 const childExited = new Promise<number>((resolve) => {
