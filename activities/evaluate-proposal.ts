@@ -94,6 +94,7 @@ async function prepareAndEvaluate(
     open,
     planId,
     applied: input.applied,
+    appliedBefore: input.appliedBefore,
     signal,
   });
   if ('code' in changes) return refuseProposal(input, changes);

@@ -266,6 +266,8 @@ export interface PolicyEvaluationInput extends ActionScope {
    * remaining steps of the plan.
    */
   readonly applied?: readonly PreparedChange[];
+  /** The changes of the ticket's other plans that are still in effect, oldest first. Omitted if there are none. */
+  readonly appliedBefore?: readonly PreparedChange[];
 }
 
 export interface PolicyEvaluation {

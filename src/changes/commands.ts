@@ -4,16 +4,13 @@ import { isPathChange } from '../domain/changes/prepared.js';
 import type { ShellCall } from '../domain/diagnosis/query.js';
 import { quote, quoteIfNeeded } from '../host/quote.js';
 import { getEffectiveOperation } from '../policy/changes/disruption.js';
-import {
-  buildCreateDirectoryPart,
-  buildCreateFilePart,
-  buildEditPart,
-  MOVE_PART,
-  SYMLINK_PART,
-} from './scripts/files.js';
-import { buildScript, type ScriptPart } from './scripts/frame.js';
+import { buildDescribePart } from './scripts/describe-path.js';
+import { buildCreateDirectoryPart, buildCreateFilePart, buildEditPart, SYMLINK_PART } from './scripts/files.js';
+import { buildScript, formatVariables, type ScriptPart } from './scripts/frame.js';
+import { buildIdentityPart } from './scripts/identity.js';
 import { buildMemoryPart } from './scripts/memory.js';
 import { buildMountPart } from './scripts/mounts.js';
+import { MOVE_PART } from './scripts/move.js';
 import { buildEntryPart, buildInterfacePart, buildSysctlPart } from './scripts/network.js';
 import { buildPathPart } from './scripts/paths.js';
 import { buildAttributePart, buildModePart, buildOwnerPart, OWNER_ACCESS_PART } from './scripts/permissions.js';
@@ -26,22 +23,39 @@ export interface HostChangeInput {
   readonly before: string | null;
 }
 
-/**
- * Builds the read-only command that reports the host's state before the change.
- *
- * @param isDeferred - True if that state will exist only after an earlier step of the plan has run. The command then
- *   only resolves paths and names.
- */
-export const buildInspectCall = (input: HostChangeInput, isDeferred: boolean): ShellCall =>
-  buildCall(input, 'inspect', { deferred: isDeferred ? 'yes' : '' });
+export interface InspectOptions {
+  /**
+   * True if the state will exist only after an earlier step of the plan has run. The command then only resolves paths
+   * and names, and describes the file.
+   */
+  readonly isDeferred: boolean;
+  /** Where the file is now, if earlier steps will move it to the change's path. */
+  readonly origin?: string;
+}
+
+/** Builds the read-only command that reports the host's state before the change. */
+export function buildInspectCall(input: HostChangeInput, { isDeferred, origin = '' }: InspectOptions): ShellCall {
+  const parts = [...listParts(input, 'inspect', isDeferred), ...listIdentityParts(input)];
+  return buildCall(input, 'inspect', isPathChange(input.change) ? [...parts, buildDescribePart(origin)] : parts);
+}
 
 /** Builds the command that saves the prior state and makes the change. */
 export function buildApplyCall(input: HostChangeInput): ShellCall {
   const call = buildCall(input, 'apply');
-  // Create the parent directory as the login user, without sudo. Later changes can then create their own folders in it,
-  // whether or not they run with sudo.
-  return { ...call, command: `mkdir -p -m 700 ${quote(dirname(input.site.folder))} && ${call.command}` };
+  return { ...call, command: formatMakeParent(input) + call.command };
 }
+
+/**
+ * Creates the parent directory as the login user, without sudo. Later changes can then create their own folders in it,
+ * whether or not they run with sudo.
+ */
+const formatMakeParent = ({ site }: HostChangeInput): string => `mkdir -p -m 700 ${quote(dirname(site.folder))} && `;
+
+/**
+ * Builds the start of the command that version 0.2 generated for a change: everything up to the script's fixed text.
+ */
+export const buildReleasedPrefix = (input: HostChangeInput): string =>
+  `${formatMakeParent(input)}${formatShell(input)} -c ${quote(`${formatVariables(listParts(input, 'apply'))}\n`).slice(0, -1)}`;
 
 /**
  * Builds the command that reports whether the change is in effect. If the change's rollback timer is running, the
@@ -53,10 +67,20 @@ export const buildStatusCall = (input: HostChangeInput): ShellCall => buildCall(
 export const buildUndoCall = (input: HostChangeInput): ShellCall => ({
   kind: 'shell',
   host: input.site.host,
-  command: `${runsAsRoot(input) ? 'sudo -n ' : ''}bash ${quoteIfNeeded(`${input.site.folder}/run`)} undo`,
+  command: `${formatShell(input)} ${quoteIfNeeded(`${input.site.folder}/run`)} undo`,
 });
 
-function buildCall(input: HostChangeInput, action: string, extra: ScriptPart['variables'] = {}): ShellCall {
+function buildCall(
+  input: HostChangeInput,
+  action: string,
+  parts = [...listParts(input, action), ...listIdentityParts(input)],
+): ShellCall {
+  const command = `${formatShell(input)} -c ${quote(buildScript(...parts))} medic-change ${action}`;
+  return { kind: 'shell', host: input.site.host, command };
+}
+
+/** Lists the parts of a script. Their variables are the ones that version 0.2 defined, in the same order. */
+function listParts(input: HostChangeInput, action: string, isDeferred = false): readonly ScriptPart[] {
   const { change, site, before } = input;
   const isStart = change.kind === 'control-unit' && getEffectiveOperation(change, site) === 'start';
   const variables = {
@@ -64,18 +88,20 @@ function buildCall(input: HostChangeInput, action: string, extra: ScriptPart['va
     before: isStart ? '' : (before ?? ''),
     follows: before === null && action === 'apply' ? 'yes' : '',
     seconds: String(site.confirmSeconds ?? ''),
-    deferred: '',
-    ...extra,
+    deferred: isDeferred ? 'yes' : '',
   };
-  const script = buildScript(
+  return [
     { variables, functions: '' },
     ...(isPathChange(change) ? [buildPathPart(change, site)] : []),
     ...(site.unit ? [buildManagerPart(site.unit, needsSudo(site, site.unit) && !runsAsRoot(input))] : []),
     buildKindPart(change, site),
-  );
-  const command = `${runsAsRoot(input) ? 'sudo -n ' : ''}bash -c ${quote(script)} medic-change ${action}`;
-  return { kind: 'shell', host: site.host, command };
+  ];
 }
+
+const listIdentityParts = ({ change, site }: HostChangeInput): readonly ScriptPart[] =>
+  isPathChange(change) ? [buildIdentityPart(change, site)] : [];
+
+const formatShell = (input: HostChangeInput): string => (runsAsRoot(input) ? 'sudo -n bash' : 'bash');
 
 const needsSudo = ({ sudo }: ChangeSite, { manager }: ChangedUnit): boolean => sudo && manager !== 'systemd-user';
 

@@ -1,4 +1,5 @@
 import type { TextEdit } from '../domain/changes/change.js';
+import { isRecursive } from '../domain/changes/prepared.js';
 import { getEffectiveOperation, isAcceptRule } from '../policy/changes/disruption.js';
 import type { HostChangeInput } from './commands.js';
 import type { Inspection } from './inspect.js';
@@ -14,10 +15,25 @@ export function buildDiff(input: HostChangeInput, inspection: Inspection): reado
   return [
     ...(isRedirected ? [`the path leads to ${site.realPath}`] : []),
     ...listChangedLines(input, inspection),
+    ...(isRecursive(change) ? describeSkipped(input, inspection) : []),
     ...(site.addsCode ? ['this change adds a command or code that the host will run, so it needs two approvers'] : []),
     ...(site.confirmSeconds
       ? [`the host rolls this back after ${site.confirmSeconds} s unless Medic can log in again`]
       : []),
+  ];
+}
+
+const MAX_SKIPPED_SHOWN = 10;
+
+function describeSkipped({ site, before }: HostChangeInput, { skipped }: Inspection): readonly string[] {
+  const what = site.skipped
+    ? 'keys, other secrets and files with hard links elsewhere'
+    : 'files with hard links elsewhere';
+  const shown = [...skipped.slice(0, MAX_SKIPPED_SHOWN), ...(skipped.length > MAX_SKIPPED_SHOWN ? ['and more'] : [])];
+  return [
+    ...(site.skipped ? [] : ['this gives the folder back to the service, so any keys in it are included']),
+    ...(before === null ? [`${what} are left alone`] : []),
+    ...(shown.length > 0 ? [`${what} are left alone: ${shown.join(', ')}`] : []),
   ];
 }
 

@@ -1,7 +1,8 @@
+import { dirname } from 'node:path/posix';
 import type { Step } from '../domain/approval/proposal.js';
 import type { Change } from '../domain/changes/change.js';
-import { type ChangeSite, isPathChange } from '../domain/changes/prepared.js';
-import { buildDiffCall, type Difference, type FactKind } from '../domain/drift/comparison.js';
+import { type ChangeSite, isPathChange, type PathChange } from '../domain/changes/prepared.js';
+import { buildDiffCall, type Comparison, type Difference, type FactKind } from '../domain/drift/comparison.js';
 import type { Target } from '../domain/ids.js';
 import { parseComparisonBody } from '../drift/compare/serialize.js';
 import { listAddedLines } from '../policy/changes/executed-text.js';
@@ -11,14 +12,17 @@ import type { OpenSubject } from '../subject/type.js';
 type Observer = OpenSubject['observer'];
 type Paths = Partial<Pick<ChangeSite, 'realPath' | 'realTo' | 'dataDirs'>>;
 
-/** Returns how a node differs from its healthy state. The list is empty if the node cannot be compared. */
-export async function readDifferences(
+/** How a node differs from its healthy state, and what it depends on. */
+export type HealthyComparison = Pick<Comparison, 'differences'> & Partial<Pick<Comparison, 'dependencies'>>;
+
+/** Compares a node with its healthy state. There are no differences if the node cannot be compared. */
+export async function readComparison(
   observer: Pick<Observer, 'http'>,
   node: Target,
   signal?: AbortSignal,
-): Promise<readonly Difference[]> {
+): Promise<HealthyComparison> {
   const { status, body } = await observer.http(buildDiffCall(node), signal);
-  return (status === 200 && parseComparisonBody(body)?.differences) || [];
+  return (status === 200 && parseComparisonBody(body)) || { differences: [] };
 }
 
 const listAtPath = (change: Change, { realPath }: Paths, differences: readonly Difference[]) =>
@@ -92,6 +96,23 @@ export function restoresHealthyValue(change: Change, site: Paths, differences: r
 }
 
 /**
+ * Checks whether a recursive change gives a folder back to the service. It does if it restores the folder's healthy
+ * state, or gives the service's user a data directory or a folder with a file that the service reads when it starts.
+ */
+export function returnsFolderToService(
+  change: PathChange,
+  site: Pick<ChangeSite, 'dataDirs'>,
+  { differences, dependencies }: HealthyComparison,
+): boolean {
+  if (restoresHealthyValue(change, site, differences)) return true;
+  if (change.kind !== 'set-owner' || change.owner !== dependencies?.user) return false;
+  return (
+    site.dataDirs.some((directory) => isWithin(change.path, directory)) ||
+    dependencies.startFiles.some((file) => dirname(file) === change.path)
+  );
+}
+
+/**
  * Checks whether every step of a plan either restores a file or setting to how it was when the node was healthy, or
  * restarts a node so that its restored files take effect.
  */
@@ -109,7 +130,7 @@ export async function onlyRestoresHealthyValues(
       if (isRunningMember && !site.activates) return false;
       continue;
     }
-    const differences = byNode.get(target) ?? (await readDifferences(observer, target, signal));
+    const differences = byNode.get(target) ?? (await readComparison(observer, target, signal)).differences;
     byNode.set(target, differences);
     if (!restoresHealthyValue(change, site ?? {}, differences)) return false;
   }

@@ -1,8 +1,8 @@
 import type { ChangedUnit } from '../domain/changes/prepared.js';
 import { explainMissingExitCode, runAndCollect } from '../host/collect.js';
 import type { Host } from '../host/host.js';
-import type { ProgramKind } from '../policy/changes/executed-text.js';
-import { buildInspectCall, buildStatusCall, type HostChangeInput } from './commands.js';
+import { CONTENT_KINDS, type ContentKind } from '../policy/changes/file-history.js';
+import { buildInspectCall, buildStatusCall, type HostChangeInput, type InspectOptions } from './commands.js';
 
 /**
  * The host's state before a change, as printed by the inspection script. Fields that the script did not print are
@@ -12,7 +12,14 @@ export interface Inspection {
   readonly journal?: string;
   readonly realPath?: string;
   readonly realTo?: string;
-  readonly program?: ProgramKind;
+  readonly aliases: readonly string[];
+  readonly toAliases: readonly string[];
+  readonly identity?: string;
+  /** What the path holds, and for a new link, what its target holds. */
+  readonly content?: ContentKind;
+  readonly toContent?: ContentKind;
+  /** The first 11 files that a recursive change will leave alone. */
+  readonly skipped: readonly string[];
   /** The data directories and the targets of links in them, with symbolic links resolved. */
   readonly dataDirs: readonly string[];
   /** The unit's primary name, if the change used an alias. */
@@ -31,22 +38,26 @@ const INSPECT_TIMEOUT_MS = 20_000;
 const STATUS_TIMEOUT_MS = 8_000;
 const MAX_OUTPUT_BYTES = 64 * 1024;
 const MAX_PROBLEM_LENGTH = 600;
-const PROGRAM_KINDS = ['script', 'executable'] as const;
 const STATUSES = ['running', 'failing', 'stopped'] as const;
 
 /** Reads the state that a change would replace. It changes nothing on the host. */
 export async function inspectChange(
   host: Host,
-  { input, isDeferred }: { readonly input: HostChangeInput; readonly isDeferred: boolean },
+  { input, ...options }: { readonly input: HostChangeInput } & InspectOptions,
   signal?: AbortSignal,
 ): Promise<Inspection> {
-  const { command } = buildInspectCall(input, isDeferred);
+  const { command } = buildInspectCall(input, options);
   const { all, first, problem } = await runReport(host, { command, timeoutMs: INSPECT_TIMEOUT_MS }, signal);
   return {
     journal: first('journal'),
     realPath: first('path'),
     realTo: first('to'),
-    program: PROGRAM_KINDS.find((kind) => kind === first('program')),
+    aliases: all('alias'),
+    toAliases: all('to_alias'),
+    identity: first('identity')?.trim(),
+    content: CONTENT_KINDS.find((kind) => kind === first('content')),
+    toContent: CONTENT_KINDS.find((kind) => kind === first('to_content')),
+    skipped: all('skipped'),
     dataDirs: all('data'),
     unit: first('unit'),
     status: STATUSES.find((status) => status === first('status')),

@@ -1,19 +1,31 @@
 import { basename } from 'node:path/posix';
 import type { Step } from '../domain/approval/proposal.js';
-import { type ChangedUnit, type ChangeSite, type HostChange, isPathChange } from '../domain/changes/prepared.js';
+import {
+  type ChangedUnit,
+  type ChangeSite,
+  type HostChange,
+  isPathChange,
+  isRecursive,
+} from '../domain/changes/prepared.js';
 import type { Difference } from '../domain/drift/comparison.js';
 import type { Target } from '../domain/ids.js';
 import type { Host } from '../host/host.js';
 import { canCutOffHost, mayDisturbTraffic } from '../policy/changes/disruption.js';
-import { addsExecutedText, listAddedLines } from '../policy/changes/executed-text.js';
+import { addsExecutedText, type ChangedFile, holdsProgram } from '../policy/changes/executed-text.js';
+import { predictContent, traceFile } from '../policy/changes/file-history.js';
 import { checkHostChange } from '../policy/changes/guard.js';
 import { type Refusal, reject } from '../policy/changes/refusal.js';
-import { isWithin } from '../policy/classifiers/paths.js';
+import { SECRET_PATTERNS } from '../policy/classifiers/restricted-paths.js';
 import type { SelfScope } from '../policy/classifiers/self.js';
-import type { HostChangeInput } from './commands.js';
+import type { HostChangeInput, InspectOptions } from './commands.js';
 import { dependsOn, predictStatus } from './dependencies.js';
 import { buildDiff, getWantedState } from './diff.js';
-import { listHealthyLines, restoresHealthyValue } from './healthy-state.js';
+import {
+  type HealthyComparison,
+  listHealthyLines,
+  restoresHealthyValue,
+  returnsFolderToService,
+} from './healthy-state.js';
 import { type Inspection, inspectChange } from './inspect.js';
 import { buildHostStep } from './step.js';
 
@@ -36,8 +48,10 @@ export interface HostChangeRequest {
   readonly earlier: readonly HostChangeInput[];
   /** The plan's changes on the same host that have already run, if only the rest of the plan is being prepared. */
   readonly applied?: readonly HostChangeInput[];
-  /** Returns how the target differs from its healthy state. If omitted, the healthy state is unknown. */
-  readonly getDifferences?: () => Promise<readonly Difference[]>;
+  /** The changes of the ticket's other plans on the same host that are still in effect. */
+  readonly appliedBefore?: readonly HostChangeInput[];
+  /** Compares the target with its healthy state. If omitted, the healthy state is unknown. */
+  readonly getComparison?: () => Promise<HealthyComparison>;
   readonly self: SelfScope;
   /**
    * Time within which Medic must log in again after a change that could make the host unreachable. Otherwise, the host
@@ -57,32 +71,55 @@ export async function prepareHostChange(request: HostChangeRequest, signal?: Abo
   const limits = { self, confinedTo: host.control?.confinedTo };
   const unit = findUnit(request, change.kind === 'control-unit' ? change.unit : undefined);
   if (change.kind === 'set-process-limit' && !unit) return reject(`${target} has no known systemd unit`);
-  const draft: ChangeSite = {
+  const named: ChangeSite = {
     host: host.name,
     sudo: host.control?.sudo ?? false,
     folder,
     ...data,
     ...(unit && { unit }),
   };
-  const early = checkHostChange(change, draft, limits);
+  const early = checkHostChange(change, named, limits);
   if (early) return early;
+  const draft = { ...named, ...(await chooseSkipped(request)) };
 
   const follows = (site: ChangeSite) => earlier.some((other) => dependsOn({ change, site }, other));
-  const inspect = (isDeferred: boolean) =>
-    inspectChange(host, { input: { change, site: draft, before: null }, isDeferred }, signal);
-  let inspection = await inspect(follows(draft));
+  const inspect = (options: InspectOptions) =>
+    inspectChange(host, { input: { change, site: draft, before: null }, ...options }, signal);
+  let inspection = await inspect({ isDeferred: follows(draft) });
+  const located = completeSite(draft, inspection, request);
+  // Resolving symbolic links and unit aliases may reveal that an earlier step changes the same file or unit. The state
+  // that was just read will then be out of date when this step runs, so inspect again without reading it. If earlier
+  // steps move the file into place, inspect it where it is now.
+  const isDeferred = follows(located) || follows(draft);
+  const origin = traceFile(located.realPath, earlier);
+  if (isDeferred !== follows(draft) || origin.movedFrom !== undefined)
+    inspection = await inspect({ isDeferred, origin: origin.movedFrom });
   const site = completeSite(draft, inspection, request);
   const refusal = checkHostChange(change, site, limits);
   if (refusal) return refusal;
-  // Resolving symbolic links and unit aliases may reveal that an earlier step changes the same file or unit. The state
-  // that was just read will then be out of date when this step runs, so inspect again without reading it.
-  if (follows(site) && !follows(draft)) inspection = await inspect(true);
 
-  const input = { change, site, before: follows(site) || follows(draft) ? null : (inspection.state ?? '') };
-  const problem = inspection.problem ?? findProblem(input);
+  const input = { change, site, before: isDeferred ? null : (inspection.state ?? '') };
+  const problem = inspection.problem ?? findProblem(input, inspection);
   if (problem !== null) return reject(problem);
-  const marked = { ...input, site: { ...site, ...(await compareWithHealthy(input, inspection, request)) } };
+  const file = { change, site, content: predictContent(origin, inspection.content), toContent: inspection.toContent };
+  const marks = {
+    ...(inspection.identity && !origin.isWritten && { identity: inspection.identity }),
+    ...(holdsProgram(file) && { holdsProgram: true as const }),
+    ...(await compareWithHealthy(file, input.before, request)),
+  };
+  const marked = { ...input, site: { ...site, ...marks } };
   return buildHostStep(marked, target, buildDiff(marked, inspection));
+}
+
+const getNoComparison = async (): Promise<HealthyComparison> => ({ differences: [] });
+
+async function chooseSkipped({
+  change,
+  data,
+  getComparison = getNoComparison,
+}: HostChangeRequest): Promise<Pick<ChangeSite, 'skipped'>> {
+  if (!isPathChange(change) || !isRecursive(change)) return {};
+  return returnsFolderToService(change, data, await getComparison()) ? {} : { skipped: SECRET_PATTERNS };
 }
 
 /**
@@ -90,38 +127,29 @@ export async function prepareHostChange(request: HostChangeRequest, signal?: Abo
  * risky if it could disrupt the host's network traffic, or adds code or commands to a file.
  */
 async function compareWithHealthy(
-  { change, site, before }: HostChangeInput,
-  { program }: Inspection,
-  { earlier, applied = [], getDifferences = async () => [] }: HostChangeRequest,
+  file: ChangedFile,
+  before: string | null,
+  { earlier, applied = [], appliedBefore = [], getComparison = getNoComparison }: HostChangeRequest,
 ): Promise<Pick<ChangeSite, 'addsCode' | 'restoresHealthy'>> {
+  const { change, site } = file;
   if (mayDisturbTraffic(change, before))
-    return restoresHealthyValue(change, site, await getDifferences()) ? { restoresHealthy: true } : {};
-  // If an earlier step moves this file into place, the host cannot yet report what kind of file it is. Assume that it
-  // is executable.
-  const isPlacedEarlier = earlier.some((other) => other.change.kind === 'move' && other.site.realTo === site.realPath);
-  const file = { ...site, program: program ?? (isPlacedEarlier ? ('executable' as const) : undefined) };
-  if (!addsExecutedText(change, file)) return {};
-  const differences = await getDifferences();
-  if (change.kind === 'move' || change.kind === 'set-symlink') {
-    const isWritten = [...applied, ...earlier].some(
-      (other) =>
-        listAddedLines(other.change).length > 0 &&
-        isWithin(other.site.realPath ?? '', (change.kind === 'move' ? site.realPath : site.realTo) ?? '/') &&
-        !restoresHealthyValue(other.change, other.site, differences),
-    );
-    return !isWritten && restoresHealthyValue(change, site, differences) ? {} : { addsCode: true };
-  }
-  const healthy = listHealthyLines(change, site, differences);
-  return addsExecutedText(change, file, (line) => healthy.includes(line)) ? { addsCode: true } : {};
+    return restoresHealthyValue(change, site, (await getComparison()).differences) ? { restoresHealthy: true } : {};
+  const addsCode = (differences: readonly Difference[]) =>
+    addsExecutedText(file, [...appliedBefore, ...applied, ...earlier], {
+      lines: listHealthyLines(change, site, differences),
+      isRestoredBy: (step) => restoresHealthyValue(step.change, step.site, differences),
+    });
+  return addsCode([]) && addsCode((await getComparison()).differences) ? { addsCode: true } : {};
 }
 
-function findProblem(input: HostChangeInput): string | null {
+function findProblem(input: HostChangeInput, { skipped }: Inspection): string | null {
   const { change, site, before } = input;
   if (before === '' || (change.kind === 'control-unit' && !site.unit?.status))
     return 'the current state cannot be read';
-  return before !== null && before === getWantedState(input)
-    ? 'the requested value is already set: leave this step out'
-    : null;
+  if (before === null || before !== getWantedState(input)) return null;
+  return skipped.length > 0
+    ? `only keys or files with hard links elsewhere would change, such as ${skipped[0]}: an operator must do this manually`
+    : 'the requested value is already set: leave this step out';
 }
 
 const withSuffix = (name: string): string =>
@@ -146,7 +174,7 @@ function findUnit({ change, target, host, units }: HostChangeRequest, named?: st
 
 function completeSite(draft: ChangeSite, inspection: Inspection, request: HostChangeRequest): ChangeSite {
   const { change, earlier, applied = [], confirmSeconds = CONFIRM_SECONDS } = request;
-  const { journal, realPath, realTo } = inspection;
+  const { journal, realPath, realTo, aliases, toAliases } = inspection;
   const named = draft.unit?.member === null && inspection.unit ? findUnit(request, inspection.unit) : draft.unit;
   const status = predictStatus({ ...draft, unit: named }, earlier) ?? inspection.status;
   const isRestart = change.kind === 'control-unit' && change.operation === 'restart' && status === 'running';
@@ -159,6 +187,8 @@ function completeSite(draft: ChangeSite, inspection: Inspection, request: HostCh
     ...(journal && { journal }),
     ...(realPath && { realPath }),
     ...(realTo && { realTo }),
+    ...(aliases.length > 0 && { aliases }),
+    ...(toAliases.length > 0 && { toAliases }),
     ...(named && { unit: { ...named, ...(status && { status }) } }),
     ...(named && earlier.some((other) => ['move', 'mount'].includes(other.change.kind)) && { followsMove: true }),
     ...(isRestart && activates.length > 0 && { activates }),

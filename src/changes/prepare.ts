@@ -2,15 +2,14 @@ import { createHash } from 'node:crypto';
 import type { Step, StepDraft } from '../domain/approval/proposal.js';
 import { toCanonicalJson } from '../domain/canonical.js';
 import { describeChange } from '../domain/changes/describe.js';
-import { type ChangeSite, isServiceChange, type PreparedChange } from '../domain/changes/prepared.js';
+import { type ChangeSite, isPathChange, isServiceChange, type PreparedChange } from '../domain/changes/prepared.js';
 import { maskSecrets } from '../domain/text/clean.js';
 import { MASK } from '../domain/text/redact.js';
-import { isSubjectToDataGuard } from '../policy/changes/path-guard.js';
 import { type Refusal, reject } from '../policy/changes/refusal.js';
 import type { SelfScope } from '../policy/classifiers/self.js';
 import type { OpenSubject } from '../subject/type.js';
 import { findDataDirs } from './data-dirs.js';
-import { readDifferences } from './healthy-state.js';
+import { readComparison } from './healthy-state.js';
 import { listPlacements } from './placement.js';
 import { prepareHostChange } from './prepare-host.js';
 import { ChangeSchema } from './schema.js';
@@ -31,6 +30,8 @@ export interface PrepareOptions {
   readonly journalDir: string;
   /** The plan's changes that have already run. Set if only the remaining steps of the plan are being prepared. */
   readonly applied?: readonly PreparedChange[];
+  /** The changes of the ticket's other plans that are still in effect, oldest first. */
+  readonly appliedBefore?: readonly PreparedChange[];
   readonly self: SelfScope;
   readonly secrets: readonly string[];
   readonly signal?: AbortSignal;
@@ -101,7 +102,7 @@ interface PlanProgress {
 async function prepareChange(
   { change, target }: ChangeDraft,
   { index, earlier, state, dataByHost, comparisons }: PlanProgress,
-  { open, planId, journalDir, applied = [], self, signal }: PrepareOptions,
+  { open, planId, journalDir, applied = [], appliedBefore = [], self, signal }: PrepareOptions,
 ): Promise<Step | Refusal> {
   if (isServiceChange(change)) return prepareServiceChange(change, { ...open, state, target }, signal);
   const placements = listPlacements(open, state);
@@ -111,7 +112,7 @@ async function prepareChange(
     return reject(`the target must be a node whose host Medic can access: ${nodes.join(', ') || 'there is none'}`);
   }
   const here = placements.filter((placement) => placement.host === host);
-  if (isSubjectToDataGuard(change) && !dataByHost.has(host.name))
+  if (isPathChange(change) && !dataByHost.has(host.name))
     dataByHost.set(host.name, await findDataDirs({ observer: comparisons }, here, signal));
   const id = createHash('sha256').update(`${planId} ${index}`).digest('hex').slice(0, 12);
   const listOnHost = (changes: readonly (PreparedChange | undefined)[]) =>
@@ -123,11 +124,12 @@ async function prepareChange(
       host,
       self,
       units: new Map(here.flatMap(({ node, unit }) => (unit === undefined ? [] : [[node, unit]]))),
-      data: (isSubjectToDataGuard(change) && dataByHost.get(host.name)) || { dataDirs: [], hasUnknownData: false },
+      data: (isPathChange(change) && dataByHost.get(host.name)) || { dataDirs: [], hasUnknownData: false },
       folder: `${host.journalDir ?? journalDir}/changes/${id}`,
       earlier: listOnHost(earlier.map((step) => step.change)),
       applied: listOnHost(applied),
-      getDifferences: () => readDifferences(comparisons, target, signal),
+      appliedBefore: listOnHost(appliedBefore),
+      getComparison: () => readComparison(comparisons, target, signal),
     },
     signal,
   );

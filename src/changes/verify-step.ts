@@ -4,6 +4,7 @@ import { isServiceChange, type PreparedChange } from '../domain/changes/prepared
 import type { ChangeFacts } from '../policy/changes/classify-change.js';
 import type { OpenSubject } from '../subject/type.js';
 import { listPlacements } from './placement.js';
+import { isReleasedCall } from './released-scripts.js';
 import { ChangeSchema } from './schema.js';
 import { buildServiceStep } from './service-changes.js';
 import { buildHostStep, getHostInput } from './step.js';
@@ -35,7 +36,8 @@ function isDerived(open: Open, state: unknown, step: Step, prepared: PreparedCha
     ? buildServiceStep(change, before, { ...open, state, target: step.target })
     : input && buildHostStep(input, step.target, diff);
   if (!expected || 'code' in expected) return false;
-  const { call, inverse } = expected;
+  const { inverse } = expected;
+  const call = input && !isRollback && isReleasedCall(input, step.call) ? step.call : expected.call;
   return isRollback
     ? inverse.kind === 'restore' && toCanonicalJson(inverse.call) === toCanonicalJson(step.call)
     : toCanonicalJson([call, inverse]) === toCanonicalJson([step.call, step.inverse]);

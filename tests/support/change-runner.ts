@@ -76,7 +76,7 @@ export function createChangeRunner(context, { home, target = 'db-1', self }: Run
   const inActivity = <T>(work: () => Promise<T>): Promise<T> =>
     new MockActivityEnvironment({ workflowExecution: { workflowId: 'ticket', runId: 'run-1' } }).run(work);
 
-  const judgeDrafts = (drafts, { probe, applied } = {}): Promise<PolicyEvaluation> =>
+  const judgeDrafts = (drafts, { probe, applied, appliedBefore } = {}): Promise<PolicyEvaluation> =>
     inActivity(() =>
       createPolicyActivities(deps).judge({
         ticket,
@@ -94,6 +94,7 @@ export function createChangeRunner(context, { home, target = 'db-1', self }: Run
         },
         drafts,
         applied,
+        appliedBefore,
       }),
     );
   const judge = (...changes: Change[]) =>

@@ -132,6 +132,7 @@ function requestPolicyEvaluation(
     actions: drafts.map((draft) => (draft.kind === 'action' ? draft.action : null)),
   });
   const applied = listAppliedChanges(state, proposal.number);
+  const appliedBefore = state.applied.flatMap(({ change }) => (change && !applied.includes(change) ? [change] : []));
   return selectPolicyActivities(drafts).judge.executeWithOptions(
     { summary: `policy decision on #${proposal.number}: ${escapeMarkdown(proposal.title)}` },
     [
@@ -145,6 +146,7 @@ function requestPolicyEvaluation(
         why,
         ...(approvalReason !== null && { askFirst: approvalReason }),
         ...(applied.length > 0 && { applied }),
+        ...(appliedBefore.length > 0 && { appliedBefore }),
       },
     ],
   );

@@ -222,6 +222,111 @@ describeMachines('typed changes on a real host', () => {
     TEST_TIMEOUT_MS,
   );
 
+  /** Runs a test on fresh files in /srv/t, where `data` is the data directory, and removes its mounts afterwards. */
+  const withFiles = (setup: string, test: (files: typeof runner) => Promise<void>) => async () => {
+    const local = { ...host, control: { ...host.control, dataDirs: ['/srv/t/data'] } };
+    await sh(`mkdir -p /srv/t/{data/db,conf,'other place'/vol}; cd /srv/t; echo a | tee data/db/1 conf/db.toml 'other place'/vol/1
+      ${setup}`);
+    try {
+      await test(createChangeRunner(createHostContext(local), { home: dir }));
+    } finally {
+      await sh(`findmnt -ln -o TARGET | grep ^/srv/t/ | tac | xargs -rd '\\n' umount; rm -rf /srv/t`);
+    }
+  };
+  const OTHER = '/srv/t/other place';
+  const editFile = (path: string): Change => ({ kind: 'edit-file', path, edits: [{ old: 'a', new: 'b' }] });
+  const chown = (path: string, recursive = true): Change => ({
+    kind: 'set-owner',
+    path,
+    owner: 'tidb:tidb',
+    recursive,
+  });
+
+  it.each<[string, string, Change[]]>([
+    [
+      'the data directory',
+      `mount --bind data '${OTHER}'`,
+      [
+        { kind: 'move', path: `${OTHER}/db` },
+        { kind: 'move', path: '/srv/t/conf/db.toml', to: `${OTHER}/new` },
+        { kind: 'create-directory', path: `${OTHER}/new`, owner: '0:0', mode: '755' },
+        { kind: 'set-symlink', path: '/srv/t/conf/log', to: `${OTHER}/db/1` },
+        { kind: 'set-mode', path: `${OTHER}/db`, mode: '777' },
+      ],
+    ],
+    [
+      'a volume onto a folder of the data directory',
+      `mount --bind '${OTHER}/vol' data/db`,
+      [editFile(`${OTHER}/vol/1`), { kind: 'move', path: OTHER }],
+    ],
+    ['one data file', 'mount --bind data/db/1 conf/db.toml', [editFile('/srv/t/conf/db.toml')]],
+    ["the data directory's parent", `mount --bind . '${OTHER}'`, [editFile(`${OTHER}/data/db/1`)]],
+    ['a protected file', 'mount --bind /etc/passwd conf/db.toml', [chown('/srv/t/conf/db.toml', false)]],
+  ])(
+    'sees through a bind mount of %s',
+    (_, setup, changes) =>
+      withFiles(setup, async (files) => {
+        for (const change of changes) expect((await files.judge(change)).ruling.code).toBe('MEDIC_POLICY_FORBIDDEN');
+      })(),
+    TEST_TIMEOUT_MS,
+  );
+
+  it(
+    'edits a bind-mounted file, unless a mount has made it data since the approval',
+    withFiles(`mount --bind '${OTHER}/vol/1' conf/db.toml`, async (files) => {
+      await files.undo(await files.apply(editFile('/srv/t/conf/db.toml')));
+      const approved = await files.judge(editFile('/srv/t/conf/db.toml'));
+      await sh(`mount --bind '${OTHER}/vol' /srv/t/data/db`);
+      expect((await files.act(approved)).outcome).toBe('failed');
+      expect((await sh('cat /srv/t/data/db/1')).trim()).toBe('a');
+    }),
+    TEST_TIMEOUT_MS,
+  );
+
+  it(
+    'refuses a change that would remove file capabilities',
+    withFiles(
+      'cp /bin/true conf/server; for f in conf/*; do setcap cap_net_bind_service=ep $f; done',
+      async (files) => {
+        for (const change of [
+          chown('/srv/t/conf/server', false),
+          chown('/srv/t/conf'),
+          editFile('/srv/t/conf/db.toml'),
+        ])
+          expect((await files.judge(change)).ruling.reason).toContain('file capabilities');
+      },
+    ),
+    TEST_TIMEOUT_MS,
+  );
+
+  it(
+    'changes the owner of a folder, but not of its keys or of files that are linked from outside',
+    withFiles(
+      'touch conf/tls.key; ln conf/tls.key conf/copy; ln data/db/1 conf/1; ln conf/db.toml conf/2',
+      async (files) => {
+        const listChanged = async () => (await sh('cd /srv/t; find . -user tidb | sort')).trim().split(/\s+/);
+        const applied = await files.apply(chown('/srv/t/conf'));
+        expect(await listChanged()).toEqual(['./conf', './conf/2', './conf/db.toml']);
+        await files.undo(applied);
+        expect(await listChanged()).toEqual(['']);
+      },
+    ),
+    TEST_TIMEOUT_MS,
+  );
+
+  it(
+    'brings a folder back whole from another file system, or does not move it there',
+    withFiles(
+      'mount -t tmpfs none conf; mkdir conf/{a,b}; cp /bin/true conf/a; setcap cap_chown=ep conf/a/true; touch conf/b/1; ln conf/b/1 conf/1',
+      async (files) => {
+        await files.undo(await files.apply(chown('/srv/t/conf/a', false), { kind: 'move', path: '/srv/t/conf/a' }));
+        expect(await sh('getcap /srv/t/conf/a/true')).toContain('cap_chown');
+        expect((await files.judge({ kind: 'move', path: '/srv/t/conf/b' })).ruling.reason).toContain('hard links');
+      },
+    ),
+    TEST_TIMEOUT_MS,
+  );
+
   const BLOCK_LOGINS =
     '-t filter -A INPUT -p tcp -m tcp --dport 22 -m conntrack --ctstate NEW -j REJECT --reject-with tcp-reset';
   const prepare = (change: Change, id: string) =>

@@ -9,7 +9,8 @@ export const padMode = (mode: string): string => mode.padStart(4, '0');
 /*
  * Bash functions that write a file's content. The new file is written in full in Medic's private folder, moved next to
  * its destination, and then renamed into place. A file that is a mount point, as is common in containers, cannot be
- * replaced and is overwritten instead.
+ * replaced and is overwritten instead. `cp -a` ignores a failure to copy extended attributes unless they are named,
+ * and never copies the flags that `chattr` sets.
  */
 const CONTENT_FUNCTIONS = bash`
 state() {
@@ -18,8 +19,9 @@ state() {
 }
 install_new() {
   if [ "$1" = -f ] && mountpoint -q "$name" 2> /dev/null; then cat "$dir/new" > "$name" && sync "$name"; return; fi
-  staged=./.medic-#{dir##*/}
-  mv -T "$dir/new" "$staged" && { sync "$staged" 2> /dev/null; mv -T "$1" "$staged" "$name"; } && [ ! -e "$staged" ] ||
+  staged=./.medic-#{dir##*/}; flags=$(lsattr -d "$name" 2> /dev/null | cut -d ' ' -f 1 | tr -dc AdS)
+  mv -T "$dir/new" "$staged" && { [ -z "$flags" ] || chattr "+$flags" "$staged"; } &&
+    { sync "$staged" 2> /dev/null; mv -T "$1" "$staged" "$name"; } && [ ! -e "$staged" ] ||
     { rm -f "$staged"; false; }
 }
 `;
@@ -32,6 +34,7 @@ check() {
   [ "$(stat -c %s "$name")" -le 1048576 ] || fail "$real is larger than 1 MiB"
   [ "$(stat -c %h "$name")" = 1 ] || fail "$real has several hard links, which an edit would separate"
   [ "$(tr -dc '\000' < "$name" | wc -c)" = 0 ] || fail "$real is not a text file"
+  must_have_no_capabilities < <(printf '%s\0' "$name")
   mapfile -t lines < "$name"; replaced=(); added=
   for i in "#{!olds[@]}"; do
     if [ -z "#{olds[i]}" ]; then added+=#{news[i]}$'\n'; continue; fi
@@ -56,13 +59,13 @@ render() {
   printf %s "$text$added"
 }
 write() {
-  rm -f "$dir/new"; cp -a "$name" "$dir/new" && [ ! -L "$dir/new" ] && chmod u+w "$dir/new" && cat > "$dir/new" &&
+  rm -f "$dir/new"; cp -a --preserve=xattr "$name" "$dir/new" && [ ! -L "$dir/new" ] && chmod u+w "$dir/new" && cat > "$dir/new" &&
     chmod --reference="$name" "$dir/new" || return
   [ "$(stat -c %u:%g "$name")" = "$(stat -c %u:%g "$dir/new")" ] || fail "the owner of $real cannot be kept without sudo"
 }
 save() { cp -a "$name" "$dir/prior"; }
 apply() { render | write && install_new -f; }
-undo() { write < "$dir/prior" && touch -r "$dir/prior" "$dir/new" && install_new -f && reload_units; }
+revert() { write < "$dir/prior" && touch -r "$dir/prior" "$dir/new" && install_new -f && reload_units; }
 `}`,
 });
 
@@ -71,7 +74,7 @@ export const buildCreateFilePart = ({ content, owner, mode }: Of<'create-file'>)
   functions: `${CONTENT_FUNCTIONS}\n${bash`
 check() { must_be_absent; must_know_owner; }
 apply() { printf %s "$content" > "$dir/new" && chown "$owner" "$dir/new" && chmod "$mode" "$dir/new" && install_new -n; }
-undo() { { [ -s "$dir/after" ] || cmp -s "$name" <(printf %s "$content"); } && rm -f "$name" && reload_units; }
+revert() { { [ -s "$dir/after" ] || cmp -s "$name" <(printf %s "$content"); } && rm -f "$name" && reload_units; }
 `}`,
 });
 
@@ -81,45 +84,9 @@ export const buildCreateDirectoryPart = ({ owner, mode }: Of<'create-directory'>
 state() { if exists "$name"; then stat -c %F "$name"; else echo absent; fi; }
 check() { must_be_absent; must_know_owner; }
 apply() { mkdir "$name" && cd -P "$name" && [ "$PWD" = "$real" ] && chown "$owner" . && chmod "0$mode" .; }
-undo() { rmdir "$name"; }
+revert() { rmdir "$name"; }
 `,
 });
-
-/**
- * The script part that moves a file. A destination must be on the same file system, so that the move is atomic. If no
- * destination is given, the file is moved to Medic's folder, which may be on another file system. This can free space
- * on a full volume.
- */
-export const MOVE_PART: ScriptPart = {
-  variables: {},
-  functions: bash`
-kind() { if [ -L "$1" ]; then echo link; elif [ -d "$1" ]; then echo directory; elif [ -e "$1" ]; then echo file; else echo absent; fi; }
-state() { echo "$(kind "$name"), destination $(kind "#{judged_to:-#{real_to:-$dir/kept}}")"; }
-check() {
-  must_exist; must_have_no_logins; ! mountpoint -q "$name" 2> /dev/null || [ -L "$name" ] || fail "$real is a mount point"
-  if [ -n "$to" ]; then
-    ! exists "$real_to" || fail "$real_to already exists, and a move never replaces anything: set it aside in an earlier step"
-    [ -d "#{real_to%/*}/" ] || fail "the directory #{real_to%/*}/ does not exist: create it in an earlier step"
-    [ "$(stat -c %d .)" = "$(stat -c %d "#{real_to%/*}/")" ] || fail "$real_to is on another file system: omit the destination to set it aside"
-    for one in "#{data[@]}"; do
-      [[ $one/ != "$real_to"/* ]] || [ "$(kind "$name")" = directory ] || fail "only a directory may take the place of $one"
-    done
-  else
-    home=$dir; until [ -d "$home/" ]; do home=#{home%/*}; done
-    [ "$(stat -c %d .)" = "$(stat -c %d "$home/")" ] ||
-      (( $(du -sk "$name" | cut -f 1) * 2 < $(stat -f -c '%a * %S / 1024' "$home/") )) ||
-      fail "$real would take more than half of the free space in $home, where Medic keeps it"
-  fi
-}
-rename() { mv -nT -- "$1" "$2" && ! exists "$1"; }
-apply() { rename "$name" "#{judged_to:-$dir/kept}"; }
-undo() {
-  if [ -z "$to" ] && exists "$name"; then cp -anT "$dir/kept" "$name"; return; fi
-  [ -z "$to" ] || [ "$real_to" = "$judged_to" ] || fail "$to now leads elsewhere"
-  rename "#{judged_to:-$dir/kept}" "$name" && reload_units
-}
-`,
-};
 
 export const SYMLINK_PART: ScriptPart = {
   variables: {},
@@ -130,6 +97,6 @@ check() { [ -L "$name" ] || ! exists "$name" || fail "$real is not a symbolic li
 save() { [ ! -L "$name" ] || cp -a "$name" "$dir/prior"; }
 swap() { mv -fT "./.medic-#{dir##*/}" "$name" || { rm -f "./.medic-#{dir##*/}"; false; }; }
 apply() { ln -sT -- "$to" "./.medic-#{dir##*/}" && swap; }
-undo() { if [ -L "$dir/prior" ]; then cp -aT "$dir/prior" "./.medic-#{dir##*/}" && swap; else rm -f "$name"; fi && reload_units; }
+revert() { if [ -L "$dir/prior" ]; then cp -aT "$dir/prior" "./.medic-#{dir##*/}" && swap; else rm -f "$name"; fi && reload_units; }
 `,
 };

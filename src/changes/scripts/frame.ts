@@ -18,12 +18,10 @@ export interface ScriptPart {
  * operation to run.
  */
 export const buildScript = (...parts: readonly ScriptPart[]): string =>
-  [
-    ...parts.flatMap(({ variables }) => Object.entries(variables).map(formatVariable)),
-    DEFAULTS,
-    ...parts.map(({ functions }) => functions),
-    FRAME,
-  ].join('\n');
+  [formatVariables(parts), DEFAULTS, ...parts.map(({ functions }) => functions), FRAME].join('\n');
+
+export const formatVariables = (parts: readonly ScriptPart[]): string =>
+  parts.flatMap(({ variables }) => Object.entries(variables).map(formatVariable)).join('\n');
 
 const formatVariable = ([name, value]: readonly [string, string | readonly string[]]): string =>
   typeof value === 'string' ? `${name}=${quote(value)}` : `${name}=(${value.map(quote).join(' ')})`;

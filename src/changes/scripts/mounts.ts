@@ -13,11 +13,13 @@ check() {
   must_exist; ! mountpoint -q "$real" || fail "$real is already mounted"
   findmnt --fstab "$path" > /dev/null || fail "/etc/fstab has no entry for $path"
   for one in "#{data[@]}"; do
-    case $one/ in "$real"/*) [ -z "$(ls -A "$one" 2> /dev/null)" ] || fail "the mount would hide the data in $one" ;; esac
+    while IFS= read -r -d '' place; do
+      [[ $one/ != "$place"/* ]] || [ -z "$(ls -A "$one" 2> /dev/null)" ] || fail "the mount would hide the data in $one"
+    done < <(printf '%s\0' "$real"; list_mounted "$real")
   done
 }
 apply() { mount --target "$path"; }
-undo() { umount "$real"; }
+revert() { umount "$real"; }
 `,
   // Before it is unmounted, the file system is bind-mounted under /run/medic-mounts to keep it alive. The rollback can
   // then restore even a file system that exists only in memory, such as a tmpfs.
@@ -28,7 +30,7 @@ apply() {
   if [ -d "$real" ]; then mkdir "$kept"; else : > "$kept"; fi
   mount --bind "$real" "$kept" && { umount "$real" || { umount "$kept"; false; }; }
 }
-undo() { kept=/run/medic-mounts/#{dir##*/}; mount --bind "$kept" "$real" && umount "$kept" && rm -d "$kept"; }
+revert() { kept=/run/medic-mounts/#{dir##*/}; mount --bind "$kept" "$real" && umount "$kept" && rm -d "$kept"; }
 `,
   // Without `bind`, a remount also affects every other mount of the same file system.
   remount: bash`
@@ -45,7 +47,7 @@ check() {
 }
 save() { echo "$scope$flags$back" > "$dir/options"; }
 apply() { mount -o "remount,$scope$flags,$options" "$real"; }
-undo() { mount -o "remount,$(< "$dir/options")" "$real"; }
+revert() { mount -o "remount,$(< "$dir/options")" "$real"; }
 `,
 } as const;
 

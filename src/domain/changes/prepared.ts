@@ -35,6 +35,21 @@ export interface ChangeSite {
   /** The change's `path` and `to`, with symbolic links resolved. */
   readonly realPath?: string;
   readonly realTo?: string;
+  /** Other paths that lead to `realPath` and `realTo`, or to a part of them, through a mount or a hard link. */
+  readonly aliases?: readonly string[];
+  readonly toAliases?: readonly string[];
+  /**
+   * Identifies the file that the approver saw, by its inode, birth time, size and a checksum. Omitted if there is no
+   * file yet, or if an earlier step of the plan writes it.
+   */
+  readonly identity?: string;
+  /** Set if `realPath` is a program or a folder with programs, so that whatever takes its place may be executed. */
+  readonly holdsProgram?: true;
+  /**
+   * For a recursive change, the keys and other secrets that it leaves alone: a regular expression for file names, and
+   * globs for paths. Omitted if the change gives the folder back to the service, which must be able to read its keys.
+   */
+  readonly skipped?: { readonly names: string; readonly paths: readonly string[] };
   /** The data directories of the host's nodes, as configured and with symbolic links resolved. */
   readonly dataDirs: readonly string[];
   /** True if the data directory of some node on the host is not known. */
@@ -86,6 +101,10 @@ export const isPathChange = (change: Change): change is PathChange => 'path' in 
 /** Checks whether a change sets the owner or mode of everything below its path. */
 export const isRecursive = (change: Change): boolean =>
   change.kind === 'grant-owner-access' || (change.kind === 'set-owner' && change.recursive);
+
+/** Checks whether a change affects everything below its path. */
+export const isDeep = (change: Change): boolean =>
+  isRecursive(change) || ['move', 'set-symlink', 'mount'].includes(change.kind);
 
 export type ServiceChange = Extract<Change, { readonly kind: 'set-service-setting' | 'admin-call' }>;
 export type HostChange = Exclude<Change, ServiceChange>;

@@ -94,11 +94,14 @@ const NETWORK_UNIT =
  * Checks whether a change could make the host unreachable for Medic. If so, the host must be able to roll back the
  * change without Medic.
  */
-export function canCutOffHost(change: Change, { realPath, realTo, unit, journal }: ChangeSite): boolean {
+export function canCutOffHost(change: Change, site: ChangeSite): boolean {
+  const { realPath, realTo, aliases = [], toAliases = [], unit, journal } = site;
   if (change.kind === 'network' || change.kind === 'set-interface') return true;
   if (change.kind === 'set-sysctl') return change.name.startsWith('net.');
   if (change.kind === 'control-unit') return unit?.member === null && NETWORK_UNIT.test(unit.name);
-  const paths = ['path' in change ? change.path : undefined, realPath, realTo].filter((path) => path !== undefined);
+  const paths = ['path' in change ? change.path : undefined, realPath, realTo, ...aliases, ...toAliases].filter(
+    (path) => path !== undefined,
+  );
   return paths.some(
     (path) =>
       LOGIN_PATHS.some((login) => isWithin(path, login) || isWithin(login, path)) ||

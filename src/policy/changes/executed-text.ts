@@ -1,5 +1,14 @@
 import type { Change } from '../../domain/changes/change.js';
-import type { ChangeSite } from '../../domain/changes/prepared.js';
+import { isWithin } from '../classifiers/paths.js';
+import {
+  allowsExecution,
+  type ContentKind,
+  getCreatedContent,
+  listCurrentPaths,
+  listPaths,
+  listProgramPlaces,
+  type PlacedChange,
+} from './file-history.js';
 
 /** Paths of files that the system executes, sources or reads commands from. */
 const EXECUTED_PATHS = [
@@ -17,14 +26,23 @@ const UNIT_PATH = /\/systemd\/(system|user|transient|generator)|\.(service|socke
 const PLAIN_UNIT_LINE = /^\s*(?:[#;][^\\]*|\[\w+\]|(?!Exec|Environment|Standard)[A-Z]\w*\s*=\s*[\w.:%@/-]*)\s*$/;
 
 /** Matches configuration files. They are often deployed with execute permission, although they are never executed. */
-const CONFIGURATION_PATH = /\.(toml|ya?ml|json|conf|cnf|ini)$/;
-const EXECUTABLE = 0o111;
+export const CONFIGURATION_PATH = /\.(toml|ya?ml|json|conf|cnf|ini)$/;
+/** Matches what is added to a program's name to take it out of use. */
+const RETIRED_SUFFIX = /^(~|\.(bak|old|orig|off|disabled))$/;
+const INTERPRETER_LINE = /^#!\s*\//;
 
-/**
- * The kind of an existing file, as its host reports it. A `script` starts with `#!`. An `executable` only has execute
- * permission.
- */
-export type ProgramKind = 'script' | 'executable';
+/** A change, with what its path will hold when it runs. `toContent` is what a new link's target holds. */
+export interface ChangedFile extends PlacedChange {
+  readonly content: ContentKind | undefined;
+  readonly toContent?: ContentKind;
+}
+
+/** What is known about the node's healthy state. Restoring that state does not count as adding text. */
+interface HealthyState {
+  /** The lines of the changed file's healthy version. */
+  readonly lines: readonly string[];
+  readonly isRestoredBy: (step: PlacedChange) => boolean;
+}
 
 /**
  * Lists the non-blank lines that a change adds to a file. Converting a line from CRLF to LF does not count as adding
@@ -41,32 +59,102 @@ export function listAddedLines(change: Change): readonly string[] {
 }
 
 const isExecutedPath = (path: string): boolean => EXECUTED_PATHS.some((pattern) => pattern.test(path));
+const isUnitPath = (path: string): boolean => UNIT_PATH.test(path);
+const isRunBySystem = (path: string): boolean => isExecutedPath(path) || isUnitPath(path);
+const isConfiguration = (paths: readonly string[]): boolean => paths.every((path) => CONFIGURATION_PATH.test(path));
+
+const isProgram = (content: ContentKind | undefined, paths: readonly string[]): boolean =>
+  content === 'script' || content === 'programs' || (content === 'executable' && !isConfiguration(paths));
+
+/** Checks whether a change's path holds a program, or a folder with programs. */
+export const holdsProgram = (file: ChangedFile): boolean => isProgram(file.content, listPaths(file));
 
 /**
- * Checks whether a change puts text where it will be executed. Such text can do anything that a shell command can.
+ * Checks whether a change, together with the changes before it, puts text where it will be executed. Such text can do
+ * anything that a shell command can.
  *
- * @param isHealthyLine - Checks whether a line is in the file's healthy version. Restoring such a line does not count
- *   as adding text.
+ * @param history - The ticket's earlier changes on the host that are, or will be, in effect. The oldest is first.
  */
-export function addsExecutedText(
-  change: Change,
-  { realPath, realTo, program }: Pick<ChangeSite, 'realPath' | 'realTo'> & { readonly program?: ProgramKind },
-  isHealthyLine: (line: string) => boolean = () => false,
-): boolean {
-  if (!('path' in change)) return false;
-  const paths = [change.path, realPath ?? change.path];
-  if (change.kind === 'move' || change.kind === 'set-symlink') {
-    const places = change.kind === 'move' ? [change.to, realTo].filter((path) => path !== undefined) : paths;
-    return places.some((path) => isExecutedPath(path) || UNIT_PATH.test(path));
+export function addsExecutedText(file: ChangedFile, history: readonly PlacedChange[], healthy: HealthyState): boolean {
+  const { change, site } = file;
+  const places = listProgramPlaces(history);
+  if (change.kind === 'edit-file' || change.kind === 'create-file') return writesProgram(file, places, healthy.lines);
+  const written = listCurrentPaths(history, (step) => bringsText(step.change) && !healthy.isRestoredBy(step));
+  // A healthy mode or place does not make the text healthy, if earlier steps have put other text there.
+  const isOnlyRestored = (source = '/') =>
+    healthy.isRestoredBy(file) && !written.some((path) => isWithin(path, source) || isWithin(source, path));
+  switch (change.kind) {
+    case 'set-mode':
+      return allowsExecution(change.mode) && isUnguardedText(file) && !isOnlyRestored(site.realPath);
+    case 'move':
+    case 'set-symlink':
+    case 'mount': {
+      const placement = getPlacement(file);
+      return placement !== null && placesProgram(placement, { places, written }) && !isOnlyRestored(placement.source);
+    }
+    default:
+      return false;
   }
-  const lines = listAddedLines(change).filter((line) => !isHealthyLine(line));
-  const kind = change.kind === 'create-file' ? getProgramKind(change) : program;
-  if (kind === 'script' || paths.some(isExecutedPath)) return lines.length > 0;
-  if (paths.some((path) => UNIT_PATH.test(path))) return lines.some((line) => !PLAIN_UNIT_LINE.test(line));
-  return kind === 'executable' && lines.length > 0 && !paths.every((path) => CONFIGURATION_PATH.test(path));
 }
 
-function getProgramKind({ content, mode }: Extract<Change, { kind: 'create-file' }>): ProgramKind | undefined {
-  if (content.startsWith('#!')) return 'script';
-  return Number.parseInt(mode, 8) & EXECUTABLE ? 'executable' : undefined;
+const bringsText = (change: Change): boolean =>
+  change.kind === 'move' ? change.to !== undefined : listAddedLines(change).length > 0;
+
+function writesProgram(file: ChangedFile, places: readonly string[], healthyLines: readonly string[]): boolean {
+  const { change } = file;
+  const paths = listPaths(file);
+  const lines = listAddedLines(change).filter((line) => !healthyLines.includes(line));
+  const content = change.kind === 'create-file' ? getCreatedContent(change) : file.content;
+  if (lines.length === 0) return false;
+  if (content === 'script' || paths.some(isExecutedPath) || lines.some((line) => INTERPRETER_LINE.test(line)))
+    return true;
+  if (paths.some(isUnitPath)) return lines.some((line) => !PLAIN_UNIT_LINE.test(line));
+  if (paths.some((path) => places.includes(path))) return true;
+  const isAmongPrograms = paths.some((path) => places.some((place) => isWithin(path, place)));
+  return (content === 'executable' || isAmongPrograms) && !isConfiguration(paths);
+}
+
+/** Checks whether a file holds text that one approver could have written, and that execute permission makes runnable. */
+function isUnguardedText(file: ChangedFile): boolean {
+  const paths = listPaths(file);
+  const isData = paths.some((path) => file.site.dataDirs.some((directory) => isWithin(path, directory)));
+  return file.content === 'text' && !isData && !isConfiguration(paths) && !paths.some(isRunBySystem);
+}
+
+/** A change that makes existing files appear at another path. */
+interface Placement {
+  /** Where the files come from. Omitted for a mount, whose source is in /etc/fstab. */
+  readonly source?: string;
+  readonly destinations: readonly string[];
+  /** True if the files include a program, or take the place of one. */
+  readonly involvesProgram: boolean;
+}
+
+/** Returns `null` if a change makes nothing appear, or only puts a data directory back. */
+function getPlacement(file: ChangedFile): Placement | null {
+  const { change, site, content, toContent } = file;
+  const { realPath = '', realTo, toAliases = [], dataDirs } = site;
+  const paths = listPaths(file);
+  if (change.kind === 'set-symlink')
+    return { source: realTo, destinations: paths, involvesProgram: holdsProgram(file) || isProgram(toContent, paths) };
+  if (change.kind === 'mount' && change.operation === 'mount' && !dataDirs.includes(realPath))
+    return { destinations: paths, involvesProgram: holdsProgram(file) };
+  if (change.kind !== 'move' || change.to === undefined || realTo === undefined) return null;
+  if (dataDirs.includes(realTo)) return null;
+  const destinations = [change.to, realTo, ...toAliases];
+  const isRetired = realTo.startsWith(realPath) && RETIRED_SUFFIX.test(realTo.slice(realPath.length));
+  return { source: realPath, destinations, involvesProgram: !isRetired && isProgram(content, destinations) };
+}
+
+function placesProgram(
+  { source, destinations, involvesProgram }: Placement,
+  { places, written }: { readonly places: readonly string[]; readonly written: readonly string[] },
+): boolean {
+  const carried = written.flatMap((path) => (source && isWithin(path, source) ? [path.slice(source.length)] : []));
+  const isProgramPlace = (path: string) =>
+    places.some((place) => isWithin(place, path) || (isWithin(path, place) && !isConfiguration([path])));
+  return (
+    involvesProgram ||
+    destinations.some((path) => isProgramPlace(path) || ['', ...carried].some((rest) => isRunBySystem(path + rest)))
+  );
 }

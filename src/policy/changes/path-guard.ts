@@ -1,5 +1,4 @@
-import type { Change } from '../../domain/changes/change.js';
-import { type ChangeSite, isRecursive, type PathChange } from '../../domain/changes/prepared.js';
+import { type ChangeSite, isDeep, type PathChange } from '../../domain/changes/prepared.js';
 import { isWithin, normalisePath } from '../classifiers/paths.js';
 import { getPathAccess } from '../classifiers/restricted-paths.js';
 import type { SelfScope } from '../classifiers/self.js';
@@ -13,14 +12,21 @@ export interface PathLimits {
   readonly confinedTo?: readonly string[];
 }
 
-/** Returns the reason why a change to a path is forbidden, or `null`. It checks paths both as written and as resolved. */
+/**
+ * Returns the reason why a change to a path is forbidden, or `null`. It checks paths as written, as resolved, and under
+ * every other path that leads to the same file.
+ */
 export function checkPathChange(change: PathChange, site: ChangeSite, limits: PathLimits): Refusal | null {
-  const paths = distinct(change.path, site.realPath);
-  const destinations = distinct('to' in change && change.to?.startsWith('/') ? change.to : undefined, site.realTo);
-  const isDeep = isRecursive(change) || REPLACING_KINDS.includes(change.kind);
+  const { realPath, realTo, aliases = [], toAliases = [] } = site;
+  const to = 'to' in change && change.to?.startsWith('/') ? change.to : undefined;
+  const paths = distinct(change.path, realPath, ...aliases);
+  const destinations = distinct(to, realTo, ...toAliases);
+  // Unmounting a protected file from another path, as when /dev/null masks a file, leaves the protected file alone.
+  // A lab's folders may be on a bind mount, and so have other paths outside the lab.
+  const ignoresAliases = change.kind === 'mount' || limits.confinedTo !== undefined;
   const isRemount = change.kind === 'mount' && change.operation === 'remount';
-  const protectedPath = [...paths, ...destinations]
-    .map((path) => checkProtectedPath(path, { isDeep: isDeep && !isRemount, site, limits }))
+  const protectedPath = (ignoresAliases ? distinct(change.path, realPath, to, realTo) : [...paths, ...destinations])
+    .map((path) => checkProtectedPath(path, { isDeep: isDeep(change) && !isRemount, site, limits }))
     .find((refusal) => refusal !== null);
   return protectedPath ?? checkMode(change, paths, site) ?? checkData(change, { paths, destinations }, site);
 }
@@ -28,9 +34,6 @@ export function checkPathChange(change: PathChange, site: ChangeSite, limits: Pa
 const distinct = (...paths: readonly (string | undefined)[]): readonly string[] => [
   ...new Set(paths.flatMap((path) => (path === undefined ? [] : [normalisePath(path)]))),
 ];
-
-/** Kinds of change that affect everything under their path. */
-const REPLACING_KINDS: readonly PathChange['kind'][] = ['move', 'set-symlink', 'mount'];
 
 /**
  * Paths that may never be changed, such as kernel interfaces and the files that control logins. In addition to these,
@@ -76,12 +79,6 @@ const SETUID = 0o4000;
 const SETGID = 0o2000;
 const WORLD_WRITABLE = 0o002;
 
-/** Checks whether the policy must know where the data directories are before it can allow this change. */
-export const isSubjectToDataGuard = (change: Change): boolean =>
-  change.kind === 'set-mode'
-    ? (Number.parseInt(change.mode, 8) & WORLD_WRITABLE) !== 0
-    : 'path' in change && !['set-owner', 'set-attribute', 'grant-owner-access'].includes(change.kind);
-
 function checkMode(change: PathChange, paths: readonly string[], site: ChangeSite): Refusal | null {
   if (!('mode' in change)) return null;
   const mode = Number.parseInt(change.mode, 8);
@@ -99,6 +96,8 @@ const findOverlap = (paths: readonly string[], { dataDirs }: ChangeSite): string
 const findContaining = (paths: readonly string[], { dataDirs }: ChangeSite): string | undefined =>
   dataDirs.find((directory) => paths.some((path) => isWithin(path, directory) && !dataDirs.includes(path)));
 
+const METADATA_KINDS: readonly PathChange['kind'][] = ['set-owner', 'set-mode', 'set-attribute', 'grant-owner-access'];
+
 /** Paths that by convention hold configuration, programs or logs. */
 const NOT_DATA =
   /^\/(etc|usr|lib|run\/systemd|var\/log)\/|\/(conf|config|scripts|bin)\/[^/]+$|\.(toml|ya?ml|cnf|ini|service|sh)$/;
@@ -113,7 +112,7 @@ function checkData(
   { paths, destinations }: { readonly paths: readonly string[]; readonly destinations: readonly string[] },
   site: ChangeSite,
 ): Refusal | null {
-  if (change.kind === 'set-mode' || !isSubjectToDataGuard(change)) return null;
+  if (METADATA_KINDS.includes(change.kind)) return null;
   const operation = change.kind === 'mount' ? change.operation : null;
   if (change.kind === 'mount' && operation === 'remount' && !change.options?.split(',').includes('ro')) return null;
   const directory =
