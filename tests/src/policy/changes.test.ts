@@ -1,6 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
+import { hashApprovalFacts } from '../../../activities/approval-facts-hash.js';
 import { buildHostStep } from '../../../src/changes/step.js';
-import type { Step } from '../../../src/domain/approval/proposal.js';
+import { listChangedFacts, type Step } from '../../../src/domain/approval/proposal.js';
 import type { NetworkTable, UnitOperation } from '../../../src/domain/changes/change.js';
 import type { ChangeSite, HostChange } from '../../../src/domain/changes/prepared.js';
 import { buildRollbackStep } from '../../../src/domain/ticket/undo.js';
@@ -82,6 +83,25 @@ describe('the quorum check of a typed change', () => {
       evaluate(control('start', 'failing'), quorum, { targetFacts: [{ fact: 'process', value, compare: 'equal' }] })
         .basis;
     expect(getFacts('started at 1', cluster())).toEqual(getFacts('started at 2', cluster([DOWN])));
+  });
+});
+
+describe('the approval of a typed change', () => {
+  const edit = (text: string) => toStep({ kind: 'edit-file', path: '/etc/db.conf', edits: [{ old: 'a', new: text }] });
+  const step = edit('b');
+
+  it.each<[string, Step]>([
+    ['its new text', edit('c')],
+    ['its script', { ...step, call: edit('c').call }],
+    ['its fields', { ...step, change: edit('c').change }],
+    ['the state that the approver saw', { ...step, change: { ...step.change, before: 'y' } }],
+    ['the diff that the approver saw', { ...step, change: { ...step.change, diff: ['+ c'] } }],
+    ['the identity of its file', { ...step, change: { ...step.change, site: { ...SITE, identity: '1 2 3' } } }],
+  ])('covers %s', (_, other) => {
+    const [approved, same, changed] = [step, edit('b'), other].map((one) => evaluate(one).basis);
+    expect(listChangedFacts(approved, same)).toEqual([]);
+    expect(listChangedFacts(approved, changed)).toHaveLength(1);
+    expect(hashApprovalFacts(changed)).not.toBe(hashApprovalFacts(approved));
   });
 });
 
