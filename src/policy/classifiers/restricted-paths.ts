@@ -100,6 +100,26 @@ export function getPathAccess(word: Word): PathAccess {
   return couldBeSecret ? 'secret' : 'open';
 }
 
+/**
+ * Files that exist to hold credentials, and backup copies of them. They are often a service's configuration too, so
+ * Medic may still watch and repair them. The redactor cannot be relied on to recognise every entry in them.
+ */
+const CREDENTIAL_STORE = new RegExp(
+  `/(${[
+    String.raw`\.?ht(passwd|digest)|[^/]+\.ht(passwd|digest)|g?shadow|master\.passwd|(smb|sasl_|o)passwd|pwfile|sasldb2`,
+    String.raw`\.?pgpass|\.?pcppass|pool_passwd|userlist\.txt|users\.acl|debian\.cnf|\.?erlang\.cookie|mongo(db)?[.-]?keyfile|keyfile`,
+    String.raw`(k3s|rke2)\.yaml|([^/]*[._-])?kubeconfig|kubernetes/((super-)?admin|kubelet|scheduler|controller-manager)\.conf`,
+    String.raw`(node|agent)-token|[^/]+\.(env|keyring|secrets?|tfstate|ppk)|(chap|pap)-secrets|[^/]*jaas\.conf|jmxremote\.password`,
+    String.raw`\.(npmrc|pypirc|s3cfg|boto|dockercfg|smbcredentials|rediscliauth|vault[_-]pass(word)?)|rclone\.conf|containers/auth\.json`,
+    String.raw`\.(netrc|my\.cnf)|id_(rsa|dsa|ecdsa|ed25519)|[^/]*(\.key|key\.pem)`,
+  ].join('|')})([-~]|[._-](bak|backup|old|orig|save|copy|txt|conf|ya?ml|db|gz|rpm[a-z]+|dpkg-[a-z]+|[0-9]+))*$`,
+  'i',
+);
+
+/** Like {@link getPathAccess}, but for printing a file in a query, which credential stores also need approval for. */
+export const getQueryAccess = (word: Word): PathAccess =>
+  !word.pipe && CREDENTIAL_STORE.test(word.text) ? 'secret' : getPathAccess(word);
+
 type NameMatcher = (name: string) => boolean;
 
 const isRestricted = (names: readonly NameMatcher[]): boolean =>

@@ -1,5 +1,5 @@
 import type { CommandClassifier } from '../classifier.js';
-import { getPathAccess } from '../classifiers/restricted-paths.js';
+import { getQueryAccess } from '../classifiers/restricted-paths.js';
 import { literal } from '../shell/words.js';
 import { buildSubcommandClassifiers, type Finding, type ReadOnlySpec } from './reader.js';
 
@@ -16,7 +16,7 @@ export const SOURCE_HOST = 'source';
 function checkRepositoryArgument(text: string): Finding {
   const path = text.replace(/^[^:]*:/, '');
   if (/^\/|(^|\/)\.\.(\/|$)/.test(text) || /^\/|(^|\/)\.\.(\/|$)/.test(path)) return 'unknown';
-  return getPathAccess(literal(`/source/${path}`)) === 'open' ? 'reads' : { ask: `${path} may contain secrets` };
+  return getQueryAccess(literal(`/source/${path}`)) === 'open' ? 'reads' : { ask: `${path} may contain secrets` };
 }
 
 /** Matches git format strings without `%G`, which runs an external program to verify signatures. */

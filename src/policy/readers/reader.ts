@@ -7,7 +7,7 @@ import {
   type Word,
 } from '../classifier.js';
 import { RECURSIVE_GLOB } from '../classifiers/paths.js';
-import { getPathAccess } from '../classifiers/restricted-paths.js';
+import { getQueryAccess } from '../classifiers/restricted-paths.js';
 import { type Inventory, isKnownHost } from '../inventory.js';
 import { isOneWord, type OptionSpec, type ParsedArguments, type ParsedOption, readOptions } from '../shell/options.js';
 import { isLiteral, literal } from '../shell/words.js';
@@ -129,7 +129,7 @@ const TOO_LONG_REASON = `the command takes longer than ${MAX_WAIT_SECONDS} s`;
 const optionSpecCache = new WeakMap<ReadOnlySpec, OptionSpec>();
 
 /** Converts a read-only specification into the form that the option parser needs, and caches the result. */
-function toOptionSpec(reader: ReadOnlySpec): OptionSpec {
+export function toOptionSpec(reader: ReadOnlySpec): OptionSpec {
   const known = optionSpecCache.get(reader);
   if (known) return known;
   const { values = {}, order = 'mixed', flags = '', longs = [], endless = [] } = reader;
@@ -232,7 +232,7 @@ function checkArgument(given: Word, kind: ArgumentKind, inventory: Inventory): F
 }
 
 function checkFile(word: Word): Finding {
-  const openness = getPathAccess(word);
+  const openness = getQueryAccess(word);
   if (openness === 'open') return 'reads';
   return openness === 'secret'
     ? { ask: `${word.text} may contain secrets, or reading it may never finish` }

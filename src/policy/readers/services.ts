@@ -1,12 +1,9 @@
 import type { CommandClassifier } from '../classifier.js';
+import { checkInspectFormat, checkKubernetesOutput, checkUnitProperties } from './environment.js';
 import { buildProgramClassifiers, buildSubcommandClassifiers, type Finding, type ReadOnlySpec } from './reader.js';
 
 const UNIT = /^[A-Za-z0-9][\w@.:*\\-]*$/;
 const NAME = /^[\w][\w./:@-]*$/;
-const SHOWS_ENV_REASON = 'the command prints environment variables, which may contain secrets';
-
-/** Checks the properties that `systemctl` is asked to show. Those that reveal environment variables need approval. */
-const checkProperties = (text: string): Finding => (/environ/i.test(text) ? { ask: SHOWS_ENV_REASON } : 'reads');
 
 const SYSTEMD: readonly CommandClassifier[] = [
   ...buildSubcommandClassifiers(
@@ -14,7 +11,8 @@ const SYSTEMD: readonly CommandClassifier[] = [
     {
       flags: 'lqar',
       longs: ['no-pager', 'all', 'full', 'failed', 'plain', 'no-legend', 'value', 'quiet', 'user', 'system', 'reverse'],
-      values: { 'n t o lines type state output': 'text', 'p property': checkProperties },
+      values: { 'n t o p lines type state output property': 'text' },
+      checkOptions: checkUnitProperties,
     },
     {
       '': {},
@@ -65,20 +63,18 @@ const SYSTEMD: readonly CommandClassifier[] = [
 ];
 
 const CONTAINERS: Readonly<Record<string, ReadOnlySpec>> = {
-  'ps|pods|images|version|info, (container|image|volume|network) ls, system df, (volume|network|image) inspect': {
+  'ps|pods|images|version|info, (container|image|volume|network) ls, system df, (volume|network) inspect': {
     flags: 'aqlsn',
     longs: ['all', 'quiet', 'no-trunc', 'latest', 'size', 'digests'],
     values: { 'f filter format o output name state label last': 'text' },
     operands: [NAME],
   },
   'top|port|diff': { operands: [NAME, /^-?[\w,]+$/], minOperands: 1 },
-  'inspect, container inspect': {
+  'inspect, (container|image) inspect': {
     flags: 's',
     longs: ['size'],
-    values: {
-      'f format o output': (text) => (/\benv\b|\.Config\b\s*\}/i.test(text) ? { ask: SHOWS_ENV_REASON } : 'reads'),
-      type: 'text',
-    },
+    values: { 'f format o output type': 'text' },
+    checkOptions: checkInspectFormat,
     operands: [NAME],
     minOperands: 1,
   },
@@ -144,6 +140,7 @@ const KUBERNETES = buildSubcommandClassifiers(
       },
       endless: ['w', 'watch', 'watch-only'],
       operands: [checkKubernetesResource],
+      checkOptions: checkKubernetesOutput,
     },
     logs: {
       flags: 'p',

@@ -1,0 +1,79 @@
+import type { ParsedArguments } from '../shell/options.js';
+import type { Finding } from './reader.js';
+
+/*
+ * Service managers and container tools print a process's environment among its other settings. Any variable may hold a
+ * secret, whatever its name, and an output template can print a value without its name. These commands are therefore
+ * reads only if they ask for other fields.
+ */
+
+const askFor = (form: string): Finding => ({
+  ask: `the command may print environment variables, which may contain secrets; ${form}`,
+});
+
+const getValues = ({ given }: ParsedArguments, names: RegExp): readonly string[] =>
+  given.flatMap(({ name, value }) => (names.test(name) ? [value ?? ''] : []));
+
+/** Checks the properties that `systemctl show` prints. */
+export function checkUnitProperties(options: ParsedArguments): Finding {
+  const properties = getValues(options, /^(p|property)$/);
+  const showsAll = options.operands[0]?.text === 'show' && properties.length === 0;
+  return showsAll || properties.some((text) => /environ|credential/i.test(text))
+    ? askFor('name other properties, as in `systemctl show UNIT -p ActiveState,ExecStart`')
+    : 'reads';
+}
+
+/** A field of a container or image that holds no environment variables or arguments. */
+const PUBLIC_CONTAINER_FIELD =
+  /^\.(?!(Config|ContainerConfig|Args|Spec|info|Env)\b)\w|^\.Config\.(Image|User|Hostname|WorkingDir|ExposedPorts|Volumes|Labels|Stop\w+)\b/;
+
+/** Checks the Go template of `docker inspect` and its equivalents. */
+export function checkInspectFormat(options: ParsedArguments): Finding {
+  const formats = getValues(options, /^(f|format|o|output)$/);
+  return formats.length > 0 && formats.every(isPublicTemplate)
+    ? 'reads'
+    : askFor(
+        "name other fields, as in `docker inspect -f '{{json .State}} {{json .HostConfig}} {{json .Mounts}}' NAME`",
+      );
+}
+
+function isPublicTemplate(template: string): boolean {
+  // Inside a range, the dot is an element of the field. Elsewhere it is the whole object.
+  const outer = template.replace(/(\{\{-? *range [^{}]*\}\})(?:(?!\{\{-? *(?:else|end)\b).)*/gs, '$1');
+  const actions = outer.match(/\{\{.*?\}\}/gs) ?? [];
+  const fields = actions.flatMap((action) => action.replace(/"[^"]*"/g, '').match(/(?<![\w.])\.[\w.]*/g) ?? []);
+  return actions.length > 0 && !/\$(?!\w)/.test(template) && fields.every((one) => PUBLIC_CONTAINER_FIELD.test(one));
+}
+
+/** Kubernetes resource types that have no pod template or free-form data. */
+const PUBLIC_RESOURCE =
+  /^(no|nodes?|ns|namespaces?|ev|events?|svc|services?|ep|endpoints|endpointslices?|pvc?|persistentvolume(claim)?s?|sc|storageclass(es)?|pdb|poddisruptionbudgets?|hpa|ing|ingress(es)?|netpol|networkpolic(y|ies)|(resource)?quotas?|limitranges?|leases?)$/;
+
+/** A JSONPath, without its subscripts, that leads to no environment variable. */
+const PUBLIC_PATH =
+  /^(\.items)?(\.status\b|\.metadata\.(?!annotations|managedFields)\w|\.spec\.(nodeName|replicas|nodeSelector|affinity|tolerations|volumes)\b|\.spec\.[\w.]*\.(name|image|resources|ports)(\.|$))/;
+
+/** Checks the output format of `kubectl get`. */
+export function checkKubernetesOutput(options: ParsedArguments): Finding {
+  const [, first, ...rest] = options.operands.map(({ text }) => text);
+  const types = first?.includes('/') ? [first, ...rest].map((name) => name.replace(/\/.*/, '')) : first?.split(',');
+  if (options.operands[0]?.text !== 'get' || types?.every((type) => PUBLIC_RESOURCE.test(type))) return 'reads';
+  return getValues(options, /^(o|output)$/).every(isPublicOutput)
+    ? 'reads'
+    : askFor("use `kubectl describe`, or name other fields, as in `-o jsonpath='{.status}'`");
+}
+
+function isPublicOutput(format: string): boolean {
+  const [, kind, fields = ''] = /^=?([\w-]*)=?(.*)$/s.exec(format) ?? [];
+  if (kind === 'wide' || kind === 'name') return true;
+  const plain = fields.replace(/\{range \.items\[\*\]\}|\{end\}|\{"[^"]*"\}|\[(\*|\d+)\]/g, '');
+  const paths =
+    kind === 'jsonpath'
+      ? [...plain.matchAll(/\{(.*?)\}/gs)].map(([, path = '']) => path)
+      : plain.split(',').map((column) => column.replace(/^[^:]*:/, ''));
+  return (
+    (kind === 'jsonpath' || kind === 'custom-columns') &&
+    paths.length > 0 &&
+    paths.every((path) => !/\.\.|\benv\b/.test(path) && PUBLIC_PATH.test(path))
+  );
+}
