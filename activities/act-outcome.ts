@@ -1,3 +1,4 @@
+import { redact } from '../src/domain/text/redact.js';
 import { explainMissingExitCode } from '../src/host/collect.js';
 import type { Host } from '../src/host/host.js';
 import type { HttpReply, SendOnceResult } from '../src/host/http-journal.js';
@@ -36,8 +37,8 @@ const abandonedOutcome = (journal: string): ActionOutcome => ({
 });
 
 function completedShellOutcome(outcome: StepOutcome, journal: string): ActionOutcome {
-  const { exitCode, tail, head } = outcome;
-  const shown = (tail || head).trim().slice(-MAX_OUTPUT_CHARS);
+  const { exitCode } = outcome;
+  const shown = getEndOfOutput(outcome);
   const exitText =
     explainMissingExitCode(outcome) ?? `exit ${exitCode}${SUDO_DENIED_PATTERN.test(shown) ? `: ${SUDO_HINT}` : ''}`;
   return {
@@ -47,6 +48,20 @@ function completedShellOutcome(outcome: StepOutcome, journal: string): ActionOut
     reason: exitText + describeBackground(outcome),
     tail: shown,
   };
+}
+
+/**
+ * Redacts before cutting, because the cut could separate a secret from its name. A word that is cut is dropped, because
+ * Medic's own secrets are masked later, and only if they are whole.
+ */
+function getEndOfOutput(outcome: StepOutcome): string {
+  const text = redact(joinOutput(outcome), { known: [] }).text.trim();
+  return text.length > MAX_OUTPUT_CHARS ? text.slice(-MAX_OUTPUT_CHARS).replace(/^\S{0,200}\s*/, '') : text;
+}
+
+/** Joins the start and end of an output. If the middle is missing, so is the line that was cut by its end. */
+export function joinOutput({ head, tail, bytes }: StepOutcome): string {
+  return bytes > Buffer.byteLength(head + tail) ? head + tail.replace(/^.*/, '\n…') : head + tail;
 }
 
 function describeBackground({ background, escaped }: StepOutcome): string {

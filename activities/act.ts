@@ -5,13 +5,12 @@ import { MedicError } from '../src/domain/errors.js';
 import { evidenceId, getActionSubject, instant } from '../src/domain/ids.js';
 import { getStepApprovalFacts } from '../src/domain/ticket/rest-of-plan.js';
 import { type DescribeDeps, describeEvidence } from '../src/evidence/describe.js';
-import type { CommandOutcome } from '../src/host/host.js';
 import type { HttpJournal } from '../src/host/http-journal.js';
-import { createJournal, formatJournalKey, type JournalKey } from '../src/host/journal.js';
+import { createJournal, formatJournalKey, type JournalKey, type StepOutcome } from '../src/host/journal.js';
 import { serializeRollback } from '../src/policy/approval-facts.js';
 import { evaluateStepPolicy, type StepEvaluation } from '../src/policy/evaluate.js';
 import type { ActionActivities, ActionInput, ActionOutcome } from '../workflows/activity-contract.js';
-import { MAX_OUTPUT_CHARS, toHttpOutcome, toShellOutcome } from './act-outcome.js';
+import { joinOutput, MAX_OUTPUT_CHARS, toHttpOutcome, toShellOutcome } from './act-outcome.js';
 import { getCancellationSignal, stopIfCancelled } from './cancellation.js';
 import { findSettingConflict, withConfirmation } from './change-step.js';
 import { startHeartbeat } from './heartbeats.js';
@@ -129,7 +128,10 @@ function buildCommand(
     const once = await onHost.runOnce({ key, command: call.command, limits }, getCancellationSignal());
     const isWanted = once.kind === 'ran' && (isCheck || once.outcome.bytes > MAX_OUTPUT_CHARS);
     const printed = isWanted ? await storeOutput(once.outcome, { call, deps }) : null;
-    return () => ({ ...toShellOutcome(once, { journal, host }), ...(printed ? { printed } : {}) });
+    return () => ({
+      ...toShellOutcome(once, { journal, host }),
+      ...(printed ? { printed } : {}),
+    });
   };
 }
 
@@ -138,11 +140,12 @@ function buildCommand(
  * step's outcome, as with an Ansible play.
  */
 async function storeOutput(
-  { head, tail, exitCode, durationMs }: CommandOutcome,
+  outcome: StepOutcome,
   { call, deps: { evidence, now } }: { readonly call: ShellCall; readonly deps: ActDeps },
 ): Promise<Omit<Evidence, 'id'>> {
+  const { exitCode, durationMs } = outcome;
   const at = instant(now() - durationMs);
-  const seen = { id: evidenceId(0), at, host: call.host, call, exit: exitCode, durationMs, body: head + tail };
+  const seen = { id: evidenceId(0), at, host: call.host, call, exit: exitCode, durationMs, body: joinOutput(outcome) };
   const { id: _, ...printed } = await describeEvidence(seen, evidence);
   return printed;
 }
