@@ -3,11 +3,12 @@ import { MAX_CALLS_PER_QUERY } from '../src/domain/diagnosis/next-step.js';
 import { MAX_QUERY_OUTPUT_BYTES } from '../src/domain/diagnosis/probe-verdict.js';
 import type { Call } from '../src/domain/diagnosis/query.js';
 import { getTicketSubject, instant } from '../src/domain/ids.js';
+import { redact } from '../src/domain/text/redact.js';
 import { isInTicketScope } from '../src/domain/ticket/ticket-scope.js';
 import { describeEvidence } from '../src/evidence/describe.js';
 import type { EvidenceStore } from '../src/evidence/store.js';
 import { explainMissingExitCode } from '../src/host/collect.js';
-import { runRead } from '../src/host/read.js';
+import { runFilteredRead } from '../src/host/filtered-read.js';
 import { listExpectedCauseQueries } from '../src/reasoner/rules/expected.js';
 import type { QueryActivities, StateObservation } from '../workflows/activity-contract.js';
 import { getCancellationSignal } from './cancellation.js';
@@ -154,9 +155,14 @@ async function runShellQuery(
   if (!host) return failedResponse(call.host, context.noHostReason ?? `no host named ${call.host}`);
   const refused = deps.getRefusalReason(context, call);
   if (refused) return failedResponse(call.host, refused);
-  const { outcome, output } = await runRead(
+  const { outcome, output } = await runFilteredRead(
     host,
-    { command: call.command, timeoutMs: QUERY_TIMEOUT_MS, maxBytes: MAX_QUERY_OUTPUT_BYTES },
+    {
+      command: call.command,
+      timeoutMs: QUERY_TIMEOUT_MS,
+      maxBytes: MAX_QUERY_OUTPUT_BYTES,
+      redact: (text) => redact(text, { known: deps.secrets }).text,
+    },
     getCancellationSignal(),
   );
   const failure = explainMissingExitCode(outcome);

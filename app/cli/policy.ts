@@ -2,8 +2,9 @@ import { loadPolicyCases, type PolicyCase } from '../../src/config/policy-cases.
 import { formatCountWithNoun } from '../../src/domain/render/format-values.js';
 import { toOneLine } from '../../src/domain/text/plain-text.js';
 import type { CommandClass } from '../../src/policy/classifier.js';
-import { type Classification, classify } from '../../src/policy/classify.js';
+import type { Classification } from '../../src/policy/classify.js';
 import { explainCommandClass } from '../../src/policy/display.js';
+import { classifyChosenCall } from '../../src/policy/filters/chosen-call.js';
 import { loadOfflineRules, type OfflineRules } from '../config/offline-rules.js';
 import { resolveConfigFile } from './config-file.js';
 import { EXIT } from './exit-codes.js';
@@ -23,7 +24,7 @@ export async function explainCommand(
   screen: Screen,
 ): Promise<number> {
   const { host, rules } = (await loadRules(where))(asked);
-  const found = classify({ kind: 'shell', host, command }, rules);
+  const found = classifyChosenCall({ kind: 'shell', host, command }, rules, 'query');
   const parts = found.parts.map((part) => ({
     command: part.text,
     class: getClassName(part.class),
@@ -59,7 +60,7 @@ export async function testPolicy(file: string, { json, ...where }: PolicyOptions
 const loadRules = ({ home, config }: PolicyOptions) => loadOfflineRules({ home, config: resolveConfigFile(config) });
 
 function findMismatch({ line, command, expect }: PolicyCase, { host, rules }: OfflineRules) {
-  const found: Classification = classify({ kind: 'shell', host, command }, rules);
+  const found: Classification = classifyChosenCall({ kind: 'shell', host, command }, rules, 'query');
   const seen = getClassName(found.worst);
   return expect.includes(seen) ? [] : [{ line, command, expect, class: seen, reason: getClassificationReason(found) }];
 }

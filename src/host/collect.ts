@@ -6,19 +6,19 @@ export interface CollectedOutput {
   readonly output: string;
 }
 
-interface CollectRequest extends Pick<ShellRequest, 'command' | 'timeoutMs' | 'canShareConnection'> {
+interface CollectRequest extends Pick<ShellRequest, 'command' | 'input' | 'timeoutMs' | 'canShareConnection'> {
   readonly maxBytes: number;
 }
 
 /** Runs a command and collects its output up to a limit, for use as evidence or for parsing. */
 export async function runAndCollect(
   host: Host,
-  { command, timeoutMs, maxBytes, canShareConnection }: CollectRequest,
+  { command, input, timeoutMs, maxBytes, canShareConnection }: CollectRequest,
   signal?: AbortSignal,
 ): Promise<CollectedOutput> {
   const chunks: Uint8Array[] = [];
   const outcome = await host.run(
-    { command, timeoutMs, canShareConnection, sink: (chunk) => chunks.push(chunk), sinkBytes: maxBytes },
+    { command, input, timeoutMs, canShareConnection, sink: (chunk) => chunks.push(chunk), sinkBytes: maxBytes },
     signal,
   );
   return { outcome, output: Buffer.concat(chunks).toString('utf8') };

@@ -42,6 +42,8 @@ export interface ShellRequest {
   readonly command: string;
   /** Hard timeout, after which the command's process group receives SIGTERM. */
   readonly timeoutMs: number;
+  /** Text for standard input. By default there is none. A transport may add a final line break. */
+  readonly input?: string;
   /** Delay between SIGTERM and SIGKILL. Defaults to 2 s. */
   readonly killAfterMs?: number;
   /** Number of bytes from the start and the end of the output to include in the outcome. Each defaults to 16 KiB. */

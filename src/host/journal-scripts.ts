@@ -126,7 +126,7 @@ mkdir -p "$entry" && cd "$entry" || exit ${EXIT_UNWRITABLE}
 asked=
 trap 'asked=1' TERM INT HUP
 printf '%s' "$command" > command.$$ && printf '%500s\n' '' > exit.$$ && claim || exit ${EXIT_UNWRITABLE}
-exec 2>/dev/null
+exec 2>/dev/null < /dev/null
 if ! ln started.$$ started; then
   rm -f started.$$ command.$$ exit.$$
   [ -e started ] && exit ${EXIT_CLAIMED}

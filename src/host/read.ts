@@ -4,6 +4,7 @@ import type { Host } from './host.js';
 export interface ReadRequest {
   /** A bash command line that the policy has classified as a read. */
   readonly command: string;
+  readonly input?: string;
   readonly timeoutMs: number;
   readonly maxBytes: number;
 }

@@ -63,7 +63,7 @@ async function run(
   const transportOutcome = await transport.from.run(
     {
       command: `${transport.enter} 2>&1`,
-      input: `${transport.preamble ?? ''}\n${buildScript(request, mark)}`,
+      input: `${transport.preamble ?? ''}\n${buildScript(request, mark)}${encodeInput(request.input)}`,
       timeoutMs: request.timeoutMs + CONNECTION_GRACE_MS,
       killAfterMs: request.killAfterMs + CONNECTION_GRACE_MS,
       sink: (chunk) => received.push(chunk),
@@ -151,9 +151,13 @@ const toPartialOutcome = ({ leftover, ...end }: FramedEnd): Partial<CommandOutco
  * Builds the script and wraps it in braces, so that bash reads the whole script from standard input before running any
  * of it. Otherwise, a command that reads standard input could consume the rest of the script.
  */
-const buildScript = ({ command, timeoutMs, killAfterMs }: Request, mark: string): string =>
+const buildScript = ({ command, input, timeoutMs, killAfterMs }: Request, mark: string): string =>
   `{ ${buildSupervisorScript({ command, timeoutMs, killAfterMs, ceiling: RESOURCE_LIMITS })}
-mark=${mark}${SCRIPT}}`;
+has_input=${input === undefined ? '' : 1} mark=${mark}${SCRIPT}}`;
+
+/** The command's input follows the script. Each line is sent as a comment, so that bash can never run it. */
+const encodeInput = (input: string | undefined): string =>
+  input === undefined ? '' : `\n#${input.replaceAll('\n', '\n#')}`;
 
 /*
  * The script that runs the command and prints markers around its output. It sets XDG_RUNTIME_DIR if unset, so that
@@ -164,7 +168,8 @@ const SCRIPT = String.raw`
 home=$PWD; asked=
 trap 'asked=1' TERM INT HUP
 [ -n "$XDG_RUNTIME_DIR" ] || [ ! -d "/run/user/$UID" ] || export XDG_RUNTIME_DIR="/run/user/$UID"
-exec 8>&1 2>/dev/null < /dev/null
+exec 8>&1 2>/dev/null
+if [ -n "$has_input" ]; then exec < <(exec cut -b 2- 8>&-); else exec < /dev/null; fi
 printf '%s\n' "$mark"
 launch; attend; sweep
 printf '\n%s %s %s %s\n' "$mark" "$code" $why $leftover

@@ -17,7 +17,7 @@ export interface SupervisedCommand {
 
 /**
  * Builds bash functions (for bash 4.2 or later) that run and terminate one command on the host, even if the caller is
- * gone. `launch` starts the command as a process group leader, with its output on descriptor 8. `attend` waits for it
+ * gone. `launch` starts the command as a process group leader, with the script's input and with its output on descriptor 8. `attend` waits for it
  * and sets the shell variables `code` (the exit code) and `why` (the reason that it ended). `sweep` terminates what is
  * left of the group, and sets `leftover` to 1 if there was anything. The calling script sets the variable `home` to the
  * working directory, and sets `asked` to cancel the command.
@@ -49,7 +49,7 @@ const SUPERVISOR = String.raw`
 launch() {
   now; began=$NOW
   exec 9< <(trap : HUP INT TERM; set -m
-    (cd "$home"; exec bash --noprofile --norc -c "$command") < /dev/null >&8 2>&1 8>&- &
+    (cd "$home"; exec bash --noprofile --norc -c "$command") <&0 >&8 2>&1 8>&- &
     exec 8>&-; group=$!; printf '%s\n' $group
     wait $group; while kill -0 $group; do wait $group; done; wait $group; printf '%s\n' $?)
   exec 8>&-

@@ -22,6 +22,7 @@ import { type ChangeFacts, classifyChange } from './changes/classify-change.js';
 import { type CommandClass, type Influence, UNKNOWN_MUTATION } from './classifier.js';
 import { type Classification, type ClassificationRules, classify } from './classify.js';
 import { describePart } from './display.js';
+import { classifyChosenCall } from './filters/chosen-call.js';
 import { isTargetWithin } from './impaired.js';
 import type { Autonomy, PolicyFile, Rate } from './policy-file.js';
 import { checkQuorum, getUnreliableStateReason } from './quorum.js';
@@ -82,8 +83,9 @@ export interface StepEvaluation {
 export function evaluateStepPolicy(input: StepPolicyInput): StepEvaluation {
   if (input.step.patch) return evaluatePatchPolicy(input);
   if (input.step.change) return evaluateChangePolicy(input, input.step.change);
-  const found = resolveMemberAliases(classify(input.step.call, input.rules), input.quorum);
-  const { call, target } = input.step;
+  const { call, target, action } = input.step;
+  const classified = action === null ? classifyChosenCall(call, input.rules, 'step') : classify(call, input.rules);
+  const found = resolveMemberAliases(classified, input.quorum);
   const influence = getBlastRadius(found, target, input.quorum, call.kind === 'shell' ? call.host : undefined);
   return {
     ruling: applyObserveOnly(runChecks(found, influence, input), input),
@@ -153,7 +155,7 @@ export function evaluatePlanPolicy(inputs: readonly StepPolicyInput[]): {
 
 /** Makes the policy decision for a query, which may run only if every part is read-only. */
 export function evaluateQueryPolicy(call: Call, rules: ClassificationRules): PolicyDecision {
-  const found = classify(call, rules);
+  const found = classifyChosenCall(call, rules, 'query');
   return (
     checkForbidden(found) ??
     checkReadOnly(found) ??

@@ -1,0 +1,123 @@
+import type { FilterPlan } from '../policy/filters/plan.js';
+import type { FileSource, Source } from '../policy/filters/sources.js';
+import { quote } from './quote.js';
+import type { ReadRequest } from './read.js';
+
+export const LIMITS = {
+  /** The largest text that is redacted for a filter. */
+  wholeBytes: 4 * 2 ** 20,
+  /** The largest text that is read whole if the host could pick lines from it instead. */
+  pickableBytes: 2 ** 20,
+  /** All the text of one query, in base64. */
+  totalBytes: 16 * 2 ** 20,
+  /** The most redacted files that one filter can be given. Each costs a process. */
+  files: 200,
+} as const;
+
+type Script = Pick<ReadRequest, 'command' | 'input'>;
+
+/** Sends function definitions on standard input, which has no size limit and does not show in process lists. */
+export const withDefinitions = (command: string, definitions: string): Script => ({
+  command: `eval "$(cat)"; ${command}`,
+  input: definitions,
+});
+
+/**
+ * Builds the script that runs a plan's sources and prints what they produce. Each text is held until its command has
+ * ended, so whatever precedes its record is that command's standard error.
+ */
+export function buildReadScript(parts: Extract<FilterPlan, { kind: 'staged' }>['parts'], mark: string): Script {
+  const steps = parts.map((part, index) =>
+    part.kind === 'setup' ? `${part.command} 2> /dev/null` : `index=${index}; ${buildSourceScript(part)}`,
+  );
+  const definitions = String.raw`exec 2>&1
+take() { head -c $(($1 + 3)) | base64 | tr -d '\n'; }
+record() {
+  local code=$? is_whole=1
+  [ ${'$'}{#text} -le $((($2 + 2) / 3 * 4)) ] || text=- is_whole=
+  printf '\0%s' ${mark} "$index" $1 $code "$3" "$text" ''; [ -n "$is_whole" ]
+}
+finish() { printf '\0%s\0' ${mark}; }`;
+  return withDefinitions([...steps, 'finish'].join('\n'), definitions);
+}
+
+function buildSourceScript(source: Source): string {
+  const limit = source.selection ? LIMITS.pickableBytes : LIMITS.wholeBytes;
+  const pick = source.selection ? capture('picked', source.selection.command, LIMITS.wholeBytes) : ':';
+  if (source.kind === 'command') return `${capture('whole', source.command, limit)} || { ${pick}; }`;
+  const printer = source.kind === 'files' ? source.printer : 'cat';
+  const read = `${capture('whole', `${printer} "$file" < /dev/null`, limit)} "$file"`;
+  const loop =
+    source.kind === 'files' && source.lister
+      ? `while IFS= read -r -d '' file; do ${read}; done < <(${source.lister} ${source.operands})`
+      : `for file in ${source.operands}; do ${read}; done`;
+  return `${loop}; ${pick}`;
+}
+
+const capture = (role: Capture['role'], command: string, limit: number): string =>
+  `text=$({ ${command}; } | take ${limit}; exit $PIPESTATUS); record ${role} ${limit}`;
+
+/** What a command printed, and its exit code. */
+export interface Printed {
+  readonly text: Buffer;
+  readonly errors: string;
+  readonly code: number;
+}
+
+/** One record of the read script. Its `text` is `null` if there was more than the limit. */
+export interface Capture extends Omit<Printed, 'text'> {
+  readonly index: number;
+  /** `whole` is a file or a command's output, and `picked` is the output of the source's line selection. */
+  readonly role: 'whole' | 'picked';
+  /** The file's name, or empty for a command. */
+  readonly name: string;
+  readonly text: Buffer | null;
+}
+
+/** Parses the output of the read script. Returns `null` if the script did not run to its end. */
+export function parseCaptures(output: string, mark: string): Capture[] | null {
+  const [first = '', ...records] = output.split(`\0${mark}\0`);
+  if (records.pop() !== '') return null;
+  let errors = first;
+  return records.map((record) => {
+    const [index, role, code, name = '', text = '', ...rest] = record.split('\0');
+    const own = errors;
+    errors = rest.join('\0');
+    return {
+      index: Number(index),
+      role: role === 'picked' ? role : 'whole',
+      code: Number(code),
+      name,
+      text: text === '-' ? null : Buffer.from(text, 'base64'),
+      errors: own,
+    };
+  });
+}
+
+const print = (text: Buffer | string): string => `printf %s ${quote(Buffer.from(text).toString('base64'))} | base64 -d`;
+
+const printErrors = (errors: string): string => (errors === '' ? ':' : `${print(errors)} >&2`);
+
+/** Builds a subshell's body that prints what a command printed, and exits as it did. */
+export const buildReplayBody = ({ text, errors, code }: Printed): string =>
+  `${printErrors(errors)}; ${print(text)}; exit ${code}`;
+
+/** Three digits, so that no file's stand-in name is the start of another's. */
+const FIRST_DESCRIPTOR = 100;
+
+/**
+ * Builds a subshell's body that runs a filter on redacted copies of its files. The copies are pipes, so nothing is
+ * written to the host's disk. Their names are changed back in the filter's output.
+ */
+export function buildFilterBody(source: FileSource, files: readonly (Printed & { readonly name: string })[]): string {
+  const { program, filter, args, redirections, lister, isSilent } = source;
+  const copies = files.filter(({ code }) => code === 0).map((file, at) => ({ ...file, fd: FIRST_DESCRIPTOR + at }));
+  const errors = files.map((file) => file.errors.replace(/^cat:/gm, `${program}:`)).join('');
+  const names = /grep$/.test(program) && (files.length > 1 || lister) ? '-H' : '';
+  const operands = copies.map(({ fd, text }) => `/dev/fd/${fd} ${fd}< <(${print(text)})`).join(' ');
+  const renames = copies.map(({ fd, name }) => `s,/dev/fd/${fd},${name.replace(/[,&\\\n]/g, '\\$&')},g`).join('\n');
+  const run = copies.length > 0 ? `${filter} ${names} ${args} ${operands} | LC_ALL=C sed ${quote(renames)}` : 'false';
+  const unreadableCode = /grep$|awk$|^(sed|sort|diff|cmp|jq)$/.test(program) ? 2 : 1;
+  const exit = copies.length < files.length ? unreadableCode : '$PIPESTATUS';
+  return `{ ${printErrors(isSilent ? '' : errors)}; ${run}; exit ${exit}; } ${redirections}`;
+}

@@ -1,0 +1,23 @@
+import type { Call } from '../../domain/diagnosis/query.js';
+import { restrictedQuery } from '../classifier.js';
+import { type Classification, type ClassificationRules, classify } from '../classify.js';
+import { planFilters } from './plan.js';
+
+/**
+ * Classifies a call whose text a model may have chosen. A read needs approval if one of its filters could see text that
+ * has not been redacted.
+ *
+ * @param runsAs - A `query` has its sources redacted first. A `step` of a plan runs exactly as written.
+ */
+export function classifyChosenCall(call: Call, rules: ClassificationRules, runsAs: 'query' | 'step'): Classification {
+  const found = classify(call, rules);
+  if (call.kind !== 'shell' || found.worst.kind !== 'read') return found;
+  const plan = planFilters(call.command);
+  if (plan.kind === 'direct' || (plan.kind === 'staged' && runsAs === 'query')) return found;
+  const worst = restrictedQuery(
+    plan.kind === 'staged'
+      ? 'its filters may reveal secrets, because they see text that has not been redacted'
+      : `it may reveal secrets, because ${plan.why}`,
+  );
+  return { ...found, worst, parts: [...found.parts, { text: call.command, class: worst, code: null }] };
+}

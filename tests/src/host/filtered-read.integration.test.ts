@@ -1,0 +1,175 @@
+import { execFileSync, spawn } from 'node:child_process';
+import { chmodSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { gzipSync } from 'node:zlib';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { redact } from '../../../src/domain/text/redact.js';
+import { runFilteredRead } from '../../../src/host/filtered-read.js';
+import type { Host } from '../../../src/host/host.js';
+import { createLocalHost } from '../../../src/host/local.js';
+import { createSupervisedHost, LOGIN_SHELL } from '../../../src/host/supervised.js';
+
+const PATH = '/usr/bin:/bin';
+const from = createLocalHost({ name: 'here', path: PATH });
+const supervised = createSupervisedHost({ name: 'here', ...LOGIN_SHELL, from, explain: String });
+const clean = (text: string) => redact(text, { known: [] }).text;
+
+const SECRET = 'Zq7hunter4Kx';
+const KEY_LINE = 'MIIEvQIBADANBgkqhkiG9w0BAQEFAASCBKcwggSjAgEAAoIBAQC7Zq7keyline4K';
+const KEY = `-----BEGIN PRIVATE KEY-----\n${KEY_LINE}\n-----END PRIVATE KEY-----\n`;
+const FILES: Readonly<Record<string, string>> = {
+  'conf/app.toml': `port = 20160\npassword = "${SECRET}"\nworkers = 4\n`,
+  'conf/a b,&.toml': 'port = 2379\n',
+  'conf/app.json': `{"port": 1, "password": "${SECRET}"}\n`,
+  'conf/tls.pem': KEY,
+  'app.log': 'INFO started\nERROR disk full\nINFO stopped\n',
+};
+const BIG_LINES = 200_000;
+
+const root = mkdtempSync(join(tmpdir(), 'medic-filters-'));
+/** `raw` holds the files, and `masked` holds what the redactor makes of each. */
+const [raw, masked] = [join(root, 'raw'), join(root, 'msk')];
+
+beforeAll(() => {
+  chmodSync(root, 0o755);
+  for (const [dir, convert] of [
+    [raw, String],
+    [masked, clean],
+  ] as const) {
+    mkdirSync(join(dir, 'conf'), { recursive: true });
+    for (const [name, text] of Object.entries(FILES)) writeFileSync(join(dir, name), convert(text));
+    writeFileSync(join(dir, 'app.toml.gz'), gzipSync(convert(FILES['conf/app.toml'] ?? '')));
+    writeFileSync(join(dir, 'binary'), Buffer.from([0, 255, 254, 10, 0]));
+  }
+  const lines = Array.from(
+    { length: BIG_LINES },
+    (_, at) => `${at % 1000 ? 'INFO' : 'ERROR'} request ${at} was served`,
+  );
+  writeFileSync(join(raw, 'big.log'), `${lines.join('\n')}\n${KEY}WARN password=${SECRET}\n`);
+  mkdirSync(join(raw, 'web'));
+  writeFileSync(join(raw, 'web/.htpasswd'), `admin:${SECRET}\n`);
+  writeFileSync(join(raw, 'web/userlist.txt'), `"admin" "${SECRET}"\n`);
+  writeFileSync(join(raw, 'web/site.conf'), 'user admin\n');
+});
+afterAll(() => rmSync(root, { recursive: true, force: true }));
+
+async function query(command: string, host: Host = supervised) {
+  const request = { command: command.replaceAll('DIR', raw), timeoutMs: 60_000, maxBytes: 100_000, redact: clean };
+  const { outcome, output } = await runFilteredRead(host, request);
+  return { exit: outcome.exitCode, output: output.replaceAll(raw, 'DIR'), failure: outcome.failure };
+}
+
+function runOnMaskedFiles(command: string) {
+  const script = `(${command.replaceAll('DIR', masked)}) 2>&1; printf '\\0%s' $?`;
+  const printed = execFileSync('bash', ['--norc', '-c', script], { env: { PATH, LANG: 'C.UTF-8' }, encoding: 'utf8' });
+  const end = printed.lastIndexOf('\0');
+  return {
+    exit: Number(printed.slice(end + 1)),
+    output: printed.slice(0, end).replaceAll(masked, 'DIR'),
+    failure: null,
+  };
+}
+
+describe('a filtered query prints what it would if the files on the host were redacted', () => {
+  it.concurrent.each([
+    'tail -n 2 DIR/conf/tls.pem | head -n 1',
+    'grep -A1 BEGIN DIR/conf/tls.pem | tail -n 1',
+    'rev DIR/conf/app.toml',
+    'printf x; cat DIR/conf/app.json',
+    'cat DIR/conf/app.toml | tr a-z A-Z | cut -d= -f2',
+    "sed 's/password//' DIR/conf/app.toml",
+    "awk '{print $3}' DIR/conf/app.toml",
+    'grep -o \'".*"\' DIR/conf/app.toml',
+    "grep -c 'password = \"Z' DIR/conf/app.toml",
+    'grep -q Zq7 DIR/conf/app.toml && echo yes || echo no',
+    'head -c 30 DIR/conf/app.toml | tail -c 5',
+    'od -c DIR/conf/app.toml',
+    'jq -r .password DIR/conf/app.json',
+    'x=$(cat DIR/conf/app.toml); echo $x | rev',
+    'echo "$(<DIR/conf/app.toml)" | rev',
+    'echo `cut -c 10- DIR/conf/app.toml`',
+    'while read -r _ _ value; do echo "$value"; done < DIR/conf/app.toml',
+    '{ cat DIR/conf/app.toml; echo end; } 2>&1 | rev',
+    'diff <(rev DIR/conf/app.toml) <(rev DIR/app.log)',
+    'cd DIR/conf && timeout 9 rev app.toml',
+    'zcat DIR/app.toml.gz | rev; zgrep -o "= .*" DIR/app.toml.gz',
+    "bash --norc -c 'cat DIR/conf/app.toml' | rev",
+    'grep -n port DIR/conf/*.toml',
+    "grep -rn --include='*.toml' = DIR/conf | sort",
+    'head -n 1 DIR/conf/app.toml DIR/app.log',
+    'grep ERROR DIR/app.log | tail -n 50',
+    'grep nothing DIR/app.log',
+    'grep port DIR/missing',
+    'cut -c 1 DIR/missing',
+    'grep -s port DIR/missing DIR/conf/app.toml',
+    'test -f DIR/missing && rev DIR/missing; rev DIR/missing 2> /dev/null; echo done',
+    'od -An -tx1 DIR/binary',
+  ])('%s', async (command) => {
+    expect(await query(command)).toEqual(runOnMaskedFiles(command));
+  });
+
+  it('on a host without a supervisor too', async () => {
+    const command = 'rev DIR/conf/app.toml';
+    expect(await query(command, from)).toEqual(runOnMaskedFiles(command));
+  });
+});
+
+describe('a filtered query', () => {
+  it("filters a command's output only after redacting it", async () => {
+    const server = spawn('bash', ['--norc', '-c', 'read -r _', 'server', `--password=${SECRET}`]);
+    try {
+      const { output } = await query(`ps -ww -o args= -p ${server.pid} | grep server | cut -d= -f2`);
+      expect(output).toBe('[redacted]\n');
+    } finally {
+      server.kill();
+    }
+  });
+
+  it.each(['grep -r admin DIR/web', 'cat DIR/web/[us]*', 'rev < DIR/web/userlist.txt'])(
+    'withholds a credential store that it reaches indirectly: %s',
+    async (command) => {
+      const { output } = await query(command);
+      expect(output).toContain('userlist.txt was not read');
+      expect(output).not.toMatch(/Zq7|7qZ/);
+    },
+  );
+});
+
+describe('a query on a log that is too large to redact whole', () => {
+  it.concurrent.each([
+    ['grep ERROR DIR/big.log | tail -n 1', 'ERROR request 199000 was served\n'],
+    ['grep -n "request 7 " DIR/big.log', '8:INFO request 7 was served\n'],
+    ['grep -c ERROR DIR/big.log', '200\n'],
+    ['cat DIR/big.log | grep ERROR | wc -l', '200\n'],
+    ['grep -h "ERROR.*[0l]$" DIR/app.log DIR/big.log', 'ERROR disk full\n'],
+    ["sed -n '2,2p' DIR/big.log", 'INFO request 1 was served\n'],
+    ["grep ERROR DIR/big.log | head -n 2 | awk '{print $3}'", '0\n1000\n'],
+    ['tail -n 1 DIR/big.log | cut -d= -f2', '[redacted]\n'],
+    ['grep -A1 BEGIN DIR/big.log | tail -n 1', '[redacted]\n'],
+  ])('picks whole lines on the host, and redacts them before other filters: %s', async (command, output) => {
+    expect(await query(command)).toEqual({ exit: 0, output, failure: null });
+  });
+
+  it('takes one run on the host, and transfers only the picked lines', async () => {
+    const sizes: number[] = [];
+    const host: Host = {
+      ...supervised,
+      async run(request) {
+        const outcome = await supervised.run(request);
+        sizes.push(outcome.bytes);
+        return outcome;
+      },
+    };
+    await query('tail -n 200 DIR/big.log', host);
+    expect(sizes).toHaveLength(1);
+    expect(sizes[0]).toBeLessThan(10_000);
+  });
+
+  it.each(['grep -o "=.*" DIR/big.log', 'tail -c 13 DIR/big.log', 'grep -h MII DIR/big.log DIR/conf/tls.pem'])(
+    'fails if a filter would see raw text: %s',
+    async (command) => {
+      expect(await query(command)).toEqual({ exit: null, output: '', failure: expect.stringContaining('too large') });
+    },
+  );
+});
