@@ -86,6 +86,8 @@ export interface Difference {
    * directory, there is a single hunk with all the lines of the healthy file.
    */
   readonly hunks?: readonly Hunk[];
+  /** Set if a file parsed when the node was healthy, but does not parse now. */
+  readonly syntaxError?: { readonly format: FileFormat; readonly line: number };
   /**
    * An edit can make the process read more files at startup, for example by adding an `include` line. This holds the
    * first lines of each such file, keyed by path.
@@ -133,13 +135,28 @@ export interface Notice {
  */
 export const REPLACED_DATA = 'directory, recreated without its earlier data';
 
-/** One run of changed lines in a file. */
+/** The formats whose files are compared by key. */
+export type FileFormat = 'JSON' | 'YAML' | 'TOML' | 'INI';
+
+/** One run of changed lines in a file or, if the file is compared by key, one changed setting. */
 export interface Hunk {
   /** The 1-based line in the current file at which the change starts. */
   readonly line: number;
   readonly healthy: readonly string[];
   readonly current: readonly string[];
-  /** The edit that restores the healthy lines. Omitted if redaction hides text that the edit needs. */
+  /**
+   * Set if the file is compared by key: the path of the setting, such as `server.port`. There are several if the setting
+   * was renamed or moved, or if its neighbours were deleted with it.
+   */
+  readonly keys?: readonly string[];
+  /** True if the file is compared by key, and a secret in the setting's value changed. */
+  readonly changesSecret?: true;
+  /** Comments that were added next to a setting. They do not count as a change. */
+  readonly comments?: readonly string[];
+  /**
+   * The edit that restores the healthy lines. Omitted if Medic has none, for example because redaction hides text that
+   * it needs. The edits for two keys can overlap.
+   */
   readonly revert?: TextEdit;
 }
 
@@ -207,6 +224,13 @@ export interface Comparison {
   /** What could not be read, and why. */
   readonly notChecked: readonly { readonly what: string; readonly why: string }[];
 }
+
+/** Names the item of `notChecked` that says that the inspection of a host timed out or broke off. */
+export const describeWholeHost = (host: string | null): string => `the host ${host}`;
+
+/** Returns why a comparison stopped before its end, or `null` if it finished. */
+export const getInterruption = ({ host, notChecked }: Comparison): string | null =>
+  notChecked.find(({ what }) => what === describeWholeHost(host))?.why ?? null;
 
 /**
  * The name of the API that compares a node with its healthy state. A comparison is fetched like any other query, so

@@ -1,28 +1,13 @@
 import { posix } from 'node:path';
-import {
-  type Difference,
-  EXISTENCE_KINDS,
-  type Hunk,
-  REPLACED_DATA,
-  type SpaceUser,
-} from '../../domain/drift/comparison.js';
+import { type Difference, EXISTENCE_KINDS, REPLACED_DATA, type SpaceUser } from '../../domain/drift/comparison.js';
 import { instant } from '../../domain/ids.js';
 import { parseAddress } from '../../subject/address.js';
 import { withoutDigest } from '../snapshot/secrets.js';
-import {
-  type FactId,
-  getFact,
-  type Inode,
-  isBelow,
-  PATH_KINDS,
-  parseFactKey,
-  type Snapshot,
-} from '../snapshot/snapshot.js';
+import { type FactId, getFact, type Inode, isBelow, PATH_KINDS, parseFactKey } from '../snapshot/snapshot.js';
 import { checkAccessLoss } from './access.js';
-import { findIncludedFiles, getContentFact, listReplacedLines } from './contents.js';
+import { compareText, findIncludedFiles, getContentFact, listReplacedLines } from './contents.js';
 import { isLossReported, listLostDataFiles } from './data-files.js';
 import { type CompareInput, findHealthyValue, type HealthyValue, isSameValue } from './healthy-value.js';
-import { buildHunks, isInert } from './hunks.js';
 
 /** The snapshots to compare, plus observations from the host that snapshots do not store. */
 export interface CompareContext extends CompareInput {
@@ -34,6 +19,8 @@ export interface CompareContext extends CompareInput {
   /** What has filled each full file system, by mount point. */
   readonly spaceUsers?: ReadonlyMap<string, SpaceUser>;
   readonly clockOffsetMs: number;
+  /** The text of each file as it is on the host. Nothing from it may be stored or shown. */
+  readonly unredacted?: ReadonlyMap<string, string>;
 }
 
 /** `unread` means that the current value is unknown. `no-reference` means that the healthy value is unknown. */
@@ -98,9 +85,11 @@ export function compareFact(fact: FactId, context: CompareContext): FactVerdict 
   if (value === undefined) return 'unread';
   const healthy = findHealthyValue(fact, value, context);
   if (!healthy) return 'no-reference';
-  const hunks = fact.kind === 'file' ? listHunks(fact.name, value, healthy, context.current) : undefined;
+  const { hunks, syntaxError } = fact.kind === 'file' ? compareText(fact.name, value, healthy, context) : {};
   const isSame =
-    hunks && value !== null && healthy.value !== null ? hunks.length === 0 : isSameValue(fact, healthy.value, value);
+    hunks && value !== null && healthy.value !== null
+      ? hunks.length === 0 && !syntaxError
+      : isSameValue(fact, healthy.value, value);
   if (isSame || isExpected(fact, { value, healthy: healthy.value }, context)) return 'same';
   const isGone = value === null || fact.kind === 'program' || fact.kind === 'entry';
   const movedTo = isGone && healthy.basis === 'snapshot' ? findMove(fact, healthy, context) : undefined;
@@ -115,6 +104,7 @@ export function compareFact(fact: FactId, context: CompareContext): FactVerdict 
     ...(healthy.wasHealthyWith && { wasHealthyWith: true }),
     ...describeDetails({ ...fact, hunks }, healthy, context),
     ...(hunks && { hunks }),
+    ...(syntaxError && { syntaxError }),
     ...(permissions && { permissions }),
     ...(movedTo && { movedTo: movedTo.path }),
   };
@@ -158,34 +148,6 @@ function isExpected(
     /\.(pid|sock)$/.test(name) ||
     current.logFiles.includes(name) ||
     runtimeDirs.some((directory) => name === directory || isBelow(name, directory))
-  );
-}
-
-const getHunkKey = ({ healthy, current }: Hunk): string => JSON.stringify([healthy, current]);
-
-/**
- * Lists the hunks in which a file differs from its healthy version. Returns `undefined` if the text of either version
- * is unknown.
- */
-function listHunks(
-  path: string,
-  value: string | null,
-  healthy: HealthyValue,
-  current: Snapshot,
-): readonly Hunk[] | undefined {
-  const lines = value === null ? null : current.lines[path];
-  if (lines === undefined) return undefined;
-  if (healthy.value === value) return [];
-  if (healthy.value === null) return buildHunks(null, lines);
-  const versions = healthy.sources.flatMap((source) => (source.lines[path] ? [source.lines[path]] : []));
-  const [first, ...others] = versions.map((version) => buildHunks(version, lines));
-  if (healthy.basis === 'snapshot') return first;
-  // Keep only the hunks that appear in the diff against every peer. Lines on which the peers disagree are
-  // node-specific.
-  return first?.filter(
-    (hunk) =>
-      others.every((hunks) => hunks.some((other) => getHunkKey(other) === getHunkKey(hunk))) &&
-      (lines === null || ![...hunk.healthy, ...hunk.current].every(isInert)),
   );
 }
 

@@ -1,4 +1,4 @@
-import { type Comparison, type Difference, getDifferenceKey } from '../../domain/drift/comparison.js';
+import { type Comparison, type Difference, getDifferenceKey, type Hunk } from '../../domain/drift/comparison.js';
 import type { Target } from '../../domain/ids.js';
 import type { NodeDescription } from '../../subject/capabilities/node-descriptions.js';
 import { type CollectDeps, type Collection, collect, describeIdentity, takeSnapshot } from '../snapshot/collect.js';
@@ -7,10 +7,11 @@ import { parseSpaceUsers } from '../snapshot/host-facts.js';
 import type { HealthHistory } from '../snapshot/keeper.js';
 import { listNotices } from '../snapshot/notices.js';
 import { parseStat } from '../snapshot/path-facts.js';
-import { type FactId, getFact, isInDataDir, PATH_KINDS } from '../snapshot/snapshot.js';
+import { type FactId, getFact, isInDataDir, PATH_KINDS, type Snapshot } from '../snapshot/snapshot.js';
 import type { Baseline, BaselineStore } from '../snapshot/store.js';
 import { type CompareContext, compareFact, listDifferences } from './compare.js';
 import { addConfigCheck } from './config-check.js';
+import { getContentFact } from './contents.js';
 import { appliesAtStart } from './healthy-value.js';
 import { listKnownDependencies, mergeDependencies } from './known-dependencies.js';
 import { translatePeers } from './peers.js';
@@ -34,8 +35,8 @@ export interface NodeInCluster {
 export interface FactRequest {
   readonly fact: FactId;
   /**
-   * Narrows the check to part of a file or mount. For a file, this is the start of an added or removed line. For a
-   * mount, it is a mount option.
+   * Narrows the check to part of a file or mount. For a file, this is the start of an added or removed line, or the
+   * path of a key. For a mount, it is a mount option.
    */
   readonly line?: string;
   /** True if this node is being read only as a healthy peer, for comparison with the node under repair. */
@@ -98,7 +99,7 @@ export class NodeComparer {
       }),
       differences: listDifferences(context),
       ...(notices.length > 0 && { notices }),
-      notChecked,
+      notChecked: [...notChecked, ...listUnreadFiles(collection, context)],
     };
     const checked = baseline && { node, healthy: baseline.atStart, current: snapshot, signal };
     return limitComparison(checked ? await addConfigCheck(comparison, checked, this.#deps) : comparison);
@@ -167,6 +168,7 @@ export class NodeComparer {
       moves: new Map(moves),
       spaceUsers: parseSpaceUsers(records, node.runner),
       clockOffsetMs: clock.offsetMs,
+      unredacted: records.all('text'),
     };
     return { collection, context, peerNames: [...peers.keys()] };
   }
@@ -220,9 +222,21 @@ export class NodeComparer {
   }
 }
 
-function isPartRestored({ kind, current, hunks }: Difference, part: string): boolean {
+/** Lists the startup files whose content is unknown although the script gave no reason, as when a checksum times out. */
+function listUnreadFiles({ failure, notChecked }: Collection, { current, baseline }: CompareContext) {
+  const isRead = (snapshot: Snapshot, name: string) => getContentFact(snapshot, { kind: 'file', name }) !== undefined;
+  if (failure !== null || !baseline) return [];
+  return baseline.latest.dependencies.startFiles
+    .filter((name) => current.inodes[name]?.type === 'file' && isRead(baseline.latest, name) && !isRead(current, name))
+    .filter((name) => !notChecked.some(({ what }) => what.endsWith(name)))
+    .map((name) => ({ what: `contents of ${name}`, why: 'the file could not be read' }));
+}
+
+function isPartRestored({ kind, current, hunks, syntaxError }: Difference, part: string): boolean {
   if (kind === 'mount') return current !== null && !current.split(/[ ,]/).includes(part);
-  return hunks?.every((hunk) => ![...hunk.healthy, ...hunk.current].some((line) => line.startsWith(part))) ?? false;
+  const concerns = ({ keys, healthy, current: lines }: Hunk) =>
+    keys?.includes(part) || [...healthy, ...lines].some((line) => line.startsWith(part));
+  return hunks !== undefined && !syntaxError && !hunks.some(concerns);
 }
 
 function isCrashLooping({ snapshot: { process }, clock }: Collection, baseline: Baseline | null): boolean {

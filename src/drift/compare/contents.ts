@@ -1,6 +1,8 @@
 import type { Difference, Hunk } from '../../domain/drift/comparison.js';
+import { compareByKey } from '../keys/compare-keys.js';
 import { withoutDigest } from '../snapshot/secrets.js';
 import { type FactId, type FactValue, getFact, type Snapshot } from '../snapshot/snapshot.js';
+import type { HealthyValue } from './healthy-value.js';
 import { buildHunks, isInert } from './hunks.js';
 
 const MAX_INCLUDED_LINES = 40;
@@ -15,6 +17,50 @@ export function getContentFact(snapshot: Snapshot, { kind, name }: FactId): Fact
   if (value !== undefined || (kind !== 'file' && kind !== 'program')) return value;
   const other = getFact(snapshot, { kind: kind === 'file' ? 'program' : 'file', name });
   return other ? `${kind === 'file' ? 'binary or very large' : 'text'}, ${other}` : undefined;
+}
+
+interface TextContext {
+  readonly current: Snapshot;
+  readonly isFailing: boolean;
+  readonly unredacted?: ReadonlyMap<string, string>;
+}
+
+/**
+ * Compares a file with its healthy version, by key if its format allows that and otherwise by line. Returns no `hunks`
+ * if the text of either version is unknown.
+ */
+export function compareText(
+  path: string,
+  value: string | null,
+  healthy: HealthyValue,
+  { current, isFailing, unredacted }: TextContext,
+): Pick<Difference, 'hunks' | 'syntaxError'> {
+  const lines = value === null ? null : current.lines[path];
+  if (lines === undefined) return {};
+  if (healthy.value === value) return { hunks: [] };
+  if (healthy.value === null) return { hunks: buildHunks(null, lines) };
+  const versions = healthy.sources.flatMap((source) => (source.lines[path] ? [source.lines[path]] : []));
+  const byKey =
+    lines && compareByKey({ path, healthy: versions, current: lines, unredacted: unredacted?.get(path), isFailing });
+  return byKey?.hunks ? byKey : { ...byKey, hunks: compareByLine(versions, lines, healthy.basis) };
+}
+
+const getHunkKey = ({ healthy, current }: Hunk): string => JSON.stringify([healthy, current]);
+
+function compareByLine(
+  versions: readonly (readonly string[])[],
+  lines: readonly string[] | null,
+  basis: Difference['basis'],
+): Difference['hunks'] {
+  const [first, ...others] = versions.map((version) => buildHunks(version, lines));
+  if (basis === 'snapshot') return first;
+  // Keep only the hunks that appear in the diff against every peer. Lines on which the peers disagree are
+  // node-specific.
+  return first?.filter(
+    (hunk) =>
+      others.every((hunks) => hunks.some((other) => getHunkKey(other) === getHunkKey(hunk))) &&
+      (lines === null || ![...hunk.healthy, ...hunk.current].every(isInert)),
+  );
 }
 
 /**

@@ -35,6 +35,16 @@ export function buildHunks(healthy: readonly string[] | null, current: readonly 
   });
 }
 
+/** Builds one edit that turns `current` into `wanted`. Returns `null` if redaction hides text that it needs. */
+export function buildSingleEdit(wanted: readonly string[], current: readonly string[]): TextEdit | null {
+  const limit = Math.min(wanted.length, current.length);
+  let [start, kept] = [0, 0];
+  while (start < limit && wanted[start] === current[start]) start++;
+  while (start + kept < limit && wanted.at(-1 - kept) === current.at(-1 - kept)) kept++;
+  const run = { start, end: current.length - kept, healthy: wanted.slice(start, wanted.length - kept) };
+  return buildRevert(run, current, { from: 0, to: current.length })?.edit ?? null;
+}
+
 function findRuns(healthy: readonly string[], current: readonly string[]): readonly Run[] {
   const parts = diffArrays([...healthy], [...current], { maxEditLength: MAX_EDIT_LENGTH });
   if (!parts) return [{ start: 0, end: current.length, healthy }];

@@ -1,8 +1,13 @@
-import type { Comparison, Difference, ReportedError } from '../../domain/drift/comparison.js';
+import {
+  type Comparison,
+  type Difference,
+  getInterruption,
+  type ReportedError,
+} from '../../domain/drift/comparison.js';
 import { formatCountWithNoun } from '../../domain/render/format-values.js';
 import { toOneLine } from '../../domain/text/plain-text.js';
 import { rankDifferences } from '../rank/rank.js';
-import { describeSpaceUser } from '../rules/describe.js';
+import { describeSpaceUser, describeSyntaxError, hasRedactedChange } from '../rules/describe.js';
 
 /** How much of a comparison to show. */
 export interface RenderLimits {
@@ -24,16 +29,37 @@ export function describeBasis({ snapshotAt, peers }: Comparison): string {
   return parts.length === 0 ? 'no snapshot and no healthy peer to compare with' : `compared with ${parts.join(', ')}`;
 }
 
+const MAX_NAMED_GAPS = 3;
+
+/**
+ * Says why a comparison may have missed a change, or returns `null` if it checked everything. Wherever a comparison is
+ * shown, this comes before anything that could be read as "nothing changed".
+ */
+export function describeGaps(comparison: Comparison): string | null {
+  const { snapshotAt, peers, notChecked } = comparison;
+  const interruption = getInterruption(comparison);
+  if (interruption !== null) return `the comparison did not finish (${interruption})`;
+  if (!snapshotAt && peers.length === 0) return 'nothing to compare with';
+  const names = take(
+    notChecked.map(({ what }) => what),
+    MAX_NAMED_GAPS,
+  );
+  return names.length > 0 ? `partial comparison (not checked: ${names.join(', ')})` : null;
+}
+
 /** Summarises a comparison in one line. */
 export function summarizeComparison(comparison: Comparison): string {
-  const { node, differences, errors, notChecked, snapshotAt, peers } = comparison;
+  const { node, differences, errors, notChecked } = comparison;
   const [first] = rankDifferences(comparison);
-  const counts = [
-    snapshotAt || peers.length > 0 ? formatCountWithNoun(differences.length, 'difference') : 'nothing to compare with',
+  const gaps = describeGaps(comparison);
+  const leadsWithGaps = gaps !== null && (!first || getInterruption(comparison) !== null);
+  const parts = [
+    ...(leadsWithGaps ? [gaps] : []),
+    ...(first || !leadsWithGaps ? [formatCountWithNoun(differences.length, 'difference')] : []),
     formatCountWithNoun(errors.length, 'error'),
-    ...(notChecked.length > 0 ? [`${notChecked.length} not checked`] : []),
+    ...(notChecked.length > 0 && !leadsWithGaps ? [`${notChecked.length} not checked`] : []),
   ];
-  return `${node}: ${counts.join(', ')}${first ? `; first: ${describeDifference(first.difference)}` : ''}`;
+  return `${node}: ${parts.join(', ')}${first ? `; first: ${describeDifference(first.difference)}` : ''}`;
 }
 
 export function renderComparison(comparison: Comparison, limits: RenderLimits): RenderedComparison {
@@ -69,14 +95,23 @@ function sortErrors(errors: readonly ReportedError[]): readonly ReportedError[] 
 }
 
 const listChangedLines = ({ hunks = [] }: Difference): readonly string[] =>
-  hunks.flatMap(({ healthy, current }) => [
-    ...healthy.map((line) => `- ${line}`),
-    ...current.map((line) => `+ ${line}`),
-  ]);
+  hunks.flatMap(({ healthy, current, keys, comments = [] }) => {
+    // A setting can span many lines, such as a block of text. Lines that both versions have would bury the change.
+    const omit = (lines: readonly string[], others: readonly string[]) => {
+      const own = lines.filter((line) => !others.includes(line));
+      return keys && own.length > 0 ? own : lines;
+    };
+    return [
+      ...omit(healthy, current).map((line) => `- ${line}`),
+      ...[...comments, ...omit(current, healthy)].map((line) => `+ ${line}`),
+    ];
+  });
 
 function describeDifference(difference: Difference): string {
-  const { kind, name, descendants, movedTo, wasHealthyWith, filledBy } = difference;
+  const { kind, name, descendants, movedTo, wasHealthyWith, filledBy, syntaxError } = difference;
   const notes = [
+    ...(syntaxError ? [describeSyntaxError(syntaxError)] : []),
+    ...(hasRedactedChange(difference) ? ['a redacted value changed'] : []),
     ...(descendants ? [`and ${descendants} more under this path`] : []),
     ...(movedTo ? [`now at ${movedTo}`] : []),
     ...(filledBy ? [describeSpaceUser(filledBy)] : []),
@@ -85,12 +120,19 @@ function describeDifference(difference: Difference): string {
   return `${kind} ${name}: ${describeChange(difference)}${notes.length > 0 ? ` (${notes.join('; ')})` : ''}`;
 }
 
+const MAX_NAMED_KEYS = 8;
+
 function describeChange({ kind, healthy, current, basis, hunks }: Difference): string {
   const isOwn = basis === 'snapshot';
   if (current === null) return isOwn ? 'missing' : 'missing, but present on its peers';
   if (healthy === null)
     return `${isOwn ? 'new' : 'not on its peers'}${current === 'present' || hunks ? '' : `, ${current}`}`;
-  if (hunks && kind === 'file')
-    return `${isOwn ? 'changed' : 'differs from its peers'} at line ${hunks.map(({ line }) => line).join(', ')}`;
+  if (hunks && kind === 'file') {
+    const keys = take([...new Set(hunks.flatMap((hunk) => hunk.keys ?? []))], MAX_NAMED_KEYS);
+    const lines = take([...new Set(hunks.map(({ line }) => line))], MAX_NAMED_KEYS);
+    const place =
+      keys.length > 0 ? ` at key ${keys.join(', ')}` : lines.length > 0 ? ` at line ${lines.join(', ')}` : '';
+    return `${isOwn ? 'changed' : 'differs from its peers'}${place}`;
+  }
   return `${current || '(empty)'}, ${isOwn ? 'was' : 'its peers have'} ${healthy || '(empty)'}`;
 }

@@ -1,5 +1,4 @@
-import type { TextEdit } from '../../domain/changes/change.js';
-import type { Comparison, Difference, Hunk } from '../../domain/drift/comparison.js';
+import type { Comparison, Difference } from '../../domain/drift/comparison.js';
 import { isInert } from '../compare/hunks.js';
 import { type Clue, findStrongest, POINTS, type Signal, sumPoints } from './clues.js';
 import { findCausedClass, RESOURCE_LIMIT } from './error-classes.js';
@@ -15,7 +14,7 @@ import {
   measureMention,
 } from './mentions.js';
 import { listSettingNames, subtractAssignments } from './setting-names.js';
-import { type HunkPart, hasNewLineEndings, splitHunk } from './split-hunk.js';
+import { changesRedactedValue, type HunkPart, hasNewLineEndings, splitHunk } from './split-hunk.js';
 import { listValueSignals } from './value-signals.js';
 
 /** One independent edit of a file. `signals` lists the reasons to suspect that this edit caused the failure. */
@@ -36,7 +35,12 @@ export function rankLineChanges(
 ): readonly LineChange[] {
   return (file.hunks ?? [])
     .flatMap(splitHunk)
-    .filter(({ healthy, current }) => listEffective(healthy).join('\n') !== listEffective(current).join('\n'))
+    .filter(
+      (part) =>
+        part.hunk.keys ||
+        changesRedactedValue(part) ||
+        listEffective(part.healthy).join('\n') !== listEffective(part.current).join('\n'),
+    )
     .filter(
       ({ healthy: [before = ''], current }) =>
         !(current.length === 1 && RESOURCE_LIMIT.test(before) && isRaised(before, current[0] ?? '')),
@@ -68,9 +72,12 @@ function listLineSignals(part: HunkPart, { file, comparison, clues }: LineContex
   const commands = newWords.filter((word) => after.includes(`exec ${word} `));
   const flags = keys.filter((key) => /^--\w/.test(key));
   // Ignore terms that are part of the unit's name, which appears in every systemd message and in many paths.
-  const quoted = [...terms, ...values, ...keys.flatMap(listDistinctiveTerms), ...flags].filter(
-    (term) => !unit?.includes(term),
-  );
+  const quoted = [
+    ...terms,
+    ...values,
+    ...[...keys, ...(part.hunk.keys ?? [])].flatMap(listDistinctiveTerms),
+    ...flags,
+  ].filter((term) => !unit?.includes(term));
   return [
     ...findStrongest(clues, ({ text, label, paths, isFatal }) => {
       const mention = Math.max(
@@ -117,6 +124,12 @@ const mayBlock = (line: string, { name }: Difference): boolean =>
 /** Matches shell commands that only set up the process's environment or print a message. */
 const HARMLESS_COMMAND = /^\s*((export|umask|ulimit) |(echo|logger) [^;&|]*$)/;
 
+const getLastName = (path: string): string =>
+  path
+    .replace(/\[\d+\]/g, '')
+    .split('.')
+    .at(-1) ?? path;
+
 /** Lists the settings, variables and long flags that an edit changes, directly or in a file that it includes. */
 function listChangedKeys(part: HunkPart, { includes = {} }: Difference): readonly string[] {
   const [before, after] = [listEffective(part.healthy), listEffective(part.current)];
@@ -125,7 +138,9 @@ function listChangedKeys(part: HunkPart, { includes = {} }: Difference): readonl
     .filter((line) => !IGNORES_FAILURE.test(line) && (line.length < MAX_SETTING_LINE || SETS_VARIABLES.test(line)))
     .flatMap(listSettingNames);
   const flags = [...subtractAssignments(after, before), ...subtractAssignments(before, after)];
-  return [...settings, ...flags.map(({ name }) => name).filter((name) => name.startsWith('--'))];
+  // In JSON, and in a file on one line, a setting's name cannot be read from the start of a line.
+  const parsed = settings.some((name) => /\w/.test(name)) ? [] : (part.hunk.keys ?? []).map(getLastName);
+  return [...settings, ...parsed, ...flags.map(({ name }) => name).filter((name) => name.startsWith('--'))];
 }
 
 /**
@@ -170,23 +185,3 @@ const IGNORES_FAILURE = /^\s*[A-Z]\w+=-\//;
  */
 const MAX_SETTING_LINE = 120;
 const SETS_VARIABLES = /^\s*([A-Z]\w+=|export )/;
-
-/** Returns the edits that revert these changes and no others, or `null` if redaction hides text that they need. */
-export function buildRevertEdits(changes: readonly LineChange[]): readonly TextEdit[] | null {
-  const hunks = [...new Set(changes.map(({ hunk }) => hunk))].toSorted((a, b) => a.line - b.line);
-  const edits = hunks.map((hunk) => narrowRevert(hunk, changes));
-  return edits.every((edit) => edit !== null) ? edits : null;
-}
-
-function narrowRevert(hunk: Hunk, changes: readonly LineChange[]): TextEdit | null {
-  const { revert } = hunk;
-  const own = changes
-    .filter((change) => change.hunk === hunk)
-    .toSorted((a, b) => b.offset - a.offset || b.current.length - a.current.length);
-  if (!revert || own.some(({ isWholeHunk }) => isWholeHunk)) return revert ?? null;
-  const lines = revert.old.split('\n');
-  const start = lines.findIndex((_, at) => hunk.current.every((line, offset) => lines[at + offset] === line));
-  if (start < 0) return null;
-  for (const { offset, healthy, current } of own) lines.splice(start + offset, current.length, ...healthy);
-  return { old: revert.old, new: lines.join('\n') };
-}

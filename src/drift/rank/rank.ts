@@ -149,7 +149,10 @@ function listFileSignals(
       comparison,
       clues,
     );
-  if (!top) return [{ points: 0, reason: 'the edit only raised limits, or changed comments or blank lines' }];
+  if (!top)
+    return file.syntaxError
+      ? []
+      : [{ points: 0, reason: 'the edit only raised limits, or changed comments or blank lines' }];
   const { process, startedAt, dependencies } = comparison;
   const isStartFile = dependencies.startFiles.includes(file.name);
   const isPending = process === 'running' && startedAt && file.changedAt && msBetween(startedAt, file.changedAt) > 0;

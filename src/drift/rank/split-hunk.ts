@@ -1,4 +1,5 @@
 import type { Hunk } from '../../domain/drift/comparison.js';
+import { MASK } from '../../domain/text/redact.js';
 import { isInert } from '../compare/hunks.js';
 import { getKey } from './setting-names.js';
 
@@ -18,6 +19,27 @@ const isSectionHeader = (line: string): boolean => /^\s*\[.*\]\s*$/.test(line);
 /** Checks whether existing lines were saved again with CRLF endings. */
 export const hasNewLineEndings = ({ healthy, current }: Pick<Hunk, 'healthy' | 'current'>): boolean =>
   healthy.some((line) => current.includes(`${line}\r`)) && current.every((line) => line.endsWith('\r'));
+
+/** Checks whether an edit changed text that redaction hides. Equal lines are in a hunk only if their hashes differ. */
+export const changesRedactedValue = ({ hunk, healthy, current }: HunkPart): boolean =>
+  hunk.keys
+    ? hunk.changesSecret === true
+    : healthy.some((line) => line.includes(MASK) && !isInert(line) && current.includes(line));
+
+/** Checks whether an edit is one half of a move: it adds or removes a line that `others` remove or add. */
+export function isHalfOfMove(part: Pick<Hunk, 'healthy' | 'current'>, others: readonly HunkPart[]): boolean {
+  const subtract = (lines: readonly string[], known: readonly string[]) => {
+    const [own, rest] = [lines, known].map((some) => some.map((line) => line.trim().replace(/,$/, '')));
+    return own?.filter((line) => /\w/.test(line) && !isInert(line) && !rest?.includes(line)) ?? [];
+  };
+  const [removed, added] = [subtract(part.healthy, part.current), subtract(part.current, part.healthy)];
+  return others.some(
+    ({ hunk, healthy, current }) =>
+      !hunk.keys &&
+      (subtract(healthy, current).some((line) => added.includes(line)) ||
+        subtract(current, healthy).some((line) => removed.includes(line))),
+  );
+}
 
 /** Match the start and the end of a block: brackets, a shell or template statement, or a merge conflict. */
 const BLOCK_START = /[{[]|(?<=^|[;%])[ \t]*(if|for|while|until|case) (?!.*[{:]$|\s*=)|^<{7}/gm;
@@ -92,6 +114,7 @@ function joinBlockEnd(hunk: Hunk, parts: readonly HunkPart[]): readonly HunkPart
  */
 export function splitHunk(hunk: Hunk): readonly HunkPart[] {
   const { healthy, current } = hunk;
+  if (hunk.keys) return [{ hunk, offset: 0, healthy, current, isWholeHunk: true }];
   if (hasNewLineEndings(hunk))
     return [{ hunk, offset: 0, healthy: current.map((line) => line.replace(/\r$/, '')), current }];
   const { pairs, removed } = pairLines(hunk);

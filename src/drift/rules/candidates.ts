@@ -110,9 +110,13 @@ function chooseProbedLine([{ difference, lines }]: Suspect): string | undefined 
   // List restored lines last, so that `findLast` prefers them. Checking that a line was restored is a stricter test
   // than checking that a line was removed.
   const reverted = [...lines.flatMap((one) => one.current), ...lines.flatMap((one) => one.healthy)];
-  const kept = changed.filter((line) => !reverted.includes(line));
-  return reverted
-    .filter((line) => !isInert(line) && changed.includes(line))
-    .map((line) => [...line].slice(0, MAX_PROBED_CHARS).join(''))
-    .findLast((start) => !kept.some((line) => line.startsWith(start)));
+  const kept = changed.filter((one) => !reverted.includes(one));
+  const line = reverted
+    .filter((one) => !isInert(one) && changed.includes(one))
+    .map((one) => [...one].slice(0, MAX_PROBED_CHARS).join(''))
+    .findLast((start) => !kept.some((one) => one.startsWith(start)));
+  // Prefer a key, because the same line can occur in several sections. A repeated key has to be told apart by its line.
+  const others = hunks.filter((hunk) => !lines.some((change) => change.hunk === hunk)).flatMap(({ keys = [] }) => keys);
+  const key = lines.flatMap(({ hunk }) => hunk.keys ?? []).find((one) => !one.includes('[') && !others.includes(one));
+  return key ?? line;
 }

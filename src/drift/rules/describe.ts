@@ -1,9 +1,12 @@
 import { type Comparison, type Difference, REPLACED_DATA, type SpaceUser } from '../../domain/drift/comparison.js';
 import { describeFatalError, quoteError, shortenLine } from '../../domain/drift/recorded.js';
+import { MASK } from '../../domain/text/redact.js';
 import { isInert } from '../compare/hunks.js';
+import type { LineChange } from '../rank/changed-lines.js';
 import type { RankedDifference } from '../rank/rank.js';
-import { hasNewLineEndings } from '../rank/split-hunk.js';
+import { changesRedactedValue, hasNewLineEndings, isHalfOfMove, splitHunk } from '../rank/split-hunk.js';
 import type { Suspect } from './explain.js';
+import { listOtherParts } from './revert-edits.js';
 
 const MAX_VALUE_CHARS = 120;
 const MAX_REASONS = 2;
@@ -34,7 +37,35 @@ export function describeSpaceUser({ path, example, isDeleted, heldBy }: SpaceUse
   return `filled by ${what}${heldBy ? `, which is held open by ${heldBy}` : ''}`;
 }
 
-function describeDifference({ difference, lines }: RankedDifference): string {
+export const describeSyntaxError = ({ format, line }: NonNullable<Difference['syntaxError']>): string =>
+  `does not parse as ${format} at line ${line}`;
+
+/** Checks whether a setting's value, or a line of a file, changed only in a part that redaction hides. */
+export const hasRedactedChange = ({ healthy, current, hunks }: Difference): boolean =>
+  hunks ? hunks.flatMap(splitHunk).some(changesRedactedValue) : healthy === current && healthy?.includes(MASK) === true;
+
+/** Describes one difference in a sentence. For a file, only the edits in `lines` are quoted. */
+export function describeDifference(ranked: RankedDifference): string {
+  const { difference, lines } = ranked;
+  const { kind, name, hunks, syntaxError } = difference;
+  const hidden = lines.filter(changesRedactedValue);
+  const visible = lines.filter((line) => !hidden.includes(line) || !isOnlyRedacted(line));
+  const isRedacted = hunks ? hidden.length > 0 : hasRedactedChange(difference);
+  const place = hunks
+    ? `${name}: \`${shortenLine(hidden.flatMap(({ current }) => current).join(' '), MAX_VALUE_CHARS)}\``
+    : `${kind} \`${name}\``;
+  return [
+    ...(isRedacted && visible.length === 0 ? [] : [describeChange({ ...ranked, lines: visible })]),
+    ...(isRedacted ? [`a redacted value changed in ${place}`] : []),
+    ...(syntaxError ? [`the file ${describeSyntaxError(syntaxError)}`] : []),
+  ].join(', and ');
+}
+
+/** Checks whether the two versions of an edit read the same, apart from their layout. */
+const isOnlyRedacted = ({ healthy, current }: LineChange): boolean =>
+  healthy.join().replace(/[\s"',]/g, '') === current.join().replace(/[\s"',]/g, '');
+
+function describeChange({ difference, lines }: RankedDifference): string {
   const { kind, name, healthy, current, movedTo, basis, filledBy } = difference;
   if (kind === 'listener' || kind === 'lock') return `${name} is held by ${current}`;
   if (kind === 'job' && current !== null)
@@ -67,6 +98,10 @@ function describeDifference({ difference, lines }: RankedDifference): string {
       : `${subject} was added`;
   if (lines.some(hasNewLineEndings)) return `the line endings of ${subject} changed to CRLF`;
   const [before, after] = [quote('healthy'), quote('current')];
+  const others = listOtherParts(difference.hunks ?? [], lines);
+  if (lines.length > 0 && lines.every((part) => isHalfOfMove(part, others)))
+    return `${after === '``' ? before : after} was moved within ${subject}`;
+  if (difference.hunks && lines.length === 0) return `${subject} changed`;
   if (before === '``') return `${after} was added to ${subject}`;
   if (after === '``') return `${before} was removed from ${subject}`;
   if (before === after) return `line ${(lines[0]?.hunk.line ?? 1) + (lines[0]?.offset ?? 0)} of ${subject} changed`;

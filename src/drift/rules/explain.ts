@@ -36,7 +36,7 @@ export function listSuspects(comparison: Comparison, symptoms: readonly string[]
   const isClose = ({ score }: RankedDifference) => Math.floor(best) - Math.floor(score) < POINTS.related;
   return suspects
     .filter(([first]) => isClose(first))
-    .map((suspect) => addNearbyLosses(suspect, ranked, comparison))
+    .map((suspect) => addOtherAttributes(addNearbyLosses(suspect, ranked, comparison), ranked))
     .flatMap(splitByLine);
 }
 
@@ -60,6 +60,26 @@ function addNearbyLosses(suspect: Suspect, ranked: readonly RankedDifference[], 
 }
 
 const ACCESS_KINDS: readonly FactKind[] = ['owner', 'mode', 'attribute'];
+
+/**
+ * Extends a suspected change of a path's owner, mode or flags to the others of these that changed. Together they decide
+ * who has access, and only the healthy combination is known to work.
+ */
+function addOtherAttributes(suspect: Suspect, ranked: readonly RankedDifference[]): Suspect {
+  const members = suspect.map(({ difference }) => difference);
+  // A new owner of a whole tree is listed only for the top directory.
+  const covers = (top: Difference, { name }: Difference) => top.descendants !== undefined && isWithin(name, top.name);
+  const isOfSamePath = (member: Difference, other: Difference) =>
+    member.name === other.name || covers(other, member) || (covers(member, other) && other.isAccessLost);
+  const others = ranked.filter(
+    ({ difference }) =>
+      ACCESS_KINDS.includes(difference.kind) &&
+      !difference.wasHealthyWith &&
+      !members.includes(difference) &&
+      members.some((member) => ACCESS_KINDS.includes(member.kind) && isOfSamePath(member, difference)),
+  );
+  return [...suspect, ...others];
+}
 
 /**
  * Lists the changes on a working node's host that certainly block traffic to or from another member.
@@ -95,12 +115,21 @@ export function listSilentExitSuspects(comparison: Comparison): readonly Suspect
       dependencies.dataDirs.some((directory) => isWithin(name, directory)),
   );
   if (isDataChanged) return [];
-  const suspects = rankDifferences(comparison)
+  const ranked = rankDifferences(comparison);
+  const suspects = ranked
     .map((one) => ({ ...one, lines: one.lines.filter((line) => !isIncidental(line, one.difference, comparison)) }))
     .filter(({ difference: { name, isAccessLost } }) => isAccessLost ?? dependencies.startFiles.includes(name))
     .filter(({ difference, score }) => !difference.wasHealthyWith && (score > 0 || !difference.isAccessLost))
     .filter(({ difference, lines }) => lines.length > 0 || difference.hunks === undefined)
-    .flatMap((one) => splitByLine([{ ...one, reasons: [SILENT_EXIT_REASON] }]));
+    .map((one) => addOtherAttributes([{ ...one, reasons: [SILENT_EXIT_REASON] }], ranked))
+    .filter(
+      ([first], at, all) =>
+        !all
+          .slice(0, at)
+          .flat()
+          .some(({ difference }) => difference === first.difference),
+    )
+    .flatMap(splitByLine);
   const unchecked = suspects.filter(([{ difference }]) => !difference.passesCheck);
   // Narrow the suspects using the service's configuration check. If every changed file passed, suspect none. If only
   // some passed, keep those as suspects unless the process exited with status 0, because a valid file can still cause a
@@ -193,7 +222,9 @@ function splitByLine(suspect: Suspect): readonly Suspect[] {
   if (lines.length < 2 || difference.healthy === null || difference.current === null) return [suspect];
   const best = Math.max(...lines.map(({ signals }) => sumPoints(signals)));
   const top = lines.filter(({ signals }) => sumPoints(signals) === best);
-  const names = new Set(top.map(({ healthy, current }) => listSettingNames(current[0] ?? healthy[0] ?? '').join()));
+  const names = new Set(
+    top.map(({ hunk, healthy, current }) => [hunk.keys, listSettingNames(current[0] ?? healthy[0] ?? '')].join()),
+  );
   const isOneChange = best >= POINTS.named || (best > 0 && names.size === 1);
   const narrow = (chosen: readonly LineChange[]) => ({ ...first, lines: completeBlocks(chosen, lines) });
   return isOneChange ? [[narrow(top), ...others]] : top.map((line) => [narrow([line])]);

@@ -29,7 +29,13 @@ export function findObjection(suspect: Suspect, { notices = [], notChecked }: Co
 const listComments = ({ difference: { name, current }, lines }: RankedDifference): readonly string[] =>
   current === null
     ? []
-    : [name, ...lines.flatMap(({ hunk }) => [hunk.current.filter(isInert).join(' '), ...hunk.current])];
+    : [
+        name,
+        ...lines.flatMap(({ hunk }) => [
+          [...(hunk.comments ?? []), ...hunk.current.filter(isInert)].join(' '),
+          ...hunk.current,
+        ]),
+      ];
 
 /**
  * Checks whether a disk error or an operator's "do not change" note is relevant to a change that Medic would revert. A

@@ -2,11 +2,11 @@ import { posix } from 'node:path';
 import type { Change } from '../../domain/changes/change.js';
 import { type Comparison, type Dependencies, type Difference, REPLACED_DATA } from '../../domain/drift/comparison.js';
 import { isWithin } from '../../policy/classifiers/paths.js';
-import { buildRevertEdits } from '../rank/changed-lines.js';
 import { isNeededPath } from '../rank/path-signals.js';
 import type { RankedDifference } from '../rank/rank.js';
 import { isRouteOf, type Suspect } from './explain.js';
 import { findObjection } from './objections.js';
+import { planEdits, REDACTED } from './revert-edits.js';
 import { planTreeReverts } from './revert-trees.js';
 
 /** The changes that restore the healthy state, or the reason why a person has to act. */
@@ -35,6 +35,7 @@ export function planRevert(suspect: Suspect, comparison: Comparison): Revert {
     changes.push(...revert.changes);
   }
   changes.push(...trees.map(({ change }) => change));
+  changes.sort((a, b) => getPhase(a) - getPhase(b));
   // A restart is needed after restoring a startup file or freeing a port, because the process reads those files and
   // opens its ports only at startup.
   const appliesAtStart = suspect.some(
@@ -46,10 +47,13 @@ export function planRevert(suspect: Suspect, comparison: Comparison): Revert {
     : { whyNot: `reverting the change takes more than ${MAX_CHANGES} steps` };
 }
 
+/** An immutable or append-only flag blocks every other change to its path, so it is cleared first and set last. */
+const getPhase = (change: Change): number => (change.kind === 'set-attribute' ? (change.on ? 1 : -1) : 0);
+
 /**
  * Sorts related changes into the order in which to revert them. A change is dropped if reverting another one also
  * undoes it. Additions are removed first, because they may block a restore, and a directory is restored before its
- * contents.
+ * contents. A path's owner is restored before its mode, because `chown` clears the set-user-ID bit.
  */
 function orderMembers(suspect: Suspect): readonly RankedDifference[] {
   if (suspect[0].difference.filledBy) return [suspect[0]];
@@ -66,7 +70,8 @@ function orderMembers(suspect: Suspect): readonly RankedDifference[] {
     .toSorted(
       (a, b) =>
         Number(b.difference.healthy === null) - Number(a.difference.healthy === null) ||
-        a.difference.name.length - b.difference.name.length,
+        a.difference.name.length - b.difference.name.length ||
+        Number(b.difference.kind === 'owner') - Number(a.difference.kind === 'owner'),
     );
 }
 
@@ -119,8 +124,16 @@ function revertDifference(ranked: RankedDifference, { dependencies }: Comparison
     case 'space':
       return freeSpace(ranked.difference, dependencies);
     case 'attribute': {
-      const added = (['i', 'a'] as const).filter((flag) => current !== 'none' && current?.includes(flag));
-      return { changes: added.map((attribute) => ({ kind: 'set-attribute', path: name, attribute, on: false })) };
+      const has = (flags: string | null, flag: string) => flags !== 'none' && flags?.includes(flag) === true;
+      const changed = (['i', 'a'] as const).filter((flag) => has(healthy, flag) !== has(current, flag));
+      return {
+        changes: changed.map((attribute) => ({
+          kind: 'set-attribute',
+          path: name,
+          attribute,
+          on: has(healthy, attribute),
+        })),
+      };
     }
     default:
   }
@@ -197,7 +210,8 @@ function freeSpace({ name, filledBy }: Difference, dependencies: Dependencies): 
     : { whyNot: `${path} may still be needed and cannot safely be moved` };
 }
 
-function revertPath({ difference, lines }: RankedDifference, dataDirs: readonly string[]): Revert {
+function revertPath(ranked: RankedDifference, dataDirs: readonly string[]): Revert {
+  const { difference } = ranked;
   const { kind, name: path, healthy, current, movedTo } = difference;
   const isDataMovedAway = dataDirs.includes(path) && current === null && movedTo !== undefined;
   if (dataDirs.some((directory) => isWithin(path, directory)) && !isDataMovedAway)
@@ -205,8 +219,8 @@ function revertPath({ difference, lines }: RankedDifference, dataDirs: readonly 
   if (healthy === null) return { changes: [{ kind: 'move', path }] };
   if (kind === 'file' && current !== null) {
     if (!difference.hunks) return NO_TYPED_CHANGE;
-    const edits = buildRevertEdits(lines);
-    return edits ? { changes: [{ kind: 'edit-file', path, edits }] } : REDACTED;
+    const plan = planEdits(ranked);
+    return 'edits' in plan ? { changes: [{ kind: 'edit-file', path, edits: plan.edits }] } : plan;
   }
   // If a log file was replaced by something else, such as a directory, just move that away. The process then recreates
   // the log file.
@@ -215,8 +229,6 @@ function revertPath({ difference, lines }: RankedDifference, dataDirs: readonly 
   const isInTheWay = current !== null && !(current.startsWith('symlink') && healthy.startsWith('symlink'));
   return 'changes' in restored && isInTheWay ? { changes: [{ kind: 'move', path }, ...restored.changes] } : restored;
 }
-
-const REDACTED: Revert = { whyNot: 'the changed lines contain a secret, and Medic does not save secrets in snapshots' };
 
 function restorePath({ kind, name: path, healthy, movedTo, permissions, hunks }: Difference): Revert {
   if (movedTo !== undefined) return { changes: [{ kind: 'move', path: movedTo, to: path }] };

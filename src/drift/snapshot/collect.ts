@@ -1,4 +1,4 @@
-import { type Comparison, getDifferenceKey } from '../../domain/drift/comparison.js';
+import { type Comparison, describeWholeHost, getDifferenceKey } from '../../domain/drift/comparison.js';
 import { instant } from '../../domain/ids.js';
 import { redact } from '../../domain/text/redact.js';
 import { explainMissingExitCode, runAndCollect } from '../../host/collect.js';
@@ -71,7 +71,7 @@ export async function collect(node: NodeDescription, options: CollectOptions, de
   const settings = response && node.settings ? parseSettings(response, node.settings, deps.secrets) : [];
   const report = parseManagerReport(records);
   const notChecked = [
-    ...(failure === null ? [] : [{ what: `the host ${node.host}`, why: failure }]),
+    ...(failure === null ? [] : [{ what: describeWholeHost(node.host), why: failure }]),
     ...listUnread(records, node),
     ...(settings === null ? [{ what: 'runtime settings', why: explainResponse(response) }] : []),
   ];

@@ -33,6 +33,10 @@ const withDigest = (redacted: string, original: string): string =>
 /** Removes the short hash that is appended to a redacted line or value. */
 export const withoutDigest = (text: string): string => text.split(DIGEST_SEPARATOR, 1)[0] ?? '';
 
+/** Checks whether a stored, redacted line has the hash of `original`. */
+export const isRedactionOf = (stored: string, original: string): boolean =>
+  withDigest(withoutDigest(stored), original) === stored;
+
 /** Checks whether a stored line is exactly the line on the host. */
 export const isVerbatim = (line: string): boolean => !line.includes(DIGEST_SEPARATOR) && !line.includes('\uFFFD');
 

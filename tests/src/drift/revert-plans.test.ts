@@ -1,6 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { type Notice, REPLACED_DATA } from '../../../src/domain/drift/comparison.js';
 import { listDifferences } from '../../../src/drift/compare/compare.js';
+import { listSilentExitSuspects } from '../../../src/drift/rules/explain.js';
 import { listErrors } from '../../../src/drift/snapshot/errors.js';
 import { listNotices } from '../../../src/drift/snapshot/notices.js';
 import { Records } from '../../../src/drift/snapshot/records.js';
@@ -212,5 +213,56 @@ describe('a volume that is filled by a deleted file', () => {
     ['/data/agent.log', 'program less'],
   ])('is not freed automatically if the file is %s, held open by %s', (path, heldBy) => {
     expect(diagnoseFile(path, heldBy)).toMatchObject({ claim: expect.stringContaining(heldBy), changes: undefined });
+  });
+});
+
+describe('several changed attributes of one path', () => {
+  const owner = (isAccessLost: boolean) => differs('owner', CONFIG, ['app:app', 'root:root'], { isAccessLost });
+  const mode = (isAccessLost: boolean) => differs('mode', CONFIG, ['0640', '0200'], { isAccessLost });
+  const SET_OWNER = { kind: 'set-owner', path: CONFIG, owner: 'app:app', recursive: false };
+  const SET_MODE = { kind: 'set-mode', path: CONFIG, mode: '0640' };
+  const errors = [fatal(`cannot open ${CONFIG}: Permission denied`)];
+
+  it.each([
+    [true, false],
+    [false, true],
+    [true, true],
+  ])('are all restored, the owner first (access lost by mode: %s, by owner: %s)', (byMode, byOwner) => {
+    expect(diagnose({ errors, differences: [mode(byMode), owner(byOwner)] })?.changes).toEqual([
+      SET_OWNER,
+      SET_MODE,
+      RESTART,
+    ]);
+  });
+
+  it('have a new flag cleared first, and a lost flag set last', () => {
+    const differences = [mode(true), owner(false), differs('attribute', CONFIG, ['a', 'i'])];
+
+    expect(diagnose({ errors, differences })?.changes).toEqual([
+      { kind: 'set-attribute', path: CONFIG, attribute: 'i', on: false },
+      SET_OWNER,
+      SET_MODE,
+      { kind: 'set-attribute', path: CONFIG, attribute: 'a', on: true },
+      RESTART,
+    ]);
+  });
+
+  it('include an owner that is listed only for the directory above', () => {
+    const tree = differs('owner', '/srv/app/conf', ['app:app', 'app:root'], { descendants: 1, isAccessLost: false });
+
+    expect(diagnose({ errors, differences: [mode(true), tree] })?.changes).toEqual([
+      { ...SET_OWNER, path: '/srv/app/conf', recursive: true },
+      SET_MODE,
+      RESTART,
+    ]);
+  });
+
+  it('count as one change if the process exits without a message', () => {
+    const comparison = comparisonWith({
+      errors: [fatal('exited with status 1')],
+      differences: [mode(true), owner(true)],
+    });
+
+    expect(listSilentExitSuspects(comparison).map((suspect) => suspect.length)).toEqual([2]);
   });
 });

@@ -1,0 +1,155 @@
+import { ChangeSchema } from '../../changes/schema.js';
+import type { TextEdit } from '../../domain/changes/change.js';
+import type { Difference, Hunk } from '../../domain/drift/comparison.js';
+import { MASK } from '../../domain/text/redact.js';
+import { buildHunks, buildSingleEdit, isInert } from '../compare/hunks.js';
+import { withoutDigest } from '../snapshot/secrets.js';
+import { type Format, findFormat } from './formats.js';
+import { groupChanges } from './group-changes.js';
+import { identifyChanges, type KeyChange, listKeyChanges, type Version } from './key-changes.js';
+import { hasChangedSecret, joinLines, markChangedSecrets, replaceMasks, STAND_IN } from './masks.js';
+import { restoreKeys } from './restore.js';
+import { getLineNumber, hasOwnLines, type Setting, type Span, toWholeLines } from './setting.js';
+
+export interface FileVersions {
+  readonly path: string;
+  /** The stored lines from the node's own snapshot, or from each peer. */
+  readonly healthy: readonly (readonly string[])[];
+  readonly current: readonly string[];
+  /** The current text as it is on the host. Nothing from it may be stored or shown. */
+  readonly unredacted: string | undefined;
+  readonly isFailing: boolean;
+}
+
+/** A file with more changed keys than this is compared by line. */
+const MAX_CHANGES = 200;
+/** Limits how much text is parsed to check the reverts of one file. Changes beyond that have no revert. */
+const MAX_CHECKED_CHARS = 512 * 1024;
+
+const BOM = '\uFEFF';
+const dropBom = (lines: readonly string[]) => lines.map((line, at) => (at === 0 ? line.replace(/^\uFEFF/, '') : line));
+
+/**
+ * Compares a JSON, YAML, TOML or INI file by key, and lists the changes that it has against every healthy version.
+ * Returns no `hunks` if the file has to be compared by line.
+ */
+export function compareByKey(file: FileVersions): Pick<Difference, 'hunks' | 'syntaxError'> {
+  const lines = dropBom(file.current);
+  const format = findFormat(file.path, replaceMasks(dropBom(file.healthy[0] ?? [])));
+  if (!format) return {};
+  const versions = file.healthy.flatMap((stored) => readFile(dropBom(stored), format) ?? []);
+  if (versions.length === 0 || versions.length < file.healthy.length) return {};
+  const current = readFile(lines, format);
+  const unredacted = file.unredacted?.replace(/^\uFEFF/, '') ?? replaceMasks(lines);
+  const hasSecrets = lines.some((line) => line !== withoutDigest(line));
+  // Redaction can break the syntax of a file, or hide an error in it.
+  const parsed = current && !hasSecrets ? current : format.parse(unredacted);
+  if (parsed && 'errorAt' in parsed) {
+    const line = Math.min(getLineNumber(unredacted, parsed.errorAt), Math.max(1, lines.length));
+    return { syntaxError: { format: format.name, line } };
+  }
+  if (!current) return {};
+  const [healthy, ...others] = versions.map((version) => {
+    const text = markChangedSecrets(version, current, unredacted.split('\n'));
+    return text === version.text ? version : { text, root: parseRoot(text, format) ?? version.root };
+  });
+  const hunks = healthy && listHunks({ file, format, healthy, others, current });
+  return hunks ? { hunks: [...listBomHunks(file), ...hunks] } : {};
+}
+
+function parseRoot(text: string, format: Format): Setting | null {
+  const parsed = format.parse(text);
+  return parsed && 'root' in parsed ? parsed.root : null;
+}
+
+function readFile(lines: readonly string[], format: Format) {
+  const text = replaceMasks(lines);
+  const root = parseRoot(text, format);
+  return root && { lines, text, root };
+}
+
+/** A new byte order mark changes no setting, but many parsers reject it. It is shown while the process is failing. */
+function listBomHunks({ healthy, current, isFailing }: FileVersions): readonly Hunk[] {
+  if (!isFailing || !current[0]?.startsWith(BOM) || healthy.some(([first]) => first?.startsWith(BOM))) return [];
+  const revert = buildHunks(dropBom(current), current)[0]?.revert;
+  return [{ line: 1, healthy: [], current: ['(byte order mark)'], keys: [], ...(revert && { revert }) }];
+}
+
+interface ParsedVersions {
+  readonly file: FileVersions;
+  readonly format: Format;
+  readonly healthy: Version;
+  readonly others: readonly Version[];
+  readonly current: Version;
+}
+
+function listHunks(versions: ParsedVersions): readonly Hunk[] | null {
+  const { file, format, healthy, others, current } = versions;
+  const changes = listKeyChanges(healthy, current);
+  const identify = (change: KeyChange) => identifyChanges([change]);
+  // A key on which the peers disagree is specific to each node.
+  const against = others.map((other) => new Set(listKeyChanges(other, current).map(identify)));
+  const shared = changes.filter((change) => against.every((ids) => ids.has(identify(change))));
+  if (shared.length > MAX_CHANGES) return null;
+  let checkedChars = 0;
+  const parse = (text: string) => {
+    checkedChars += text.length;
+    return checkedChars > MAX_CHECKED_CHARS ? null : parseRoot(text, format);
+  };
+  return groupChanges(shared, healthy.text)
+    .map((group) => {
+      const restored = restoreKeys(group, { healthy, current, changes, parse });
+      const revert = restored === null ? null : buildRevert(restored, file);
+      return { ...describeGroup(group, versions), ...(revert && { revert }) };
+    })
+    .toSorted((a, b) => a.line - b.line);
+}
+
+function buildRevert(restored: string, { path, current }: FileVersions): TextEdit | null {
+  const bom = current[0]?.startsWith(BOM) ? BOM : '';
+  // An edit must not contain a stand-in, so such lines are marked like those that are not valid UTF-8.
+  const split = (text: string) => text.replace(STAND_IN, '\uFFFD').split('\n').slice(0, -1);
+  const edit = buildSingleEdit(split(bom + restored), split(replaceMasks(current)));
+  const isUsable = edit && ChangeSchema.safeParse({ kind: 'edit-file', path, edits: [edit] }).success;
+  return isUsable ? edit : null;
+}
+
+function describeGroup(group: readonly KeyChange[], { file, healthy, current }: ParsedVersions): Hunk {
+  const [oldLines, newLines] = [dropBom(file.healthy[0] ?? []), dropBom(file.current)];
+  const [oldText, newText] = [oldLines, newLines].map((lines) => joinLines(lines.map(withoutDigest)));
+  const listSpans = (side: 'healthy' | 'current') =>
+    group.flatMap((change) => change[side]?.entry ?? []).toSorted((a, b) => a.start - b.start);
+  const quote = (text = '', span: Span) => {
+    const { start, end } = hasOwnLines(text, span) ? toWholeLines(text, span) : span;
+    return text
+      .slice(start, end)
+      .replace(/\r?\n$/, '')
+      .split(/\r?\n/);
+  };
+  const [first = group[0]?.parents.current.entry] = listSpans('current');
+  const line = getLineNumber(current.text, first?.start ?? 0);
+  const comments = listSpans('current').length > 0 ? listNewComments(line, newLines, healthy.text) : [];
+  const changesSecret = group.some(
+    ({ healthy: old, current: now }) =>
+      old?.entry && now && hasChangedSecret(healthy.text.slice(old.entry.start, old.entry.end)),
+  );
+  return {
+    line,
+    healthy: listSpans('healthy').flatMap((span) => quote(oldText, span)),
+    current: listSpans('current').flatMap((span) => quote(newText, span)),
+    keys: [...new Set(group.map(({ path }) => path.replace(STAND_IN, MASK)))].filter((path) => path !== ''),
+    ...(changesSecret && { changesSecret }),
+    ...(comments.length > 0 && { comments }),
+  };
+}
+
+/** Lists the comments among the new lines around a line. They may say that the change is deliberate. */
+function listNewComments(line: number, lines: readonly string[], healthyText: string): readonly string[] {
+  const known = new Set(healthyText.split('\n').map((one) => one.trim()));
+  const isOld = (one: string) => one.trim() !== '' && known.has(replaceMasks([one]).trim());
+  const [above, below] = [lines.slice(0, line - 1), lines.slice(line)];
+  const end = below.findIndex(isOld);
+  return [...above.slice(above.findLastIndex(isOld) + 1), ...(end < 0 ? below : below.slice(0, end))]
+    .map((one) => withoutDigest(one).trim())
+    .filter((one) => one !== '' && isInert(one));
+}
