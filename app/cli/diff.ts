@@ -1,7 +1,8 @@
-import { buildDiffCall, type Comparison, DIFF_API } from '../../src/domain/drift/comparison.js';
+import { buildDiffCall, type Comparison, DIFF_API, getInterruption } from '../../src/domain/drift/comparison.js';
 import { MedicError } from '../../src/domain/errors.js';
 import type { Section } from '../../src/domain/render/card.js';
-import { describeBasis, type RenderLimits, renderComparison } from '../../src/drift/compare/render.js';
+import { toOneLine } from '../../src/domain/text/plain-text.js';
+import { describeBasis, describeGaps, type RenderLimits, renderComparison } from '../../src/drift/compare/render.js';
 import { parseComparisonBody } from '../../src/drift/compare/serialize.js';
 import { type Inquiry, withInquiry } from '../ask/inquiry.js';
 import { resolveConfigFile } from './config-file.js';
@@ -27,27 +28,38 @@ export async function diff(node: string, options: DiffOptions, screen: Screen): 
   );
   if (options.json) printJson(screen, 'comparison', comparison);
   else for (const [name, lines] of buildSections(comparison)) printSection(screen, name, lines);
-  return comparison.differences.length > 0 ? EXIT.findings : EXIT.ok;
+  if (comparison.differences.length > 0) return EXIT.findings;
+  const interruption = getInterruption(comparison);
+  if (interruption !== null) throw buildError(node, interruption);
+  return EXIT.ok;
 }
 
+const buildError = (node: string, why: string) =>
+  new MedicError('MEDIC_DIFF_UNAVAILABLE', `cannot compare ${node}: ${why}`);
+
 async function compareNode(inquiry: Inquiry, subject: string, node: string): Promise<Comparison> {
-  const fail = (why: string) => new MedicError('MEDIC_DIFF_UNAVAILABLE', `cannot compare ${node}: ${why}`);
   const context = inquiry.subjectContexts.get(subject);
-  if (!context?.subject.tools?.includes(DIFF_API)) throw fail(`Medic cannot inspect the hosts of ${subject}`);
+  if (!context?.subject.tools?.includes(DIFF_API))
+    throw buildError(node, `Medic cannot inspect the hosts of ${subject}`);
   const { body, failure } = await context.observer.http(buildDiffCall(node));
   const comparison = parseComparisonBody(body);
-  if (!comparison) throw fail(failure ?? 'there was no response');
+  if (!comparison) throw buildError(node, failure ?? 'there was no response');
   return comparison;
 }
 
 function buildSections(comparison: Comparison): readonly Section[] {
-  const { node, host, process, snapshotAt, peers } = comparison;
+  const { node, host, process } = comparison;
   const { errors, differences, notChecked } = renderComparison(comparison, LIMITS);
-  const hasBasis = snapshotAt !== null || peers.length > 0;
+  const gaps = describeGaps(comparison);
+  const hasBasis = comparison.snapshotAt !== null || comparison.peers.length > 0;
+  const isCutShort = getInterruption(comparison) !== null;
+  const caveat =
+    gaps !== null && hasBasis && (isCutShort || differences.length === 0) ? [toOneLine(gaps, LIMITS.lineLength)] : [];
+  const none = hasBasis && !isCutShort ? ['no differences in the items checked'] : [];
   return [
     ['node', [`${node} on ${host}, process ${process}`, describeBasis(comparison)]],
     ['errors', errors],
-    ['differs', differences.length === 0 && hasBasis ? ['no differences in the items checked'] : differences],
+    ['differs', [...caveat, ...(differences.length === 0 ? none : differences)]],
     ['unchecked', notChecked],
   ];
 }

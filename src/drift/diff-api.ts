@@ -8,10 +8,17 @@ import {
 } from '../domain/drift/comparison.js';
 import type { Target } from '../domain/ids.js';
 import { sortBySeverity } from '../domain/monitor/violation.js';
+import { toOneLine } from '../domain/text/plain-text.js';
 import { type HttpClassifier, READ } from '../policy/classifier.js';
 import type { Subject } from '../subject/protocol.js';
 import type { FactRequest } from './compare/comparer.js';
-import { describeBasis, type RenderLimits, renderComparison, summarizeComparison } from './compare/render.js';
+import {
+  describeBasis,
+  describeGaps,
+  type RenderLimits,
+  renderComparison,
+  summarizeComparison,
+} from './compare/render.js';
 import { parseComparisonBody } from './compare/serialize.js';
 import { parseFactKey } from './snapshot/snapshot.js';
 
@@ -22,6 +29,9 @@ import { parseFactKey } from './snapshot/snapshot.js';
 export interface WithDiffApi {
   readonly hasDiffApi?: true;
 }
+
+/** Version of the rules that blame and revert a difference. Change it whenever their result can change. */
+const RULES_VERSION = 'drift-1';
 
 const NODE_PATH = /^\/nodes\/[^/?]+$/;
 
@@ -59,6 +69,7 @@ export function withDiffApi(subject: Subject<unknown>): Subject<unknown> {
   };
   return {
     ...subject,
+    rulesVersion: `${subject.rulesVersion} ${RULES_VERSION}`,
     httpClassifiers: [...CLASSIFIERS, ...subject.httpClassifiers],
     initialQueries(violations, state) {
       const nodes = new Set(subject.describeNodes?.(state).map(({ name }) => name));
@@ -93,17 +104,26 @@ const EXCERPT_LIMITS: readonly RenderLimits[] = [
   { errors: 1, differences: 2, linesPerFile: 2, lineLength: 140 },
 ];
 
+const MAX_GAPS_CHARS = 200;
+
 /** Formats a node's differences from its healthy state in as much detail as fits in a ticket's evidence excerpt. */
 function condense(comparison: Comparison): string {
   const { user, uid } = comparison.dependencies;
   const account = uid ? `; runs as ${user} (UID ${uid})` : '';
+  const gaps = describeGaps(comparison);
+  const warning =
+    gaps === null ? [] : [`${toOneLine(gaps, MAX_GAPS_CHARS)}; a change that is not listed is not ruled out`];
   let text = '';
   for (const limits of EXCERPT_LIMITS) {
     const { errors, differences, notChecked } = renderComparison(comparison, limits);
     const heading = `process ${comparison.process}; ${describeBasis(comparison)}${account}`;
-    text = [heading, ...errors, ...differences, ...(notChecked.length > 0 ? ['not checked:', ...notChecked] : [])].join(
-      '\n',
-    );
+    text = [
+      ...warning,
+      heading,
+      ...errors,
+      ...differences,
+      ...(notChecked.length > 0 ? ['not checked:', ...notChecked] : []),
+    ].join('\n');
     if (Buffer.byteLength(text) <= MAX_COMPARISON_EXCERPT_BYTES) break;
   }
   return text;

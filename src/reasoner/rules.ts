@@ -8,9 +8,10 @@ import type { Subject } from '../subject/protocol.js';
 import type { Reasoner, ReasonerTools } from './reasoner.js';
 import { chooseNodesToCompare, planComparison, planWiderSearch } from './rules/compared-nodes.js';
 import { decideNextStep } from './rules/decide.js';
-import { addDifference, listUnexplained, waitForNextExit, withdrawDifferences } from './rules/differences.js';
+import { addDifference, waitForNextExit, withdrawDifferences } from './rules/differences.js';
 import { selectHypothesesToQuery } from './rules/expected.js';
 import { gatherFacts } from './rules/facts.js';
+import { addObservations } from './rules/handover.js';
 import { assessCandidates, type Hypotheses, toHypothesisUpdates } from './rules/hypotheses.js';
 import { findMatchingRule } from './rules/matching.js';
 import { concludeIfHealthy, waitForClear } from './rules/no-violations.js';
@@ -101,7 +102,7 @@ async function runRules<P>({
       (affected === null ? null : planComparison(reasonerInput, affected, step, facts)) ??
       planWiderSearch(step, nodes, { reasonerInput, facts, hypotheses }) ??
       waitForNextExit(step, hypotheses, compared) ??
-      listUnexplained(step, hypotheses, compared),
+      addObservations(step, hypotheses, compared),
     hypotheses: [...toHypothesisUpdates(hypotheses, reasonerInput), ...withdrawDifferences(hypotheses, reasonerInput)],
   };
 }

@@ -2,7 +2,7 @@ import { formatCause } from '../../domain/diagnosis/cause.js';
 import type { HypothesisUpdate } from '../../domain/diagnosis/hypothesis.js';
 import type { NextStep } from '../../domain/diagnosis/next-step.js';
 import type { ReasonerInput } from '../../domain/diagnosis/reasoner-input.js';
-import { type Comparison, type Difference, getDifferenceKey } from '../../domain/drift/comparison.js';
+import type { Comparison, Difference } from '../../domain/drift/comparison.js';
 import { getComparison } from '../../domain/drift/recorded.js';
 import type { Target } from '../../domain/ids.js';
 import { buildDifferenceCandidate, DIFFERENCE_CONFIDENCE } from '../../drift/rules/candidates.js';
@@ -31,7 +31,7 @@ export interface DifferenceInput<P> extends ComparedNodes {
 /**
  * Causes that say only that a process exited, not why. A restart does not help if a change to the node caused the exit.
  */
-const PROCESS_EXITS: readonly string[] = ['process-dead', 'crash-loop'];
+export const PROCESS_EXITS: readonly string[] = ['process-dead', 'crash-loop'];
 
 /**
  * If a change on a node explains the failure, adds a hypothesis for that change. Nothing is added if the evidence
@@ -67,7 +67,7 @@ export function addDifference<P>(
   return [...assessCandidates([preferAction(candidate, actions, facts)], facts), ...rest.map(rankBelowDifference)];
 }
 
-const isRevertedByKnownRepair = <P>({ kind }: Difference, node: Target, known: Hypotheses<P>): boolean =>
+export const isRevertedByKnownRepair = <P>({ kind }: Difference, node: Target, known: Hypotheses<P>): boolean =>
   known.some(
     ({ candidate: { cause, reverts }, assessment }) =>
       assessment.status === 'supported' && cause.target === node && reverts?.includes(kind),
@@ -151,7 +151,7 @@ function preferAction<P>(
 
 /**
  * Withdraws any hypothesis that blames a change on a node, if the latest comparison with the node's healthy state no
- * longer links that change to the failure. The hypothesis goes back to the status `open`, with low confidence.
+ * longer singles out that change, or failed. The hypothesis goes back to the status `open`, with low confidence.
  */
 export function withdrawDifferences<P>(
   hypotheses: Hypotheses<P>,
@@ -168,35 +168,7 @@ export function withdrawDifferences<P>(
       confidence: 0.1,
       for: [],
       against: [],
-      because: 'the latest comparison with the healthy state does not link this change to the failure',
+      because:
+        'the latest comparison with the healthy state does not confirm this change as the cause; it is not ruled out',
     }));
-}
-
-const MAX_LISTED = 3;
-
-/**
- * When a ticket is escalated, tells the person what changed on the affected node, even though Medic could not link
- * those changes to the failure.
- */
-export function listUnexplained<P>(
-  step: NextStep,
-  hypotheses: Hypotheses<P>,
-  { facts, affected: node }: DifferenceInput<P>,
-): NextStep {
-  if (node === null) return step;
-  const differences = (getComparison(facts, node)?.comparison.differences ?? []).filter(
-    (difference) => !isRevertedByKnownRepair(difference, node, hypotheses),
-  );
-  if (
-    step.kind !== 'escalate' ||
-    differences.length === 0 ||
-    hypotheses.some(({ candidate }) => candidate.explainsOthers)
-  )
-    return step;
-  const more = differences.length > MAX_LISTED ? ` and ${differences.length - MAX_LISTED} more` : '';
-  const listed = differences.slice(0, MAX_LISTED).map(getDifferenceKey).join(', ');
-  return {
-    ...step,
-    why: `${step.why}. Changes that are not linked to the failure (see \`medic diff ${node}\`): ${listed}${more}`,
-  };
 }

@@ -7,6 +7,7 @@ import { openFolder } from '../../../src/evidence/folder.js';
 import { evaluateQueryPolicy } from '../../../src/policy/evaluate.js';
 import type { Subject } from '../../../src/subject/protocol.js';
 import { TIKV } from '../../../subjects/tikv/lab.js';
+import { comparisonWith } from './comparisons.js';
 
 const NODE = { role: 'store', host: 'a', sudo: false, runner: { kind: 'unknown' }, isUp: true, addresses: [] } as const;
 const plain = {
@@ -64,4 +65,15 @@ it('is not offered for a service without host access', () => {
   );
 
   expect([subject.tools, open.subject.tools]).toEqual([[DIFF_API], undefined]);
+});
+
+it.each([
+  [{ notChecked: [{ what: 'the host host-1', why: 'timed out' }] }, 'the comparison did not finish (timed out)'],
+  [{ notChecked: [{ what: 'iptables', why: 'permission denied' }] }, 'partial comparison (not checked: iptables)'],
+  [{ snapshotAt: null, peers: [] }, 'nothing to compare with'],
+])('leads with what a comparison missed, and not with "0 differences": %j', (rest, gap) => {
+  const body = JSON.stringify({ ...comparisonWith(rest), differences: [] });
+
+  expect(subject.describeResponse?.(buildDiffCall('app-1'), body)).toBe(`app-1: ${gap}, 0 errors`);
+  expect(subject.condenseResponse?.(buildDiffCall('app-1'), body)?.slice(0, gap.length)).toBe(gap);
 });

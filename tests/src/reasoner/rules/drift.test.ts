@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { buildDiffCall } from '../../../../src/domain/drift/comparison.js';
+import { buildDiffCall, type Comparison } from '../../../../src/domain/drift/comparison.js';
 import type { EvidenceId } from '../../../../src/domain/ids.js';
 import { createRulesReasoner } from '../../../../src/reasoner/rules.js';
 import { firstAttempt } from '../../../support/first-attempt.js';
@@ -157,4 +157,40 @@ it.each([
     attempt: firstAttempt(),
   });
   expect(nextStep.kind).toBe(kind);
+});
+
+describe('an escalation without a cause', () => {
+  const engine = createRulesReasoner<Lamps>({
+    rules: [{ name: 'dark', matches: () => 'lamp-1', candidates: () => [] }],
+    checks: [],
+    rulesVersion: 'lamps-1',
+    tools: ['diff'],
+    nodes: () => [{ name: 'lamp-1' }],
+  });
+
+  async function explain(rest: Partial<Comparison>, exit: number | null = 200) {
+    const comparison = { ...comparisonWith({ node: 'lamp-1' }), differences: [], ...rest };
+    const evidence = [buildQueryEvidence(2, buildDiffCall('lamp-1'), { exit })];
+    const body = async (id: EvidenceId) => JSON.stringify(id === STATE_EVIDENCE_ID ? { lit: 'some' } : comparison);
+    const { nextStep } = await engine.reason(buildInput({ evidence }), { body, attempt: firstAttempt() });
+    return nextStep.kind === 'escalate' ? nextStep.why : nextStep.kind;
+  }
+
+  it('leads with what changed and when, then gives the error and what was not checked', async () => {
+    const why = await explain({
+      errors: [fatal('cannot continue')],
+      differences: [edited(CONFIG, ['fast = false'], ['fast = true'])],
+      notChecked: [{ what: 'iptables', why: 'permission denied' }],
+    });
+
+    expect(why).toMatch(/^Changed on lamp-1.*fast = true.*2026-03-01T11:59:00Z.*cannot continue.*iptables/);
+    expect(why).not.toMatch(/not linked|unrelated/);
+  });
+
+  it('says that the comparison did not finish, or failed', async () => {
+    expect(await explain({ notChecked: [{ what: 'the host host-1', why: 'timed out' }] })).toMatch(
+      /not finish.*timed out/,
+    );
+    expect(await explain({}, null)).toMatch(/what changed is unknown/);
+  });
 });
