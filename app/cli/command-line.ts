@@ -28,7 +28,7 @@ export async function runCommandLine(argv: readonly string[], screen: Screen): P
       return code;
   }
   // Temporal stops answering when its disk is full, and its errors do not say why. Even a command that succeeded, such
-  // as `hint`, has no effect until there is room again.
+  // as `hint`, may have no effect until there is room again.
   const home = subcommand.getOptionValue('home');
   const full = typeof home === 'string' && (await findFullDisk(home));
   if (full)

@@ -73,7 +73,7 @@ export const statusTable = (seen: MedicStatus, tableOptions: StatusTableOptions)
   heads: ['WHAT', 'STATE'],
   rows: [
     ['medic', formatInstanceStatus(seen, tableOptions)],
-    ['home', seen.homeError ? `${seen.home} · ${seen.homeError}: tickets cannot progress` : seen.home],
+    ['home', seen.homeError ? `${seen.home} · ${seen.homeError}: tickets may stall` : seen.home],
     ...(seen.temporal ? [['temporal', formatTemporalStatus(seen.temporal)]] : []),
     ...(seen.worker ? [['worker', formatWorkerStatus(seen.worker)]] : []),
     ...seen.labs.map((lab) => ['lab', formatLabStatus(lab)]),

@@ -19,7 +19,7 @@ export async function findFullDisk(home: string): Promise<MedicError | null> {
     if (!(error instanceof MedicError)) return null;
     return new MedicError(
       error.code,
-      `the disk with Medic's home directory ${resolve(home)} is full, so tickets cannot progress`,
+      `the disk with Medic's home directory ${resolve(home)} is full, so tickets may stall`,
     );
   }
 }

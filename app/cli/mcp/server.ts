@@ -1,6 +1,8 @@
 import { McpServer } from '@modelcontextprotocol/sdk/server/mcp.js';
 import type * as z from 'zod';
+import { formatErrorLine } from '../../../src/domain/errors.js';
 import type { InquiryOptions } from '../../ask/inquiry.js';
+import { findFullDisk } from '../../instance/home-disk.js';
 import { VERSION } from '../version.js';
 import { captureOutput } from './capture-output.js';
 import { QUERY_TOOLS } from './query-tools.js';
@@ -26,7 +28,11 @@ export function createMcpServer(options: InquiryOptions): McpServer {
         annotations: { readOnlyHint: !changes, destructiveHint: false, openWorldHint: false },
       },
       (given: Record<string, unknown> & { page?: z.infer<typeof Page> }) =>
-        captureOutput((screen) => run(given as never, { ...options, screen }), given.page),
+        captureOutput(async (screen) => {
+          const full = await findFullDisk(options.home);
+          if (full) screen.err(formatErrorLine(full));
+          return run(given as never, { ...options, screen });
+        }, given.page),
     );
   return server;
 }
