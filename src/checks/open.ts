@@ -109,7 +109,8 @@ class CheckMonitor {
     this.sampler.setState(state);
     // Read again to include any nodes that first appeared in the new cluster state.
     await this.sampler.read({ waitMs: isOnDemand ? waitMs : waitMs - (now() - startedAtMs) });
-    this.last = this.evaluateAll(state, verified, cause);
+    const decisive = tier === 'placement' ? await this.readDecisiveSources(state, startedAtMs) : undefined;
+    this.last = this.evaluateAll(state, { verified, decisive }, cause);
     await this.known
       .save()
       .catch((error: Error) => this.deps.warn(`cannot store the state of the checks: ${error.message}`));
@@ -204,6 +205,32 @@ class CheckMonitor {
     };
   }
 
+  /**
+   * Reads the sources on which a policy decision depends, however recently they were polled.
+   *
+   * @returns A rule that rejects any reading of those sources from before `fromMs`.
+   */
+  private async readDecisiveSources(state: unknown, fromMs: number): Promise<FreshnessRule | undefined> {
+    const definitions = this.checks.map((check) => recordDefinition(check, this.deps.repairable));
+    const uses = (this.open.listDecisiveChecks?.(state, definitions) ?? []).flatMap(({ id, target }) =>
+      this.checks
+        .filter((check) => check.id === id)
+        // A call such as `peers()` reads other nodes than the target.
+        .flatMap(({ when }) =>
+          when.uses.map(({ source }) => ({ source, on: when.terms.length > 0 ? CLUSTER : target })),
+        ),
+    );
+    if (uses.length === 0) return undefined;
+    const freshness: FreshnessRule = (source, node) =>
+      uses.some((use) => use.source === source && (node === null || use.on === CLUSTER || use.on === node))
+        ? fromMs
+        : 0;
+    // A read that was already in progress may have begun too early. The second pass replaces it.
+    await this.sampler.read({ waitMs: QUERY_WAIT_MS, freshness, awaitsOnlyStale: true });
+    await this.sampler.read({ waitMs: QUERY_WAIT_MS, freshness, awaitsOnlyStale: true });
+    return freshness;
+  }
+
   private listTrueConditions(): readonly { readonly check: Check; readonly target: Target }[] {
     return this.checks.flatMap((check, index) => {
       const { failing = [], pending = [] } = this.last?.results[index] ?? {};
@@ -211,15 +238,19 @@ class CheckMonitor {
     });
   }
 
-  private evaluateAll(state: unknown, freshness?: FreshnessRule, cause?: CauseUnderVerification): ChecksState {
-    const round = this.sampler.getRound(freshness);
+  private evaluateAll(
+    state: unknown,
+    { verified, decisive }: { readonly verified?: FreshnessRule; readonly decisive?: FreshnessRule },
+    cause?: CauseUnderVerification,
+  ): ChecksState {
+    const round = this.sampler.getRound((...read) => Math.max(verified?.(...read) ?? 0, decisive?.(...read) ?? 0));
     const tuned = this.recordTunings(state, round.nowMs);
     const nodes = Object.fromEntries(round.nodes.map(({ name, role }) => [name, role]));
     let failingTargets: ReadonlySet<Target | null> | undefined;
     const context = {
       redactor: this.redactor,
       sources: this.set.sources,
-      isVerifying: freshness !== undefined,
+      isVerifying: verified !== undefined,
       repairable: this.deps.repairable,
       wasEverKnown: this.known.has,
       hasPassed: this.known.hasPassed,

@@ -30,6 +30,8 @@ export interface ReadOptions {
    */
   readonly waitMs?: number;
   readonly freshness?: FreshnessRule;
+  /** Set to wait only for the sources whose latest reading is too old for `freshness`. */
+  readonly awaitsOnlyStale?: true;
   /** The nodes to read. Defaults to all nodes. */
   readonly nodes?: readonly SubjectNode[];
 }
@@ -72,8 +74,9 @@ export function createSampler({ sources }: CheckSet, plan: readonly PlannedSourc
     setState(state) {
       latest = { state, nodes: open.subject.nodes?.(state) ?? [], atMs: now() };
     },
-    async read({ waitMs = 0, freshness, nodes } = {}) {
-      if (latest) await waitForReads(poller.poll(nodes ?? latest.nodes, freshness), waitMs);
+    async read({ waitMs = 0, freshness, awaitsOnlyStale, nodes } = {}) {
+      const reads = latest ? poller.poll(nodes ?? latest.nodes, freshness) : [];
+      await waitForReads(awaitsOnlyStale ? reads.filter(({ isTooOld }) => isTooOld) : reads, waitMs);
     },
     getRound(freshness) {
       // Cache the readings, because thousands of expressions request the same few readings.

@@ -26,7 +26,8 @@ import { classifyChosenCall } from './filters/chosen-call.js';
 import { isTargetWithin } from './impaired.js';
 import type { Autonomy, PolicyFile, Rate } from './policy-file.js';
 import { checkQuorum, getUnreliableStateReason } from './quorum.js';
-import type { QuorumState } from './quorum-state.js';
+import type { Member, QuorumState } from './quorum-state.js';
+import { checkIndirectStart, checkPossibleStart, checkUnsafeStart, listPossibleStarts } from './unsafe-start.js';
 
 /** The ticket's agent, and the actions that it may run without approval if the policy pre-approves them. */
 export interface AgentScope {
@@ -89,12 +90,22 @@ export function evaluateStepPolicy(input: StepPolicyInput): StepEvaluation {
   const influence = getBlastRadius(found, target, input.quorum, call.kind === 'shell' ? call.host : undefined);
   return {
     ruling: applyObserveOnly(runChecks(found, influence, input), input),
-    basis: buildApprovalFacts({ ...input, influence }),
+    basis: [
+      ...buildApprovalFacts({ ...input, influence }),
+      ...listPossibleStarts(influence, input.quorum).map(toStayDownFact),
+    ],
     commands: found.parts.map(describePart),
     margin: describeQuorumMargin(input.quorum, influence.takesAway),
     rate: findPreApproval(input)?.max ?? null,
   };
 }
+
+/** An approval that was given before a member had to stay down does not cover a step that might start it. */
+const toStayDownFact = ({ id }: Member): ApprovalFact => ({
+  fact: `${id} must stay down`,
+  value: 'yes',
+  compare: 'equal',
+});
 
 /**
  * Makes the policy decision for a code patch. Medic never applies a patch itself. A person is asked to apply it, and to
@@ -124,6 +135,7 @@ function evaluateChangePolicy(input: StepPolicyInput, change: PreparedChange): S
   const isDisruptive = influence.takesAway.length > 0;
   const ruling: PolicyDecision = (refusal && createDecision('forbidden', refusal.code, refusal.reason)) ??
     checkPhase(input) ??
+    checkIndirectStart(change, input.changeFacts?.neighbours ?? [], input.quorum) ??
     (isDisruptive ? checkStepQuorum({ ...UNKNOWN_MUTATION, influence }, influence, input) : null) ??
     checkBlastRadius(influence, input) ?? {
       kind: 'needs-approval',
@@ -174,10 +186,12 @@ function runChecks(found: Classification, influence: Influence, input: StepPolic
     checkReadOnly(found) ??
     checkPhase(input) ??
     checkRestrictedQuery(found.worst) ??
+    checkUnsafeStart(found, influence, input.quorum) ??
     checkPrecondition(found.worst, input) ??
     (isRestorative(found.worst) || affectsOnlyDownMembers(found.worst, input.quorum)
       ? null
       : checkStepQuorum(found.worst, influence, input)) ??
+    checkPossibleStart(influence, input.quorum) ??
     checkBlastRadius(influence, input) ??
     decideApproval({ ...input, preApproval: findPreApproval(input), unreadable: getStateProblem(input) })
   );
@@ -258,7 +272,7 @@ function checkPrecondition(
 function affectsOnlyDownMembers(verdict: CommandClass, { members }: QuorumState): boolean {
   if (verdict.kind !== 'mutate' || !verdict.reversible || verdict.influence.unknown) return false;
   const affected = [...verdict.influence.touches, ...verdict.influence.takesAway];
-  const down = members.filter(({ isDown, unsafeStart }) => isDown && unsafeStart === undefined).map(({ id }) => id);
+  const down = members.filter(({ isDown }) => isDown).map(({ id }) => id);
   return affected.length > 0 && affected.every((target) => down.includes(target));
 }
 

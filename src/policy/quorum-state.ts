@@ -36,8 +36,13 @@ export interface Member {
   readonly impaired: string | null;
   /** Set if the member's host reports that its process has exited or is frozen, whatever else is unknown. */
   readonly isDown?: true;
-  /** The reason why starting or restarting the member could lose data. Omitted if none is known. */
+  /** The reason why starting or restarting the member could lose data, or is not known to be safe. */
   readonly unsafeStart?: string;
+  /**
+   * Set with `unsafeStart` if the danger is that the member runs at all, as for a primary that has been replaced.
+   * Resuming it is then unsafe too.
+   */
+  readonly mustStayDown?: true;
   /** `false` if the member votes in no group, so that losing it cannot break a quorum. If omitted, it may vote. */
   readonly votes?: false;
 }

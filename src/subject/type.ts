@@ -1,5 +1,6 @@
 import type * as z from 'zod';
 import type { CheckSupport, SourceProtocol } from '../checks/definition.js';
+import type { RecordedCheck } from '../checks/outcome.js';
 import type { Patch } from '../domain/approval/patch.js';
 import type { Call } from '../domain/diagnosis/query.js';
 import type { Target } from '../domain/ids.js';
@@ -127,6 +128,11 @@ export interface OpenSubject<P = unknown> {
   endpoints(): Readonly<Record<string, string>>;
   /** Receives each of the monitor's samples with its check results. It must return at once. */
   onSample?(state: P, results: readonly CheckResult[]): void;
+  /**
+   * Lists the YAML check results on which a policy decision about this state depends. For a ticket, their sources are
+   * read again, and a result counts as unknown if that read does not finish in time.
+   */
+  listDecisiveChecks?(state: P, checks: readonly RecordedCheck[]): readonly CheckOnTarget[];
   /** Returns where an operator can view the result of a query, or `null` if there is no such place. */
   getViewLink?(call: Call): string | null;
   /** Location of the source code of a service in a test lab. For other services, the location is in medic.yaml. */
@@ -145,6 +151,12 @@ export interface OpenSubject<P = unknown> {
    * problem. If omitted, the named node is always the target.
    */
   getAlertTarget?(alert: Violation): Target | null;
+}
+
+/** One YAML check on one node, or on the whole cluster. */
+export interface CheckOnTarget {
+  readonly id: string;
+  readonly target: Target;
 }
 
 /** Tests patches to a service's source code, and detects whether they have been deployed. */

@@ -29,7 +29,8 @@ export function buildLayout(settings: ServiceSettings): ServiceLayout {
     const host = settings.hosts.find(({ name }) => name === node.host);
     return host ? [buildNodeLayout(node, host)] : [];
   });
-  return { name: settings.name, minUp: settings.minUp ?? nodes.length - 1, nodes };
+  const { name, minUp = nodes.length - 1, unsafeStart } = settings;
+  return { name, minUp, nodes, ...(unsafeStart && { unsafeStart }) };
 }
 
 function buildNodeLayout(node: NodeSettings, host: HostSettings): NodeLayout {

@@ -8,6 +8,7 @@ import { buildLayout } from './layout.js';
 import { createServiceObserver } from './observe/observer.js';
 import { observePods } from './observe/pod-observer.js';
 import type { ServiceSettings } from './settings.js';
+import { listStartGuards } from './state/unsafe-start.js';
 import type { ServiceLayout, ServiceState } from './state.js';
 import { createServiceSubject } from './subject.js';
 
@@ -29,6 +30,7 @@ export function openService(settings: ServiceSettings, deps: OpenDeps, pods?: Po
     hosts: deps.hosts,
     noHostReason: `${NOT_AVAILABLE}Medic has no access to ${deps.hosts.size === 0 ? 'the hosts' : 'this host'} of ${layout.name}`,
     endpoints: () => listEndpoints(latest ?? layout),
+    listDecisiveChecks: listStartGuards,
     findNodeAt: (address) => findNodeByAddress(latest ?? layout, address),
   };
 }

@@ -5,6 +5,7 @@ const BACKGROUND = `This service is described in medic.yaml. Medic has no built-
 - Medic observes each node's process through its service manager, connects to its port, and evaluates the team's own checks.
 - An open port does not show that a node works. The kernel accepts connections for a frozen process too.
 - Start a node that died, and resume one that is frozen. Leave a node that was stopped by request alone.
+- A start or resume is refused while a check shows that another node may have taken over, or while that check has no result. Do not look for another way to start the node: report what you saw.
 - If a node fails to start or keeps crashing, another start will not help. Find the error that it reports, and repair what causes it.
 - Query a node with shell commands on its host. \`curl\` may read /health, /metrics and /status on a node's port.
 - A step that could stop a node is refused while another node is down, or if too few nodes would remain.

@@ -20,7 +20,7 @@ export const RULES: readonly DiagnosisRule<ServiceState>[] = [
 ];
 
 /** Version of the diagnosis rules. It changes whenever a rule, a query or a confidence value changes. */
-export const RULES_VERSION = 'service-rules-5';
+export const RULES_VERSION = 'service-rules-6';
 
 /**
  * Returns the queries that start an investigation. They inspect the affected node, or the first accessible node if the

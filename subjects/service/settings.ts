@@ -8,6 +8,7 @@ import type { SubjectSettings } from '../../src/subject/settings.js';
 
 const MAX_NODES = 200;
 const MAX_PATHS = 8;
+const MAX_START_RULES = 20;
 
 const processName = (error: string) => z.string().regex(/^[A-Za-z0-9_][A-Za-z0-9_.@-]{0,254}$/, { error });
 
@@ -54,6 +55,24 @@ const Node = z
   .describe('a node')
   .transform((node) => ({ ...node, name: node.name ?? node.host }));
 
+const UnsafeStart = z
+  .strictObject({
+    check: z.string().min(1).max(63).describe('The ID of a check that must pass before a node is started or resumed.'),
+    roles: z
+      .array(z.string().min(1))
+      .min(1)
+      .max(20)
+      .optional()
+      .describe('The roles of the nodes whose start depends on the check. The default is all.'),
+    on: z
+      .enum(['peers', 'self'])
+      .optional()
+      .describe(
+        'Where the check must pass: on every other node that it applies to (the default), or on the node itself.',
+      ),
+  })
+  .describe('a condition for starting a node');
+
 /** The medic.yaml settings specific to `type: service`. */
 export const SERVICE_SETTINGS = {
   ...NODE_DEFAULTS,
@@ -66,6 +85,13 @@ export const SERVICE_SETTINGS = {
     .optional()
     .describe('The nodes of the service. Defaults to one node on each host.'),
   minUp: z.int().min(0).optional().describe('The number of nodes that must stay up. Defaults to all but one.'),
+  unsafeStart: z
+    .array(UnsafeStart)
+    .max(MAX_START_RULES)
+    .optional()
+    .describe(
+      'The checks that make it unsafe to start or resume a node, unless they pass. Defaults to the critical checks that are limited to other roles.',
+    ),
 };
 
 export type NodeSettings = z.output<typeof Node>;

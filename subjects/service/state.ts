@@ -9,6 +9,15 @@ export interface ServiceLayout<Node extends NodeLayout = NodeLayout> {
   /** The number of nodes that must stay up. */
   readonly minUp: number;
   readonly nodes: readonly Node[];
+  /** Omitted if medic.yaml does not say when a start is unsafe. */
+  readonly unsafeStart?: readonly StartRule[];
+}
+
+/** A check that must pass before a node with one of `roles` is started or resumed. */
+export interface StartRule {
+  readonly check: string;
+  readonly roles?: readonly string[];
+  readonly on?: 'peers' | 'self';
 }
 
 export interface NodeLayout {

@@ -4,12 +4,13 @@ import type { NodeSettings, ServiceSettings } from './settings.js';
 
 /** Lists the mistakes in a service's description that involve more than one setting. */
 export function validateService(settings: ServiceSettings): readonly SettingsProblem[] {
-  if (settings.kubernetes) return checkPodSettings(settings);
+  if (settings.kubernetes) return [...checkPodSettings(settings), ...checkStartRules(settings, [])];
   if (settings.hosts.length === 0) return [{ path: ['hosts'], message: 'must list at least one host' }];
   const nodes = listNodeSettings(settings);
   const problems = [
     ...checkHostServices(settings),
     ...checkMinUp(settings, nodes.length),
+    ...checkStartRules(settings, nodes),
     ...nodes.flatMap((node, index) => checkNode(settings, { node, index, earlier: nodes.slice(0, index) }) ?? []),
   ];
   // A wrong default setting causes the same problem for every node, so report it only once.
@@ -40,6 +41,20 @@ const checkMinUp = ({ minUp = 0 }: ServiceSettings, count: number): readonly Set
   minUp > count
     ? [{ path: ['minUp'], message: `must be at most the number of nodes, which is ${count}`, value: minUp }]
     : [];
+
+/** Rejects a role that no node has, because a misspelt role would leave its nodes unguarded. */
+function checkStartRules({ unsafeStart = [] }: ServiceSettings, nodes: readonly NodeSettings[]): SettingsProblem[] {
+  const known = nodes.length === 0 ? ['node'] : [...new Set(nodes.map(({ role = 'node' }) => role))];
+  return unsafeStart.flatMap(({ roles = [] }, index) =>
+    roles
+      .filter((role) => !known.includes(role))
+      .map((value) => ({
+        path: ['unsafeStart', index, 'roles'],
+        message: `must list only roles that a node has (${known.join(', ')})`,
+        value,
+      })),
+  );
+}
 
 interface NodeInList {
   readonly node: NodeSettings;

@@ -24,7 +24,11 @@ subjects:
     configFiles: [/etc/postgresql/15/main/postgresql.conf]
     dataDirs: [/var/lib/postgresql/15/main]
     minUp: 1
+    unsafeStart: # Medic starts or resumes a node only while these checks pass, so that two nodes never take writes
+      - { roles: [primary], check: replica-promoted }
+      - { roles: [replica], check: no-standby-signal, on: self }
     sources:
+      files: { command: sudo -n ls -A /var/lib/postgresql/15/main, readOnly: true, roles: [replica], every: 5m }
       db:
         readOnly: true
         command: >-
@@ -48,7 +52,12 @@ subjects:
         severity: critical
         roles: [replica]
         when: "!db.in_recovery"
-        advice: Make sure that the old primary accepts no writes, then swap the roles in medic.yaml.
+        advice: Keep the old primary down until pg_rewind or pg_basebackup has made it a replica. Swap the roles in medic.yaml.
+      - id: no-standby-signal
+        title: "{{node}} has no standby.signal, so it would start as a primary"
+        severity: info
+        roles: [replica]
+        when: "!text(files).contains('standby.signal')"
       - id: replay-paused
         title: WAL replay is paused on {{node}}
         severity: high

@@ -114,6 +114,22 @@ describeMachines('the service templates, with the real programs', () => {
     );
     expect(await listCommands(ticket)).toEqual([]);
     expect(await hosts.run(2, `systemctl show --value -p ActiveState ${POSTGRESQL_UNIT}`)).toBe('inactive');
+
+    await hosts.run(2, `systemctl start ${POSTGRESQL_UNIT}`);
+    await expectOldPrimaryKeptDown();
+  }
+
+  /** Promotes the replica while a plan to start the primary waits for approval, and approves that plan at once. */
+  async function expectOldPrimaryKeptDown() {
+    await signal(1, POSTGRESQL_UNIT, 'KILL');
+    const ticket = await medic.waitForProposal('postgresql', { class: 'process-dead', target: 'pg-1' });
+    await hosts.run(2, "runuser -u postgres -- psql -Atc 'select pg_promote()'");
+    const { brief } = await medic.approveUntil(ticket, 'escalated');
+    expect(brief).toContain('replica-promoted');
+    // The timeline also records a step that the last policy check refused.
+    const steps = (await medic.timeline(ticket)).filter((event) => event.type === 'acted');
+    expect(steps.filter(({ outcome }) => outcome !== 'refused')).toEqual([]);
+    expect(await hosts.run(1, `systemctl show --value -p MainPID ${POSTGRESQL_UNIT}`)).toBe('0');
   }
 
   async function repairNginx() {
@@ -153,7 +169,8 @@ describeMachines('the service templates, with the real programs', () => {
   describe('under faults, all at the same time', () => {
     const SCENARIOS = {
       'resume a frozen etcd member without stopping a second one, and clear a NOSPACE alarm': repairEtcd,
-      'start a killed PostgreSQL primary, resume WAL replay, and leave a stopped replica alone': repairPostgresql,
+      'start a killed PostgreSQL primary, resume WAL replay, and leave a stopped replica and a replaced primary down':
+        repairPostgresql,
       'start a killed nginx, reload one that returns errors, and escalate one that cannot start': repairNginx,
     };
     let results: readonly PromiseSettledResult<void>[];

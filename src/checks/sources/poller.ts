@@ -40,6 +40,8 @@ export interface PendingRead {
   readonly done: Promise<void>;
   /** How long the previous read took, or 0 if there was none. */
   readonly previousMs: number;
+  /** True if the latest reading is older than the caller accepts. */
+  readonly isTooOld: boolean;
 }
 
 /** The polling state of one source on one node. */
@@ -136,7 +138,7 @@ export function createPoller(options: PollerOptions): Poller {
               { variant, node, signal: closing.signal, phase: (index + 1) / targets.length },
               isTooOld,
             );
-          if (slot.inProgress) pending.push({ done: slot.inProgress, previousMs: slot.tookMs });
+          if (slot.inProgress) pending.push({ done: slot.inProgress, previousMs: slot.tookMs, isTooOld });
         });
       }
       return pending;

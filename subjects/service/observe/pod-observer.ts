@@ -26,7 +26,8 @@ export const observePods =
         return { ...node, process, connection: await probeNode(node, deps), recentRestarts: 0 };
       });
     const minUp = settings.minUp ?? Math.max(0, replicas - 1);
-    return { name: settings.name, minUp, at, nodes: await Promise.all(nodes) };
+    const { name, unsafeStart } = settings;
+    return { name, minUp, at, nodes: await Promise.all(nodes), ...(unsafeStart && { unsafeStart }) };
   };
 
 const toNodeLayout = ({ name, ip }: Pod, port: number | undefined): NodeLayout => ({

@@ -9,11 +9,12 @@ import {
   type NodeFacts,
 } from '../../shared/processes/assess.js';
 import { getReportedStatus } from '../../shared/processes/reported.js';
-import { refuted, undecided } from '../../shared/verdicts/assessment.js';
+import { refuted, supported, undecided } from '../../shared/verdicts/assessment.js';
 import type { CauseName } from '../causes.js';
 import { listDiskQueries, listLogQueries } from '../commands.js';
 import { createProcessManager, getProcessCommands } from '../processes.js';
 import { findNode } from '../state/nodes.js';
+import { explainUnsafeStart, listGuards } from '../state/unsafe-start.js';
 import type { ServiceNode, ServiceState } from '../state.js';
 import { addClues, assessCrashLoop, describeFailingStarts } from './crash-loop.js';
 
@@ -30,13 +31,17 @@ export function listNodeCandidates(target: Target, state: ServiceState): readonl
     queries: node.service ? [status] : [],
     assess: (facts) => assessCause(name, facts, findNode(facts.state, target) ?? node),
   });
+  const unsafeStart = explainUnsafeStart(state, target);
+  const risk = describeRisk(state, node);
+  const withRepair = (cause: Candidate, repair: RepairPlan): Candidate =>
+    unsafeStart === null ? { ...cause, repair } : leaveDown(cause, unsafeStart);
   return [
-    { ...candidate('process-dead', `the ${target} process died`), repair: buildStartRepair(target) },
+    withRepair(candidate('process-dead', `the ${target} process died`), buildStartRepair(target, risk)),
     {
       ...candidate('stopped-by-request', `${target} was stopped on purpose`),
       outcome: buildPlannedStopOutcome(target),
     },
-    { ...candidate('process-frozen', `the ${target} process is frozen`), repair: buildResumeRepair(target) },
+    withRepair(candidate('process-frozen', `the ${target} process is frozen`), buildResumeRepair(target, risk)),
     {
       ...candidate('crash-loop', `${target} fails to start, or exits soon after each start`),
       queries: node.service ? [status, log, ...listLogQueries(node), ...listDiskQueries(node)] : [],
@@ -44,6 +49,20 @@ export function listNodeCandidates(target: Target, state: ServiceState): readonl
     candidate('cut-off', `${target} is running, but Medic cannot connect to it`),
   ];
 }
+
+/** Hands a cause over to a person with the reason that the node must stay down, in place of any repair or playbook. */
+const leaveDown = (candidate: Candidate, reason: string): Candidate => ({
+  ...candidate,
+  isNeeded: true,
+  advice: `Keep ${candidate.cause.target} down until you know that no other node has taken over its role, or until it is set up to follow that node. \`unsafeStart\` in medic.yaml sets which checks prevent a start.`,
+  assess(facts) {
+    const assessment = candidate.assess(facts);
+    if (assessment.status !== 'supported') return assessment;
+    return supported(assessment.confidence, `${reason}; ${assessment.because}`, {
+      for: [...assessment.for, facts.stateId],
+    });
+  },
+});
 
 function assessCause(name: CauseName, facts: Facts<ServiceState>, node: ServiceNode): Assessment {
   if (!node.service) return assessWithoutProcess(name, facts, node);
@@ -93,18 +112,25 @@ function assessWithoutProcess(name: CauseName, { stateId }: Facts<ServiceState>,
   });
 }
 
-const buildStartRepair = (node: Target): RepairPlan => ({
+function describeRisk(state: ServiceState, node: ServiceNode): string {
+  const passed = [...new Set(listGuards(state, node).map(({ id }) => id))];
+  return passed.length > 0
+    ? `nothing is taken out of service; the checks that guard a start of ${node.name} pass: ${passed.join(', ')}`
+    : `nothing is taken out of service; Medic does not know whether another node has taken over the role of ${node.name}`;
+}
+
+const buildStartRepair = (node: Target, risk: string): RepairPlan => ({
   title: `start ${node}`,
   wouldHaveRefuted: `a status that shows ${node} running, or stopped by request`,
   effect: `${node} runs again`,
-  risk: `nothing is taken out of service; Medic does not know whether another node has taken over the role of ${node}`,
+  risk,
   steps: [{ kind: 'action', action: 'start-node', target: node }],
 });
 
-const buildResumeRepair = (node: Target): RepairPlan => ({
+const buildResumeRepair = (node: Target, risk: string): RepairPlan => ({
   title: `resume the ${node} process`,
   wouldHaveRefuted: `a status that shows ${node} running`,
   effect: `${node} continues where it stopped`,
-  risk: `nothing is taken out of service; Medic does not know whether another node has taken over the role of ${node}`,
+  risk,
   steps: [{ kind: 'action', action: 'resume-process', target: node }],
 });

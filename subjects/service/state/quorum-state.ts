@@ -4,6 +4,7 @@ import type { Member, QuorumState } from '../../../src/policy/quorum-state.js';
 import { getDownFlag } from '../../shared/processes/status.js';
 import type { ServiceNode, ServiceState } from '../state.js';
 import { findNode, getNodeHealth } from './nodes.js';
+import { explainUnsafeStart } from './unsafe-start.js';
 
 /**
  * Builds the input to the quorum check, which refuses a repair that would leave too few nodes running. All nodes form
@@ -24,6 +25,7 @@ function toMember(state: ServiceState, node: ServiceNode): Member {
   const { isUp, problem } = getNodeHealth(state, node);
   const isAlone = state.nodes.every((other) => other === node || other.hostname !== hostname);
   const aliases = [...(address ? [address] : []), ...(isAlone ? [host, hostname] : [])];
+  const unsafeStart = explainUnsafeStart(state, name);
   return {
     id: name,
     aka: aliases.filter((alias) => !findNode(state, alias)),
@@ -31,6 +33,7 @@ function toMember(state: ServiceState, node: ServiceNode): Member {
     alive: isUp,
     impaired: problem,
     ...getDownFlag(node.process),
+    ...(unsafeStart !== null && { unsafeStart, mustStayDown: true }),
   };
 }
 

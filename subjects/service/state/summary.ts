@@ -3,7 +3,7 @@ import type { MissingSource } from '../../../src/subject/capabilities/status-rep
 import { describeProcessStatus } from '../../shared/processes/status.js';
 import { listIfMissingOnNodes } from '../../shared/verdicts/missing-sources.js';
 import type { ServiceNode, ServiceState } from '../state.js';
-import { getNodeHealth, type NodeHealth } from './nodes.js';
+import { describeOutage, getNodeHealth, type NodeHealth } from './nodes.js';
 
 const MAX_NODE_LINES = 8;
 const ORDER = ['no', 'unknown', 'yes'] as const;
@@ -15,12 +15,17 @@ export function summarizeServiceState(state: ServiceState): readonly string[] {
     nodes.filter(({ health }) => health.isUp === verdict),
   );
   const omitted = nodes.length - MAX_NODE_LINES;
+  // A node that runs and accepts connections may be serving clients, whatever check it fails.
+  const failing = down.filter(({ node }) => describeOutage(node) === null && isReachable(node)).length;
+  const failingText = failing > 0 ? ` (${failing} failing a critical check)` : '';
   return [
-    `${up.length} of ${nodes.length} nodes up${unknown.length > 0 ? `, ${unknown.length} unknown` : ''}, ${state.minUp} required`,
+    `${up.length + failing} of ${nodes.length} nodes up${failingText}${unknown.length > 0 ? `, ${unknown.length} unknown` : ''}, ${state.minUp} required`,
     ...[...down, ...unknown, ...up].slice(0, MAX_NODE_LINES).map(({ node, health }) => describeNode(node, health)),
     ...(omitted > 0 ? [`${omitted} more nodes are not shown`] : []),
   ];
 }
+
+const isReachable = ({ process, connection }: ServiceNode): boolean => process.known || connection.known;
 
 function describeNode({ name, role, port, process, connection }: ServiceNode, { problem }: NodeHealth): string {
   const processText = process.known

@@ -162,6 +162,16 @@ describe('monitoring with YAML checks', () => {
     expect(await run(8)).toMatchObject({ active: [], judged: expect.arrayContaining(['high']) });
   });
 
+  it('reads a check that a policy decision depends on again, however recently it was polled', async () => {
+    const world = createWorld({ a: 1, b: 1 });
+    world.inner.listDecisiveChecks = () => [{ id: 'high', target: 'b' }];
+    const { run, open } = await startMonitor(world, MEDIUM, ', every: 1h');
+    await run(2);
+    Object.assign(world, { values: { a: 9, b: 9 }, nowMs: world.nowMs + 1 });
+    const state = await open.observer.observe('placement');
+    expect(['a', 'b'].map((node) => getCheckOutcomes(state, node)[0]?.verdict)).toEqual(['passing', 'failing']);
+  });
+
   it('shows a value under its label, and rejects an entry with two labels', async () => {
     const labelled = '{ id: high, title: high, when: data > 5, show: [{ per cent: data * 10 }, data] }';
     const { run } = await startMonitor(

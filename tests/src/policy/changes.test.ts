@@ -115,10 +115,10 @@ describe('starting a node that is down', () => {
     inverse: { kind: 'irreversible', why: '' },
   };
 
-  it('with a free-form command needs approval, and is unproven only if the host does not show that it is safe', () => {
+  it('with a free-form command needs approval, unless the host does not show that it is down, or it could lose data', () => {
     expect(evaluate(command, UNREADABLE).ruling.kind).toBe('needs-approval');
     expect(evaluate(command, cluster()).ruling.kind).toBe('unproven');
-    expect(evaluate(command, unsafe).ruling.kind).toBe('unproven');
+    expect(evaluate(command, unsafe).ruling.kind).toBe('forbidden');
   });
 
   it('is refused if it could lose data, unless an earlier step has yet to restore the data', () => {

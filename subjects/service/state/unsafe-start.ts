@@ -1,0 +1,64 @@
+import { checkPasses } from '../../../src/checks/health-checks.js';
+import { CLUSTER, getChecksState, type RecordedCheck } from '../../../src/checks/outcome.js';
+import type { Target } from '../../../src/domain/ids.js';
+import type { CheckOnTarget } from '../../../src/subject/type.js';
+import type { ServiceNode, ServiceState, StartRule } from '../state.js';
+import { describeProcessProblem, findNode } from './nodes.js';
+
+/** Returns the reason that a node must not be started or resumed, or `null` if every check that guards it passes. */
+export function explainUnsafeStart(state: ServiceState, name: Target): string | null {
+  const node = findNode(state, name);
+  const checks = getChecksState(state)?.results ?? [];
+  const results = (node ? listGuards(state, node, checks) : []).map((guard) => ({
+    ...guard,
+    ...checkPasses(state, guard.id, guard.target),
+  }));
+  const objection =
+    results.find(({ verdict }) => verdict === 'no') ?? results.find(({ verdict }) => verdict === 'unknown');
+  if (!objection) return null;
+  const { id, target, verdict, reason } = objection;
+  if (verdict === 'no') return `it is unsafe to start or resume ${name} while the check ${id} fails: ${reason}`;
+  const peer = target === name ? undefined : findNode(state, target);
+  const why = checks.some((check) => check.id === id)
+    ? [reason, peer && describeProcessProblem(peer)].filter(Boolean).join('; ')
+    : `\`unsafeStart\` names the check ${id}, which is missing, invalid or disabled`;
+  return `it is not known to be safe to start or resume ${name}: ${why}`;
+}
+
+/** Lists the check results that decide whether the nodes that are not known to be running may be started. */
+export const listStartGuards = (state: ServiceState, checks: readonly RecordedCheck[]): readonly CheckOnTarget[] =>
+  state.nodes
+    .filter(({ process, connection }) =>
+      process.known ? process.value.state !== 'running' : !connection.known || connection.value.kind !== 'open',
+    )
+    .flatMap((node) => listGuards(state, node, checks));
+
+/** Lists the check results that must pass before a node is started or resumed. */
+export function listGuards(
+  state: ServiceState,
+  node: ServiceNode,
+  checks: readonly RecordedCheck[] = getChecksState(state)?.results ?? [],
+): CheckOnTarget[] {
+  const peers = state.nodes.filter(({ name }) => name !== node.name);
+  const rules = state.unsafeStart?.filter((rule) => covers(rule, node)) ?? inferRules(node, checks);
+  return rules.flatMap(({ check: id, on }) => {
+    const check = checks.find((one) => one.id === id);
+    if (!check || check.scope === 'cluster') return [{ id, target: CLUSTER }];
+    return (on === 'self' ? [node] : peers)
+      .filter((one) => covers(check, one))
+      .map(({ name }) => ({ id, target: name }));
+  });
+}
+
+/**
+ * Stands in for `unsafeStart` if medic.yaml does not set it. A critical check that is limited to other roles says that
+ * a peer no longer does its own job, and it may have taken over this node's. A check that also applies to this node's
+ * role, such as a lack of quorum, says nothing about roles, and starting the node is often its cure.
+ */
+const inferRules = (node: ServiceNode, checks: readonly RecordedCheck[]): readonly StartRule[] =>
+  checks
+    .filter((check) => check.severity === 'critical' && check.risk === undefined && !covers(check, node))
+    .map(({ id }) => ({ check: id }));
+
+const covers = ({ roles }: { readonly roles?: readonly string[] }, { role }: ServiceNode): boolean =>
+  roles?.includes(role) ?? true;
