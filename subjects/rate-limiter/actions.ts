@@ -4,7 +4,7 @@ import type { Action } from '../../src/subject/action.js';
 import type { CheckVerdict } from '../../src/subject/health-check.js';
 import { liftAction } from '../../src/subject/lift.js';
 import { ACTIONS as OF_REDIS } from '../redis/actions.js';
-import { describeRepeatedExit } from '../shared/processes/crash-loop.js';
+import { describeRepeatedExit } from '../shared/processes/condition.js';
 import { describeProcessStatus, type ProcessStatus } from '../shared/processes/status.js';
 import { no, unknown, yes } from '../shared/verdicts/verdict.js';
 import { CAUSES } from './causes.js';

@@ -77,7 +77,7 @@ const listRedisCandidates = (rule: string, server: Target, state: LimiterState) 
 export const RULES: readonly Rule[] = [nodeUnresponsiveRule, ...REDIS_RULES, keysWithoutExpiryRule, clientSymptomsRule];
 
 /** Version of the diagnosis rules. It changes whenever a rule, a query or a confidence value changes. */
-export const RULES_VERSION = `limiter-rules-3, ${REDIS_VERSION}`;
+export const RULES_VERSION = `limiter-rules-4, ${REDIS_VERSION}`;
 
 /**
  * Returns an investigation's first queries, without duplicates. They distinguish between the possible causes listed by

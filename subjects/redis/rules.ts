@@ -39,7 +39,7 @@ export const RULES: readonly Rule[] = [
 ];
 
 /** Version of the diagnosis rules. It changes whenever a rule, a query or a confidence value changes. */
-export const RULES_VERSION = 'redis-rules-10';
+export const RULES_VERSION = 'redis-rules-11';
 
 /**
  * Finds the first check in `checkNames` that has a violation with a target, and returns that target. Returns `null` if

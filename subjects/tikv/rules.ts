@@ -169,7 +169,7 @@ export const RULES: readonly Rule[] = [
  * Version of the diagnosis rules. Change it whenever a rule, query or confidence changes. A hash of the version is
  * recorded with each result that the rules produce.
  */
-export const RULES_VERSION = 'tikv-rules-25';
+export const RULES_VERSION = 'tikv-rules-26';
 
 function findViolationTarget(violations: readonly Violation[], checkName: string): Target | null {
   return violations.find((violation) => violation.invariant === checkName && violation.target !== null)?.target ?? null;

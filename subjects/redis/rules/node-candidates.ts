@@ -1,16 +1,14 @@
 import { NOT_AVAILABLE } from '../../../src/domain/diagnosis/evidence.js';
-import { citeFatalError } from '../../../src/domain/drift/recorded.js';
 import type { Target } from '../../../src/domain/ids.js';
 import type { Assessment, CandidateCause } from '../../../src/subject/diagnosis-rule.js';
 import {
+  assessCrashLoop,
   assessDead,
   assessFrozen,
   assessStopped,
   assessUnreachable,
   buildPlannedStopOutcome,
 } from '../../shared/processes/assess.js';
-import { describeCrashLoop, withDownSince } from '../../shared/processes/crash-loop.js';
-import { describeProcessStatus } from '../../shared/processes/status.js';
 import { open, refuted, supported, tooEarly, undecided } from '../../shared/verdicts/assessment.js';
 import type { CauseName } from '../causes.js';
 import { buildRedisCall } from '../commands.js';
@@ -20,7 +18,7 @@ import { findNode, findServer, listSentinelViews } from '../state/lookup.js';
 import { explainUnsafeStart } from '../state/persistence.js';
 import type { Reachability, RedisState, Server } from '../state.js';
 import { buildFailoverRepair, buildResumeRepair, buildStartRepair } from './repairs.js';
-import { getEvidenceId, getNodeFacts, getNodeLog, type RedisFacts } from './responses.js';
+import { getEvidenceId, getNodeFacts, type RedisFacts } from './responses.js';
 
 type RedisCandidate = CandidateCause<RedisState>;
 
@@ -54,11 +52,13 @@ export function listNodeCandidates(node: Target, state: RedisState): readonly Re
       repair: buildResumeRepair(node),
     },
     {
-      ...candidate('crash-loop', `${node} exits soon after each start`, (facts) => assessCrashLoop(facts, node)),
+      ...candidate('crash-loop', `${node} exits soon after each start`, (facts) =>
+        assessCrashLoop(getNodeFacts(facts, node)),
+      ),
       queries: [status, log],
     },
     candidate('cut-off', `${node} is running, but is not responding to Medic`, (facts) =>
-      assessUnreachable(getNodeFacts(facts, node), facts.state.at),
+      assessUnreachable(getNodeFacts(facts, node)),
     ),
     candidate('access-refused', `${node} denies Medic access`, (facts) => assessAccess(facts, node)),
     candidate('slow-commands', `a script is blocking clients of ${node}`, (facts) => assessBusy(facts, node)),
@@ -138,27 +138,6 @@ function assessLoading({ state, stateId }: RedisFacts, node: Target): Assessment
   return supported(0.97, `${node} has loaded ${percent}% of its data and rejects commands with LOADING`, {
     for: [stateId],
   });
-}
-
-function assessCrashLoop(facts: RedisFacts, node: Target): Assessment {
-  const { host } = getNodeFacts(facts, node);
-  if (!host.value) return open(0.2, host.why);
-  const message = `the host shows ${node} ${describeProcessStatus(host.value)}`;
-  const log = getNodeLog(facts, node);
-  const crash = describeCrashLoop(host.value, host.value.starts ?? 1 + (log.value?.restarts ?? 0));
-  if (crash === null) return refuted(message, { against: [host.id] });
-  const fatal = citeFatalError(facts, node);
-  if (fatal)
-    return withDownSince(
-      supported(0.95, `${message}, ${crash}; ${fatal.text}`, { for: [host.id, fatal.id] }),
-      host.value,
-    );
-  return withDownSince(
-    supported(0.95, `${message}, ${crash}; last log line: ${log.value?.lines.at(-1)?.slice(0, 200) ?? log.why}`, {
-      for: [host.id, log.id],
-    }),
-    host.value,
-  );
 }
 
 function assessAccess({ state, stateId }: RedisFacts, node: Target): Assessment {

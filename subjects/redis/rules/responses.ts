@@ -1,8 +1,8 @@
 import type { HttpCall } from '../../../src/domain/diagnosis/query.js';
 import type { EvidenceId, Target } from '../../../src/domain/ids.js';
 import type { Facts } from '../../../src/subject/diagnosis-rule.js';
-import type { NodeFacts } from '../../shared/processes/assess.js';
-import { getReportedLog, getReportedStatus } from '../../shared/processes/reported.js';
+import { gatherNodeFacts, type NodeFacts } from '../../shared/processes/assess.js';
+import { getReportedLog } from '../../shared/processes/reported.js';
 import { getProcessCommands, getProcessManager } from '../processes.js';
 import { findNode, isResponding } from '../state/lookup.js';
 import type { RedisState } from '../state.js';
@@ -14,14 +14,15 @@ export type RedisFacts = Facts<RedisState>;
  * client.
  */
 export function getNodeFacts(facts: RedisFacts, node: Target): NodeFacts {
-  const { state, stateId } = facts;
+  const { state } = facts;
   const found = findNode(state, node);
-  return {
+  return gatherNodeFacts(facts, {
     node,
-    stateId,
-    host: getReportedStatus(facts, getProcessManager(state), getProcessCommands(state, node).status),
+    manager: getProcessManager(state),
+    commands: getProcessCommands(state, node),
+    sampled: found?.witness,
     doesAnswer: found !== null && isResponding(found),
-  };
+  });
 }
 
 /** Returns the last lines of a node's log. */

@@ -1,14 +1,17 @@
 import type { Target } from '../../../src/domain/ids.js';
 import type { Assessment, CandidateCause, Facts, RepairPlan } from '../../../src/subject/diagnosis-rule.js';
+import { parseVolumes } from '../../shared/host-diagnostics/volume.js';
 import {
+  assessCrashLoop,
   assessDead,
   assessFrozen,
   assessStopped,
   assessUnreachable,
   buildPlannedStopOutcome,
+  gatherNodeFacts,
   type NodeFacts,
 } from '../../shared/processes/assess.js';
-import { getReportedStatus } from '../../shared/processes/reported.js';
+import type { Clue } from '../../shared/processes/exit-reason.js';
 import { refuted, supported, undecided } from '../../shared/verdicts/assessment.js';
 import type { CauseName } from '../causes.js';
 import { listDiskQueries, listLogQueries } from '../commands.js';
@@ -16,7 +19,6 @@ import { createProcessManager, getProcessCommands } from '../processes.js';
 import { findNode } from '../state/nodes.js';
 import { explainUnsafeStart, listGuards } from '../state/unsafe-start.js';
 import type { ServiceNode, ServiceState } from '../state.js';
-import { addClues, assessCrashLoop, describeFailingStarts } from './crash-loop.js';
 
 type Candidate = CandidateCause<ServiceState>;
 
@@ -67,38 +69,61 @@ const leaveDown = (candidate: Candidate, reason: string): Candidate => ({
 function assessCause(name: CauseName, facts: Facts<ServiceState>, node: ServiceNode): Assessment {
   if (!node.service) return assessWithoutProcess(name, facts, node);
   const nodeFacts = getNodeFacts(facts, node);
-  if (name === 'crash-loop') return assessCrashLoop(facts, node, nodeFacts);
-  const failing = describeFailingStarts(node, nodeFacts);
-  if (failing !== null) return refuted(failing, { against: [nodeFacts.host.id] });
+  const { host, quoteExit } = nodeFacts;
   switch (name) {
-    case 'process-dead': {
-      const dead = assessDead(nodeFacts);
-      // Skip the log after a SIGKILL. The log cannot explain why the process was killed, and would only show an
-      // unrelated error.
-      return dead.status === 'supported' && nodeFacts.host.value?.signal !== 'SIGKILL'
-        ? addClues(dead, facts, node)
-        : dead;
-    }
+    case 'crash-loop':
+      return addClues(assessCrashLoop(nodeFacts), listFullDisks(facts, node));
+    case 'process-dead':
+      // The log cannot explain a SIGKILL, and would only show an unrelated error.
+      return addClues(
+        assessDead(nodeFacts),
+        host.value?.signal === 'SIGKILL' ? [] : [quoteExit(), ...listFullDisks(facts, node)],
+      );
     case 'stopped-by-request':
       return assessStopped(nodeFacts);
     case 'process-frozen':
-      return nodeFacts.host.value?.state === 'running'
-        ? refuted(`the host shows ${node.name} running, not stopped by a signal`, { against: [nodeFacts.host.id] })
+      return host.value?.state === 'running'
+        ? refuted(`no signal has stopped the ${node.name} process`, { against: [host.id] })
         : assessFrozen(nodeFacts);
     case 'cut-off':
-      return nodeFacts.doesAnswer
+      return nodeFacts.doesAnswer || !node.connection.known
         ? refuted(`no connection to ${node.name} has failed`, { against: [facts.stateId] })
-        : assessUnreachable(nodeFacts, facts.state.at);
+        : assessUnreachable(nodeFacts);
   }
 }
 
-function getNodeFacts(facts: Facts<ServiceState>, { name, connection }: ServiceNode): NodeFacts {
-  const { state, stateId } = facts;
-  const host = getReportedStatus(facts, createProcessManager(state), getProcessCommands(state, name).status);
-  // For a node without a port, only the process status shows whether it is up.
-  const doesAnswer = connection.known ? connection.value.kind === 'open' : host.value?.state === 'running';
-  return { node: name, stateId, host, doesAnswer };
-}
+const getNodeFacts = (facts: Facts<ServiceState>, node: ServiceNode): NodeFacts =>
+  gatherNodeFacts(facts, {
+    node: node.name,
+    manager: createProcessManager(facts.state),
+    commands: getProcessCommands(facts.state, node.name),
+    sampled: node.process,
+    doesAnswer: node.connection.known && node.connection.value.kind === 'open',
+    recentRestarts: node.recentRestarts,
+    logQueries: listLogQueries(node),
+  });
+
+/** Adds clues about why a node exited to a cause that the evidence supports. */
+const addClues = (assessment: Assessment, clues: readonly Clue[]): Assessment =>
+  assessment.status === 'supported'
+    ? {
+        ...assessment,
+        because: [assessment.because, ...clues.map(({ text }) => text)].join('; '),
+        for: [...new Set([...assessment.for, ...clues.flatMap(({ id }) => id ?? [])])],
+      }
+    : assessment;
+
+const FULL_DISK_FREE_RATIO = 0.01;
+
+const listFullDisks = (facts: Facts<ServiceState>, node: ServiceNode): readonly Clue[] =>
+  listDiskQueries(node)
+    .flatMap((query) => facts.getResponse(query) ?? [])
+    .flatMap(({ body, evidence }) =>
+      parseVolumes(body, node.dataDirs)
+        .filter(({ data, free, size }) => data.length > 0 && free < FULL_DISK_FREE_RATIO * size)
+        .slice(0, 1)
+        .map(({ mount }) => ({ text: `the data disk ${mount} has less than 1% free`, id: evidence.id })),
+    );
 
 /**
  * Assesses a possible cause of a node's outage when the process status is not available. A refused connection rules out

@@ -1,6 +1,7 @@
 import { getCheckOutcomes } from '../../../src/checks/outcome.js';
 import type { Target } from '../../../src/domain/ids.js';
 import { gap, isUnavailable, type Reading, type Verdict } from '../../../src/domain/monitor/reading.js';
+import { CRASH_LOOP_RESTARTS } from '../../shared/processes/condition.js';
 import { describeProcessStatus, type ProcessStatus } from '../../shared/processes/status.js';
 import type { NodeLayout, ServiceLayout, ServiceNode, ServiceState } from '../state.js';
 
@@ -10,8 +11,6 @@ export const findNode = <Node extends NodeLayout>({ nodes }: ServiceLayout<Node>
 export const getProcessStatus = (state: ServiceState, name: Target): Reading<ProcessStatus> =>
   findNode(state, name)?.process ??
   gap(`${name} is not a node of ${state.name}`, { at: state.at, source: 'medic.yaml' });
-
-const CRASH_LOOP_RESTARTS = 3;
 
 /** Checks whether the service manager keeps restarting a node. Such a node can look healthy in any one sample. */
 export const isRestarting = ({ recentRestarts }: ServiceNode): boolean => recentRestarts >= CRASH_LOOP_RESTARTS;

@@ -4,7 +4,7 @@ import type { Reading } from '../../../src/domain/monitor/reading.js';
 import type { Action } from '../../../src/subject/action.js';
 import type { CheckVerdict } from '../../../src/subject/health-check.js';
 import { no, unknown, yes } from '../verdicts/verdict.js';
-import { describeRepeatedExit } from './crash-loop.js';
+import { describeRepeatedExit } from './condition.js';
 import type { ProcessCommands } from './manager.js';
 import { describeProcessStatus, type ProcessStatus } from './status.js';
 

@@ -1,91 +1,129 @@
-import { type EvidenceId, type Instant, msBetween, type Target } from '../../../src/domain/ids.js';
-import type { Assessment, CandidateOutcome } from '../../../src/subject/diagnosis-rule.js';
+import type { ShellCall } from '../../../src/domain/diagnosis/query.js';
+import type { EvidenceId, Instant, Target } from '../../../src/domain/ids.js';
+import { getValueOrNull, type Reading } from '../../../src/domain/monitor/reading.js';
+import type { Assessment, CandidateOutcome, Facts } from '../../../src/subject/diagnosis-rule.js';
 import { open, refuted, supported, tooEarly } from '../verdicts/assessment.js';
-import { describeCrashLoop } from './crash-loop.js';
-import type { ReportedFact } from './reported.js';
-import { describeProcessStatus, type ProcessStatus } from './status.js';
+import { getProcessCondition, isFailingToStart, type ProcessCondition } from './condition.js';
+import { type Clue, quoteExitReason } from './exit-reason.js';
+import type { ProcessCommands, ProcessManager } from './manager.js';
+import { getReportedLog, getReportedStatus, type ReportedFact } from './reported.js';
+import type { ProcessStatus } from './status.js';
 
-/**
- * Facts about a node that is not serving: its process status from the host, and whether it responds to Medic's client.
- */
+/** What a ticket knows about a node that is not serving. */
 export interface NodeFacts {
   readonly node: Target;
   readonly host: ReportedFact<ProcessStatus>;
+  /** `null` if the host gave no status. */
+  readonly condition: ProcessCondition | null;
   readonly doesAnswer: boolean;
-  /** Evidence ID of the cluster state that shows whether the node responds. */
-  readonly stateId: EvidenceId;
+  /** ID of the evidence that shows whether the node responds. */
+  readonly answerId: EvidenceId;
+  /** Quotes the log line that best explains why the process exited. */
+  quoteExit(): Clue;
 }
 
+/** What a service knows about one of its nodes, from the cluster state. */
+export interface NodeObservation {
+  readonly node: Target;
+  readonly manager: ProcessManager;
+  readonly commands: ProcessCommands;
+  /** The process status in the cluster state. */
+  readonly sampled: Reading<ProcessStatus> | undefined;
+  readonly doesAnswer: boolean;
+  /** ID of the evidence for `doesAnswer`, if that is not the cluster state. */
+  readonly answerId?: EvidenceId | null;
+  readonly recentRestarts?: number;
+  /** Queries for log files, in addition to the manager's own log. */
+  readonly logQueries?: readonly ShellCall[];
+}
+
+/** Combines the host's answers to a ticket's queries with the cluster state. */
+export function gatherNodeFacts<P extends { readonly at: Instant }>(
+  facts: Facts<P>,
+  { node, manager, commands, sampled, doesAnswer, answerId, recentRestarts, logQueries = [] }: NodeObservation,
+): NodeFacts {
+  const reported = getReportedStatus(facts, manager, commands.status);
+  const inState = sampled ? getValueOrNull(sampled) : null;
+  // The monitor asks systemd for more properties than a ticket's query may, and so sees more kinds of failed start.
+  const isSeenOnlyInState =
+    inState?.failedToStart &&
+    reported.id !== null &&
+    (reported.value?.startedAt ?? inState.startedAt) === inState.startedAt;
+  const host = isSeenOnlyInState && reported.value?.state !== 'running' ? { ...reported, value: inState } : reported;
+  const condition =
+    host.value &&
+    getProcessCondition(host.value, {
+      sampled: { status: inState, at: facts.state.at },
+      recentRestarts,
+      loggedRestarts: getReportedLog(facts, manager, commands.log).value?.restarts,
+      doesAnswer,
+    });
+  const quoteExit = () => quoteExitReason(facts, node, [commands.log, ...logQueries]);
+  return { node, host, condition, doesAnswer, answerId: answerId ?? facts.stateId, quoteExit };
+}
+
+const describe = (node: Target, { description }: ProcessCondition): string => `the host shows ${node} ${description}`;
+
 /** Assesses the hypothesis that the process exited unexpectedly and that starting it may help. */
-export function assessDead({ node, host, doesAnswer, stateId }: NodeFacts): Assessment {
-  if (!host.value) return open(0.4, host.why);
-  const message = `the host shows ${node} ${describeProcessStatus(host.value)}`;
-  const isDead = host.value.state === 'exited' && !host.value.stoppedByRequest;
-  if (!isDead) return refuted(message, { against: [host.id] });
-  const crash = describeCrashLoop(host.value);
-  if (crash !== null) return refuted(`restarting will not help: ${crash}`, { against: [host.id] });
-  if (host.value.startsAgain)
-    return tooEarly(0.6, `${message}, and the service manager is about to restart the process`, { for: [host.id] });
+export function assessDead({ node, host, condition, doesAnswer, answerId }: NodeFacts): Assessment {
+  if (!condition) return open(0.4, host.why);
+  const message = describe(node, condition);
+  if (isFailingToStart(condition)) return refuted(`restarting will not help: ${message}`, { against: [host.id] });
+  if (condition.kind === 'restarting') return tooEarly(0.6, message, { for: [host.id] });
+  if (condition.kind !== 'dead') return refuted(message, { against: [host.id] });
   if (doesAnswer)
-    return open(0.4, `${message}, but the node is responding to Medic`, { for: [host.id], against: [stateId] });
-  return supported(0.95, message, { for: [host.id, stateId] });
+    return open(0.4, `${message}, but the node is responding to Medic`, { for: [host.id], against: [answerId] });
+  return supported(0.95, message, { for: [host.id, answerId] });
+}
+
+/** Assesses the hypothesis that the process fails to start, or crashes soon after every start. */
+export function assessCrashLoop({ node, host, condition, quoteExit }: NodeFacts): Assessment {
+  if (!condition || !host.value) return open(0.2, host.why);
+  const message = describe(node, condition);
+  const { state, starts, finishedAt, startsAgain } = host.value;
+  if (isFailingToStart(condition)) {
+    const exitReason = quoteExit();
+    return {
+      ...supported(0.95, `${message}; ${exitReason.text}`, { for: [host.id, exitReason.id] }),
+      ...(state === 'exited' && finishedAt !== null && !startsAgain && { downSince: finishedAt }),
+    };
+  }
+  if (condition.kind === 'starting' && starts !== 1)
+    return {
+      ...tooEarly(0.3, `${message}, so it may crash again`, { for: [host.id] }),
+      decidedBy: `whether ${node} stays up (${quoteExit().text})`,
+    };
+  return refuted(message, { against: [host.id] });
 }
 
 /** Assesses the hypothesis that the process exists but is frozen. */
-export function assessFrozen({ node, host, doesAnswer, stateId }: NodeFacts): Assessment {
-  if (!host.value) return open(0.3, host.why);
-  const message = `the host shows ${node} ${describeProcessStatus(host.value)}`;
-  if (host.value.state === 'paused') return supported(0.95, message, { for: [host.id, stateId] });
-  if (host.value.state === 'exited') return refuted(message, { against: [host.id] });
-  if (doesAnswer) return refuted(`${message}, and the node is responding to Medic`, { against: [host.id, stateId] });
-  return open(0.4, `${message}, but the node is not responding to Medic`, { for: [stateId] });
+export function assessFrozen({ node, host, condition, doesAnswer, answerId }: NodeFacts): Assessment {
+  if (!condition) return open(0.3, host.why);
+  const message = describe(node, condition);
+  if (condition.kind === 'frozen') return supported(0.95, message, { for: [host.id, answerId] });
+  if (condition.kind === 'starting') return tooEarly(0.4, message, { for: [host.id] });
+  if (condition.kind !== 'running') return refuted(message, { against: [host.id] });
+  if (doesAnswer) return refuted(`${message}, and the node is responding to Medic`, { against: [host.id, answerId] });
+  return open(0.4, `${message}, but the node is not responding to Medic`, { for: [answerId] });
 }
 
-/** Time that a process may take from its start to its first response. */
-const STARTUP_GRACE_MS = 15_000;
-
-/**
- * Tells the investigation to wait and check again if a process has only just started. Returns `null` if the process is
- * responding, is not running, or is past its start-up grace period.
- *
- * @param at - Time of the cluster state.
- */
-export function assessStarting({ node, host, doesAnswer }: NodeFacts, at: Instant): Assessment | null {
-  if (doesAnswer || host.value?.state !== 'running' || host.value.startedAt === null) return null;
-  // Use the absolute difference, because the host's clock may be ahead of Medic's.
-  if (Math.abs(msBetween(host.value.startedAt, at)) >= STARTUP_GRACE_MS) return null;
-  return tooEarly(
-    0.4,
-    `the host shows ${node} ${describeProcessStatus(host.value)}, and the process has only just started`,
-    {
-      for: [host.id],
-    },
-  );
-}
-
-/**
- * Assesses the hypothesis that the process is running but unreachable.
- *
- * @param at - Time of the cluster state.
- */
-export function assessUnreachable(facts: NodeFacts, at: Instant): Assessment {
-  const { node, host, doesAnswer, stateId } = facts;
-  if (doesAnswer) return refuted(`${node} responds to Medic`, { against: [stateId] });
-  if (!host.value) return open(0.3, host.why);
-  const message = `the host shows ${node} ${describeProcessStatus(host.value)}`;
-  if (host.value.state !== 'running') return refuted(message, { against: [host.id] });
-  return (
-    assessStarting(facts, at) ??
-    supported(0.8, `${message}, but the node is not responding to Medic`, { for: [host.id, stateId] })
-  );
+/** Assesses the hypothesis that the process is running but unreachable. */
+export function assessUnreachable({ node, host, condition, doesAnswer, answerId }: NodeFacts): Assessment {
+  if (doesAnswer) return refuted(`${node} responds to Medic`, { against: [answerId] });
+  if (!condition) return open(0.3, host.why);
+  const message = describe(node, condition);
+  if (condition.kind === 'starting') return tooEarly(0.4, message, { for: [host.id] });
+  if (condition.kind !== 'running') return refuted(message, { against: [host.id] });
+  return supported(0.8, `${message}, but the node is not responding to Medic`, { for: [host.id, answerId] });
 }
 
 /** Assesses the hypothesis that the process was stopped deliberately. */
-export function assessStopped({ node, host }: Pick<NodeFacts, 'node' | 'host'>): Assessment {
-  if (!host.value) return open(0.2, host.why);
-  const message = `the host shows ${node} ${describeProcessStatus(host.value)}`;
-  const isStopped = host.value.state === 'exited' && host.value.stoppedByRequest;
-  return isStopped ? supported(0.97, message, { for: [host.id] }) : refuted(message, { against: [host.id] });
+export function assessStopped({ node, host, condition }: NodeFacts): Assessment {
+  if (!condition) return open(0.2, host.why);
+  const message = describe(node, condition);
+  return condition.kind === 'stopped'
+    ? supported(0.97, message, { for: [host.id] })
+    : refuted(message, { against: [host.id] });
 }
 
 /** Builds the outcome of a ticket whose node was stopped deliberately. */

@@ -22,6 +22,10 @@ export interface ProcessStatus {
   readonly startsAgain?: true;
   /** Set if the last start failed before the main process ran. */
   readonly failedToStart?: true;
+  /** The manager's own error for that start, if it gives one. */
+  readonly startError?: string;
+  /** Set if the process exists, but has not yet told its manager that it is ready. */
+  readonly isStarting?: true;
   /** Whether the data directory is non-empty. Omitted if the host does not report it. */
   readonly hasData?: boolean;
   /** Path of the process's own log file. Omitted if none is known. */
@@ -32,7 +36,8 @@ export interface ProcessStatus {
 export function describeProcessStatus(status: ProcessStatus): string {
   const { state, pid, exitCode, stoppedByRequest, failedToStart } = status;
   if (status.description) return status.description;
-  if (failedToStart) return 'failed to start';
+  if (failedToStart) return status.startError ? `failed to start (${status.startError})` : 'failed to start';
+  if (status.isStarting) return `starting (pid ${pid ?? '-'})`;
   if (state !== 'exited') return `${state} (pid ${pid ?? '-'})`;
   return `exited with code ${exitCode ?? '-'}, ${stoppedByRequest ? 'stopped by request' : 'no stop was requested'}`;
 }

@@ -21,8 +21,8 @@ export interface SystemdOptions {
   readonly getPrograms: (units: readonly Service[]) => readonly string[];
   readonly logFileOf: LogFileResolver;
   /**
-   * If set, status queries also ask when a unit was last told to start. This reveals a start that failed before the
-   * main process ran.
+   * If set, the status query for one node also asks when its unit was last told to start, as the query for all nodes
+   * always does. This reveals a start that failed before the main process ran.
    */
   readonly detectsFailedStarts?: true;
 }
@@ -32,14 +32,14 @@ export function createSystemdManager(options: SystemdOptions): ProcessManager {
   const { services, getPrograms, logFileOf } = options;
   const extra = options.detectsFailedStarts ? FAILED_START_PROPERTIES : [];
   const show = (units: readonly Service[], properties: readonly string[]) =>
-    buildShowUnitsCommand({ units, programs: getPrograms(units), properties: [...properties, ...extra] });
+    buildShowUnitsCommand({ units, programs: getPrograms(units), properties });
   const commandsFor = (service: Service): ProcessCommands => {
     const { host, name, sudo } = service;
     const on = (command: string): ShellCall => ({ kind: 'shell', host, command });
     const asRoot = (command: string) =>
       on(`${sudo ? 'sudo -n ' : ''}systemctl${getUserFlag(service)} ${command} ${name}`);
     return {
-      status: on(show([service], PROPERTIES)),
+      status: on(show([service], [...PROPERTIES, ...extra])),
       log: on(buildLogCommand(service)),
       start: asRoot('start'),
       resume: asRoot('kill --signal=CONT'),
@@ -47,7 +47,8 @@ export function createSystemdManager(options: SystemdOptions): ProcessManager {
     };
   };
   const unitsOn = (host: string) => services().filter((service) => service.host === host);
-  const everyUnitOn = (host: string) => show(unitsOn(host), [...PROPERTIES, ...START_PROPERTIES]);
+  const everyUnitOn = (host: string) =>
+    show(unitsOn(host), [...PROPERTIES, ...START_PROPERTIES, ...FAILED_START_PROPERTIES]);
 
   function parseOutput({ host, command }: ShellCall, output: string): ProcessQueryResult | null {
     const here = unitsOn(host);

@@ -1,23 +1,17 @@
 import type { Target } from '../../../src/domain/ids.js';
 import type { Assessment, CandidateCause } from '../../../src/subject/diagnosis-rule.js';
-import {
-  assessDead,
-  assessFrozen,
-  assessStarting,
-  assessStopped,
-  type NodeFacts,
-} from '../../shared/processes/assess.js';
+import { assessDead, assessFrozen, assessStopped } from '../../shared/processes/assess.js';
 import { open, refuted, supported, tooEarly } from '../../shared/verdicts/assessment.js';
 import { getProcessCommands } from '../processes.js';
 import { buildEtcdHealthQuery, buildPdMembersQuery } from '../services.js';
 import { describeClusterIdChange } from '../state/cluster-id.js';
-import { findPdMember, getTimings, isResponding } from '../state/lookup.js';
+import { getTimings } from '../state/lookup.js';
 import { explainNewPdLeader } from '../state/pd-store-view.js';
 import type { TikvState } from '../state.js';
-import { buildCrashLoopCandidate } from './crash-loop.js';
 import { buildResumeRepair, buildStartMemberRepair } from './repairs.js';
 import type { TikvFacts } from './responses.js';
-import { getEvidenceId, getHostReport } from './responses.js';
+import { getEvidenceId, getNodeFacts } from './responses.js';
+import { buildCrashLoopCandidate } from './store-candidates.js';
 
 type TikvCandidate = CandidateCause<TikvState>;
 
@@ -73,15 +67,14 @@ export function listMemberCandidates(member: Target, state: TikvState): readonly
       cause: { class: 'pd-member-dead', target: member },
       claim: `the ${member} process died`,
       queries: [status, buildEtcdHealthQuery(member)],
-      assess: (facts) => assessDead(getMemberFacts(facts, member)),
+      assess: (facts) => assessDead(getNodeFacts(facts, member)),
       repair: buildStartMemberRepair(member),
     },
     {
       cause: { class: 'process-frozen', target: member },
       claim: `the ${member} process exists but is frozen`,
       queries: [status],
-      assess: (facts) =>
-        assessStarting(getMemberFacts(facts, member), facts.state.at) ?? assessFrozen(getMemberFacts(facts, member)),
+      assess: (facts) => assessFrozen(getNodeFacts(facts, member)),
       repair: buildResumeRepair(member, 'client'),
     },
     buildCrashLoopCandidate(member, state),
@@ -94,22 +87,11 @@ export function buildMemberStoppedCandidate(member: Target, state: TikvState): T
     cause: { class: 'stopped-by-request', target: member },
     claim: `${member} was stopped deliberately`,
     queries: [getProcessCommands(state, member).status],
-    assess: (facts) => assessStopped(getMemberFacts(facts, member)),
+    assess: (facts) => assessStopped(getNodeFacts(facts, member)),
     outcome: {
       conclusion: 'expected',
       expectation: 'planned-stop',
       why: `${member} was stopped deliberately; the operator who stopped it should start it again`,
     },
-  };
-}
-
-/** Collects what the member's host and Medic's own client report about it. */
-function getMemberFacts(facts: TikvFacts, member: Target): NodeFacts {
-  const seen = findPdMember(facts.state, member);
-  return {
-    node: member,
-    host: getHostReport(facts, member),
-    stateId: facts.stateId,
-    doesAnswer: seen?.reach.known === true && isResponding(seen.reach.value),
   };
 }

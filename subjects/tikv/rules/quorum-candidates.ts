@@ -1,6 +1,6 @@
 import type { Target } from '../../../src/domain/ids.js';
 import type { Assessment, CandidateCause, Facts, RepairPlan } from '../../../src/subject/diagnosis-rule.js';
-import { describeCrashLoop } from '../../shared/processes/crash-loop.js';
+import { getProcessCondition, isFailingToStart } from '../../shared/processes/condition.js';
 import { describeProcessStatus, type ProcessStatus } from '../../shared/processes/status.js';
 import { open, refuted, supported } from '../../shared/verdicts/assessment.js';
 import { getProcessCommands } from '../processes.js';
@@ -8,10 +8,9 @@ import { buildEtcdHealthQuery } from '../services.js';
 import { findPdMember } from '../state/lookup.js';
 import { describePdMember, getPdMajority, listMembersInQuorum } from '../state/pd-quorum.js';
 import type { TikvState } from '../state.js';
-import { findLastLogError } from './crash-loop.js';
 import { buildMemberStoppedCandidate } from './pd-candidates.js';
 import { buildRestoreQuorumRepair } from './repairs.js';
-import { getHostReport } from './responses.js';
+import { getHostReport, getNodeFacts } from './responses.js';
 
 type TikvCandidate = CandidateCause<TikvState>;
 
@@ -64,9 +63,9 @@ function assessQuorum(facts: Facts<TikvState>, members: readonly Target[]): Asse
 }
 
 function describeLostMember(facts: Facts<TikvState>, member: Target, processStatus: ProcessStatus | null): string {
-  const crash = processStatus && describeCrashLoop(processStatus);
-  const end = `${member} ${processStatus ? describeProcessStatus(processStatus) : ''}`;
-  return crash ? `${end} (${crash}; ${findLastLogError(facts, member).value ?? 'its log shows no error'})` : end;
+  const { condition, quoteExit } = getNodeFacts(facts, member);
+  if (condition && isFailingToStart(condition)) return `${member} ${condition.description} (${quoteExit().text})`;
+  return `${member} ${processStatus ? describeProcessStatus(processStatus) : ''}`;
 }
 
 /**
@@ -91,9 +90,7 @@ function listRecoverableMembers(state: TikvState): readonly Target[] {
 }
 
 const isRecoverable = (processStatus: ProcessStatus | null): boolean =>
-  processStatus !== null &&
-  (processStatus.state === 'paused' ||
-    (processStatus.state === 'exited' && !processStatus.stoppedByRequest && !describeCrashLoop(processStatus)));
+  processStatus !== null && ['frozen', 'dead', 'restarting'].includes(getProcessCondition(processStatus).kind);
 
 function getMemberProcessStatus(state: TikvState, member: Target): ProcessStatus | null {
   const processStatus = findPdMember(state, member)?.witness;

@@ -1,7 +1,9 @@
 import { isNotAvailable } from '../../../src/domain/diagnosis/evidence.js';
 import type { Call, ShellCall } from '../../../src/domain/diagnosis/query.js';
 import type { EvidenceId, Target } from '../../../src/domain/ids.js';
+import { getValueOrNull } from '../../../src/domain/monitor/reading.js';
 import type { Facts } from '../../../src/subject/diagnosis-rule.js';
+import { gatherNodeFacts, type NodeFacts } from '../../shared/processes/assess.js';
 import type { LogTail } from '../../shared/processes/manager.js';
 import {
   getReportedLog,
@@ -13,6 +15,7 @@ import type { ProcessStatus } from '../../shared/processes/status.js';
 import { getProcessCommands, getProcessManager } from '../processes.js';
 import { buildStatusPortQuery } from '../services.js';
 import { parseReachability } from '../state/format.js';
+import { findPdMember, findStore, isResponding } from '../state/lookup.js';
 import type { Reachability, TikvState } from '../state.js';
 
 export type TikvFacts = Facts<TikvState>;
@@ -20,6 +23,21 @@ export type TikvFacts = Facts<TikvState>;
 /** Returns one node's process status as reported by its host. */
 export const getHostReport = (facts: TikvFacts, node: Target): ReportedFact<ProcessStatus> =>
   getReportedStatus(facts, getProcessManager(facts.state), getProcessCommands(facts.state, node).status);
+
+/** Collects what the host and the cluster state show about a store or a PD member. */
+export function getNodeFacts(facts: TikvFacts, node: Target): NodeFacts {
+  const { state } = facts;
+  const member = findPdMember(state, node);
+  const port = member ? { value: getValueOrNull(member.reach), id: null } : getStatusPortReport(facts, node);
+  return gatherNodeFacts(facts, {
+    node,
+    manager: getProcessManager(state),
+    commands: getProcessCommands(state, node),
+    sampled: (member ?? findStore(state, node))?.witness,
+    doesAnswer: port.value !== null && isResponding(port.value),
+    answerId: port.id,
+  });
+}
 
 /** Returns the process statuses of all nodes, as reported by the single host that runs them. */
 export const getSingleHostReport = (
@@ -29,7 +47,7 @@ export const getSingleHostReport = (
   getReportedStatuses(facts, getProcessManager(facts.state), question);
 
 /** Returns the tail of a node's log. */
-export const getNodeLog = (facts: TikvFacts, node: Target): ReportedFact<LogTail> =>
+const getNodeLog = (facts: TikvFacts, node: Target): ReportedFact<LogTail> =>
   getReportedLog(facts, getProcessManager(facts.state), getProcessCommands(facts.state, node).log);
 
 /** Returns the result of the query to a node's status port. */

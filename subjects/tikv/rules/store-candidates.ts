@@ -2,7 +2,8 @@ import type { Target } from '../../../src/domain/ids.js';
 import { isUnavailable } from '../../../src/domain/monitor/reading.js';
 import { formatPreciseAge } from '../../../src/domain/text/age.js';
 import type { Assessment, CandidateCause } from '../../../src/subject/diagnosis-rule.js';
-import { describeCrashLoop } from '../../shared/processes/crash-loop.js';
+import { assessCrashLoop, assessDead, assessStopped } from '../../shared/processes/assess.js';
+import { isFailingToStart } from '../../shared/processes/condition.js';
 import type { ReportedFact } from '../../shared/processes/reported.js';
 import { describeProcessStatus, type ProcessStatus } from '../../shared/processes/status.js';
 import { open, refuted, supported, tooEarly, undecided } from '../../shared/verdicts/assessment.js';
@@ -16,12 +17,11 @@ import { getPdStoreView, isUpWithFreshHeartbeat, type PdStoreView } from '../sta
 import { hasRecentHeartbeat, isAbandonedStore } from '../state/removal.js';
 import { getLeaderLoss, getNetworkProblems, getUnresponsiveMs } from '../state/trends.js';
 import type { Store, TikvState } from '../state.js';
-import { buildCrashLoopCandidate } from './crash-loop.js';
 import { withHostFaultCandidates } from './host-fault-candidates.js';
 import { withHostMeasurements } from './host-measurements.js';
 import { buildResumeRepair } from './repairs.js';
 import type { TikvFacts } from './responses.js';
-import { classifyLogEnding, getEvidenceId, getHostReport, getStatusPortReport } from './responses.js';
+import { classifyLogEnding, getEvidenceId, getHostReport, getNodeFacts, getStatusPortReport } from './responses.js';
 import { buildGrpcPausedCandidate, buildStoreOfflineCandidate } from './serving-candidates.js';
 import { HOST_NETWORK_HINT, listSlowStoreCandidates } from './slow-candidates.js';
 import { describeStartupGrace, isInStartupGrace } from './startup-grace.js';
@@ -72,7 +72,7 @@ function buildProcessDeadCandidate(store: Target, state: TikvState): TikvCandida
     cause: buildCause('process-dead', store),
     claim: `the ${store} process died`,
     queries: [status, log, buildStatusPortQuery(store), buildStoreQuery(getStoreId(state, store))],
-    assess: (facts) => assessDead(facts, store),
+    assess: (facts) => assessStoreDead(facts, store),
     repair: {
       title: `start store ${store}`,
       wouldHaveRefuted: `a ${store} process that is running or was stopped deliberately`,
@@ -83,29 +83,28 @@ function buildProcessDeadCandidate(store: Target, state: TikvState): TikvCandida
   };
 }
 
-function assessDead(facts: TikvFacts, store: Target): Assessment {
-  const host = getHostReport(facts, store);
-  if (!host.value) return open(0.4, host.why);
-  if (host.value.state !== 'exited') return refuted(describeHostStatus(store, host.value), { against: [host.id] });
-  if (host.value.stoppedByRequest) return refuted(`${store} was stopped deliberately`, { against: [host.id] });
-  const crash = describeCrashLoop(host.value);
-  if (crash !== null) return refuted(`restarting will not help: ${crash}`, { against: [host.id] });
-  if (host.value.startsAgain)
-    return tooEarly(0.6, `${describeHostStatus(store, host.value)}, and the host is about to restart the process`, {
-      for: [host.id],
-    });
+/** Adds what the store's status port and log show to the diagnosis of a dead process. */
+function assessStoreDead(facts: TikvFacts, store: Target): Assessment {
+  const dead = assessDead(getNodeFacts(facts, store));
+  if (dead.status !== 'supported') return dead;
   const port = getStatusPortReport(facts, store);
-  if (port.value && isResponding(port.value))
-    return open(0.4, `the host shows that ${store} exited, but its status port responds`, {
-      for: [host.id],
-      against: [port.id],
-    });
   const log = classifyLogEnding(facts, store);
   const aside = log.value === 'ends abruptly' ? "; the store's log ends abruptly" : '';
   const reach = port.value ? `; status port: ${describeReachability(port.value)}` : '';
-  return supported(port.value ? 0.95 : 0.85, `${describeHostStatus(store, host.value)}${reach}${aside}`, {
-    for: [host.id, port.id, log.value === 'ends abruptly' ? log.id : null],
+  return supported(port.value ? 0.95 : 0.85, `${dead.because}${reach}${aside}`, {
+    for: [getHostReport(facts, store).id, port.id, log.value === 'ends abruptly' ? log.id : null],
   });
+}
+
+/** Candidate cause for a store or PD member that another start would not help. */
+export function buildCrashLoopCandidate(node: Target, state: TikvState): TikvCandidate {
+  const { status, log } = getProcessCommands(state, node);
+  return {
+    cause: buildCause('crash-loop', node),
+    claim: `the ${node} process crashes soon after every start`,
+    queries: [status, log],
+    assess: (facts) => assessCrashLoop(getNodeFacts(facts, node)),
+  };
 }
 
 function buildStoppedCandidate(store: Target, state: TikvState): TikvCandidate {
@@ -113,15 +112,7 @@ function buildStoppedCandidate(store: Target, state: TikvState): TikvCandidate {
     cause: buildCause('stopped-by-request', store),
     claim: `${store} was stopped deliberately`,
     queries: [getProcessCommands(state, store).status],
-    assess: (facts) => {
-      const host = getHostReport(facts, store);
-      if (!host.value) return open(0.2, host.why);
-      const hostStatusText = describeHostStatus(store, host.value);
-      const isStopped = host.value.state === 'exited' && host.value.stoppedByRequest;
-      return isStopped
-        ? supported(0.97, hostStatusText, { for: [host.id] })
-        : refuted(hostStatusText, { against: [host.id] });
-    },
+    assess: (facts) => assessStopped(getNodeFacts(facts, store)),
     outcome: {
       conclusion: 'expected',
       expectation: 'planned-stop',
@@ -135,7 +126,7 @@ function buildProcessFrozenCandidate(store: Target, state: TikvState): TikvCandi
     cause: buildCause('process-frozen', store),
     claim: `the ${store} process exists but is frozen`,
     queries: [getProcessCommands(state, store).status, buildStatusPortQuery(store)],
-    assess: (facts) => assessFrozen(facts, store),
+    assess: (facts) => assessStoreFrozen(facts, store),
     repair: buildResumeRepair(store, 'status'),
   };
 }
@@ -146,11 +137,11 @@ function buildProcessFrozenCandidate(store: Target, state: TikvState): TikvCandi
  */
 const FROZEN_GRACE_HEARTBEATS = 4;
 
-function assessFrozen(facts: TikvFacts, store: Target): Assessment {
-  const host = getHostReport(facts, store);
-  if (!host.value) return open(0.3, host.why);
+function assessStoreFrozen(facts: TikvFacts, store: Target): Assessment {
+  const { host, condition } = getNodeFacts(facts, store);
+  if (!host.value || !condition) return open(0.3, host.why);
   const hostStatusText = describeHostStatus(store, host.value);
-  if (host.value.state === 'exited')
+  if (host.value.state === 'exited' || isFailingToStart(condition))
     return refuted(`${hostStatusText}, so the process is not frozen`, { against: [host.id] });
   const port = getStatusPortReport(facts, store);
   if (!port.value) return open(0.3, port.why, { for: [host.id] });
@@ -202,10 +193,10 @@ function buildLinkLossCandidate(store: Target, state: TikvState): TikvCandidate 
 }
 
 function assessLink(facts: TikvFacts, store: Target): Assessment {
-  const host = getHostReport(facts, store);
-  if (!host.value) return open(0.3, host.why);
+  const { host, condition } = getNodeFacts(facts, store);
+  if (!host.value || !condition) return open(0.3, host.why);
   const hostStatusText = describeHostStatus(store, host.value);
-  if (host.value.state !== 'running')
+  if (host.value.state !== 'running' || isFailingToStart(condition))
     return refuted(`${hostStatusText}, so the network is not the cause`, { against: [host.id] });
   const port = getStatusPortReport(facts, store);
   if (!port.value) return open(0.3, port.why);

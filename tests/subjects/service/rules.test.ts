@@ -91,6 +91,25 @@ describe('the rules for a service', () => {
     expect(diagnose(node, output)).toMatchObject([{ cause, repair }]);
   });
 
+  it('recognise a crash loop in which every query finds a new process, and do not blame the network', () => {
+    const process = known({ ...RUNNING, pid: 4700, starts: 78 }, { at: NOW, source: 'test' });
+    const unit = { NRestarts: '78', ExecMainStartTimestamp: 'Thu 2026-01-01 10:00:02 UTC' };
+    expect(diagnose({ process, connection: REFUSED }, { unit })).toMatchObject([
+      { cause: 'crash-loop', because: expect.stringContaining('cahce') },
+    ]);
+  });
+
+  it('neither rule out a crash loop nor blame the network while a restarted unit is starting', () => {
+    const unit = { NRestarts: '1', ActiveState: 'activating' };
+    const open = assess(buildState({ 'db-1': { connection: REFUSED } }), { unit }).filter(({ tooEarly }) => tooEarly);
+    expect(open.map(({ cause }) => cause)).toEqual(['crash-loop', 'cut-off']);
+  });
+
+  it('do not take a time limit that ended the process for a deliberate stop', () => {
+    const unit = { ...KILLED, Result: 'timeout', ExecMainStatus: '15' };
+    expect(diagnose(DEAD, { unit })).toMatchObject([{ cause: 'process-dead' }]);
+  });
+
   it('quote the error of the latest run in a crash loop', () => {
     expect(diagnose({ recentRestarts: 3 }, {})[0]?.because).toContain('its log: error: unknown option "cahce"');
   });

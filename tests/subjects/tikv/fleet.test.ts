@@ -187,7 +187,7 @@ describe('a cluster with host access', () => {
       status: 'open',
       tooEarly: true,
       because:
-        'the host shows tikv-2 exited with code 137, no stop was requested, and the host is about to restart the process',
+        'the host shows tikv-2 exited with code 137, no stop was requested, and the service manager is about to restart the process',
     });
     const again = { ...waits, NRestarts: '11', ExecMainExitTimestamp: waits.ExecMainStartTimestamp };
     const looping = buildSystemctlOutput({ ...again, ExecMainStatus: '1' });
@@ -203,7 +203,7 @@ describe('a cluster with host access', () => {
     expect(assess('crash-loop', uncounted, journal.repeat(3))).toMatchObject({
       status: 'supported',
       because: expect.stringContaining(
-        "started 4 times and crashed again 0.0 s after the last start; the node's log shows no error",
+        'started 4 times and crashed again 0.0 s after the last start; the node logged nothing',
       ),
     });
   });

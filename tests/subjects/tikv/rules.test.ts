@@ -179,13 +179,21 @@ describe('a crash loop', () => {
       for: ['e2', 'e4'],
       because:
         'the host shows tikv-2 exited with code 1, no stop was requested, started 2 times and crashed again 0.4 s after the last start; ' +
-        `last error in the log: "Unknown option '--block-cache-sise'"`,
+        `its log: ["Unknown option '--block-cache-sise'"]`,
     });
     expect(found['process-dead/tikv-2']).toMatchObject({ status: 'refuted', against: ['e2'] });
   });
 
+  it('is diagnosed when a process exits with an error right after its first start', () => {
+    const found = assessCandidates(justKilled(), [deadHostReply({ ...again, starts: 1 }), PORT_REFUSED_REPLY, log]);
+    expect([found['crash-loop/tikv-2']!.status, found['process-dead/tikv-2']!.status]).toEqual([
+      'supported',
+      'refuted',
+    ]);
+  });
+
   it.each([
-    ['was started only once', { ...again, starts: 1 }],
+    ['was started only once', { ...again, starts: 1, startedAt: secondsAgo(60) }],
     ['ran for a minute', { ...again, startedAt: secondsAgo(100) }],
     ['was killed externally', { ...again, exitCode: 137, signal: 'SIGKILL' }],
   ])('is ruled out when the process %s', (_, changes) => {
@@ -209,7 +217,7 @@ describe('a crash loop', () => {
     ).toMatchObject({
       status: 'supported',
       because: expect.stringMatching(
-        /^pd-0 exited with code 1, no stop was requested \(started 2 times and crashed again 0\.4 s after the last start; "Unknown/,
+        /^pd-0 exited with code 1, no stop was requested, started 2 times and crashed again 0\.4 s after the last start \(its log: \["Unknown/,
       ),
     });
   });
@@ -341,12 +349,13 @@ describe('a PD failure', () => {
     [2, true],
     [60, undefined],
   ])('waits for an unresponsive member that started %i s ago: %s', (seconds, waits) => {
-    const state = withPd(healthy(), 'pd-2', { reach: REFUSED, quorum: NO_RESPONSE });
-    const found = assessCandidates(
-      state,
-      [hostReply({ startedAt: secondsAgo(seconds) }, 'pd-2')],
-      ['pd-trouble', 'pd-2'],
-    );
+    const started = { state: 'running', pid: 4711, startedAt: secondsAgo(seconds), finishedAt: null } as const;
+    const state = withPd(healthy(), 'pd-2', {
+      reach: REFUSED,
+      quorum: NO_RESPONSE,
+      witness: buildKilledStatus(started),
+    });
+    const found = assessCandidates(state, [hostReply(started, 'pd-2')], ['pd-trouble', 'pd-2']);
     expect(found['process-frozen/pd-2'].tooEarly).toBe(waits);
   });
 

@@ -12,7 +12,7 @@ import { assessConfigMap, assessRollout, assessStuckRollout } from './changes.js
 import { buildReportQuery, getPodFacts, listLogQueries, type PodFacts } from './queries.js';
 import { buildRepairPlan } from './repairs.js';
 import {
-  assessCrashLoop,
+  assessBackOff,
   assessFullVolume,
   assessOutOfMemory,
   assessProbe,
@@ -38,7 +38,7 @@ const DEFINITIONS: Readonly<Record<PodCause, Definition>> = {
   'unbound-volume': { claim: 'is waiting for a volume', assess: assessUnboundVolume },
   'oom-killed': { claim: 'runs out of memory', assess: assessOutOfMemory, action: 'raise-memory-limit' },
   'failing-probe': { claim: 'fails a probe', assess: assessProbe, action: 'restart-pod' },
-  'crash-loop-backoff': { claim: 'exits soon after each start', assess: assessCrashLoop },
+  'crash-loop-backoff': { claim: 'exits soon after each start', assess: assessBackOff },
   'missing-image': { claim: 'cannot get its image', assess: assessStatus },
   unschedulable: { claim: 'cannot be scheduled on any Kubernetes node', assess: assessUnschedulable },
   'pod-stuck': { claim: 'is stuck', assess: assessStatus },

@@ -20,7 +20,8 @@ export function describeExit({ pod, log }: PodFacts): string {
   return `${describePod(pod)}${log ? '; its log is empty' : ''}`;
 }
 
-export function assessCrashLoop(facts: PodFacts): Assessment {
+/** The kubelet counts restarts itself, so its verdict is taken as it is. */
+export function assessBackOff(facts: PodFacts): Assessment {
   const { pod, reportId, log } = facts;
   if (pod.health.kind !== 'crash-loop')
     return refuted('the container is not crashing on its own', { against: [reportId] });

@@ -1,4 +1,5 @@
 import { type Instant, instant } from '../../../../src/domain/ids.js';
+import { toOneLine } from '../../../../src/domain/text/plain-text.js';
 import { getSignalName, parseProcessStates } from '../kernel.js';
 import type { ProcessStatus } from '../status.js';
 
@@ -9,6 +10,8 @@ interface Container {
     readonly Status: string;
     readonly Pid: number;
     readonly ExitCode: number;
+    /** Why the engine could not start the container. Empty if it could. */
+    readonly Error?: string;
     readonly OOMKilled?: boolean;
     readonly StartedAt: string;
     readonly FinishedAt: string;
@@ -53,6 +56,8 @@ export function getContainerStatus({ containers, letters }: ContainerListing, na
   if (!container) return `container ${name} does not exist`;
   const { Status, Pid, ExitCode } = container.state;
   const startedAt = parseTimestamp(container.state.StartedAt);
+  const failedStart = getFailedStart(container);
+  if (failedStart) return failedStart;
   if (startedAt === null) return "the node's container was never started";
   const ran = { startedAt, starts: 1 + container.restarts };
   if (Status === 'running' || Status === 'paused') {
@@ -66,9 +71,39 @@ export function getContainerStatus({ containers, letters }: ContainerListing, na
     pid: null,
     finishedAt: parseTimestamp(container.state.FinishedAt),
     exitCode: ExitCode,
-    signal: ExitCode > 128 ? getSignalName(ExitCode - 128) : null,
+    signal: ExitCode > 128 && ExitCode < LOST_EXIT_CODE ? getSignalName(ExitCode - 128) : null,
     stoppedByRequest: Status !== 'restarting' && wasStopped(container),
     ...(Status === 'restarting' ? { startsAgain: true } : {}),
+  };
+}
+
+/** The exit codes for an error in the engine, and for a command that cannot be run or found. */
+const isEngineExitCode = (code: number): boolean => code >= 125 && code <= 128;
+
+const MAX_ERROR_CHARS = 400;
+
+/**
+ * Returns the status of a container that the engine failed to start. The engine keeps the times of the previous run, and
+ * leaves a container that never ran in the `created` state.
+ */
+function getFailedStart({ state, restarts }: Container): ProcessStatus | null {
+  const { Status, ExitCode, Error: error = '' } = state;
+  const startedAt = parseTimestamp(state.StartedAt);
+  const hasRun = startedAt !== null && Status !== 'created';
+  const hasFailed = error !== '' || (!hasRun && isEngineExitCode(ExitCode));
+  if (!hasFailed || !['created', ...EXITED_STATES].includes(Status)) return null;
+  return {
+    state: 'exited',
+    stoppedByRequest: false,
+    failedToStart: true,
+    ...(error !== '' && { startError: toOneLine(error, MAX_ERROR_CHARS) }),
+    pid: null,
+    startedAt: startedAt ?? instant(0),
+    finishedAt: parseTimestamp(state.FinishedAt) ?? instant(0),
+    exitCode: ExitCode,
+    signal: null,
+    starts: 1 + restarts,
+    ...(Status === 'restarting' && { startsAgain: true }),
   };
 }
 
@@ -76,16 +111,21 @@ export function getContainerStatus({ containers, letters }: ContainerListing, na
 const EXITED_STATES: readonly string[] = ['exited', 'stopped', 'restarting'];
 
 const SIGTERM_EXIT_CODE = 128 + 15;
+/** Docker records this code for a container that it lost, as in a power cut. Podman records -1. */
+const LOST_EXIT_CODE = 255;
 
 /**
  * Checks whether a container was stopped deliberately. A stop counts as deliberate if the container's restart policy
- * should have restarted it and did not. Without a restart policy, the only sign is an exit code that indicates a clean
+ * should have restarted it and did not, unless the engine itself failed. Without a restart policy, the only sign is an exit code that indicates a clean
  * exit or SIGTERM.
  */
 function wasStopped({ state, restarts, policy }: Container): boolean {
   if (state.StoppedByUser) return true;
   if (state.OOMKilled) return false;
   if (state.ExitCode === 0 || state.ExitCode === SIGTERM_EXIT_CODE) return true;
+  if (isEngineExitCode(state.ExitCode) || state.ExitCode === LOST_EXIT_CODE || state.ExitCode < 0) return false;
+  // Podman applies the restart policy only after it has cleaned up.
+  if (state.Status === 'stopped') return false;
   const maxRetries = policy.MaximumRetryCount ?? 0;
   const hasGivenUp = maxRetries > 0 && restarts >= maxRetries;
   return /^(always|unless-stopped|on-failure)$/.test(policy.Name) && !hasGivenUp;

@@ -43,7 +43,17 @@ function buildStatus(properties: Properties, stateCodes: ReadonlyMap<number, str
   const ran = { startedAt, starts: countStarts(properties) };
   if (pid !== 0) {
     const state = stateCodes.get(pid)?.startsWith('T') ? 'paused' : 'running';
-    return { ...ran, state, pid, stoppedByRequest: false, finishedAt: null, exitCode: null, signal: null };
+    const isStarting = state === 'running' && properties.get('ActiveState') === 'activating';
+    return {
+      ...ran,
+      state,
+      pid,
+      stoppedByRequest: false,
+      finishedAt: null,
+      exitCode: null,
+      signal: null,
+      ...(isStarting && { isStarting }),
+    };
   }
   return {
     ...ran,
@@ -104,12 +114,14 @@ function countStarts(properties: Properties): number | null {
 
 /**
  * Checks whether a unit was stopped deliberately. systemd reports `inactive` after a stop or an exit with code 0, and
- * `failed` after any other exit. A deliberate stop that takes too long is also reported as `failed`, with the result
- * `timeout`. However, a timeout does not count as a deliberate stop if systemd is about to restart the unit.
+ * `failed` after any other exit. A stop that takes too long is `failed` with the result `timeout`, and ends in SIGKILL.
+ * A start or a run time limit has the same result when it expires, but the process then exits on SIGTERM.
  */
 const wasStopped = (properties: Properties): boolean =>
   properties.get('ActiveState') === 'inactive' ||
-  (properties.get('Result') === 'timeout' && properties.get('ActiveState') !== 'activating');
+  (properties.get('ActiveState') === 'failed' &&
+    properties.get('Result') === 'timeout' &&
+    getExitStatus(properties).signal === 'SIGKILL');
 
 /** `CLD_EXITED` from wait(2). Other codes mean that a signal ended the process. */
 const CLD_EXITED = '1';

@@ -174,6 +174,28 @@ describe('a container', () => {
     expect(parseInspectOutput(state, more)).toMatchObject(seen);
   });
 
+  const NEVER = '0001-01-01T00:00:00Z';
+
+  it.each([
+    ['a port is taken', { Status: 'exited', ExitCode: 128, Error: 'port is already allocated' }],
+    ['a mount is missing after a stop', { Status: 'exited', ExitCode: 143, Error: 'no such file or directory' }],
+    ['its command is missing', { Status: 'created', ExitCode: 127, StartedAt: NEVER, FinishedAt: NEVER }],
+  ])('failed to start if %s', (_, state) => {
+    expect(parseInspectOutput(state, withPolicy('always'))).toMatchObject({
+      state: 'exited',
+      failedToStart: true,
+      stoppedByRequest: false,
+      ...('Error' in state && { startError: state.Error }),
+    });
+  });
+
+  it.each([125, 126, 127, 128, 255, -1])('was not stopped on purpose if it stays down with code %i', (ExitCode) => {
+    expect(parseInspectOutput({ Status: 'exited', ExitCode }, withPolicy('on-failure'))).toMatchObject({
+      stoppedByRequest: false,
+      signal: null,
+    });
+  });
+
   it('is reported as never started or as missing when it has not run or does not exist', () => {
     expect(parseInspectOutput({ Status: 'created', StartedAt: '0001-01-01T00:00:00Z' })).toBe(
       "the node's container was never started",
