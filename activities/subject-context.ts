@@ -13,6 +13,8 @@ export interface SubjectContext<P = unknown> extends OpenSubject<P> {
   readonly reasoner: Reasoner;
   readonly watch: WatchTimings;
   readonly times: TicketTimes;
+  /** The names and addresses of the service's hosts in medic.yaml, including those that Medic cannot log in to. */
+  readonly configuredHosts?: readonly string[];
   /** The service's type, and the folder for its learned playbooks. If omitted, no playbook is drafted. */
   readonly learning?: { readonly type: string; readonly folder: string };
 }
@@ -32,12 +34,13 @@ export function getSubjectContext(subjectContexts: SubjectContexts, subject: str
 
 /** Returns the rules that classify a command or request to this service as read-only, mutating or forbidden. */
 export const getClassifierRules = (
-  { subject, endpoints, hosts }: SubjectContext,
+  { subject, endpoints, hosts, configuredHosts = [] }: SubjectContext,
   self: SelfScope,
 ): ClassificationRules => ({
   commandClassifiers: subject.commandClassifiers,
   httpClassifiers: subject.httpClassifiers,
+  toolApis: subject.tools,
   self,
   endpoints: endpoints(),
-  hosts: [...hosts.keys()],
+  hosts: [...hosts.keys(), ...configuredHosts],
 });

@@ -1,5 +1,7 @@
 import { MedicError } from '../../src/domain/errors.js';
 import type { ClassificationRules } from '../../src/policy/classify.js';
+import { getSubjectTools, openTools } from '../../src/tools/open.js';
+import { withToolRules } from '../../src/tools/with-tools.js';
 import { getSubjectType, SUBJECT_TYPES } from '../../subjects/registry.js';
 import { listOwnPaths } from '../instance/own-paths.js';
 import { openJsonStore } from '../worker/json-store.js';
@@ -31,9 +33,12 @@ export async function loadOfflineRules({
   const known = await Promise.all(
     subjects.map(async (fleetSubject) => ({
       hosts: fleetSubject.hosts.flatMap(({ name, address }) => [name, address]),
-      rules: await getSubjectType(fleetSubject.type).rules(
-        fleetSubject,
-        openJsonStore(home, `subjects/${fleetSubject.name}.json`),
+      rules: withToolRules(
+        await getSubjectType(fleetSubject.type).rules(
+          fleetSubject,
+          openJsonStore(home, `subjects/${fleetSubject.name}.json`),
+        ),
+        openTools(getSubjectTools(fleetSubject), process.env),
       ),
     })),
   );

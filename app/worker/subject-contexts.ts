@@ -53,7 +53,7 @@ export async function openSubjectContexts(settings: WorkerSettings, deps: Deps):
     ...(settings.labDir === null ? [] : [openLab(settings.labDir, settings, deps)]),
     ...settings.subjects.map((fleetSubject) => openSubject(fleetSubject, settings, deps)),
   ]);
-  const subjectContexts = opened.map(async ({ open, watch, learning }): Promise<SubjectContext> => {
+  const subjectContexts = opened.map(async ({ open, watch, learning, configuredHosts }): Promise<SubjectContext> => {
     const { subject, hosts } = open;
     const chosen = await chooseReasoner(settings.reasoner, { ...deps, subject, hosts: [...hosts.keys()] });
     const load = async () =>
@@ -62,7 +62,7 @@ export async function openSubjectContexts(settings: WorkerSettings, deps: Deps):
       );
     const isLive = settings.reasoner.kind === 'rules' || settings.reasoner.kind === 'claude';
     const reasoner = isLive ? tryPlaybooksFirst(chosen, { subject, load }) : chosen;
-    return { ...open, reasoner, watch, learning, times: getTimings(watch, settings.waits) };
+    return { ...open, reasoner, watch, learning, configuredHosts, times: getTimings(watch, settings.waits) };
   });
   return {
     subjectContexts: new Map((await Promise.all(subjectContexts)).map((context) => [context.subject.name, context])),
@@ -70,7 +70,7 @@ export async function openSubjectContexts(settings: WorkerSettings, deps: Deps):
   };
 }
 
-interface OpenedSubject {
+interface OpenedSubject extends Pick<SubjectContext, 'configuredHosts'> {
   readonly open: OpenSubject;
   readonly watch: WatchTimings;
   readonly learning: NonNullable<SubjectContext['learning']>;
@@ -109,6 +109,7 @@ async function openSubject(fleetSubject: FleetSubject, settings: WorkerSettings,
   const compared = attachDrift(equipped, fleetSubject.snapshotInterval, { ...deps, stateDir, watch });
   return {
     open: withTools(compared, openTools(getSubjectTools(fleetSubject), deps.env)),
+    configuredHosts: fleetSubject.hosts.flatMap(({ name, address }) => [name, address]),
     watch,
     learning: { type: fleetSubject.type, folder: getPlaybookFolder(settings.home, fleetSubject.playbooks) },
   };

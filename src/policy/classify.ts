@@ -8,12 +8,11 @@ import {
   type CommandClass,
   type CommandClassifier,
   EVERY_PROGRAM,
-  type HttpClassifier,
   READ,
   restrictedQuery,
   UNKNOWN_MUTATION,
 } from './classifier.js';
-import { buildHttpClientClassifiers } from './classifiers/curl.js';
+import { buildHttpClientClassifiers, type HttpClientRules } from './classifiers/curl.js';
 import { classifyHttp } from './classifiers/http.js';
 import { OTHER_CLASSIFIERS } from './classifiers/other-classifiers.js';
 import { isReadable } from './classifiers/restricted-paths.js';
@@ -24,6 +23,7 @@ import { FILE_READERS } from './readers/files.js';
 import { FIND_CLASSIFIER } from './readers/find.js';
 import { NETWORK_CLASSIFIERS, NETWORK_READERS } from './readers/network.js';
 import { buildProgramClassifiers, MAX_WAIT_SECONDS, resolveRelativePath } from './readers/reader.js';
+import { SERVER_TOOL_CLASSIFIERS } from './readers/server-tools.js';
 import { SERVICE_CLASSIFIERS } from './readers/services.js';
 import { SYSTEM_READERS } from './readers/system.js';
 import { checkText, type Refusal } from './shell/text.js';
@@ -51,13 +51,13 @@ const READ_CLASSIFIERS: readonly CommandClassifier[] = [
   FIND_CLASSIFIER,
   ...NETWORK_CLASSIFIERS,
   ...SERVICE_CLASSIFIERS,
+  ...SERVER_TOOL_CLASSIFIERS,
 ];
 
 /** All the rules used to classify a call. */
-export interface ClassificationRules extends Inventory {
+export interface ClassificationRules extends HttpClientRules {
   /** Service-specific classifiers, which take precedence over the generic ones. */
   readonly commandClassifiers: readonly CommandClassifier[];
-  readonly httpClassifiers: readonly HttpClassifier[];
   readonly self: SelfScope;
 }
 
@@ -184,10 +184,10 @@ const classifyWrapper = ({ host }: FlatArgv, inventory: Inventory): CommandClass
 
 /**
  * Matches programs in the standard folders, where a program named `cat` is trusted to be the real `cat`. The root
- * folder is included, because container images keep some programs there. A program in any other folder is treated as
- * unknown, unless a classifier names its full path.
+ * folder is included, because container images keep some programs there, and so are the folders of PostgreSQL's
+ * packages. A program in any other folder is treated as unknown, unless a classifier names its full path.
  */
-const PROGRAM_FOLDERS = /^((\/usr(\/local)?)?\/s?bin)?\/[^/]+$/;
+const PROGRAM_FOLDERS = /^((\/usr(\/local|\/lib\/postgresql\/\d+|\/pgsql-\d+)?)?\/s?bin)?\/[^/]+$/;
 
 const GENERIC_CLASSIFIERS = new Map<string, CommandClassifier[]>();
 for (const row of [...READ_CLASSIFIERS, ...OTHER_CLASSIFIERS])

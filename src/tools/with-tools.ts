@@ -2,6 +2,7 @@ import { MAX_CALLS_PER_QUERY } from '../domain/diagnosis/next-step.js';
 import type { Call, HttpCall } from '../domain/diagnosis/query.js';
 import type { Violation } from '../domain/monitor/violation.js';
 import type { HttpClassifier } from '../policy/classifier.js';
+import type { HttpClientRules } from '../policy/classifiers/curl.js';
 import type { Subject } from '../subject/protocol.js';
 import type { OpenSubject } from '../subject/type.js';
 import { withSignals } from './signals.js';
@@ -15,11 +16,10 @@ export function withTools(open: OpenSubject, tools: readonly Tool[]): OpenSubjec
   if (tools.length === 0) return open;
   const named = new Map(tools.map((tool) => [tool.name, tool]));
   const findTool = (call: Call): Tool | undefined => (call.kind === 'http' ? named.get(call.api) : undefined);
-  const own = tools.flatMap(({ name, endpoint }) => (endpoint ? [[endpoint, name] as const] : []));
   return {
     ...open,
     subject: extendSubject(open.subject, { tools, findTool }),
-    endpoints: () => ({ ...Object.fromEntries(own), ...open.endpoints() }),
+    endpoints: () => ({ ...mapToolEndpoints(tools), ...open.endpoints() }),
     getViewLink: (call) => findTool(call)?.getViewLink(call as HttpCall) ?? open.getViewLink?.(call) ?? null,
     observer: {
       ...open.observer,
@@ -30,6 +30,17 @@ export function withTools(open: OpenSubject, tools: readonly Tool[]): OpenSubjec
     },
   };
 }
+
+/** Adds external tools to the rules for classifying a service's commands, as `withTools` does for an open service. */
+export const withToolRules = <Rules extends HttpClientRules>(rules: Rules, tools: readonly Tool[]): Rules => ({
+  ...rules,
+  httpClassifiers: [...tools.flatMap(buildToolClassifiers), ...rules.httpClassifiers],
+  endpoints: { ...mapToolEndpoints(tools), ...rules.endpoints },
+  toolApis: tools.map(({ name }) => name),
+});
+
+const mapToolEndpoints = (tools: readonly Tool[]): Readonly<Record<string, string>> =>
+  Object.fromEntries(tools.flatMap(({ name, endpoint }) => (endpoint ? [[endpoint, name]] : [])));
 
 interface ToolLookup {
   readonly tools: readonly Tool[];

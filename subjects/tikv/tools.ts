@@ -6,6 +6,7 @@ import {
   type Finding,
   type ReadOnlySpec,
 } from '../../src/policy/readers/reader.js';
+import { ETCDCTL_CLASSIFIERS } from '../../src/policy/readers/server-tools.js';
 
 /*
  * Classifiers for the read-only commands of the TiKV, PD and etcd tools. All their other commands fall through to later
@@ -47,11 +48,6 @@ const TIKV_SUBCOMMANDS: Readonly<Record<string, ReadOnlySpec>> = {
   'raft region': { values: { 'r region': /^[\d,]+$/ }, must: 'r' },
 };
 
-const ETCD: ReadOnlySpec = {
-  longs: ['cluster', 'insecure-skip-tls-verify'],
-  values: { endpoints: 'host', 'cacert cert key': 'place', 'w write-out dial-timeout command-timeout': 'text' },
-};
-
 /**
  * Options of the read-only TiUP commands. TiUP installs missing components on demand, but these commands do not trigger
  * an installation, because they need only the components that were used to deploy the cluster.
@@ -67,9 +63,7 @@ export const READ_ONLY_TOOL_CLASSIFIERS: readonly CommandClassifier[] = [
     TIKV_CTL,
     prefixSubcommands(String.raw`ctl(:v?[\w.-]+)? tikv`, TIKV_SUBCOMMANDS),
   ),
-  ...buildSubcommandClassifiers('etcdctl', ETCD, {
-    'endpoint (status|health|hashkv), (member|alarm) list, version': {},
-  }),
+  ...ETCDCTL_CLASSIFIERS,
   ...buildSubcommandClassifiers('tiup', TIUP, {
     '': { checkOptions: ({ given }): Finding => (given.length > 0 ? 'reads' : 'unknown') },
     'cluster (list|audit), status': {},

@@ -16,6 +16,8 @@ import { classifyHttp } from './http.js';
 /** The rules for classifying HTTP requests that a program sends, based on the API that listens on the endpoint. */
 export interface HttpClientRules extends Inventory {
   readonly httpClassifiers: readonly HttpClassifier[];
+  /** APIs that no member of the service serves: Medic's own, such as `diff`, and the team's tools. */
+  readonly toolApis?: readonly string[];
 }
 
 /**
@@ -30,18 +32,22 @@ export const buildHttpClientClassifiers = (senders: HttpClientRules): readonly C
 
 /** An HTTP request to an endpoint whose API has not been determined yet. */
 interface ParsedRequest extends Omit<HttpCall, 'api'> {
+  /** The host, and the port if the URL has one. */
   readonly endpoint: string;
+  readonly defaultPort: number;
 }
 
 function classifyRequest({ words }: Argv, sent: ParsedRequest | null, senders: HttpClientRules): CommandClass | null {
   if (!sent) return words.some(({ text }) => NON_GET_OPTION.test(text)) ? ANY_MUTATION : null;
-  const { endpoint, ...call } = sent;
-  const { httpClassifiers } = senders;
-  const api = findApiAtEndpoint(endpoint, senders);
+  const { endpoint, defaultPort, ...call } = sent;
+  const { httpClassifiers, toolApis = [] } = senders;
+  const api = findApiAtEndpoint(endpoint, senders) ?? findApiAtEndpoint(`${endpoint}:${defaultPort}`, senders);
   if (api !== undefined) return classifyHttp({ ...call, api }, httpClassifiers);
   // A host name that is not in the inventory may still resolve to a member, so test the request against the rules of
-  // every API.
-  const verdicts = httpClassifiers.map((row) => classifyHttp({ ...call, api: row.api }, [row]));
+  // every API that members serve.
+  const verdicts = httpClassifiers
+    .filter((row) => !toolApis.includes(row.api))
+    .map((row) => classifyHttp({ ...call, api: row.api }, [row]));
   const worse = verdicts.find((verdict) => verdict.kind !== 'read' && verdict !== UNKNOWN_MUTATION);
   return worse ?? (call.method === 'GET' ? restrictedQuery(`${endpoint} is not in the inventory`) : null);
 }
@@ -110,7 +116,7 @@ function parseCurl({ words }: Argv): ParsedRequest | null {
  */
 function isHarmless({ name, value }: ParsedOption): boolean {
   if (name === 'o' || name === 'output') return value === '/dev/null' || value === '-';
-  if (name === 'H' || name === 'header') return /^(Accept|Content-Type):/i.test(value ?? '');
+  if (name === 'H' || name === 'header') return /^(Accept|Content-Type|Host):[^\r\n]*$/i.test(value ?? '');
   if (name === 'w' || name === 'write-out') return !/^@|%output/.test(value ?? '');
   if (name === 'retry') return /^\d$/.test(value ?? '');
   if (name === 'data-urlencode') return !value?.includes('@');
@@ -138,7 +144,8 @@ function toParsedRequest({
 }): ParsedRequest | null {
   const [, endpoint, path = '/'] = /^(?:https?:\/\/)?([A-Za-z0-9.-]+(?::\d+)?)(\/[^{}[\]]*)?$/.exec(url) ?? [];
   if (!endpoint || !isMethod(method)) return null;
-  return { kind: 'http', endpoint, method, path, ...(body === null ? {} : { body }) };
+  const defaultPort = url.startsWith('https:') ? 443 : 80;
+  return { kind: 'http', endpoint, defaultPort, method, path, ...(body === null ? {} : { body }) };
 }
 
 const isMethod = (text: string): text is HttpCall['method'] => /^(GET|POST|PUT|DELETE)$/.test(text);

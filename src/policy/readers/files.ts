@@ -39,6 +39,7 @@ const GREP: ReadOnlySpec = {
   values: {
     'A B C e m regexp include exclude exclude-dir max-count color after-context before-context context': 'text',
   },
+  dashValues: ['e', 'regexp'],
   operands: filesAfterFirstOperand('text', 'e', 'regexp'),
   descends: ['r', 'R', 'recursive'],
 };

@@ -33,6 +33,7 @@ const FIND: ReadOnlySpec = {
       'text',
     'newer anewer cnewer': 'place',
   },
+  dashValues: ['perm'],
   operands: ['place'],
 };
 

@@ -75,11 +75,22 @@ export const NETWORK_READERS: Readonly<Record<string, ReadOnlySpec>> = {
         'sha256',
         'brief',
       ],
-      ...['showcerts', 'a', 'email', 'purpose', 'modulus', 'pubkey', 'status', 'tls1_2', 'tls1_3'],
+      ...[
+        'showcerts',
+        'a',
+        'email',
+        'purpose',
+        'modulus',
+        'pubkey',
+        'status',
+        'tls1_2',
+        'tls1_3',
+        'verify_return_error',
+      ],
     ],
     values: {
       in: 'file',
-      'ext nameopt servername inform verify_return_error': 'text',
+      'ext nameopt servername inform': 'text',
       checkend: 'text',
       'CAfile CApath cert key': 'place',
       connect: 'host',
@@ -121,6 +132,10 @@ function checkDigOperand(text: string, inventory: Inventory): Finding {
 }
 
 const TEXT_OPERANDS = { operands: ['text'] } as const satisfies ReadOnlySpec;
+
+/** `nft` joins its arguments and parses the result as a script, in which `;` and line breaks start another command. */
+const NFT_NAME = /^\w[\w.-]*$/;
+
 const IP_OBJECTS = '(address|addr?|a|link|l|route|ro?|neighbour|neigh|n|rule|maddress|maddr|tunnel|netns)';
 
 export const NETWORK_CLASSIFIERS: readonly CommandClassifier[] = [
@@ -152,7 +167,9 @@ export const NETWORK_CLASSIFIERS: readonly CommandClassifier[] = [
     },
     {
       [IP_OBJECTS]: {},
-      [`${IP_OBJECTS} (show|sh|s|list|ls|lst)`]: TEXT_OPERANDS,
+      [`${IP_OBJECTS} (show|sh|list|ls|lst)`]: TEXT_OPERANDS,
+      // `ip` takes the first verb that starts with an abbreviation. For links and namespaces, `s` means `set`.
+      '(address|addr?|a|route|ro?|neighbour|neigh|n) s': TEXT_OPERANDS,
       'r(oute|o)? (get|g)': { operands: [/^[\da-fA-F.:/]+$/, 'text'], minOperands: 1 },
     },
   ),
@@ -169,6 +186,6 @@ export const NETWORK_CLASSIFIERS: readonly CommandClassifier[] = [
   ...buildSubcommandClassifiers(
     'nft',
     { flags: 'anjs' },
-    { 'list (ruleset|tables|table|chains|chain|sets|counters)': TEXT_OPERANDS },
+    { 'list (ruleset|tables|table|chains|chain|sets|counters)': { operands: [NFT_NAME] } },
   ),
 ];

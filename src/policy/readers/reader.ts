@@ -156,12 +156,28 @@ export const buildSubcommandClassifiers = (
   subcommands: Readonly<Record<string, ReadOnlySpec>>,
 ): readonly CommandClassifier[] =>
   Object.entries(subcommands).flatMap(([names, reader]) =>
-    names
-      .split(', ')
-      .flatMap((name) =>
-        buildProgramClassifiers({ [program]: withSubcommand(name.split(' ').filter(Boolean), common, reader) }),
-      ),
+    names.split(', ').map((name): CommandClassifier => {
+      const subcommand = name.split(' ').filter(Boolean);
+      const spec = withSubcommand(subcommand, common, reader);
+      return {
+        program,
+        classify: (argv, _, inventory) => {
+          const verdict = classifyBySpec(argv, spec, inventory);
+          return verdict && hasOnlyCommonOptionsFirst(argv.words.slice(1), subcommand.length, common) ? verdict : null;
+        },
+      };
+    }),
   );
+
+/**
+ * Checks that a subcommand's own options come after it. Before it, a program may take such an option to have a value:
+ * `kubectl -A get delete pods` skips `get` and runs `delete`.
+ */
+function hasOnlyCommonOptionsFirst(words: readonly Word[], length: number, common: ReadOnlySpec): boolean {
+  if (length === 0) return true;
+  const options = readOptions(words, { ...toOptionSpec(common), order: 'first' });
+  return options !== null && hasOnlyCommonOptionsFirst(options.operands.slice(1), length - 1, common);
+}
 
 function withSubcommand(subcommand: readonly string[], common: ReadOnlySpec, reader: ReadOnlySpec): ReadOnlySpec {
   const operands = typeof reader.operands === 'function' ? [] : (reader.operands ?? []);

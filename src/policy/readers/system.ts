@@ -70,6 +70,7 @@ export const SYSTEM_READERS: Readonly<Record<string, ReadOnlySpec>> = {
   ps: {
     flags: 'AaefFHjlLMTwxyumc',
     longs: ['no-headers', 'forest', 'no-heading'],
+    dashValues: ['sort', 'k'],
     values: { 'o format sort k': COLUMNS, 'C p q U u t s ppid pid user': 'text' },
     operands: ['text'],
     checkOptions: checkPsOperands,
@@ -180,7 +181,7 @@ export const SYSTEM_READERS: Readonly<Record<string, ReadOnlySpec>> = {
   lsof: {
     flags: 'nPltUabRwVN',
     attached: 'is',
-    values: { 'p u c d g': 'text' },
+    values: { 'p u c d': 'text', g: /^[\d,]+$/ },
     operands: [/^([:@/][\w./:@-]+|\+L1)$/],
   },
   sysctl: { flags: 'anNeb', longs: ['all'], operands: [/^[a-z][\w./-]+$/] },
@@ -195,7 +196,8 @@ export const SYSTEM_READERS: Readonly<Record<string, ReadOnlySpec>> = {
   smartctl: {
     flags: 'aHixAc',
     longs: ['all', 'health', 'info', 'xall'],
-    values: { 'd l': /^[\w,]+$/ },
+    // A log's name may be followed by settings, as in `scterc,70,70` or `sataphy,reset`.
+    values: { d: /^[a-z]+(,\d+)?$/, l: /^[a-z]+$/ },
     operands: [/^\/dev\/\w+$/],
     maxOperands: 1,
   },

@@ -13,6 +13,11 @@ export interface OptionSpec {
   readonly longValued?: readonly string[];
   /** Short options whose optional value is in the same word, as in `-i` or `-i:20160`. */
   readonly attached?: string;
+  /**
+   * Options whose value may look like another option, as in `grep -e -x`. List one only if the program requires its
+   * value. Where the value is optional, as in `journalctl -n --rotate`, the program reads that word as an option.
+   */
+  readonly dashValues?: readonly string[];
   /** Long options followed by a name and a value, as in `--arg host kv-1`. */
   readonly pairs?: readonly string[];
   /** Set if long options start with a single dash, as in `-noout`. Short options then cannot be combined. */
@@ -95,7 +100,7 @@ function readLong(words: readonly Word[], at: number, spec: OptionSpec): OptionR
   if (equals < 0 && spec.pairs?.includes(name)) return takePair(words, at, name);
   if (!spec.longValued?.includes(name) && !(spec.dashes === 'one' && spec.valued?.includes(name))) return null;
   if (equals >= 0) return { given: [{ name, value: text.slice(equals + 1) }], next: at + 1 };
-  return takeNext(words, at, { name, before: [] });
+  return takeNext(words, at, { name, before: [], spec });
 }
 
 function readShort(words: readonly Word[], at: number, spec: OptionSpec): OptionReadResult | null {
@@ -106,7 +111,7 @@ function readShort(words: readonly Word[], at: number, spec: OptionSpec): Option
     const name = letters.charAt(i);
     if (spec.valued?.includes(name)) {
       const rest = letters.slice(i + 1);
-      if (rest === '') return takeNext(words, at, { name, before });
+      if (rest === '') return takeNext(words, at, { name, before, spec });
       return { given: [...before, { name, value: rest }], next: at + 1 };
     }
     if (spec.attached?.includes(name))
@@ -120,10 +125,11 @@ function readShort(words: readonly Word[], at: number, spec: OptionSpec): Option
 function takeNext(
   words: readonly Word[],
   at: number,
-  option: { name: string; before: readonly ParsedOption[] },
+  option: { name: string; before: readonly ParsedOption[]; spec: OptionSpec },
 ): OptionReadResult | null {
   const next = words[at + 1];
   if (!next || !(isLiteral(next) || next.sample)) return null;
+  if (/^--?[a-zA-Z]/.test(next.text) && !option.spec.dashValues?.includes(option.name)) return null;
   return { given: [...option.before, { name: option.name, value: next.sample ?? next.text }], next: at + 2 };
 }
 

@@ -109,7 +109,7 @@ export const XARGS: OptionSpec = {
   flags: '0rtx',
   valued: 'nLPsdaIE',
   longs: ['null', 'no-run-if-empty', 'verbose', 'exit'],
-  longValued: ['max-args', 'max-lines', 'max-procs', 'max-chars', 'delimiter', 'arg-file'],
+  longValued: ['max-args', 'max-procs', 'max-chars', 'delimiter', 'arg-file'],
 };
 
 /** Handles `xargs`, which appends words from standard input or, with `-I R`, substitutes them for R. */
