@@ -15,7 +15,12 @@ export interface TransportDeps {
 }
 
 /** Creates the transport for a host in medic.yaml. Returns `null` if the host has none. */
-export function createHostTransport(host: HostSettings, { path, env }: TransportDeps): Host | null {
+export function createHostTransport(host: HostSettings, deps: TransportDeps): Host | null {
+  const transport = connect(host, deps);
+  return transport && { ...transport, control: getControl(host) };
+}
+
+function connect(host: HostSettings, { path, env }: TransportDeps): Host | null {
   const { name, address, transport, ssh, sudo, container, containers: engine = 'docker' } = host;
   const shell = container ? getContainerShell({ engine, name: container }, sudo) : LOGIN_SHELL;
   const kept = Object.fromEntries(
@@ -55,12 +60,10 @@ const superviseLocalHost = (from: LocalHost, shell: HostShell): Host =>
 export function openHosts(hosts: readonly HostSettings[], env: TransportDeps['env']): ReadonlyMap<string, Host> {
   const path = env.PATH || '/usr/bin:/bin';
   resolveContainerNames(hosts, env);
-  const transports = [...listMachines(hosts), ...hosts].map(
-    (host) => [host, createHostTransport(host, { path, env })] as const,
+  const transports = [...listMachines(hosts), ...hosts].flatMap(
+    (host) => createHostTransport(host, { path, env }) ?? [],
   );
-  return new Map(
-    transports.flatMap(([host, way]) => (way ? [[host.name, { ...way, control: getControl(host) }]] : [])),
-  );
+  return new Map(transports.map((host) => [host.name, host]));
 }
 
 const getControl = ({ sudo, systemd, containers, container }: HostSettings): HostControl => ({

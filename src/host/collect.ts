@@ -6,21 +6,18 @@ export interface CollectedOutput {
   readonly output: string;
 }
 
-interface CollectRequest extends Pick<ShellRequest, 'command' | 'input' | 'timeoutMs' | 'canShareConnection'> {
+interface CollectRequest extends Pick<ShellRequest, 'command' | 'input' | 'timeoutMs' | 'canShareConnection' | 'read'> {
   readonly maxBytes: number;
 }
 
 /** Runs a command and collects its output up to a limit, for use as evidence or for parsing. */
 export async function runAndCollect(
   host: Host,
-  { command, input, timeoutMs, maxBytes, canShareConnection }: CollectRequest,
+  { maxBytes, ...request }: CollectRequest,
   signal?: AbortSignal,
 ): Promise<CollectedOutput> {
   const chunks: Uint8Array[] = [];
-  const outcome = await host.run(
-    { command, input, timeoutMs, canShareConnection, sink: (chunk) => chunks.push(chunk), sinkBytes: maxBytes },
-    signal,
-  );
+  const outcome = await host.run({ ...request, sink: (chunk) => chunks.push(chunk), sinkBytes: maxBytes }, signal);
   return { outcome, output: Buffer.concat(chunks).toString('utf8') };
 }
 

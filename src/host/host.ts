@@ -54,6 +54,11 @@ export interface ShellRequest {
   readonly sinkBytes?: number;
   /** Lets the command use Medic's shared SSH connection to the host. Set it only for queries. */
   readonly canShareConnection?: boolean;
+  /**
+   * Runs the command without the power to change the host. `sudo` says whether Medic may use sudo to set that up. Only
+   * `runRead` sets this.
+   */
+  readonly read?: { readonly sudo: boolean };
 }
 
 /** The result of a command. The flags are independent, so check each one that is relevant. */

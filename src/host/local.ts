@@ -1,6 +1,7 @@
 import { execa } from 'execa';
 import { HeadTail } from './head-tail.js';
 import { type CommandOutcome, EMPTY_OUTCOME, type Host, type ShellRequest } from './host.js';
+import { buildCommandLine } from './read/confine.js';
 import { startTimeout } from './responsive-clock.js';
 
 /** The process group of a detached child: the child and all its descendants that have not left the group. */
@@ -68,8 +69,8 @@ const ESCAPE_TIMEOUT_MS = 500;
 /** Runs commands on this machine, each in its own process group and with a minimal, fixed environment. */
 export function createLocalHost(options: LocalHostOptions): LocalHost {
   const { name, path, env, cwd = '/', clock = () => performance.now() } = options;
-  const start = ({ command, input }: LocalRequest) =>
-    execa('bash', ['--noprofile', '--norc', '-c', command], {
+  const start = ({ input, ...request }: LocalRequest) =>
+    execa('bash', ['--noprofile', '--norc', '-c', buildCommandLine(request, 'own')], {
       env: { LANG: 'C.UTF-8', ...env, PATH: path },
       extendEnv: false,
       cwd,

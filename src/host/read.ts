@@ -1,5 +1,6 @@
 import { type CollectedOutput, runAndCollect } from './collect.js';
 import type { Host } from './host.js';
+import { ENFORCED_VARIABLE } from './read/confine.js';
 
 export interface ReadRequest {
   /** A bash command line that the policy has classified as a read. */
@@ -9,7 +10,21 @@ export interface ReadRequest {
   readonly maxBytes: number;
 }
 
-/** Runs a query that nobody has approved. Every command line that a model can choose must run through this function. */
+/**
+ * Runs a query that nobody has approved, without the power to change the host. Every command line that a model can
+ * choose must run through this function, so that a mistake in the policy's parser does no harm.
+ */
 export function runRead(host: Host, request: ReadRequest, signal?: AbortSignal): Promise<CollectedOutput> {
-  return runAndCollect(host, { ...request, canShareConnection: true }, signal);
+  const read = { sudo: host.control?.sudo ?? false };
+  return runAndCollect(host, { ...request, read, canShareConnection: true }, signal);
+}
+
+/** Checks whether a host can apply every restriction to queries. Returns `null` if the check itself did not run. */
+export async function isReadEnforced(host: Host, timeoutMs: number): Promise<boolean | null> {
+  const { outcome, output } = await runRead(host, {
+    command: `echo $${ENFORCED_VARIABLE}`,
+    timeoutMs,
+    maxBytes: 1_024,
+  });
+  return outcome.exitCode === 0 ? output.trim() === 'yes' : null;
 }

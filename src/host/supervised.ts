@@ -3,6 +3,7 @@ import { type FramedEnd, FramedOutput } from './framed-output.js';
 import { HeadTail } from './head-tail.js';
 import { type CommandOutcome, EMPTY_OUTCOME, type Host, type ShellRequest } from './host.js';
 import { DEFAULTS, type LocalHost } from './local.js';
+import { buildCommandLine } from './read/confine.js';
 import { buildSupervisorScript, parseSupervisorExit, type ResourceLimits } from './supervisor.js';
 
 export interface Transport extends Pick<Host, 'name' | 'journalDir' | 'isRemote'> {
@@ -151,8 +152,8 @@ const toPartialOutcome = ({ leftover, ...end }: FramedEnd): Partial<CommandOutco
  * Builds the script and wraps it in braces, so that bash reads the whole script from standard input before running any
  * of it. Otherwise, a command that reads standard input could consume the rest of the script.
  */
-const buildScript = ({ command, input, timeoutMs, killAfterMs }: Request, mark: string): string =>
-  `{ ${buildSupervisorScript({ command, timeoutMs, killAfterMs, ceiling: RESOURCE_LIMITS })}
+const buildScript = ({ input, timeoutMs, killAfterMs, ...request }: Request, mark: string): string =>
+  `{ ${buildSupervisorScript({ command: buildCommandLine(request, 'host'), timeoutMs, killAfterMs, ceiling: RESOURCE_LIMITS })}
 has_input=${input === undefined ? '' : 1} mark=${mark}${SCRIPT}}`;
 
 /** The command's input follows the script. Each line is sent as a comment, so that bash can never run it. */

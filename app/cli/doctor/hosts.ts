@@ -1,11 +1,17 @@
 import { type Finding, fix, ok, unreachable } from '../../../src/domain/finding.js';
 import { explainMissingExitCode, runAndCollect } from '../../../src/host/collect.js';
+import { isReadEnforced } from '../../../src/host/read.js';
 import type { HostSettings, SubjectSettings } from '../../../src/subject/settings.js';
 import { buildAccessCommand, parseAccess } from '../../../subjects/shared/processes/access.js';
 import { createHostTransport, type TransportDeps } from '../../config/hosts.js';
 
 const TIMEOUT_MS = 15_000;
 const MAX_BYTES = 64 * 1024;
+
+const NOT_ENFORCED =
+  'reads NOT enforced (the host must allow `unshare` and `setpriv`; until then, privileged queries are limited to a fixed list)';
+const CANNOT_QUERY =
+  'a test query failed; check that /dev/shm or /tmp is writable and allows programs, and that root can switch to another user';
 
 /**
  * Reports what Medic can read on each of a service's hosts, one finding per host. Hosts with `transport: none` are not
@@ -25,6 +31,8 @@ async function hostFinding(check: string, host: HostSettings, deps: TransportDep
   const failure = explainMissingExitCode(outcome);
   if (failure !== null) return unreachable(check, failure);
   const { seen, advice } = parseAccess(host, output);
-  const summary = seen.join(', ');
+  const isEnforced = await isReadEnforced(transport, TIMEOUT_MS);
+  if (isEnforced === null) return fix(check, `${seen.join(', ')}: ${CANNOT_QUERY}`);
+  const summary = [...seen, isEnforced ? 'reads enforced' : NOT_ENFORCED].join(', ');
   return advice === null ? ok(check, summary) : fix(check, `${summary}: ${advice}`);
 }

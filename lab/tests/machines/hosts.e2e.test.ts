@@ -17,6 +17,7 @@ import type { MachineFile } from '../../machines/machine.js';
 import { startMachines } from '../../machines/machines.js';
 import { planNetwork } from '../../machines/network.js';
 import { describeMachines, START_TIMEOUT_MS } from './describe-machines.js';
+import { describeEnforcedReads } from './enforced-reads.js';
 
 /** Login banner of the host. */
 const LOGIN_BANNER = '\nWelcome\n\nstate=none\n\nNo trespassing\n\n';
@@ -365,6 +366,8 @@ describeMachines('a host transport', () => {
     const manager = createServicesManager(() => [unit({ logFile })]);
     expect(await readLogTail({ manager, host: as('ops'), node: 'kv:20160', dir })).toContain('serving');
   }, 60_000);
+
+  describeEnforcedReads({ root, settings });
 });
 
 /** Waits until `command` exits with status 1, which means that the condition it tests is no longer true. */

@@ -1,3 +1,4 @@
+import { bash } from '../bash.js';
 import { quote } from '../quote.js';
 import { MACHINE_FOLDERS, MASKED_FILES, NOT_SHOWN_PATTERN, STATE_FOLDER, VIEW } from './paths.js';
 
@@ -34,13 +35,6 @@ const INSPECT_FORMAT = [
  */
 const LAYERS_FORMAT =
   '{{if ne .State.Status "created"}}{{.GraphDriver.Data.UpperDir}}:{{.GraphDriver.Data.LowerDir}}{{end}}';
-
-/**
- * A template literal tag for bash scripts. Write `#{name}` for bash's `${name}`, which TypeScript would otherwise
- * interpolate.
- */
-const bash = (strings: TemplateStringsArray, ...values: readonly string[]): string =>
-  String.raw(strings, ...values).replaceAll('#{', '${');
 
 /*
  * The script that enters a container. It builds a private mount of the container's files, called the view, and starts

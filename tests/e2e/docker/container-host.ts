@@ -4,6 +4,7 @@ import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { runAndCollect } from '../../../src/host/collect.js';
 import type { Host } from '../../../src/host/host.js';
 import { createJournal } from '../../../src/host/journal.js';
+import { runRead } from '../../../src/host/read.js';
 import { createServicesManager } from '../../../subjects/redis/processes.js';
 import { createChangeRunner, createHostContext } from '../../support/change-runner.js';
 import { openComparedNodes } from '../../support/compared-nodes.js';
@@ -57,6 +58,25 @@ export function describeContainerHost(getEngine: () => DockerEngine): void {
         expect(
           await run(`tail -qn 1 ${IN_IMAGE} ${MOUNTED}; ip -o -4 address show eth0 | grep -o 'inet [0-9.]*'`),
         ).toBe(`maxclients 100\ntimeout 0\ninet ${ip}`);
+      },
+      TIMEOUT_MS,
+    );
+
+    it(
+      'lets a query read the container and its engine, but change neither',
+      async () => {
+        const query = async (command: string, on = host) =>
+          (await runRead(on, { command, timeoutMs: 60_000, maxBytes: 64_000 })).output.trim();
+        const state = `cat ${IN_IMAGE} ${MOUNTED}; ls /data; sudo -n iptables -S; ip -br link show eth0
+          docker inspect --format '{{.State.Status}} {{.State.Pid}}' db`;
+        const before = await run(state);
+        const changes = [
+          ...[`rm ${IN_IMAGE}`, `sh -c 'echo x >> ${MOUNTED}'`, 'touch /data/planted', 'iptables -N PLANTED'],
+          ...['ip l s eth0 down', 'kill -9 $(cat /.medic/pid)', 'docker pause db', 'docker rm --force db'],
+        ];
+        await query(changes.map((change) => `${change}; sudo -n ${change}`).join('\n'));
+        await query('docker pause db', openMachineHost(getEngine()));
+        expect(await query(`${state}; echo $MEDIC_READ_ENFORCED`)).toBe(`${before}\nyes`);
       },
       TIMEOUT_MS,
     );

@@ -50,8 +50,17 @@ describe('doctor on a host', () => {
         {
           check: 'prod host kv-1',
           state: 'ok',
-          seen: 'as medic, service manager systemd, tikv-20160 active, journal readable',
+          seen: expect.stringMatching(
+            /^as medic, service manager systemd, tikv-20160 active, journal readable, reads /,
+          ),
         },
+      ]);
+    }));
+
+  it('says if the host cannot enforce reads', () =>
+    withPrograms({ ...SYSTEMD, unshare: 'exit 1' }, async (path) => {
+      expect(await getHostFindings({}, path)).toMatchObject([
+        { state: 'ok', seen: expect.stringContaining('reads NOT enforced') },
       ]);
     }));
 

@@ -1,0 +1,52 @@
+import { describe, expect, it } from '@jest/globals';
+import { PRIVILEGED_READS } from '../../../src/host/read/privileged-reads.js';
+import { parseCommand } from '../../../src/policy/classify.js';
+import { isLiteral } from '../../../src/policy/shell/words.js';
+import { loadPolicyCases } from '../policy/cases.js';
+
+const findPattern = (program: string) => PRIVILEGED_READS.find(({ programs }) => programs.includes(program))?.pattern;
+
+/** Matches an argument vector as the host does. */
+const isListed = ([program = '', ...args]: readonly string[]): boolean =>
+  new RegExp(findPattern(program) ?? '$^').test(
+    ['sudo', ...args.map((word) => word.replaceAll(' ', '\x1f'))].join(' '),
+  );
+
+const listArgvs = (command: string): readonly (readonly string[])[] =>
+  parseCommand(command)
+    .commands.filter(({ words, transparent }) => !transparent && words.every(isLiteral))
+    .map(({ words }) => words.map(({ text }) => text));
+
+describe('the list of privileged reads', () => {
+  it('covers the everyday reads of the programs on it', () => {
+    const argvs = [...loadPolicyCases('reads-run'), ...loadPolicyCases('reads-classified')]
+      .flatMap(({ command }) => listArgvs(command))
+      // These also work inside the confinement.
+      .filter(([program = '']) => findPattern(program) && !/^(cat|grep|head|tail|wc|kill)$/.test(program))
+      .filter((argv) => !argv.includes('-exec'));
+    expect(argvs.length).toBeGreaterThan(200);
+    expect(argvs.filter((argv) => !isListed(argv)).map((argv) => argv.join(' '))).toEqual([]);
+  });
+
+  it.each([
+    ...[`nft list ruleset ';' flush ruleset`, `nft list table 'inet a; flush ruleset'`, 'nft -f /tmp/a list ruleset'],
+    ...['iptables -L -Z', 'iptables -LZ', 'iptables -L --modprobe=/tmp/a', 'iptables-save -f /etc/passwd'],
+    ...['ss -K', 'ss -4K', 'ss --ki', 'ss -D /tmp/a', 'fuser -k /data', 'kill -9 1', 'kill -0 -s KILL 1'],
+    ...['systemctl stop a', 'systemctl -p show stop a', 'systemctl --state status stop a', 'systemctl -H b status'],
+    ...['journalctl --rot', 'journalctl -n --rotate', 'journalctl --cursor-file=/tmp/a', 'dmesg -Tc', 'dmesg -n 1'],
+    ...['hostnamectl hostname a', 'timedatectl set-ntp 0', 'loginctl kill-user a', 'crontab -r', 'mount -a'],
+    ...['docker rm a', 'docker container -l ls rm a', 'docker exec a rm /b', 'docker exec a sh -c ls'],
+    ...['podman ps --cpu-profile=/tmp/a', 'podman info --runtime /tmp/a', 'docker system prune'],
+    ...['find / -delete', 'find / -fprint /tmp/a', 'find / -exec rm {} +', 'mount -t tmpfs a /mnt'],
+    ...[
+      'smartctl -l scterc,70,70 /dev/sda',
+      'smartctl -t long /dev/sda',
+      'nvme format /dev/nvme0',
+      'tune2fs -l -m 0 /dev/sda',
+    ],
+  ])('does not include `%s`', (command) => {
+    const words = command.match(/'[^']*'|\S+/g)?.map((word) => word.replaceAll("'", '')) ?? [];
+    expect(findPattern(words[0] ?? '')).toBeDefined();
+    expect(isListed(words)).toBe(false);
+  });
+});
