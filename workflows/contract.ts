@@ -341,6 +341,8 @@ export interface TicketRow
    */
   readonly severity?: string;
   readonly taken?: Pick<Takeover, 'by'>;
+  /** Set by the client if the ticket's workflow keeps failing. The other fields are then the last that it published. */
+  readonly isStuck?: true;
 }
 
 /**

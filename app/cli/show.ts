@@ -1,10 +1,11 @@
 import { join, resolve } from 'node:path';
 import type { Section } from '../../src/domain/render/card.js';
 import { listNextCommands } from '../../src/domain/render/next-commands.js';
-import { buildOverviewParts } from '../../src/domain/render/overview.js';
+import { buildOverviewParts, formatSectionsAsText, getLabelWidth } from '../../src/domain/render/overview.js';
 import { formatAge } from '../../src/domain/text/age.js';
 import { isClosed } from '../../src/domain/ticket/phases.js';
 import { describeStatus } from '../../src/domain/ticket/status.js';
+import { describeRemainingSteps, StuckTicketError } from '../../src/domain/ticket/stuck.js';
 import type { Ticket } from '../../src/domain/ticket/ticket.js';
 import type { TicketStatus } from '../../workflows/contract.js';
 import { allSettled } from '../client/all-settled.js';
@@ -29,7 +30,24 @@ export const showTicket = (text: string, options: ShowOptions, screen: Screen): 
     if (options.json) printJson(screen, 'ticket', { ...status, board: ticket.board });
     else printTicket({ status, ticket, home: options.home, now: Date.now() }, screen);
     return EXIT.ok;
+  }).catch((error: unknown) => {
+    if (!(error instanceof StuckTicketError)) throw error;
+    if (options.json) printJson(screen, 'stuck-ticket', error.stuck);
+    else printStuckTicket(error, screen);
+    return EXIT.failure;
   });
+
+/** Prints a stuck ticket in full, because a shortened command could not be run. */
+function printStuckTicket({ stuck, next }: StuckTicketError, screen: Screen): void {
+  screen.out(screen.paint.bold(`${stuck.ticket}  STUCK`));
+  screen.out('Medic can neither continue nor roll back this ticket.');
+  const sections: Section[] = [
+    ['Error', [stuck.reason]],
+    ['Steps', describeRemainingSteps(stuck)],
+    ['Next', [next]],
+  ];
+  for (const line of ['', ...formatSectionsAsText(sections, getLabelWidth(sections))]) screen.out(line);
+}
 
 export interface TicketView {
   readonly status: Pick<TicketStatus, 'waitsFor' | 'pending'>;

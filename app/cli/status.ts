@@ -114,7 +114,7 @@ const listFrozenSubjects = (dispatchers: readonly NamedDispatcher[]) =>
 
 function summariseTickets(open: readonly TicketRow[], from: MedicStatus['tickets']['from']): MedicStatus['tickets'] {
   const awaitingOperator = open
-    .filter(({ phase }) => WAITING_PHASES.includes(phase as Phase))
+    .filter(({ phase, isStuck }) => isStuck || WAITING_PHASES.includes(phase as Phase))
     .map(({ ticket, phase, symptom, waitsFor }) => ({ ticket, phase, symptom, waitsFor }));
   return { open: open.length, needSomebody: awaitingOperator, from };
 }

@@ -6,7 +6,7 @@ import type { TicketRow } from '../../workflows/contract.js';
 import { allSettled } from '../client/all-settled.js';
 import { type NamedDispatcher, readDispatchersWithHolds } from '../client/dispatcher-states.js';
 import { countPollers } from '../client/pollers.js';
-import type { TicketRepository } from '../client/ticket-repository.js';
+import { readStatusOrRow, type TicketRepository } from '../client/ticket-repository.js';
 import { fetchWorkerLists } from '../worker/worker-client.js';
 import { EXIT } from './exit-codes.js';
 import { formatCliCommand } from './format-command.js';
@@ -69,7 +69,9 @@ async function loadTickets(
 ): Promise<readonly TicketRow[]> {
   if (all) return repository.list(onUnreadable);
   const open = await repository.listOpen(undefined, onUnreadable);
-  return json ? Promise.all(open.map(({ ticket }) => repository.status(ticket))) : open;
+  if (!json) return open;
+  const statuses = await Promise.all(open.map((row) => readStatusOrRow(repository, row.ticket, row)));
+  return statuses.filter((status) => status !== null);
 }
 
 const describeEmptyList = (hidden: number, home: string): string =>

@@ -1,6 +1,8 @@
 import type { Client } from '@temporalio/client';
 import pLimit from 'p-limit';
+import { parseTicketId, type TicketId, ticketWorkflowId } from '../../src/domain/ids.js';
 import { formatNames, type SelfProblem } from '../../src/domain/monitor/self-monitor.js';
+import { describeRemainingSteps, type StuckTicket } from '../../src/domain/ticket/stuck.js';
 import { allSettled } from './all-settled.js';
 
 export interface StuckOptions {
@@ -14,6 +16,8 @@ const STUCK_ATTEMPT_THRESHOLD = 3;
 const MAX_CONCURRENCY = 8;
 /** Maximum number of workflows to inspect. Checking more would take longer than it is worth. */
 const MAX_WORKFLOWS = 2_000;
+/** Maximum number of tickets whose steps a report lists. `medic show` has those of the others. */
+const MAX_DESCRIBED_TICKETS = 5;
 
 /**
  * Finds open workflows whose workflow task keeps failing. Temporal retries such tasks forever without reporting them.
@@ -23,12 +27,8 @@ export async function findStuckWorkflows({ client, taskQueue }: StuckOptions): P
   const turns = pLimit(MAX_CONCURRENCY);
   const pendingChecks: Promise<string | null>[] = [];
   const query = `ExecutionStatus = 'Running' AND TaskQueue = '${taskQueue}'`;
-  for await (const { workflowId, runId } of client.workflow.list({ query })) {
-    pendingChecks.push(
-      turns(async () =>
-        (await getTaskAttempts(client, workflowId, runId)) >= STUCK_ATTEMPT_THRESHOLD ? workflowId : null,
-      ),
-    );
+  for await (const { workflowId } of client.workflow.list({ query })) {
+    pendingChecks.push(turns(async () => ((await isStuck(client, workflowId)) ? workflowId : null)));
     if (pendingChecks.length >= MAX_WORKFLOWS) break;
   }
   const stuck = (await allSettled(pendingChecks)).filter((id) => id !== null).sort();
@@ -36,15 +36,52 @@ export async function findStuckWorkflows({ client, taskQueue }: StuckOptions): P
   const title = `${stuck.length} ${stuck.length === 1 ? 'workflow' : 'workflows'} stuck: ${formatNames(stuck)}`;
   const means =
     'These workflows cannot progress. Check the worker log and Temporal for the cause. The workflows resume automatically once the cause is fixed.';
-  return { about: 'workflows', of: stuck, text: `${title}\n\n${means}` };
+  const tickets = stuck.flatMap((workflowId) => toTicketId(workflowId) ?? []).slice(0, MAX_DESCRIBED_TICKETS);
+  const details = await Promise.all(tickets.map((ticket) => describeStuckTicket(client, ticket)));
+  return { about: 'workflows', of: stuck, text: [title, means, ...details].join('\n\n') };
 }
 
-/** Returns the attempt count of a workflow's pending task, or 0 if it has none or has since ended. */
-async function getTaskAttempts(client: Client, workflowId: string, runId: string): Promise<number> {
+/** Checks whether a workflow's task keeps failing. A workflow that cannot be described is not known to be stuck. */
+export async function isStuck(client: Client, workflowId: string): Promise<boolean> {
   try {
-    const { raw } = await client.workflow.getHandle(workflowId, runId).describe();
-    return raw.pendingWorkflowTask?.attempt ?? 0;
+    const { raw } = await client.workflow.getHandle(workflowId).describe();
+    return (raw.pendingWorkflowTask?.attempt ?? 0) >= STUCK_ATTEMPT_THRESHOLD;
   } catch {
-    return 0;
+    return false;
+  }
+}
+
+/** Describes a ticket whose query failed, or returns `null` if the ticket is not stuck. */
+export async function findStuckTicket(
+  client: Client,
+  ticket: TicketId,
+  queryError: unknown,
+): Promise<StuckTicket | null> {
+  // A waiting ticket has no task that could fail, so a history that no longer replays shows only in a query's error.
+  const divergence = findNondeterminism(queryError);
+  if (divergence === undefined && !(await isStuck(client, ticketWorkflowId(ticket)))) return null;
+  return readStuckTicket(client, ticket, divergence);
+}
+
+/** Extracts Temporal's nondeterminism message, which has the code TMPRL1100, from a verbose error. */
+export const findNondeterminism = (error: unknown): string | undefined =>
+  /\[TMPRL1100\][^\n"]*/.exec(error instanceof Error ? error.message : String(error))?.[0];
+
+// Imported lazily, so that commands that only read archived tickets do not have to load Temporal's libraries.
+const readStuckTicket = async (client: Client, ticket: TicketId, reason?: string): Promise<StuckTicket> =>
+  (await import('./stuck-ticket.js')).readStuckTicket(client, ticket, reason);
+
+/** Returns the ticket that a workflow runs, or `null` for any other workflow. */
+export function toTicketId(workflowId: string): TicketId | null {
+  const id = /^ticket\/(.*)/.exec(workflowId)?.[1];
+  return id && parseTicketId(id) ? (id as TicketId) : null;
+}
+
+async function describeStuckTicket(client: Client, ticket: TicketId): Promise<string> {
+  try {
+    const stuck = await readStuckTicket(client, ticket);
+    return [`${ticket} needs you: ${stuck.reason}`, ...describeRemainingSteps(stuck)].join('\n');
+  } catch (error) {
+    return `${ticket} needs you. Its history cannot be read, so its steps are not known: ${String(error)}`;
   }
 }

@@ -1,10 +1,11 @@
 import type { Client } from '@temporalio/client';
 import pLimit from 'p-limit';
 import { MedicError } from '../../src/domain/errors.js';
-import { parseTicketId, type TicketId, ticketId, ticketWorkflowId } from '../../src/domain/ids.js';
+import { getTicketSubject, parseTicketId, type TicketId, ticketId, ticketWorkflowId } from '../../src/domain/ids.js';
 import { describeWaitReason } from '../../src/domain/render/wait-reason.js';
 import { isClosed, type Phase } from '../../src/domain/ticket/phases.js';
 import { buildCommonStatus } from '../../src/domain/ticket/status.js';
+import { StuckTicketError } from '../../src/domain/ticket/stuck.js';
 import type { Ticket } from '../../src/domain/ticket/ticket.js';
 import type { TimelineEvent } from '../../src/domain/ticket/timeline.js';
 import type { Archive, ArchivedSummary, ArchivedTicket } from '../../src/evidence/archive.js';
@@ -12,6 +13,7 @@ import { isUnreadableRecord, type OnUnreadable, type UnreadableRecord } from '..
 import { MEMO_KEYS, QUERIES, type TicketRow, type TicketStatus } from '../../workflows/contract.js';
 import { allSettled } from './all-settled.js';
 import { findOpenRunId, isNotFound } from './open-run.js';
+import { findStuckTicket, isStuck, toTicketId } from './stuck-workflows.js';
 
 export interface TicketRepositoryOptions {
   /**
@@ -24,7 +26,7 @@ export interface TicketRepositoryOptions {
 
 /**
  * Reads tickets. Open tickets are read with a workflow query. Closed tickets are read from the archive, so they are
- * available without a worker.
+ * available without a worker. Reading a stuck ticket throws `StuckTicketError`, and a list has only its row.
  */
 export interface TicketRepository {
   /**
@@ -33,7 +35,7 @@ export interface TicketRepository {
    */
   resolve(text: string): Promise<TicketId>;
   /** Lists all tickets. As in `Archive`, a damaged record is an error unless `onUnreadable` is given. */
-  list(onUnreadable?: OnUnreadable): Promise<TicketStatus[]>;
+  list(onUnreadable?: OnUnreadable): Promise<(TicketStatus | TicketRow)[]>;
   /** Lists tickets with a running workflow. It avoids querying each one, because their worker may be busy. */
   listRunning(): Promise<TicketRow[]>;
   /**
@@ -93,8 +95,10 @@ export function createTicketRepository({ client, archive }: TicketRepositoryOpti
       if (known.length === 0 && unreadable[0]) throw unreadable[0].error;
       // Runs of agents such as `ci-health` are tickets too (`isErrand`). A bare number refers to one of those only if
       // there are no incident tickets.
-      const incidents = known.filter(({ isErrand }) => !isErrand);
-      const subjects = new Set((incidents.length > 0 ? incidents : known).map((status) => status.subject));
+      const incidents = known.filter((status) => !('isErrand' in status));
+      const subjects = new Set(
+        (incidents.length > 0 ? incidents : known).map(({ ticket }) => getTicketSubject(ticket)),
+      );
       const [only] = subjects;
       if (only && subjects.size === 1) return ticketId(only, Number(text));
       throw new MedicError(
@@ -105,17 +109,24 @@ export function createTicketRepository({ client, archive }: TicketRepositoryOpti
       );
     },
     async list(onUnreadable) {
-      const archived = new Map((await archive.list(onUnreadable)).map((a) => [a.ticket.id, archivedStatus(a)]));
-      const listed = client ? await listKnownTickets(client) : new Map<TicketId, boolean>();
-      const idsToQuery = [...listed].flatMap(([id, isOpen]) => (isOpen || !archived.has(id) ? [id] : []));
-      const live = await allSettled(idsToQuery.map((id) => repository.status(id).catch(nullIfUnknown)));
-      for (const status of live) if (status) archived.set(status.ticket, status);
-      return [...archived.values()].sort(byAge);
+      const archived = (await archive.list(onUnreadable)).map(archivedStatus);
+      const known = new Map<TicketId, TicketStatus | TicketRow>(archived.map((status) => [status.ticket, status]));
+      const listed = client ? await listWorkflows(client, ALL_TICKETS) : [];
+      const toQuery = listed.filter(({ id, isOpen }) => isOpen || !known.has(id));
+      const live = await allSettled(toQuery.map(({ id, row }) => readStatusOrRow(repository, id, row)));
+      for (const status of live) if (status) known.set(status.ticket, status);
+      return [...known.values()].sort(byAge);
     },
     async listRunning() {
-      const running = client ? await listRunningTickets(client) : [];
-      // A ticket started by an older version has no Temporal memo until its state next changes, so query it instead.
-      const rows = running.map(({ id, row }) => turns(async () => row ?? repository.status(id).catch(nullIfUnknown)));
+      if (!client) return [];
+      const readRow = async ({ id, row }: ListedTicket): Promise<TicketRow | null> => {
+        // A ticket started by an older version has no Temporal memo until its state next changes, so query it instead.
+        if (!row) return readStatusOrRow(repository, id);
+        // A ticket that waits for a person is listed as needing one, whether or not it is stuck.
+        const isWorking = row.phase !== 'escalated' && row.phase !== 'awaiting-approval';
+        return isWorking && (await isStuck(client, ticketWorkflowId(id))) ? markStuck(row) : row;
+      };
+      const rows = (await listWorkflows(client, RUNNING_TICKETS)).map((listed) => turns(() => readRow(listed)));
       return (await allSettled(rows)).filter((row) => row !== null);
     },
     async listOpen(listed, onUnreadable) {
@@ -127,8 +138,10 @@ export function createTicketRepository({ client, archive }: TicketRepositoryOpti
       return [...open.values()].filter(({ phase }) => !isClosed(phase as Phase)).sort(byAge);
     },
     count: async () =>
-      new Set([...(await archive.ids()), ...(client ? (await listRunningTickets(client)).map(({ id }) => id) : [])])
-        .size,
+      new Set([
+        ...(await archive.ids()),
+        ...(client ? (await listWorkflows(client, RUNNING_TICKETS)).map(({ id }) => id) : []),
+      ]).size,
     status: (id) => queryTicket(id, QUERIES.status, [], archivedStatus),
     ticket: (id) => queryTicket(id, QUERIES.ticket, [], ({ ticket }) => ticket),
     timeline: (id, after = 0) =>
@@ -142,13 +155,29 @@ export function createTicketRepository({ client, archive }: TicketRepositoryOpti
 const byAge = (a: TicketRow, b: TicketRow): number => Number(a.openedAt > b.openedAt) - Number(a.openedAt < b.openedAt);
 
 /**
- * Ignores a ticket that disappeared between two requests. Other errors are rethrown, so that an unresponsive ticket is
- * not silently left out of a list.
+ * Reads a ticket's status for a list. A stuck ticket gets the row that it last published, and a ticket that disappeared
+ * between two requests is left out. Other errors are rethrown, so that an unresponsive ticket is not silently left out.
  */
-function nullIfUnknown(error: unknown): null {
-  if (error instanceof MedicError && error.code === 'MEDIC_TICKET_UNKNOWN') return null;
-  throw error;
+export async function readStatusOrRow(
+  repository: Pick<TicketRepository, 'status'>,
+  id: TicketId,
+  row?: TicketRow,
+): Promise<TicketStatus | TicketRow | null> {
+  try {
+    return await repository.status(id);
+  } catch (error) {
+    if (error instanceof StuckTicketError && row) return markStuck(row);
+    if (error instanceof MedicError && error.code === 'MEDIC_TICKET_UNKNOWN') return null;
+    throw error;
+  }
 }
+
+const markStuck = (row: TicketRow): TicketRow => ({
+  ...row,
+  isStuck: true,
+  pending: null,
+  waitsFor: 'a person, because the workflow is stuck',
+});
 
 async function queryLive<T>(
   client: Client,
@@ -162,32 +191,34 @@ async function queryLive<T>(
       value: await client.withDeadline(Date.now() + QUERY_TIMEOUT_MS, () => handle.query<T, unknown[]>(query, ...args)),
     };
   } catch (error) {
-    if (await isNotFound(error)) return null;
-    throw error;
+    const stuck = await findStuckTicket(client, id, error);
+    if (stuck) throw new StuckTicketError(stuck);
+    if (!(await isNotFound(error))) throw error;
+    // A query can fail with "not found" although the workflow exists.
+    if (await findOpenRunId(client, id)) throw new MedicError('MEDIC_WORKER_SILENT', `no worker answered for ${id}`);
+    return null;
   }
 }
 
-interface RunningTicket {
+interface ListedTicket {
   readonly id: TicketId;
+  readonly isOpen: boolean;
   readonly row: TicketRow | undefined;
 }
 
-async function listRunningTickets(client: Client): Promise<RunningTicket[]> {
-  const running: RunningTicket[] = [];
-  const query = 'WorkflowType = "ticket" AND ExecutionStatus = "Running"';
-  for await (const { workflowId, memo } of client.workflow.list({ query, pageSize: 1_000 }))
-    running.push({ id: workflowId.replace(/^ticket\//, '') as TicketId, row: memo?.[MEMO_KEYS.ticket] as TicketRow });
-  return running.filter(({ id }) => parseTicketId(id));
-}
+const ALL_TICKETS = 'WorkflowType = "ticket"';
+const RUNNING_TICKETS = `${ALL_TICKETS} AND ExecutionStatus = "Running"`;
 
-/** Lists every ticket that the server still knows, and whether it has an open run. */
-async function listKnownTickets(client: Client): Promise<Map<TicketId, boolean>> {
-  const listed = new Map<TicketId, boolean>();
-  for await (const { workflowId, status } of client.workflow.list({ query: 'WorkflowType = "ticket"' })) {
-    const id = workflowId.replace(/^ticket\//, '') as TicketId;
-    if (parseTicketId(id)) listed.set(id, listed.get(id) === true || status.name === 'RUNNING');
+/** Lists the tickets that have a workflow run that matches a query. An open run takes precedence over closed ones. */
+async function listWorkflows(client: Client, query: string): Promise<ListedTicket[]> {
+  const listed = new Map<TicketId, ListedTicket>();
+  for await (const { workflowId, status, memo } of client.workflow.list({ query, pageSize: 1_000 })) {
+    const id = toTicketId(workflowId);
+    const isOpen = status.name === 'RUNNING';
+    if (id && (isOpen || !listed.has(id)))
+      listed.set(id, { id, isOpen, row: memo?.[MEMO_KEYS.ticket] as TicketRow | undefined });
   }
-  return listed;
+  return [...listed.values()];
 }
 
 /** Builds a ticket's status from its last archived state. */

@@ -120,7 +120,7 @@ export function createSelfMonitor(options: SelfMonitorOptions): SelfMonitor {
 
   async function checkProblems(): Promise<void> {
     const before = (await known()).troubles;
-    troubles = [await notSeen(before), await stuck()].filter((problem) => problem !== null);
+    troubles = [await notSeen(before), await stuck(before)].filter((problem) => problem !== null);
     const { begun, over } = diffSelfProblems(before, troubles);
     for (const problem of begun) await notifyProblem(problem);
     for (const problem of over) await notifyResolved(problem);
@@ -201,20 +201,18 @@ const isBudgetOpen = ({ total, agents }: BudgetView): boolean =>
   [total, ...agents].every(({ state }) => state === 'open');
 
 /**
- * Creates a check for stuck workflows. The check queries Temporal only after a new workflow task failure, and then
- * keeps querying until no workflow is stuck.
+ * Creates a check for stuck workflows. The check queries Temporal only after a new workflow task failure, or while a
+ * workflow is known to be stuck.
  */
 function createStuckWorkflowCheck({
   countTaskFailures,
   findStuckWorkflows,
-}: SelfMonitorOptions): () => Promise<SelfProblem | null> {
+}: SelfMonitorOptions): (known: readonly SelfProblem[]) => Promise<SelfProblem | null> {
   let seen = 0;
-  let isStuck = false;
-  return async () => {
+  return async (known) => {
     const failed = await countTaskFailures();
-    if (failed === seen && !isStuck) return null;
+    if (failed === seen && !known.some(({ about }) => about === 'workflows')) return null;
     const found = await findStuckWorkflows();
-    isStuck = found !== null;
     seen = failed;
     return found;
   };

@@ -53,6 +53,10 @@ export const ERRORS = {
   },
   MEDIC_BUILD_MISSING: { what: 'Medic has not been built in this checkout.', next: 'Run `npm run setup`.' },
   MEDIC_TICKET_UNKNOWN: { what: 'There is no such ticket.', next: 'List tickets with `./medic tickets`.' },
+  MEDIC_TICKET_STUCK: {
+    what: "The ticket's workflow keeps failing, so Medic can neither continue nor roll back its repair.",
+    next: 'The ticket resumes if you fix the cause. Otherwise undo or finish the repair by hand, and terminate the workflow in Temporal.',
+  },
   MEDIC_TICKET_CLOSED: {
     what: 'The ticket is closed.',
     next: 'View the ticket with `./medic show TICKET`. If the problem recurs, Medic opens a new ticket.',

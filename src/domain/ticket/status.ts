@@ -32,7 +32,13 @@ export function getLeadingCause({ board }: Pick<Ticket, 'board'>): { cause: stri
 }
 
 /** Describes a ticket's phase in terms of what it needs from the reader, such as `needs approval`. */
-export function describeStatus({ phase, taken }: { readonly phase: string; readonly taken?: object }): string {
+export function describeStatus(ticket: {
+  readonly phase: string;
+  readonly taken?: object;
+  readonly isStuck?: true;
+}): string {
+  const { phase, taken, isStuck } = ticket;
+  if (isStuck) return 'stuck';
   if (phase === 'awaiting-approval') return 'needs approval';
   if (phase === 'escalated') return taken ? 'taken over' : 'needs you';
   return phase;
