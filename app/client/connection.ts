@@ -3,6 +3,7 @@ import { Client, Connection, defaultGrpcRetryOptions, makeGrpcRetryInterceptor }
 import { MedicError } from '../../src/domain/errors.js';
 import { listEnvSecrets } from '../../src/evidence/own-secrets.js';
 import { isLoopback } from '../../src/host/proxy-fetch.js';
+import { repeatEarlyQueries } from './early-query.js';
 import { createPayloadCodec } from './payload-codec.js';
 import { openKeyring } from './payload-keys.js';
 import { getTemporalSecurity } from './temporal-env.js';
@@ -45,7 +46,13 @@ export async function connectClient(options: ConnectOptions): Promise<ConnectedC
   const { namespace } = options;
   const connection = await connect(options);
   const codec = createPayloadCodec({ known: listEnvSecrets(process.env) }, openKeyring(process.env));
-  return { connection, client: new Client({ connection, namespace, dataConverter: { payloadCodecs: [codec] } }) };
+  const client = new Client({
+    connection,
+    namespace,
+    dataConverter: { payloadCodecs: [codec] },
+    interceptors: { workflow: [repeatEarlyQueries] },
+  });
+  return { connection, client };
 }
 
 async function connect(options: ConnectOptions): Promise<Connection> {

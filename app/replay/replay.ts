@@ -1,10 +1,12 @@
 import { existsSync } from 'node:fs';
-import { DefaultLogger, Runtime, Worker } from '@temporalio/worker';
+import { DefaultLogger, Runtime } from '@temporalio/worker';
 import { MedicError } from '../../src/domain/errors.js';
 import type { TicketId } from '../../src/domain/ids.js';
 import type { TimelineEvent } from '../../src/domain/ticket/timeline.js';
 import { compiledFile } from '../../src/util/package-root.js';
 import { parseHistory } from '../client/history.js';
+import { findNondeterminism } from '../client/stuck-workflows.js';
+import { guardWorker } from '../worker/guarded-worker.js';
 import { createNarrativeSink } from '../worker/narrative-sink.js';
 
 /** Returns the path of the workflow bundle that setup built. Workers and replays use only this bundle. */
@@ -33,7 +35,7 @@ export async function replay({ text, source, workflowId, onEvent }: ReplayOption
   const history = parseHistory(text, source);
   try {
     // The workflow ID must match the original, because child IDs and messages are derived from it.
-    await Worker.runReplayHistory(
+    await guardWorker({ readAll: async () => history }).runReplayHistory(
       { workflowBundle: { codePath: workflowBundlePath() }, sinks: createNarrativeSink(onEvent, 'always') },
       history,
       workflowId,
@@ -46,7 +48,7 @@ export async function replay({ text, source, workflowId, onEvent }: ReplayOption
 /** Shortens a verbose Temporal error to its nondeterminism message (TMPRL1100), or to its first line if it has none. */
 export function firstSentence(error: unknown): string {
   const message = error instanceof Error ? error.message : String(error);
-  return /\[TMPRL1100\][^\n"]*/.exec(message)?.[0] ?? message.split('\n')[0] ?? message;
+  return findNondeterminism(error) ?? message.split('\n')[0] ?? message;
 }
 
 /**

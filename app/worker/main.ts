@@ -40,6 +40,7 @@ import { workflowBundlePath } from '../replay/replay.js';
 import { type ActivityDeps, createMainActivities, createWatchQueueActivities } from './activities.js';
 import { openAgentReasoners } from './agent-reasoners.js';
 import { createFleetView } from './fleet-view.js';
+import { guardWorker, readHistoriesFrom } from './guarded-worker.js';
 import { registerWorker } from './heartbeat.js';
 import { openIntake } from './intake.js';
 import { openJsonStore } from './json-store.js';
@@ -221,7 +222,7 @@ const common = {
 const countEvent = createEventCounter(metrics);
 // Import the web server only if it is enabled. The import is awaited later, so that it overlaps with worker start-up.
 const webModule = settings.web && import('../web/server.js');
-const mainWorker = await Worker.create({
+const mainWorker = await guardWorker(readHistoriesFrom(client)).create({
   ...common,
   taskQueue: main,
   workflowBundle: { codePath: bundlePath },

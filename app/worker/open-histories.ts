@@ -2,10 +2,11 @@ import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Client } from '@temporalio/client';
-import { Worker } from '@temporalio/worker';
 import { MedicError } from '../../src/domain/errors.js';
 import { writeAtomically } from '../../src/evidence/write-atomically.js';
+import { isStuck } from '../client/stuck-workflows.js';
 import { firstSentence } from '../replay/replay.js';
+import { guardWorker, readHistoriesFrom } from './guarded-worker.js';
 import { createNarrativeSink } from './narrative-sink.js';
 
 /** An open workflow whose history does not replay on the current code. */
@@ -21,7 +22,10 @@ export interface ReplayCheckOptions {
   readonly bundlePath: string;
 }
 
-/** Replays every open history on a queue against a workflow bundle. No queries or actions are executed. */
+/**
+ * Replays every open history on a queue against a workflow bundle. No queries or actions are executed. A workflow that
+ * is already stuck is left out, because it would otherwise block every upgrade.
+ */
 export async function findDivergedHistories({
   client,
   taskQueue,
@@ -39,8 +43,9 @@ export async function findDivergedHistories({
     debugMode: false,
   };
   const diverged: DivergedWorkflow[] = [];
-  for await (const { workflowId, error } of Worker.runReplayHistories(options, open.intoHistories())) {
-    if (error) diverged.push({ workflowId, why: firstSentence(error) });
+  const replays = guardWorker(readHistoriesFrom(client)).runReplayHistories(options, open.intoHistories());
+  for await (const { workflowId, error } of replays) {
+    if (error && !(await isStuck(client, workflowId))) diverged.push({ workflowId, why: firstSentence(error) });
   }
   return diverged;
 }

@@ -28,6 +28,7 @@ const FIRST = [
   'e2e/one-medic.e2e',
   'machines/deployment.e2e',
   'docs/tutorial.e2e',
+  'workflows/event-order.workflow',
   'workflows/outage.workflow',
   'cli/review.integration',
   'worker/heartbeat.workflow',

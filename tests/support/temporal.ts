@@ -73,7 +73,8 @@ export function withTemporal({ config }: { config?: Readonly<Record<string, stri
   };
   beforeAll(async () => {
     restore = withoutPromiseStacks();
-    Runtime.install({ logger: new DefaultLogger('ERROR') });
+    const logging = { filter: { core: 'ERROR', other: 'ERROR' } } as const;
+    Runtime.install({ logger: new DefaultLogger('ERROR'), telemetryOptions: { logging } });
     const shared = process.env.MEDIC_TEST_TEMPORAL_ADDRESS;
     env = await (shared && !config ? connectToNewNamespace(shared) : startOwnServer(config));
   });

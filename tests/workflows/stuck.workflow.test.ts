@@ -1,11 +1,22 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect, it } from '@jest/globals';
 import { findStuckWorkflows } from '../../app/client/stuck-workflows.js';
+import { createTicketRepository } from '../../app/client/ticket-repository.js';
+import { workflowBundlePath } from '../../app/replay/replay.js';
+import { findDivergedHistories } from '../../app/worker/open-histories.js';
+import { createArchive } from '../../src/evidence/archive.js';
+import { MESSAGES } from '../../workflows/contract.js';
+import { createTemporaryFolder } from '../app/instance/process/temporary.js';
 import { withTemporal } from '../support/temporal.js';
 import { until } from '../support/until.js';
+import { createLampPlan } from './relayed-ticket.js';
+import { ticketInput } from './ticket-double.js';
+import { type TicketHandle, waitForApprovalRequest, waitForPhase } from './ticket-run.js';
 
 const temporal = withTemporal();
 
-it(
+it.concurrent(
   'finds a workflow whose task keeps failing within a minute, and reports no others',
   () =>
     temporal.withWorker({ watch: () => new Promise(() => {}) }, async (taskQueue) => {
@@ -30,3 +41,62 @@ it(
     }),
   60_000,
 );
+
+/** Writes a workflow bundle that cannot replay the start of a rollback. */
+function buildIncompatibleBundle(): string {
+  const path = join(createTemporaryFolder(), 'workflow-bundle.js');
+  writeFileSync(
+    path,
+    readFileSync(workflowBundlePath(), 'utf8').replaceAll('undo-runs-inverses', 'undo-runs-inversed'),
+  );
+  return path;
+}
+
+it.concurrent('shows a ticket that is stuck halfway through a rollback, with the steps that are left', async () => {
+  const { client } = temporal;
+  const { activities, lamps } = createLampPlan(3);
+  const { gate } = activities;
+  activities.gate = async (input) =>
+    input.try === 'undo' && input.step === 1 ? { granted: false, why: 'held', reason: 'not now' } : gate(input);
+  const input = ticketInput();
+  const [id, workflowId, queue] = [input.filing.id, `ticket/${input.filing.id}`, 'half-undone'];
+  const start = { workflowId, taskQueue: queue, args: [input], workflowTaskTimeout: 2_000 };
+  const ticket = (await client.workflow.start('ticket', start)) as TicketHandle;
+  async function rollBackHalfway(): Promise<void> {
+    const { proposal, basisHash } = await waitForApprovalRequest(ticket);
+    await ticket.signal(MESSAGES.decide, { proposal: proposal.id, basisHash, answer: 'approve', by: 'ana', note: '' });
+    await waitForPhase(ticket, 'undoing');
+    await until('the first rollback step', async () => {
+      const { events } = await ticket.fetchHistory();
+      return events?.find(
+        (event) => event.timerStartedEventAttributes && lamps.ran.length === 4 && event === events.at(-1),
+      );
+    });
+  }
+  await temporal.withWorker(activities, rollBackHalfway, { queue });
+
+  const bundlePath = buildIncompatibleBundle();
+  const findStuck = () =>
+    until('the ticket to be stuck', async () => (await findStuckWorkflows({ client, taskQueue: queue })) ?? undefined, {
+      deadlineMs: 60_000,
+    });
+  const notice = await temporal.withWorker(activities, findStuck, { queue, bundlePath });
+  expect(notice.text).toContain('house$ off 1');
+
+  const tickets = createTicketRepository({ client, archive: createArchive({ home: createTemporaryFolder() }) });
+  await expect(tickets.ticket(id)).rejects.toMatchObject({
+    code: 'MEDIC_TICKET_STUCK',
+    stuck: {
+      reason: expect.stringContaining('TMPRL1100'),
+      applied: [
+        { step: 'house$ on 3', inEffect: 'unknown' },
+        { step: 'house$ on 1', inEffect: 'yes', undo: { kind: 'run', command: 'house$ off 1' } },
+      ],
+    },
+  });
+  for (const rows of [await tickets.listOpen(), await tickets.list()])
+    expect(rows).toMatchObject([{ ticket: id, phase: 'undoing', isStuck: true }]);
+  // A ticket that is already stuck must not keep a new version from starting.
+  expect(await findDivergedHistories({ client, taskQueue: queue, bundlePath })).toEqual([]);
+  await ticket.terminate();
+}, 120_000);
