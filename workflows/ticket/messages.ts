@@ -23,6 +23,7 @@ import {
   handleDecisionSignal,
   handleDecisionUpdate,
   type Refusal,
+  recordIgnoredMessage,
   toApplicationFailure,
 } from './decisions.js';
 import type { Inbox } from './inbox.js';
@@ -69,7 +70,15 @@ export function registerHandlers(run: TicketRun): Inbox {
   });
   registerCardAnswers(run, inbox, arrived);
   registerInterventions(run, inbox);
-  setHandler(violationUpdateSignal, (violationUpdate) => handleViolationUpdate(run, violationUpdate));
+  setHandler(violationUpdateSignal, (violationUpdate) => {
+    // The Temporal UI offers this signal to people too, and an exception in its handler would block the ticket.
+    if (isViolationUpdate(violationUpdate)) return handleViolationUpdate(run, violationUpdate);
+    recordIgnoredMessage(run, inbox, {
+      type: 'stale',
+      message: MESSAGES.sighting,
+      reason: 'only Medic sends this signal',
+    });
+  });
   setHandler(statusQuery, () => buildTicketStatus(run), {
     description: 'Current phase, leading hypothesis, and what the ticket is waiting for.',
   });
@@ -198,6 +207,9 @@ function setStopRequest(run: TicketRun, stopRequest: StopRequest): void {
 
 const getStopPriority = ({ kind, kill, undo }: StopRequest): number =>
   kind === 'abort' ? 4 + (kill ? 1 : 0) - (undo ? 1 : 0) : ['merge', 'take', 'close'].indexOf(kind);
+
+const isViolationUpdate = (data: ViolationUpdate | null | undefined): boolean =>
+  Boolean(data?.mergeInto) || Array.isArray(data?.refreshed) || [data?.added, data?.cleared].every(Array.isArray);
 
 function handleViolationUpdate(run: TicketRun, { at, added, cleared, refreshed, mergeInto }: ViolationUpdate): void {
   if (mergeInto) return requestMerge(run, mergeInto);

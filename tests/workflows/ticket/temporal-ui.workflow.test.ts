@@ -86,6 +86,7 @@ it('shows each malformed or unknown signal as rejected, and keeps waiting', () =
         ['abort', null],
         ['close', {}],
         ['retry', { text: 7 }],
+        ['sighting', null],
         ['yes', null],
       ] as const;
       for (const [name, data] of signals) {
