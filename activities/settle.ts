@@ -30,7 +30,7 @@ export function createSettleActivities(deps: SettleDeps): Pick<QueryActivities, 
       const found = await (plan.call.kind === 'shell'
         ? readHostJournal({ deps, subjectContext, key, journalMethod, host: plan.call.host })
         : interpretHttpEntry(await deps.httpJournal[journalMethod](key)));
-      const done = await checkStepEffect(subjectContext, plan, { found, isUndo: attempt === 'undo' });
+      const done = await checkStepEffect(subjectContext, plan, { found, isUndo: typeof attempt === 'string' });
       const { says, isAccepted: _, ...entry } = found;
       return {
         journal: formatJournalKey(key),
@@ -97,9 +97,11 @@ interface EffectCheckOptions {
   readonly isUndo: boolean;
 }
 
+const ACCEPTED: CheckVerdict = { verdict: 'yes', reason: 'the service accepted the call' };
+
 /**
- * Checks whether a step took effect. The result is unknown if the step is neither a predefined action nor a structured
- * change, such as a file edit.
+ * Checks whether a step took effect. For a step that is neither a predefined action nor a structured change, such as a
+ * file edit, only a success in the journal is evidence.
  */
 async function checkStepEffect(
   context: SubjectContext,
@@ -111,10 +113,12 @@ async function checkStepEffect(
     const effect = await checkChangeEffect(context, plan, plan.change);
     if (effect) return effect;
     return found.isAccepted
-      ? { verdict: 'yes', reason: 'the service accepted the call' }
+      ? ACCEPTED
       : { verdict: 'unknown', reason: 'Medic cannot tell whether the call took effect' };
   }
   const action = context.subject.actions.find((a) => a.name === plan.action);
+  if (!action && found.isAccepted) return ACCEPTED;
+  if (!action && found.exit === 0) return verdictFromExit(found);
   if (!action)
     return { verdict: 'unknown', reason: 'Medic cannot check the effect of a call that is not a predefined action' };
   if (action.playbookStep?.endTells) return verdictFromExit(found);

@@ -365,8 +365,8 @@ export interface ActionScope {
 export interface StepRef extends ActionScope {
   readonly proposal: ProposalId;
   readonly step: number;
-  /** The attempt number, or `undo` for the rollback of the step. */
-  readonly try: number | 'undo';
+  /** The attempt number. The attempts to roll the step back are `undo`, `undo2` and so on. */
+  readonly try: number | 'undo' | `undo${number}`;
 }
 
 export interface ActionInput extends StepRef {

@@ -16,8 +16,8 @@ export interface JournalKey {
   readonly run: string;
   readonly proposal: string;
   readonly step: number;
-  /** The attempt number, or `undo` for the step's rollback. */
-  readonly try: number | 'undo';
+  /** The attempt number. The attempts to roll the step back are `undo`, `undo2` and so on. */
+  readonly try: number | 'undo' | `undo${number}`;
 }
 
 export interface JournalLimits {

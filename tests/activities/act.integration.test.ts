@@ -413,6 +413,17 @@ describe('determining the outcome of an action', () => {
     expect(await act(input)).toMatchObject({ outcome: 'ok' });
   });
 
+  it('takes a success in the journal as the effect of a command that is not a predefined action', async () => {
+    const input = buildActionInput(await evaluateAction());
+    const { ticket, proposal } = input;
+    const plan = { ...input.plan, action: null };
+    const settle = () =>
+      inActivity(() => createSettleActivities(deps()).settle({ ticket, proposal, step: 1, try: 1, plan }));
+    expect(await settle()).toMatchObject({ entry: 'none', done: 'unknown' });
+    await act(input);
+    expect(await settle()).toMatchObject({ entry: 'finished', exit: 0, done: 'yes' });
+  });
+
   it('distinguishes a command that never started, and never will, from one that ran', async () => {
     const input = buildActionInput(await evaluateAction());
     const settle = (proposal = input.proposal, isGivenUp?: true) =>

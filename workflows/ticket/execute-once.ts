@@ -23,7 +23,7 @@ export type StepResult =
   | { readonly kind: 'applied' }
   | ({ readonly kind: 'not-run'; readonly reason: string } & UnusedStep)
   | ({ readonly kind: 'changed'; readonly reason: string; readonly changes: readonly string[] } & UnusedStep)
-  /** The step made a structured change, such as a file edit, that may be wholly or partly in effect. */
+  /** The step may be wholly or partly in effect. */
   | { readonly kind: 'uncertain'; readonly reason: string }
   | { readonly kind: 'shut'; readonly reason: string };
 
@@ -152,11 +152,15 @@ async function reconcileStep(run: TicketRun, at: StepContext): Promise<StepResul
   const done = settled.done === 'yes';
   run.recordEvent({ type: 'settled', journal: settled.journal, done, reason: settled.reason });
   if (done) return { kind: 'applied' };
-  if (settled.done === 'unknown' && settled.entry !== 'none' && mustKnowEffect(at))
+  if (settled.done === 'unknown' && settled.entry !== 'none' && (mustKnowEffect(at) || wasCutShort(at, settled)))
     return { kind: 'uncertain', reason: settled.reason };
   const neverBegan = settled.entry === 'none' && patched('what-never-began-is-no-act');
   return { kind: 'not-run', reason: settled.reason, ...(neverBegan && { unused: ref }) };
 }
+
+/** Checks whether a step that leaves an effect started and never reported an end, so that it may be partly applied. */
+const wasCutShort = ({ step, undoes }: StepContext, { exit }: StepReconciliation): boolean =>
+  exit === null && !undoes && step.inverse.kind !== 'none' && patched('interrupted-step-is-escalated');
 
 async function pollUntilFinished(ref: StepRef, step: Step): Promise<StepReconciliation> {
   const until = Date.now() + step.timeoutMs;

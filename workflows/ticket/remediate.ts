@@ -1,15 +1,13 @@
-import { CancellationScope, patched, uuid4 } from '@temporalio/workflow';
+import { patched, uuid4 } from '@temporalio/workflow';
 import { proposalId } from '../../src/domain/ids.js';
 import { getRemainingPlan, prependStepsRun } from '../../src/domain/ticket/rest-of-plan.js';
 import { formatManualRollback, recordAppliedStep } from '../../src/domain/ticket/undo.js';
-import type { StepRef } from '../activity-contract.js';
-import { bookkeepingActivities } from '../activity-options.js';
 import { checkActionLimit } from './action-limit.js';
 import { escalate } from './escalate.js';
 import type { StepResult } from './execute-once.js';
 import { dropProposal } from './pending.js';
 import type { StopRequest, TicketRun } from './run.js';
-import { runStep } from './run-step.js';
+import { releaseTicketLease, runStep } from './run-step.js';
 
 /** How many times a plan may be re-evaluated because conditions changed, before the ticket is escalated. */
 const MAX_REEVALUATIONS = 5;
@@ -109,11 +107,3 @@ async function stopPlan(
  */
 export const isPartiallyApplied = ({ ticket: { applied } }: TicketRun, done: number): boolean =>
   applied.slice(applied.length - done).some(({ inverse }) => inverse.kind !== 'none');
-
-/** Releases the ticket's exclusive permission to change the service. It must not be kept while no step is running. */
-export const releaseTicketLease = (run: TicketRun, unused?: StepRef): Promise<void> =>
-  CancellationScope.nonCancellable(() =>
-    bookkeepingActivities.release.executeWithOptions({ summary: "release this ticket's lock on the service" }, [
-      { ticket: run.ticket.id, ...run.place, unused },
-    ]),
-  );

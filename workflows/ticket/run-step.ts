@@ -1,4 +1,4 @@
-import { condition } from '@temporalio/workflow';
+import { CancellationScope, condition, patched } from '@temporalio/workflow';
 import type { Step } from '../../src/domain/approval/proposal.js';
 import type { Lease } from '../../src/domain/dispatch/dispatcher.js';
 import { msBetween } from '../../src/domain/ids.js';
@@ -22,16 +22,37 @@ export interface DueStep extends Pick<StepContext, 'step' | 'undoes'> {
   readonly earlier?: readonly Step[];
 }
 
-/** Acquires the lease (the exclusive permission to change the service) and runs one step of an authorized plan. */
+const MAX_ATTEMPTS = 3;
+
+/**
+ * Runs one step of an authorized plan. If the worker is lost before the step starts, the journal proves that it never
+ * will, and Medic tries again rather than leave a plan or a rollback half done. A plan's first step is not tried again,
+ * because nothing is in effect yet and the diagnosis may be out of date.
+ */
 export async function runStep(run: TicketRun, permit: StepAuthorization, due: DueStep): Promise<StepResult> {
-  const { step, number, undoes, earlier = [] } = due;
-  const attempt = undoes ? 'undo' : 1;
+  for (let attempt = 1; ; attempt += 1) {
+    const end = await attemptStep(run, permit, { ...due, attempt });
+    const neverStarted = end.kind === 'not-run' ? end.unused : undefined;
+    const isWanted = due.undoes ? !run.stopRequest || run.stopRequest.undo : !run.stopRequest && due.number > 1;
+    if (!neverStarted || !isWanted || attempt === MAX_ATTEMPTS || !patched('unstarted-step-is-tried-again')) return end;
+    await releaseTicketLease(run, neverStarted);
+  }
+}
+
+/** Acquires the lease (the exclusive permission to change the service) and runs the step at most once. */
+async function attemptStep(
+  run: TicketRun,
+  permit: StepAuthorization,
+  due: DueStep & { readonly attempt: number },
+): Promise<StepResult> {
+  const { step, number, undoes, earlier = [], attempt } = due;
+  const undoAttempt = attempt === 1 ? 'undo' : (`undo${attempt}` as const);
   const ref: StepRef = {
     ticket: run.ticket.id,
     ...run.place,
     proposal: permit.proposal.id,
     step: number,
-    try: attempt,
+    try: undoes ? undoAttempt : attempt,
   };
   const at: StepContext = { permit, ref, step, undoes };
   const gate = await acquireLease(run, at);
@@ -104,3 +125,11 @@ async function acquireLease(run: TicketRun, { permit, ref, step, undoes }: StepC
     if (isWithdrawn()) return { kind: 'not-run', reason: 'a person ran `medic retry`, which withdrew the plan' };
   }
 }
+
+/** Releases the ticket's exclusive permission to change the service. It must not be kept while no step is running. */
+export const releaseTicketLease = (run: TicketRun, unused?: StepRef): Promise<void> =>
+  CancellationScope.nonCancellable(() =>
+    bookkeepingActivities.release.executeWithOptions({ summary: "release this ticket's lock on the service" }, [
+      { ticket: run.ticket.id, ...run.place, unused },
+    ]),
+  );

@@ -12,8 +12,8 @@ import type { Inbox } from './inbox.js';
 import { isHistoryTooLong } from './next-run.js';
 import { dropProposal } from './pending.js';
 import { looksFixedByHand } from './recovery.js';
-import { releaseTicketLease } from './remediate.js';
 import type { StopRequest, TicketRun } from './run.js';
+import { releaseTicketLease } from './run-step.js';
 
 /**
  * Hands the ticket to an operator. Drops any pending proposal, releases the ticket's permission to change the service,

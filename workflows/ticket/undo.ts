@@ -11,9 +11,8 @@ import {
 } from '../../src/domain/ticket/undo.js';
 import { catchActivityFailure, queryActivities } from '../activity-options.js';
 import { escalate } from './escalate.js';
-import { releaseTicketLease } from './remediate.js';
 import type { StopRequest, TicketRun } from './run.js';
-import { runStep } from './run-step.js';
+import { releaseTicketLease, runStep } from './run-step.js';
 
 /**
  * Rolls back the applied steps in reverse order. Each rollback command goes through the same locking, policy check and

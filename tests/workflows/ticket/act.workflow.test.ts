@@ -6,6 +6,7 @@ import { MESSAGES } from '../../../workflows/contract.js';
 import { replayTimeline } from '../../support/replay-timeline.js';
 import { withTemporal } from '../../support/temporal.js';
 import { until } from '../../support/until.js';
+import { createLampPlan } from '../relayed-ticket.js';
 import {
   type ActivityCalls,
   type AllActivities,
@@ -15,7 +16,15 @@ import {
   PROPOSE_STEP,
   QUERY_STEP,
 } from '../ticket-double.js';
-import { listTransitions, queryStatus, queryTimeline, waitForPhase, withTicket } from '../ticket-run.js';
+import {
+  closeManually,
+  listTransitions,
+  queryStatus,
+  queryTimeline,
+  waitForApprovalRequest,
+  waitForPhase,
+  withTicket,
+} from '../ticket-run.js';
 import { withVirtualTicket } from '../virtual-ticket.js';
 
 const temporal = withTemporal();
@@ -54,6 +63,67 @@ describe('a ticket whose action has an unknown outcome', () => {
     expect(result.phase).toBe('resolved');
     expect(counts.acts).toBe(1);
     expect(events.flatMap((e) => (e.type === 'acted' ? [e.outcome] : []))).toEqual(['unknown']);
+  });
+
+  it('keeps a command that was cut short on the ticket, and rolls nothing back beneath it', async () => {
+    const { activities, lamps } = createLampPlan(null);
+    const { act } = activities;
+    activities.act = async (input) => {
+      if (input.step === 2) throw ApplicationFailure.nonRetryable('the worker was lost');
+      return act(input);
+    };
+    activities.settle = async () => ({
+      journal: 'j',
+      entry: 'finished',
+      exit: null,
+      done: 'unknown',
+      reason: 'no result',
+    });
+    await withTicket(temporal, { activities }, async (ticket) => {
+      const { proposal, basisHash } = await waitForApprovalRequest(ticket);
+      await ticket.signal(MESSAGES.decide, {
+        proposal: proposal.id,
+        basisHash,
+        answer: 'approve',
+        by: 'ana',
+        note: '',
+      });
+      expect((await waitForPhase(ticket, 'escalated')).brief).toContain('house$ off 2; house$ off 1');
+      expect([...lamps.on]).toEqual([1]);
+      await closeManually(ticket);
+    });
+  });
+
+  it('tries a later step and a rollback step again, under a new key, if the worker was lost before they started', async () => {
+    const { activities, lamps } = createLampPlan(3);
+    const { act } = activities;
+    activities.act = async (input) => {
+      if (input.step === 2 && [1, 'undo'].includes(input.try))
+        throw ApplicationFailure.nonRetryable('the worker was lost');
+      return act(input);
+    };
+    await withTicket(temporal, { activities }, async (ticket) => {
+      const { proposal, basisHash } = await waitForApprovalRequest(ticket);
+      await ticket.signal(MESSAGES.decide, {
+        proposal: proposal.id,
+        basisHash,
+        answer: 'approve',
+        by: 'ana',
+        note: '',
+      });
+      await until('the rollback', async () =>
+        listTransitions(await queryTimeline(ticket)).find((why) => why === 'undone'),
+      );
+      expect(lamps.ran.map((key) => key.replace(`${proposal.id}.`, ''))).toEqual([
+        '1.1',
+        '2.2',
+        '3.1',
+        '2.undo2',
+        '1.undo',
+      ]);
+      expect(lamps.on.size).toBe(0);
+      await closeManually(ticket);
+    });
   });
 
   it('returns to the model or rules if nothing happened, and uses a new proposal ID for the next attempt', async () => {
