@@ -44,6 +44,7 @@ export interface RunningFleet {
   /** URL of Medic's web page. Omitted if the page is not served. */
   readonly webUrl?: string;
   readonly metricsUrl: string;
+  readonly processes: () => Record<string, number>;
   /** Stops all processes that this instance started, beginning with the worker. */
   readonly stop: () => Promise<void>;
 }
@@ -96,6 +97,7 @@ async function startAll(options: FleetOptions, instanceHandle: InstanceHandle): 
     uiUrl,
     webUrl: web?.url,
     metricsUrl: `http://127.0.0.1:${metrics}/metrics`,
+    processes: supervisor.processes,
     stop: async () => {
       await connected.connection.close();
       await close();

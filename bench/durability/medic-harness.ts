@@ -111,14 +111,18 @@ function createMedicHarness({
   };
 }
 
-async function pollUntilFound<T>(what: string, check: () => Promise<T | undefined>): Promise<T> {
-  const end = Date.now() + POLL_TIMEOUT_MS;
+export async function pollUntilFound<T>(
+  what: string,
+  check: () => Promise<T | undefined>,
+  timeoutMs = POLL_TIMEOUT_MS,
+): Promise<T> {
+  const end = Date.now() + timeoutMs;
   while (Date.now() < end) {
     const found = await check();
     if (found !== undefined) return found;
     await sleep(POLL_INTERVAL_MS);
   }
-  throw new Error(`timed out after ${POLL_TIMEOUT_MS / 1_000} s waiting for ${what}`);
+  throw new Error(`timed out after ${timeoutMs / 1_000} s waiting for ${what}`);
 }
 
 function listFileNames(folder: string): string[] {
