@@ -324,8 +324,12 @@ function getNextProcessStatus(before: ProcessStatus, stateCode: string, at: Inst
     return before.state === 'exited'
       ? before
       : { ...before, state: 'exited', pid: null, finishedAt: at, exitCode: 137, signal: 'SIGKILL' };
-  if (before.state === 'exited' || stateCode === 'N') return buildRunningStatus(at, (before.starts ?? 1) + 1);
-  return { ...before, state: stateCode === 'T' ? 'paused' : 'running' };
+  const { isStarting, ...started } = before;
+  // One start can span several rows.
+  if (stateCode === 'N' && isStarting && before.state === 'running') return before;
+  const next = buildRunningStatus(at, (before.starts ?? 1) + 1);
+  if (stateCode === 'N') return { ...next, isStarting: true };
+  return before.state === 'exited' ? next : { ...started, state: stateCode === 'T' ? 'paused' : 'running' };
 }
 
 const buildRunningStatus = (startedAt: Instant, starts: number): ProcessStatus => ({
