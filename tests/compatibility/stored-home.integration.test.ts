@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { findMissingKeys, type JsonOutput, spawnMedic } from './cli.js';
-import { RELEASES, readJsonFixture } from './fixtures.js';
+import { PROJECT_ROOT, RELEASES, readJsonFixture } from './fixtures.js';
 import { describeStoredHome, getStoredHomeEnv, runOfflineCommands, unpackStoredHome } from './stored-home.js';
 
 describe.each(RELEASES)('a home that release %s stored', (release) => {
@@ -32,7 +32,12 @@ describe.each(RELEASES)('a home that release %s stored', (release) => {
 
   it('shows the archived ticket with its whole timeline', () => {
     expect(getValue('tickets --all')).toMatchObject(stored.archived);
-    expect(getValue('timeline tikv/1')).toMatchObject(readJson('home/tickets/tikv-1.json').trail);
+    // Stored text says `./medic`, which the CLI replaces with the command that started it.
+    const timeline = JSON.stringify(getValue('timeline tikv/1')).replaceAll(
+      `${join(PROJECT_ROOT, 'medic')} `,
+      './medic ',
+    );
+    expect(JSON.parse(timeline)).toMatchObject(readJson('home/tickets/tikv-1.json').trail);
   });
 
   it('counts the recorded spending', () => {
