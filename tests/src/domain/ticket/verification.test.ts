@@ -44,10 +44,15 @@ describe('the verification result', () => {
     expect(evaluateVerification(samples, RULE, 9_000)).toMatchObject({ result: 'open', inRow: 3 });
   });
 
-  it('never treats an unknown health or cause status as healthy', () => {
-    const unsure = Array.from({ length: 40 }, (_, i) => sample(i, { causeGone: 'unknown', reason: 'no witness' }));
-    expect(evaluateVerification(unsure, RULE, 44_999).result).toBe('open');
-    expect(evaluateVerification(unsure, RULE, 45_000)).toEqual({ result: 'unknown', inRow: 0, reason: 'no witness' });
+  it.each([
+    [{ causeGone: 'unknown' }, {}],
+    [{ healthy: 'unknown' }, {}],
+    [{ healthy: 'unknown' }, { isCauseOptional: true }],
+  ] as const)('never counts samples with %j as healthy, under the rule %j', (part, options) => {
+    const unsure = Array.from({ length: 40 }, (_, i) => sample(i, { ...part, reason: 'no witness' }));
+    const rule = { ...RULE, ...options };
+    expect(evaluateVerification(unsure, rule, 44_999)).toMatchObject({ result: 'open', inRow: 0 });
+    expect(evaluateVerification(unsure, rule, 45_000)).toEqual({ result: 'unknown', inRow: 0, reason: 'no witness' });
   });
 
   it('lets a healthy streak that began before the deadline run until it passes or fails', () => {
