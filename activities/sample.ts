@@ -1,8 +1,14 @@
 import { describeProbeSample, type ProbeRun } from '../src/domain/diagnosis/probe-check.js';
-import { getActionSubject, instant } from '../src/domain/ids.js';
+import { getActionSubject, type Instant, instant, msBetween, type Target } from '../src/domain/ids.js';
 import type { Verdict } from '../src/domain/monitor/reading.js';
-import { fingerprint, type Violation } from '../src/domain/monitor/violation.js';
-import { isInTicketScope, isPossibleSideEffect, type TicketScope } from '../src/domain/ticket/ticket-scope.js';
+import { type CheckResult, fingerprint, type Violation } from '../src/domain/monitor/violation.js';
+import {
+  isInTicketScope,
+  isPossibleSideEffect,
+  type SymptomKey,
+  type TicketScope,
+} from '../src/domain/ticket/ticket-scope.js';
+import type { VerificationSample } from '../src/domain/ticket/verification.js';
 import type { CheckVerdict } from '../src/subject/health-check.js';
 import type { QueryActivities } from '../workflows/activity-contract.js';
 import { getCancellationSignal } from './cancellation.js';
@@ -36,6 +42,7 @@ export function createSampleActivities({
       cause,
       since,
       concern = ALL_TARGETS,
+      symptoms = [],
       probe,
       failingBeforePlan = [],
       withoutRepair,
@@ -51,11 +58,16 @@ export function createSampleActivities({
         withoutRepair ? isInTicketScope(concern, one) : isCountedAgainstRepair(context, concern, one),
       );
       const { broken, wanted } = excludeExpectedViolations(context, state, all);
-      const unknown = listIncompleteChecks(context.subject, state).filter(({ unavailable }) => !unavailable);
+      const unknown = listIncompleteChecks(context.subject, state).filter(
+        (check) => !check.unavailable || symptoms.some((symptom) => isUnjudged(check, symptom)),
+      );
+      const lingering = listLingeringSymptoms(context, state, { ...concern, targets: [cause.target] });
+      const exit = findExit(context, state, verified);
       const gone = checkCauseGone(context, state, cause, probed);
-      const healthy: Verdict = broken.length > 0 ? 'no' : unknown.length > 0 ? 'unknown' : 'yes';
+      const healthy: Verdict = broken.length > 0 ? 'no' : unknown.length + lingering.length > 0 ? 'unknown' : 'yes';
       const clients = context.subject.clients?.(state);
-      const isLate = healthy === 'unknown' && gone.verdict === 'yes' && unknown.every(({ late }) => late);
+      const isLate =
+        healthy === 'unknown' && lingering.length === 0 && gone.verdict === 'yes' && unknown.every(({ late }) => late);
       return {
         at,
         healthy,
@@ -65,17 +77,53 @@ export function createSampleActivities({
           hasImproved: true as const,
         }),
         ...(probed && { probed: probed.evidence }),
+        ...(probed?.showsFault === 'no' && gone.verdict !== 'yes' && { isProbeClear: true as const }),
+        ...(exit && { exit }),
+        ...(broken.length > 0 && !withoutRepair && { violations: broken.slice(0, MAX_VIOLATIONS) }),
         broken: broken.map((v) => v.fingerprint),
         causeGone: gone.verdict,
         reason: [
           ...broken.map((v) => v.message),
           ...unknown.map(({ invariant }) => `the result of the health check \`${invariant}\` is unknown`),
+          ...(broken.length > 0 ? [] : lingering.map((name) => `the health check \`${name}\` has not passed yet`)),
           gone.reason,
           ...wanted.map((reason) => `${reason}, which is intentional`),
         ].join('; '),
       };
     },
   };
+}
+
+/** Limit on the violations that a sample returns in full, because every sample is stored in the workflow's history. */
+const MAX_VIOLATIONS = 10;
+
+const isUnjudged = ({ invariant, known, unjudged = [] }: CheckResult, symptom: SymptomKey): boolean =>
+  invariant === symptom.invariant && (!known || unjudged.some((target) => target === symptom.target));
+
+/**
+ * Lists the ticket's health checks whose failure condition is still true on `targets`. This covers failures that do not
+ * count against a repair: one that has not lasted for its check's `for` duration, and one on a node that a person has
+ * stopped. Neither is a reason to roll back, and neither is a recovery.
+ */
+function listLingeringSymptoms(
+  { subject }: SubjectContext,
+  state: unknown,
+  { checks = [], targets }: TicketScope,
+): string[] {
+  const failing = listFailingFingerprints(subject, state);
+  return checks.filter((name) => targets.some((target) => failing.includes(fingerprint(subject.name, name, target))));
+}
+
+function findExit(
+  { subject }: SubjectContext,
+  state: unknown,
+  { target, since }: { readonly target: Target; readonly since: Instant },
+): VerificationSample['exit'] {
+  const status = subject.processStatus?.(state, target);
+  if (!status?.known || status.value.state !== 'exited' || status.value.stoppedByRequest) return undefined;
+  const { startedAt } = status.value;
+  // Hosts report start times in whole seconds.
+  return { isNewStart: startedAt !== null && msBetween(since, startedAt) > -1_000 };
 }
 
 /**
@@ -103,10 +151,11 @@ const ALL_TARGETS: TicketScope = { targets: [], before: [] };
 
 /**
  * Checks whether a violation indicates that the repair failed. A violation counts if it belongs to the ticket or if the
- * action could have caused it. Violations that report unrelated configuration changes or risks are ignored.
+ * action could have caused it. Unrelated configuration changes are ignored, and so are risks, unless the ticket is about
+ * that risk.
  */
 function isCountedAgainstRepair({ subject }: SubjectContext, concern: TicketScope, violation: Violation): boolean {
-  if (violation.risk) return false;
+  if (violation.risk) return concern.onlyChecks === true && isInTicketScope(concern, violation);
   if (isInTicketScope(concern, violation)) return true;
   const isOrdered = subject.checks.some(({ name, configOnly }) => configOnly && name === violation.invariant);
   return !isOrdered && isPossibleSideEffect(concern, violation);

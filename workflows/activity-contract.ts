@@ -28,7 +28,7 @@ import type { Severity, Violation } from '../src/domain/monitor/violation.js';
 import type { Section } from '../src/domain/render/card.js';
 import type { NoticeKind, Notification } from '../src/domain/ticket/notification.js';
 import type { Ticket, TicketSettings } from '../src/domain/ticket/ticket.js';
-import type { TicketScope } from '../src/domain/ticket/ticket-scope.js';
+import type { SymptomKey, TicketScope } from '../src/domain/ticket/ticket-scope.js';
 import type { VerificationRule, VerificationSample } from '../src/domain/ticket/verification.js';
 import type { CampaignTally, Decision, TicketTimes } from './contract.js';
 
@@ -135,6 +135,8 @@ export interface QueryActivities {
        * case every violation counts against the repair.
        */
       readonly concern?: TicketScope;
+      /** The ticket's symptoms that the monitor has not seen clear. A sample is healthy only if it sees them pass. */
+      readonly symptoms?: readonly SymptomKey[];
       /**
        * The repair's probe (a read-only query that shows whether the cause is still present), and the evidence ID for
        * its result.
@@ -148,7 +150,7 @@ export interface QueryActivities {
        */
       readonly withoutRepair?: true;
     },
-  ): Promise<VerificationSample & { readonly probed?: Evidence }>;
+  ): Promise<VerificationSample & { readonly probed?: Evidence; readonly violations?: readonly Violation[] }>;
   /** Lists the nodes and other targets that a maintenance window can cover. Empty if they cannot be listed now. */
   targets(input: { readonly subject: string }): Promise<readonly string[]>;
   /**

@@ -343,6 +343,7 @@ export interface TicketRow
   readonly taken?: Pick<Takeover, 'by'>;
   /** Set by the client if the ticket's workflow keeps failing. The other fields are then the last that it published. */
   readonly isStuck?: true;
+  readonly proof?: Pick<NonNullable<Ticket['proof']>, 'blockedBy'> | null;
 }
 
 /**

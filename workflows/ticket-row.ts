@@ -6,7 +6,7 @@ import type { TicketRow } from './contract.js';
 
 /** Summarises a ticket as one row of a ticket list. */
 export function buildTicketRow(ticket: Ticket): TicketRow {
-  const { id, phase, symptom, openedAt, pending, severity, taken } = ticket;
+  const { id, phase, symptom, openedAt, pending, severity, taken, proof } = ticket;
   return {
     ticket: id,
     phase,
@@ -18,5 +18,6 @@ export function buildTicketRow(ticket: Ticket): TicketRow {
     pending: pending && { expiresAt: pending.expiresAt },
     severity,
     taken: taken && { by: taken.by },
+    ...(proof?.blockedBy && { proof: { blockedBy: proof.blockedBy } }),
   };
 }

@@ -94,7 +94,12 @@ export function createAlertExpiry({ store, expireAfterMs, list, now, log }: Aler
         const before = await read();
         const firing = new Map([...before].map(([key, one]) => [key, applyListing(key, one, listing, now())]));
         const hasEnded = (one: FiringAlert) => isGone(one, now()) || (endsByAge(one, listing) && isExpired(one));
-        const ended = [...firing].filter(([, one]) => hasEnded(one)).map(toResolvedAlert);
+        const ended = [...firing]
+          .filter(([, one]) => hasEnded(one))
+          .map(([key, one]) => ({
+            ...toResolvedAlert(key, one),
+            ...(!isGone(one, now()) && { expired: true as const }),
+          }));
         if (ended.length > 0) {
           await resolve(ended);
           log('cleared alerts that their sender no longer reports', { count: ended.length, first: ended[0]?.text });
@@ -110,7 +115,7 @@ export function createAlertExpiry({ store, expireAfterMs, list, now, log }: Aler
 const isSameState = (before: FiringAlert, after: FiringAlert | undefined): boolean =>
   after !== undefined && after.wasListed === before.wasListed && after.missingSinceMs === before.missingSinceMs;
 
-function toResolvedAlert([key, { labels, since, tracked }]: readonly [string, FiringAlert]): EndedAlert {
+function toResolvedAlert(key: string, { labels, since, tracked }: FiringAlert): EndedAlert {
   const alert = { key, status: 'resolved', labels, since, text: '' } as const;
   return { ...alert, text: tracked?.fingerprint ?? `alert ${getAlertName(alert)}`, ...(tracked && { tracked }) };
 }

@@ -61,15 +61,18 @@ function createSubjectTracker(subject: string, options: AlertTrackerOptions): (r
     await memory.write({ firing: [...told.firing], told: [...told.told] });
   }
 
-  async function reportUpdate({ active, cleared }: AlertUpdate, { firing, told }: AlertTracker): Promise<void> {
+  async function reportUpdate(
+    { active, cleared, ...rest }: AlertUpdate,
+    { firing, told }: AlertTracker,
+  ): Promise<void> {
     const withAll = async (one: Violation): Promise<Violation> =>
       isAlertSummary(one) && !told.has(one.fingerprint)
         ? { ...one, kept: await options.storeAlertList(formatFiringAlerts(firing)) }
         : one;
-    const first = { active: await Promise.all(active.map(withAll)), cleared: cleared.slice(0, MAX_CLEARED) };
+    const first = { ...rest, active: await Promise.all(active.map(withAll)), cleared: cleared.slice(0, MAX_CLEARED) };
     if (first.active.length + first.cleared.length > 0) await options.report(subject, first);
     for (let from = MAX_CLEARED; from < cleared.length; from += MAX_CLEARED)
-      await options.report(subject, { active: [], cleared: cleared.slice(from, from + MAX_CLEARED) });
+      await options.report(subject, { ...rest, active: [], cleared: cleared.slice(from, from + MAX_CLEARED) });
   }
 
   return (report) => {

@@ -134,8 +134,8 @@ export async function openIntake(options: OpenIntakeOptions): Promise<ListeningS
 }
 
 async function endAlerts(alerts: readonly EndedAlert[], receivers: AlertReceivers): Promise<void> {
-  const reports = alerts.flatMap(({ key, tracked }) =>
-    tracked ? { subject: tracked.subject, firing: [], over: [{ key, fingerprint: tracked.fingerprint }] } : [],
+  const reports = alerts.flatMap(({ key, tracked, expired }) =>
+    tracked ? { subject: tracked.subject, firing: [], over: [{ key, fingerprint: tracked.fingerprint, expired }] } : [],
   );
   await Promise.all(reports.filter(({ subject }) => receivers.subjects.has(subject)).map(receivers.report));
   await deliverAlerts(
@@ -200,15 +200,14 @@ function retargetAlerts(alerts: AlertReport, subjectContexts: SubjectContexts): 
  * Builds the report that tells the dispatcher (the workflow that opens tickets) about a service's alerts. The
  * dispatcher tracks alerts separately from failures of Medic's own health checks.
  */
-export const buildAlertReport = (subject: string, { active, cleared }: AlertUpdate, now: number): Report => ({
+export const buildAlertReport = (subject: string, update: AlertUpdate, now: number): Report => ({
   subject,
   watch: 'alertmanager',
   seq: 0,
   at: instant(now),
-  active,
   suspect: [],
   judged: [],
-  cleared,
+  ...update,
 });
 
 /** Stores the alert lines as evidence. The ticket that receives the evidence assigns its ID. */

@@ -14,6 +14,7 @@ import { createResponseDescriber } from './rules/describe-response.js';
 import { maskResponse } from './rules/mask-response.js';
 import { getInitialQueries, RULES, RULES_VERSION } from './rules.js';
 import { getIdentityFacts } from './state/identity.js';
+import { getProcessStatus } from './state/lookup.js';
 import { describeRedisNodes } from './state/node-descriptions.js';
 import { listRedisNodes } from './state/nodes.js';
 import { buildQuorumState } from './state/quorum-state.js';
@@ -52,6 +53,7 @@ export function createRedisSubject(name: string, manager: ProcessManager): Subje
     quorum: buildQuorumState,
     identity: getIdentityFacts,
     nodes: listRedisNodes,
+    processStatus: getProcessStatus,
     describeNodes: describeRedisNodes,
     alertNames: /^(?:redis|sentinel)/i,
     getParameters: getPlaybookParameters,

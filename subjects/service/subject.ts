@@ -10,6 +10,7 @@ import { createProcessManager, getPlaybookParameters, listNodes } from './proces
 import { buildPromptContext } from './prompt-context.js';
 import { getInitialQueries, RULES, RULES_VERSION } from './rules.js';
 import { describeServiceNodes } from './state/node-descriptions.js';
+import { getProcessStatus } from './state/nodes.js';
 import { buildQuorumState, getIdentityFacts } from './state/quorum-state.js';
 import { listMissingServiceSources, summarizeServiceState } from './state/summary.js';
 import type { ServiceLayout, ServiceState } from './state.js';
@@ -37,6 +38,7 @@ export function createServiceSubject(
     summary: summarizeServiceState,
     promptContext: buildPromptContext(layout),
     nodes: listNodes,
+    processStatus: getProcessStatus,
     describeNodes: describeServiceNodes,
     getParameters: getPlaybookParameters,
     checkAliases: () => [{ check: 'process-running' }],

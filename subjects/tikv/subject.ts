@@ -18,6 +18,7 @@ import { summarizeClients } from './state/clients.js';
 import { DEFAULT_SETTINGS_CHECK } from './state/default-settings.js';
 import { listExpectations } from './state/expectations.js';
 import { getIdentityFacts } from './state/identity.js';
+import { getProcessStatus } from './state/lookup.js';
 import { describeTikvNodes } from './state/node-descriptions.js';
 import { listTikvNodes } from './state/nodes.js';
 import { buildQuorumState } from './state/quorum-state.js';
@@ -78,6 +79,7 @@ export function createTikvSubject(deployment: TikvDeployment): Subject<TikvState
     quorum: buildQuorumState,
     identity: getIdentityFacts,
     nodes: listTikvNodes,
+    processStatus: getProcessStatus,
     describeNodes: describeTikvNodes,
     getParameters: getPlaybookParameters,
     checkAliases: ({ vitals }, target) =>

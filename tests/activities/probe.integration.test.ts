@@ -130,6 +130,35 @@ describe('a probe in a verification sample', () => {
     expect((await sample(shell('test -e DIR/x', { result: 'succeeds' }), before)).hasImproved).toBeUndefined();
   });
 
+  const OWN = { target: 'db-1', severity: 'high', message: 'bad' };
+  it.each([
+    ['passes', { broken: [] }, 'yes'],
+    ['is a risk that remains', { broken: [{ ...OWN, risk: 'deadline' }] }, 'no'],
+    ['fails again, but not yet for long enough', { broken: [], pending: ['db-1'] }, 'unknown'],
+    ['cannot be read any more', { broken: [], known: false, unavailable: true }, 'unknown'],
+    ['cannot be read on another node', { broken: [], unjudged: ['db-10'], unavailable: true }, 'yes'],
+    ['fails on a node that a person has stopped', { broken: [OWN] }, 'unknown'],
+  ])("judges health by the ticket's own check, which %s", async (title, result, healthy) => {
+    const context = deps.subjectContexts.get('house');
+    const subject = {
+      ...context.subject,
+      checks: [{ name: 'own', use: 'files', check: () => ({ invariant: 'own', known: true, ...result }) }],
+      expectations: () => (title.includes('stopped') ? [{ kind: 'planned-stop', target: 'db-1', reason: '' }] : []),
+    };
+    const activities = createSampleActivities({
+      ...deps,
+      subjectContexts: new Map([['house', { ...context, subject }]]),
+    });
+    const input = {
+      ticket,
+      cause: { class: 'limit-too-low', target: 'db-1' },
+      since: instant(Date.now()),
+      concern: { targets: ['db-1'], before: [], checks: ['own'], onlyChecks: true as const },
+      symptoms: [{ invariant: 'own', target: 'db-1' }],
+    };
+    expect(await runInActivityContext('run', () => activities.sample(input))).toMatchObject({ healthy });
+  });
+
   it('reports unknown if the query is refused', async () => {
     expect((await sample(shell('touch DIR/x', { result: 'succeeds' }))).causeGone).toBe('unknown');
   });

@@ -6,6 +6,7 @@ import type { OtherTicket } from '../../src/domain/diagnosis/reasoner-input.js';
 import { listCurrentEvidence } from '../../src/domain/ticket/retry.js';
 import { getTicketTarget } from '../../src/domain/ticket/ticket.js';
 import type { StateObservation } from '../activity-contract.js';
+import { listBlockingAlerts } from './await-alerts.js';
 import type { TicketRun } from './run.js';
 
 /** The cluster state and the service's other open tickets, collected before each call to the model or the rules. */
@@ -32,7 +33,7 @@ export function conclude(
     target: getTicketTarget(ticket),
     evidence: listCurrentEvidence(ticket),
     firstActAt: ticket.firstActAt,
-    broken,
+    broken: step.conclusion === 'duplicate' ? broken : [...broken, ...listBlockingAlerts(run)],
     unknown,
     expected,
     others,

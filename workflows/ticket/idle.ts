@@ -1,5 +1,6 @@
 import { condition, patched } from '@temporalio/workflow';
 import { hasIntermittentCause } from '../../src/domain/diagnosis/hypotheses.js';
+import { describeUnclearedAlerts, listUnclearedAlerts } from '../../src/domain/ticket/alerts.js';
 import { getManualWork, hasRecoveredUnattended } from '../../src/domain/ticket/manual-fix.js';
 import { hasNewSymptoms } from '../../src/domain/ticket/reopening.js';
 import type { Inbox } from './inbox.js';
@@ -55,7 +56,9 @@ export async function tryAutoClose(run: TicketRun, inbox: Inbox): Promise<boolea
     run.ticket.phase === 'escalated'
       ? 'and Medic took no action; it is not known what fixed the problem'
       : 'and no action was taken';
-  run.transition('selfCleared', `no symptoms for ${Math.round(run.times.stabilityMs / 1000)} s, ${explanation}`);
+  const reason = `no symptoms for ${Math.round(run.times.stabilityMs / 1000)} s, ${explanation}`;
+  const expired = listUnclearedAlerts(run.ticket);
+  run.transition('selfCleared', expired.length > 0 ? `${reason}; ${describeUnclearedAlerts(expired)}` : reason);
   return true;
 }
 

@@ -1,5 +1,6 @@
 import { patched } from '@temporalio/workflow';
 import { msBetween } from '../../src/domain/ids.js';
+import { listUnclearedAlerts } from '../../src/domain/ticket/alerts.js';
 import { getManualWork, MAX_RECOVERY_DELAY_MS } from '../../src/domain/ticket/manual-fix.js';
 import type { TicketRun } from './run.js';
 
@@ -10,8 +11,9 @@ export function isSoonAfterVerification(run: TicketRun): boolean {
 
 /**
  * Checks whether the last repair should be verified again. Returns true if the repair removed the cause but the service
- * had not recovered by the verification deadline, for example because a restarted store was still catching up. Each
- * repair is verified again at most once, and never after a person has worked on the fault.
+ * had not recovered by the verification deadline, for example because a restarted store was still catching up, or if
+ * only an alert or a different failure stood in the way. Each repair is verified again at most once, and never after a
+ * person has worked on the fault.
  */
 export function canVerifyAgain(run: TicketRun): boolean {
   if (getManualWork(run.ticket, run.now())) return false;
@@ -19,6 +21,7 @@ export function canVerifyAgain(run: TicketRun): boolean {
   const repair = proposals.findLast(({ end }) => end === 'ran' || end === 'undone');
   if (errand || repair?.end !== 'ran' || repair.number === reverifiedProposal || !isSoonAfterVerification(run))
     return false;
+  if (proof?.blockedBy) return !listUnclearedAlerts(run.ticket).some(({ expired }) => expired);
   return proof?.result === 'unhealthy' && proof.causeGone === true && patched('late-recovery-is-verified');
 }
 

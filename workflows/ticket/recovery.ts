@@ -8,8 +8,9 @@ import {
   mayBeFixedByHand,
 } from '../../src/domain/ticket/manual-fix.js';
 import { getTicketTarget } from '../../src/domain/ticket/ticket.js';
-import { getCheckScope, listTicketTargets } from '../../src/domain/ticket/ticket-scope.js';
+import { getCheckScope, listSymptomKeys, listTicketTargets } from '../../src/domain/ticket/ticket-scope.js';
 import { queryActivities } from '../activity-options.js';
+import { requireClearedAlerts } from './await-alerts.js';
 import { escalate, returnToPerson } from './escalate.js';
 import type { TicketRun } from './run.js';
 import { collectSamples, type SampledVerification } from './sampling.js';
@@ -51,12 +52,12 @@ export async function verifyRecovery(run: TicketRun): Promise<void> {
     target: getTicketTarget(run.ticket) ?? subject,
   };
   const concern = { targets: listTicketTargets(run.ticket), before: [], ...getCheckScope(run.ticket) };
-  const verification = await collectSamples(run, {
+  const sampled = await collectSamples(run, {
     isCauseOptional: true,
-    endsAtFirstFailure: true,
+    hasFailed: (samples) => samples.at(-1)?.healthy === 'no',
     takeSample: (number) =>
       queryActivities.sample.executeWithOptions({ summary: `recovery sample ${number}` }, [
-        { ticket, cause, since: started, concern, withoutRepair: true },
+        { ticket, cause, since: started, concern, symptoms: listSymptomKeys(run.ticket), withoutRepair: true },
       ]),
   }).catch((error: unknown) => {
     // This error will escalate the ticket. Mark the recovery as failed, so that the escalated ticket does not start the
@@ -64,7 +65,8 @@ export async function verifyRecovery(run: TicketRun): Promise<void> {
     run.updateState({ failedRecovery: recoveredAt });
     throw error;
   });
-  if (!verification) return;
+  if (!sampled) return;
+  const verification = requireClearedAlerts(run, sampled);
   const { result, reason, causeGone } = verification;
   run.recordEvent({ type: 'proof', result, reason, overMs: msBetween(started, run.now()), withoutRepair: true });
   if (result !== 'healthy') {

@@ -10,7 +10,9 @@ import { createSymptomNotifier } from './new-symptoms.js';
 import type { TicketRun } from './run.js';
 import { createVerificationClock } from './verification-clock.js';
 
-interface SamplingOptions extends Pick<VerificationRule, 'isCauseOptional' | 'endsAtFirstFailure'> {
+interface SamplingOptions extends Pick<VerificationRule, 'isCauseOptional'> {
+  /** Checks whether the samples so far show a failure that waiting for the deadline would not change. */
+  readonly hasFailed: (samples: readonly VerificationSample[]) => boolean;
   /** Checks the service's health once, to verify a repair. `number` counts these checks, starting at 1. */
   readonly takeSample: (number: number) => Promise<VerificationSample>;
 }
@@ -20,6 +22,8 @@ export interface SampledVerification {
   readonly reason: string;
   readonly causeGone: boolean | 'unknown';
   readonly samples: readonly VerificationSample[];
+  /** Set if the samples were healthy, but the result is unknown because an alert has not cleared. */
+  readonly blockedBy?: 'alert';
 }
 
 /**
@@ -34,7 +38,7 @@ const MAX_SAMPLE_MS = 20_000;
  */
 export async function collectSamples(
   run: TicketRun,
-  { takeSample, ...options }: SamplingOptions,
+  { takeSample, hasFailed, ...options }: SamplingOptions,
 ): Promise<SampledVerification | null> {
   const samples: VerificationSample[] = [];
   const clock = createVerificationClock(run);
@@ -50,6 +54,7 @@ export async function collectSamples(
     if (sample.healthy === 'no') await notifyOfNewSymptoms('filed');
     const causeGone = sample.causeGone === 'unknown' ? 'unknown' : sample.causeGone === 'yes';
     if (result !== 'open') return { result, reason, causeGone, samples };
+    if (hasFailed(samples)) return { result: 'unhealthy', reason, causeGone, samples };
     await clock.measure(rule.sampleMs, () =>
       condition(isInterrupted, rule.sampleMs, { summary: 'waiting for the next verification sample' }),
     );

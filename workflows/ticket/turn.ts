@@ -8,6 +8,7 @@ import type { OtherTicket, ReasonerInput } from '../../src/domain/diagnosis/reas
 import { msBetween } from '../../src/domain/ids.js';
 import { isAlert } from '../../src/domain/monitor/violation.js';
 import { formatCountWithNoun } from '../../src/domain/render/format-values.js';
+import { isAwaitingAlerts } from '../../src/domain/ticket/alerts.js';
 import { describeReachedLimit, getRemainingLimits } from '../../src/domain/ticket/limits.js';
 import { mayBeFixedByHand } from '../../src/domain/ticket/manual-fix.js';
 import { markHandled } from '../../src/domain/ticket/reopening.js';
@@ -50,7 +51,7 @@ export async function runTurn(run: TicketRun, inbox: Inbox): Promise<void> {
   const observation = await observeState(run, { number, openedBy: seenBy });
   if (typeof observation === 'string') return escalate(run, `the cluster state could not be read: ${observation}`);
   if (isHealthy(run, observation) && mayBeFixedByHand(run.ticket, run.now())) return startRecoveryCheck(run);
-  if (observation.broken.length === 0 && canVerifyAgain(run)) return verifyAgain(run);
+  if (observation.broken.length === 0 && !isAwaitingAlerts(run.ticket) && canVerifyAgain(run)) return verifyAgain(run);
   if (patched('first-looks')) await runInitialQueries(run, observation.firstLooks ?? []);
   const seen: TurnObservation = { observation, others };
   // Mark any advice sent with `medic hint` as handled, because the model or the rules are about to read it. A new hint

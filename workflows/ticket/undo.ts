@@ -4,6 +4,7 @@ import type { AppliedStep } from '../../src/domain/ticket/ticket.js';
 import {
   buildRollbackStep,
   countKeptSteps,
+  countRepairSteps,
   formatManualRollback,
   getRollbackReason,
   listPlansInEffect,
@@ -21,14 +22,15 @@ import { releaseTicketLease, runStep } from './run-step.js';
  */
 export async function undo(run: TicketRun): Promise<void> {
   const because = getRollbackReason(run.ticket);
-  const kept = countKeptSteps(run.ticket);
+  // Only a person's request rolls back a repair that removed a fault.
+  const kept = run.stopRequest?.undo && hasKeptRepair(run) ? 0 : countKeptSteps(run.ticket);
   const steps = run.ticket.applied.slice(kept);
   const plans = listPlansInEffect({ ...run.ticket, applied: steps });
   for (const last of steps.reverse()) {
     if (shouldStopUndo(run.stopRequest)) return;
     const rollbackFailure = await rollBackStep(run, last);
     if (rollbackFailure !== null) {
-      const rest = formatManualRollback(run.ticket.applied);
+      const rest = formatManualRollback(run.ticket.applied.slice(hasKeptRepair(run) ? kept : 0));
       // Drop the operator's request to abort with a rollback, because it can no longer be completed.
       if (run.stopRequest?.undo) run.stopRequest = null;
       return escalate(run, `${because}; ${rollbackFailure}; roll back manually: ${rest}`);
@@ -39,6 +41,8 @@ export async function undo(run: TicketRun): Promise<void> {
   run.recordObjection('proposal', `the repair was rolled back: ${because}`);
   run.transition('undone', 'every applied step was rolled back or needed no rollback');
 }
+
+const hasKeptRepair = ({ ticket }: TicketRun): boolean => countRepairSteps(ticket) > 0;
 
 /**
  * Checks whether a stop request interrupts a rollback. A takeover interrupts it, and so does an abort that did not

@@ -1,40 +1,74 @@
+import { patched } from '@temporalio/workflow';
 import { formatCause } from '../../src/domain/diagnosis/cause.js';
-import type { Evidence } from '../../src/domain/diagnosis/evidence.js';
 import { confirmCause } from '../../src/domain/diagnosis/hypotheses.js';
 import type { PastProposal } from '../../src/domain/diagnosis/reasoner-input.js';
 import { msBetween } from '../../src/domain/ids.js';
-import { getCheckScope, listTicketTargets } from '../../src/domain/ticket/ticket-scope.js';
+import type { Violation } from '../../src/domain/monitor/violation.js';
+import {
+  isFailureSettled,
+  judgeFailedRepair,
+  type RepairFacts,
+  type RepairOutcome,
+} from '../../src/domain/ticket/failed-repair.js';
+import { queueSymptoms } from '../../src/domain/ticket/reopening.js';
+import { getCheckScope, listSymptomKeys, listTicketTargets } from '../../src/domain/ticket/ticket-scope.js';
 import { listNewViolations, type VerificationSample } from '../../src/domain/ticket/verification.js';
 import type { QueryActivities } from '../activity-contract.js';
 import { queryActivities } from '../activity-options.js';
+import { awaitAlerts, requireClearedAlerts } from './await-alerts.js';
 import { escalate } from './escalate.js';
 import type { TicketRun } from './run.js';
 import { collectSamples, type SampledVerification } from './sampling.js';
 
 /**
  * Verifies a repair by sampling the service's health repeatedly. The ticket resolves only after the required number of
- * consecutive healthy samples with the cause gone. The repair is rolled back if new checks are failing at the end.
- * Structured changes, such as file edits, are also rolled back if the query that tests for the cause shows that they
- * did not help. If the result is unknown, the ticket is escalated.
+ * consecutive healthy samples with the cause gone, and once its alerts have cleared. If the service is not healthy,
+ * `judgeFailedRepair` decides whether the repair stays. If the result is unknown, the ticket is escalated.
  */
 export async function verify(run: TicketRun): Promise<void> {
   const started = run.ticket.lastActAt ?? run.now();
   const probe = getProbeBeingVerified(run);
-  let lastProbed: Evidence | undefined;
-  const verification = await collectSamples(run, {
+  const repair = getRepairFacts(run);
+  if (run.ticket.proof?.blockedBy) run.updateState({ proof: null });
+  let last: Pick<SampleResult, 'probed' | 'violations'> = {};
+  const sampled = await collectSamples(run, {
     // For a plan that a person wrote, do not require proof that the cause is gone, because Medic may have no way to
     // check that cause.
     isCauseOptional: getLastRepair(run)?.isOwnPlan,
+    hasFailed: (samples) => isFailureSettled(repair, samples, run.ticket) && patched('verification-ends-early'),
     async takeSample(number) {
-      const { probed, ...sample } = await takeSample(run, number, probe);
-      lastProbed = probed;
+      const { probed, violations, ...sample } = await takeSample(run, number, probe);
+      last = { probed, violations };
       return sample;
     },
   });
-  if (lastProbed) run.addEvidence('probe for the fault after the repair', [lastProbed]);
-  if (verification) await applyVerificationResult(run, verification, msBetween(started, run.now()));
+  if (last.probed) run.addEvidence('probe for the fault after the repair', [last.probed]);
+  if (!sampled) return;
+  const verification = requireClearedAlerts(run, sampled);
+  const { result, reason, causeGone, blockedBy } = verification;
+  run.updateState({ proof: { result, causeGone, at: run.now(), ...(blockedBy && { blockedBy }) } });
+  run.recordEvent({
+    type: 'proof',
+    result,
+    reason,
+    overMs: msBetween(started, run.now()),
+    ...(blockedBy && { blockedBy }),
+  });
+  if (result !== 'healthy') updateLastRepair(run, { verification: reason });
+  switch (result) {
+    case 'healthy':
+      if (causeGone === true) confirm(run, reason);
+      return run.transition('proven', reason);
+    case 'unknown':
+      if (!blockedBy) return escalate(run, `the repair could not be verified: ${reason}`);
+      updateLastRepair(run, { isKept: true });
+      return awaitAlerts(run);
+    case 'unhealthy':
+      return handleFailedVerification(run, verification, last.violations ?? []);
+  }
 }
 
+type SampleResult = Awaited<ReturnType<QueryActivities['sample']>>;
 type SampleInput = Parameters<QueryActivities['sample']>[0];
 
 function takeSample(run: TicketRun, number: number, probe: SampleInput['probe']) {
@@ -52,6 +86,7 @@ function takeSample(run: TicketRun, number: number, probe: SampleInput['probe'])
       cause,
       since: lastActAt ?? openedAt,
       concern,
+      symptoms: listSymptomKeys(run.ticket),
       ...(probe && { probe, failingBeforePlan }),
     },
   ]);
@@ -74,27 +109,22 @@ function getCauseBeingVerified(run: TicketRun): { class: string; target: string 
   return getLastRepair(run)?.cause ?? { class: 'other', target: run.ticket.subject };
 }
 
-async function applyVerificationResult(
-  run: TicketRun,
-  { result, reason, causeGone, samples }: SampledVerification,
-  overMs: number,
-): Promise<void> {
-  run.updateState({ proof: { result, causeGone, at: run.now() } });
-  run.recordEvent({ type: 'proof', result, reason, overMs });
-  if (result !== 'healthy') {
-    const repair = getLastRepair(run);
-    const proposals = run.ticket.proposals.map((past) => (past === repair ? { ...past, verification: reason } : past));
-    run.updateState({ proposals });
-  }
-  switch (result) {
-    case 'healthy':
-      if (causeGone === true) confirm(run, reason);
-      return run.transition('proven', reason);
-    case 'unknown':
-      return escalate(run, `the repair could not be verified: ${reason}`);
-    case 'unhealthy':
-      return handleFailedVerification(run, reason, samples);
-  }
+function getRepairFacts(run: TicketRun): RepairFacts {
+  const { probe, changes } = getLastRepair(run) ?? {};
+  const { applied, brokenBefore } = run.ticket;
+  const steps = applied.filter(({ ran }) => ran?.proposal === applied.at(-1)?.ran?.proposal);
+  return {
+    target: getCauseBeingVerified(run).target,
+    before: brokenBefore,
+    hasProbe: probe !== undefined,
+    isTyped: changes !== undefined,
+    hasRestarted: steps.some(({ change }) => change?.change.kind === 'control-unit'),
+  };
+}
+
+function updateLastRepair(run: TicketRun, part: Partial<PastProposal>): void {
+  const repair = getLastRepair(run);
+  run.updateState({ proposals: run.ticket.proposals.map((past) => (past === repair ? { ...past, ...part } : past)) });
 }
 
 /**
@@ -109,16 +139,69 @@ function confirm(run: TicketRun, reason: string): void {
   if (confirmed) run.recordEvent({ type: 'confirmed', hypothesis: confirmed.id, cause, evidence: confirmed.for });
 }
 
-function handleFailedVerification(run: TicketRun, reason: string, samples: readonly VerificationSample[]): void {
-  const worse = listNewViolations(run.ticket.brokenBefore, samples);
-  if (worse.length > 0)
-    return run.transition('worse', `health checks that started failing after the repair: ${worse.join(', ')}`);
+function handleFailedVerification(
+  run: TicketRun,
+  { reason, samples }: SampledVerification,
+  violations: readonly Violation[],
+): void {
+  const repair = getRepairFacts(run);
+  const isCurrent = patched('working-repairs-are-kept');
+  const outcome = isCurrent ? judgeFailedRepair(repair, samples) : judgeByLastSample(repair, samples);
+  const fresh = listNewViolations(repair.before, samples);
+  const noHelp = `the repair did not help: ${reason}`;
+  switch (outcome) {
+    case 'harmful':
+      return run.transition('worse', `health checks that started failing after the repair: ${fresh.join(', ')}`);
+    case 'ineffective':
+      return run.transition('ineffective', noHelp);
+    case 'new-failure':
+      return investigateNewFailure(run, { fresh, violations, reason });
+    case 'helped':
+      if (isCurrent) updateLastRepair(run, { isKept: true });
+      run.recordObjection(
+        'proposal',
+        `the repair fixed the cause and stays in place, but some health checks still fail: ${reason}`,
+      );
+      return run.transition('notBetter', reason);
+    case 'not-better':
+      run.recordObjection('proposal', noHelp);
+      return run.transition('notBetter', reason);
+  }
+}
+
+/** The decision of versions up to 0.2.0, which their histories need in order to replay. */
+function judgeByLastSample({ before, isTyped }: RepairFacts, samples: readonly VerificationSample[]): RepairOutcome {
+  if (listNewViolations(before, samples).length > 0) return 'harmful';
   const last = samples.at(-1);
-  const hasHelped = last?.causeGone === 'yes' && last.hasImproved;
-  const message = hasHelped
-    ? `the repair fixed the cause and stays in place, but some health checks still fail: ${reason}`
-    : `the repair did not help: ${reason}`;
-  if (getLastRepair(run)?.changes && !hasHelped) return run.transition('ineffective', message);
+  if (last?.causeGone === 'yes' && last.hasImproved) return 'helped';
+  return isTyped ? 'ineffective' : 'not-better';
+}
+
+interface NewFailure {
+  /** Fingerprints of the checks that began to fail after the repair. */
+  readonly fresh: readonly string[];
+  readonly violations: readonly Violation[];
+  readonly reason: string;
+}
+
+/**
+ * Keeps the repair, and queues the new failures so that the ticket is reopened with a fresh diagnosis. A failure on
+ * another node is left to that node's own ticket.
+ */
+function investigateNewFailure(run: TicketRun, { fresh, violations, reason }: NewFailure): void {
+  const { id, proof, brokenBefore, errand } = run.ticket;
+  const targets = [null, getCauseBeingVerified(run).target, ...listTicketTargets(run.ticket)];
+  const own = violations.filter(({ fingerprint, target }) => fresh.includes(fingerprint) && targets.includes(target));
+  updateLastRepair(run, {
+    isKept: true,
+    note: `removed its cause and stays in place; a different failure followed. If it is to blame: ./medic abort ${id} --undo --reason TEXT`,
+  });
+  run.updateState({
+    ...(!errand && queueSymptoms(run.ticket, own)),
+    brokenBefore: [...brokenBefore, ...fresh],
+    proof: proof && { ...proof, blockedBy: 'new-failure' },
+  });
+  const message = `the repair removed its cause and stays in place; a different failure followed: ${reason}`;
   run.recordObjection('proposal', message);
-  run.transition('notBetter', reason);
+  run.transition('notBetter', message);
 }

@@ -116,7 +116,15 @@ function classifyProposalOutcome(
     (event) => event.type === 'acted' && event.proposal === number && event.outcome === 'ok',
   );
   if (ran < 0) return 'open';
-  const verification = timeline.slice(ran).find(({ type }) => type === 'proof' || type === 'retry');
+  // A repair that had to wait for an alert is verified again once the alert clears, unless another plan runs first.
+  const verification = timeline
+    .slice(ran)
+    .find(
+      (event) =>
+        (event.type === 'proof' && !event.blockedBy) ||
+        event.type === 'retry' ||
+        (event.type === 'acted' && event.proposal !== number),
+    );
   // Do not count the outcome if a person intervened, because a recovery may then be due to their change.
   if (verification?.type !== 'proof' || verification.withoutRepair || verification.result === 'unknown') return 'open';
   return verification.result === 'healthy' ? 'right' : 'wrong';

@@ -14,7 +14,7 @@ export interface ConclusionContext {
   readonly target: Target | null;
   readonly evidence: readonly Evidence[];
   readonly firstActAt: Instant | null;
-  /** Violations in the latest cluster state, ignoring grace periods. */
+  /** Violations in the latest cluster state, ignoring grace periods, and the alerts that have not cleared. */
   readonly broken: readonly Violation[];
   /** Health checks that had no result in this cluster state. */
   readonly unknown: readonly string[];

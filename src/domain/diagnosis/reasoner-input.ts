@@ -104,6 +104,8 @@ export interface PastProposal {
   readonly deniedBy?: string;
   /** The reason why verification did not find the service healthy after the proposal ran. */
   readonly verification?: string;
+  /** Set if the plan removed its cause. Only a person can roll it back, because that would restore the fault. */
+  readonly isKept?: true;
   readonly probe?: Probe;
   /** The name of the playbook that the probe and the steps come from, if any. */
   readonly playbook?: string;

@@ -25,6 +25,8 @@ export interface AlertTracker {
 export interface AlertUpdate {
   readonly active: readonly Violation[];
   readonly cleared: readonly string[];
+  /** The alerts in `cleared` that were not seen to end. Omitted if there are none. */
+  readonly expired?: readonly string[];
 }
 
 export const NO_ALERTS: AlertTracker = { firing: new Map(), told: new Set() };
@@ -88,7 +90,12 @@ export function buildAlertUpdate({ before, after, reports }: AlertBatch): {
   const over = reports.flatMap((report) => report.over.map((one) => one.fingerprint));
   const known = [...after.told, ...over.filter((print) => !before.firing.has(print))];
   const cleared = [...new Set(known)].filter((print) => !shown.has(print) && !after.firing.has(print));
-  return { news: { active, cleared }, told: { ...after, told: new Set(shown.keys()) } };
+  const aged = new Set(reports.flatMap((report) => report.over.flatMap((one) => (one.expired ? one.fingerprint : []))));
+  const expired = cleared.filter((print) => aged.has(print) && after.told.has(print));
+  return {
+    news: { active, cleared, ...(expired.length > 0 && { expired }) },
+    told: { ...after, told: new Set(shown.keys()) },
+  };
 }
 
 /**

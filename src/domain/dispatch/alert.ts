@@ -11,14 +11,18 @@ export interface Alert {
   /** The alert's own description, in one line. */
   readonly text: string;
   readonly since: Instant;
+  /** Set if the status is `resolved` only because the sender has not repeated the alert for too long. */
+  readonly expired?: true;
 }
 
 /** The firing and resolved alerts of one monitored service. */
 export interface AlertReport {
   readonly subject: string;
   readonly firing: readonly { readonly key: string; readonly violation: Violation }[];
-  readonly over: readonly { readonly key: string; readonly fingerprint: string }[];
+  readonly over: readonly ({ readonly key: string } & AlertEnd)[];
 }
+
+type AlertEnd = Pick<Violation, 'fingerprint' | 'expired'>;
 
 export interface GroupedAlerts {
   readonly reports: readonly AlertReport[];
@@ -65,7 +69,7 @@ const SEVERITIES: Readonly<Record<string, Severity>> = {
 export function groupAlertsBySubject(alerts: readonly Alert[], subjects: AlertMatchers): GroupedAlerts {
   const ignored: { alert: string; why: string }[] = [];
   const unmatched: Alert[] = [];
-  const groups = new Map<string, { firing: Map<string, Violation>; over: Map<string, string> }>();
+  const groups = new Map<string, { firing: Map<string, Violation>; over: Map<string, AlertEnd> }>();
   for (const alert of alerts) {
     const why = getReasonToIgnore(alert);
     if (why !== null) {
@@ -83,13 +87,14 @@ export function groupAlertsBySubject(alerts: readonly Alert[], subjects: AlertMa
     const group = groups.get(subject) ?? { firing: new Map(), over: new Map() };
     groups.set(subject, group);
     const violation = toViolation(alert, subject, findNode(alert, subjects.get(subject) ?? {}));
-    if (alert.status === 'resolved') group.over.set(alert.key, violation.fingerprint);
+    if (alert.status === 'resolved')
+      group.over.set(alert.key, { fingerprint: violation.fingerprint, ...(alert.expired && { expired: true }) });
     else group.firing.set(alert.key, violation);
   }
   const reports = [...groups].map(([subject, { firing, over }]) => ({
     subject,
     firing: [...firing].map(([key, violation]) => ({ key, violation })),
-    over: [...over].flatMap(([key, fingerprint]) => (firing.has(key) ? [] : [{ key, fingerprint }])),
+    over: [...over].flatMap(([key, end]) => (firing.has(key) ? [] : [{ key, ...end }])),
   }));
   return { reports, unmatched, ignored };
 }

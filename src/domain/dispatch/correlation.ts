@@ -145,8 +145,10 @@ function findWorsened(tickets: readonly OpenTicket[], { active }: Report) {
 
 function listClearedByTicket(tickets: readonly OpenTicket[], report: Report): Dispatch['clear'] {
   const isClear = buildClearedPredicate(report);
+  const markExpired = (one: Violation): Violation =>
+    report.expired?.includes(one.fingerprint) ? { ...one, expired: true } : one;
   return tickets
-    .map((ticket) => ({ ticket: ticket.id, violations: ticket.active.filter(isClear) }))
+    .map((ticket) => ({ ticket: ticket.id, violations: ticket.active.filter(isClear).map(markExpired) }))
     .filter((entry) => entry.violations.length > 0);
 }
 

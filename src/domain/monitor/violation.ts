@@ -126,6 +126,8 @@ export interface Violation extends CheckFailure {
   readonly measuredAt?: Instant;
   /** Set if the violation is for a check that has been unknown for too long, rather than one that failed. */
   readonly unknown?: true;
+  /** Set on a cleared alert that Medic dropped because of its age, without having seen it end. */
+  readonly expired?: true;
   /**
    * Details that do not fit in a one-line message. They are stored as evidence on the ticket, which assigns the
    * evidence ID.
@@ -196,4 +198,6 @@ export interface Report {
    * only these violations are cleared. Medic's own monitor never sets this field.
    */
   readonly cleared?: readonly string[];
+  /** The alerts in `cleared` that were dropped because of their age, and were not seen to end. */
+  readonly expired?: readonly string[];
 }

@@ -11,6 +11,12 @@ import { describeProbeGoal } from '../diagnosis/probe.js';
 import { isAboutRisk } from '../dispatch/cause-groups.js';
 import { CLUSTER, type Instant } from '../ids.js';
 import { formatViolationName, sortBySeverity } from '../monitor/violation.js';
+import {
+  describeUnclearedAlerts,
+  isAwaitingAlerts,
+  listUnclearedAlerts,
+  REPAIRED_NOT_VERIFIED,
+} from '../ticket/alerts.js';
 import { describeManualFix } from '../ticket/manual-fix.js';
 import { isClosed } from '../ticket/phases.js';
 import { listCurrentEvidence } from '../ticket/retry.js';
@@ -258,7 +264,10 @@ function buildApprovalRequest({ ruling, need, approvals = [] }: PendingProposal,
   ];
 }
 
-function formatVerification({ phase, proof: done, trail }: Ticket): readonly string[] {
+function formatVerification(ticket: Ticket): readonly string[] {
+  const { phase, proof: done, trail } = ticket;
+  if (isAwaitingAlerts(ticket))
+    return [`${REPAIRED_NOT_VERIFIED}: ${describeUnclearedAlerts(listUnclearedAlerts(ticket))}`];
   if (phase !== 'verifying')
     return done ? [`${done.result}; cause gone: ${CAUSE_GONE_LABELS[`${done.causeGone}`]}`] : [];
   const last = trail.events.findLast((event) => event.type === 'sampled');

@@ -1,3 +1,4 @@
+import { isAwaitingAlerts } from '../ticket/alerts.js';
 import type { Ticket } from '../ticket/ticket.js';
 
 /**
@@ -12,7 +13,7 @@ export function describeWaitReason(ticket: Ticket): string {
     case 'escalated':
       return taken ? `${taken.by}, who took over` : 'a person';
     case 'verifying':
-      return 'verification';
+      return isAwaitingAlerts(ticket) ? 'an alert to resolve' : 'verification';
     case 'remediating':
     case 'undoing':
       return describeClosedGate(ticket) ?? 'a command to finish';

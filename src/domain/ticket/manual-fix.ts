@@ -4,7 +4,7 @@ import { type Instant, msBetween } from '../ids.js';
 import type { ManualWork } from './interventions.js';
 import type { Ticket } from './ticket.js';
 import type { TimelineEvent } from './timeline.js';
-import { formatManualRollback } from './undo.js';
+import { countRepairSteps, formatManualRollback } from './undo.js';
 
 /**
  * If the service recovers within this time of a repair, or of a change that a person reported, that work is credited
@@ -49,7 +49,8 @@ export function hasRecoveredUnattended(ticket: Ticket): boolean {
   if (firstActAt === null || violations.length > 0 || taken || hasIntermittentCause(board)) return false;
   const recoveredAt = getLastRecovery(ticket);
   const escalatedAt = findLastHandover(ticket)?.at ?? '';
-  return recoveredAt > escalatedAt && recoveredAt !== failedRecovery && formatManualRollback(applied) === '';
+  const leftOver = applied.slice(countRepairSteps(ticket));
+  return recoveredAt > escalatedAt && recoveredAt !== failedRecovery && formatManualRollback(leftOver) === '';
 }
 
 /** Returns the ticket's latest transition to the `escalated` phase. */

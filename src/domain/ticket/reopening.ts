@@ -2,7 +2,14 @@ import { getLeadingHypothesis } from '../diagnosis/hypotheses.js';
 import { INITIAL_PROGRESS } from '../diagnosis/progress.js';
 import { SYMPTOM_WINDOW_MS } from '../dispatch/correlation.js';
 import { CLUSTER, type Instant, msBetween } from '../ids.js';
-import { findWorst, isMoreSevere, refreshViolations, takesPriority, type Violation } from '../monitor/violation.js';
+import {
+  findWorst,
+  isMoreSevere,
+  mergeViolations,
+  refreshViolations,
+  takesPriority,
+  type Violation,
+} from '../monitor/violation.js';
 import type { Limits } from './limits.js';
 import type { SymptomLog, Ticket } from './ticket.js';
 
@@ -50,6 +57,16 @@ export function triageSymptoms(
     severity: isWorse ? worst.severity : ticket.severity,
     symptom: isWorse ? worst.message : ticket.symptom,
     symptomLog: { ...log, unhandled: [...log.unhandled.filter((v) => !replaced.has(v.fingerprint)), ...fresh] },
+  };
+}
+
+/** Queues failures that verification found for a new investigation, without waiting for the monitor to report them. */
+export function queueSymptoms(ticket: Ticket, symptoms: readonly Violation[]): Pick<Ticket, 'severity' | 'symptomLog'> {
+  const log = getLog(ticket);
+  const worst = findWorst(symptoms)?.severity ?? ticket.severity;
+  return {
+    severity: isMoreSevere(worst, ticket.severity) ? worst : ticket.severity,
+    symptomLog: { ...log, unhandled: mergeViolations(log.unhandled, symptoms) },
   };
 }
 
@@ -143,7 +160,7 @@ export function discardDiagnosis(ticket: Ticket, at: Instant, allowance: Limits)
     symptomLog: { ...log, reopenCount: log.reopenCount + 1, reopenedAt: at },
     board: [],
     memory: undefined,
-    proof: null,
+    proof: ticket.proof?.blockedBy ? ticket.proof : null,
     refusals: [],
     objections: [],
     progress: INITIAL_PROGRESS,

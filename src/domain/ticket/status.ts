@@ -1,6 +1,7 @@
 import { formatCause } from '../diagnosis/cause.js';
 import { getConfidence, getLeadingHypothesis } from '../diagnosis/hypotheses.js';
 import { formatRecalledKnowledge } from '../diagnosis/memory.js';
+import { REPAIRED_NOT_VERIFIED } from './alerts.js';
 import type { Ticket } from './ticket.js';
 
 /** Builds the part of a ticket's status that is the same whether it comes from the workflow or from the archive. */
@@ -31,14 +32,17 @@ export function getLeadingCause({ board }: Pick<Ticket, 'board'>): { cause: stri
   return first ? { cause: formatCause(first.cause), confidence: getConfidence(first) } : null;
 }
 
-/** Describes a ticket's phase in terms of what it needs from the reader, such as `needs approval`. */
-export function describeStatus(ticket: {
+interface StatusFacts {
   readonly phase: string;
   readonly taken?: object;
   readonly isStuck?: true;
-}): string {
-  const { phase, taken, isStuck } = ticket;
+  readonly proof?: { readonly blockedBy?: string } | null;
+}
+
+/** Describes a ticket's phase in terms of what it needs from the reader, such as `needs approval`. */
+export function describeStatus({ phase, taken, isStuck, proof }: StatusFacts): string {
   if (isStuck) return 'stuck';
+  if (phase === 'verifying' && proof?.blockedBy === 'alert') return REPAIRED_NOT_VERIFIED;
   if (phase === 'awaiting-approval') return 'needs approval';
   if (phase === 'escalated') return taken ? 'taken over' : 'needs you';
   return phase;

@@ -51,6 +51,13 @@ export function getCheckScope(
 export const isPossibleSideEffect = ({ before }: TicketScope, { fingerprint }: Violation): boolean =>
   !before.includes(fingerprint);
 
+/** A violation's health check and target. */
+export type SymptomKey = Pick<Violation, 'invariant' | 'target'>;
+
+/** Lists the violations that the monitor has not yet reported as cleared. */
+export const listSymptomKeys = ({ violations }: Pick<Ticket, 'violations'>): readonly SymptomKey[] =>
+  violations.map(({ invariant, target }) => ({ invariant, target }));
+
 /** Returns the targets named by a ticket's violations, including cleared ones. */
 export const listTicketTargets = (ticket: Pick<Ticket, 'violations' | 'cleared'>): readonly Target[] => [
   ...new Set(listAllViolations(ticket).flatMap(({ target }) => target ?? [])),

@@ -80,8 +80,8 @@ export interface Ticket {
    */
   readonly waitedMs: number;
   /**
-   * Fingerprints of the violations that were active just before the first action. Any new violation after that point
-   * means that the repair made things worse.
+   * Fingerprints of the violations that were active just before the first action, or that were later found to
+   * be a separate fault. Any other violation may be a side effect of the repair.
    */
   readonly brokenBefore: readonly string[];
   /**
@@ -106,6 +106,11 @@ export interface Ticket {
     readonly result: VerificationResult;
     readonly causeGone: boolean | 'unknown';
     readonly at: Instant;
+    /**
+     * Set if the repair seems to have worked, but the ticket could not be resolved because an alert had not cleared or a
+     * different failure appeared. The repair is verified again once that obstacle is gone.
+     */
+    readonly blockedBy?: 'alert' | 'new-failure';
   } | null;
   /**
    * The number of the last proposal whose verification was repeated because the service recovered only after the first

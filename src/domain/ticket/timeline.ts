@@ -168,6 +168,8 @@ export type TimelineEventData =
       readonly result: VerificationResult;
       readonly reason: string;
       readonly overMs: number;
+      /** Set if the result is unknown only because an alert has not cleared. */
+      readonly blockedBy?: 'alert';
       /** Set if Medic was verifying a recovery that it did not bring about itself, such as a manual fix. */
       readonly withoutRepair?: true;
     }

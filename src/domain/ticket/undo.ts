@@ -59,18 +59,27 @@ export const listPlansInEffect = ({ applied, permits = [] }: Pick<Ticket, 'appli
 
 /**
  * Counts the applied steps that a rollback leaves in effect. If the reason for the rollback is that the latest plan did
- * not help, only that plan's steps are rolled back. A rollback for any other reason covers every step.
+ * not help, only that plan's steps are rolled back. A rollback for any other reason goes back as far as the last plan
+ * that removed a fault.
  */
-export function countKeptSteps({
-  trail,
-  applied,
-  permits = [],
-}: Pick<Ticket, 'trail' | 'applied' | 'permits'>): number {
+export function countKeptSteps(ticket: Pick<Ticket, 'trail' | 'applied' | 'permits' | 'proposals'>): number {
+  const { trail, applied, permits = [] } = ticket;
   const moved = trail.events.findLast((event) => event.type === 'moved' && event.to === 'undoing');
-  if (moved?.type !== 'moved' || moved.why !== 'ineffective') return 0;
+  if (moved?.type !== 'moved' || moved.why !== 'ineffective') return countRepairSteps(ticket);
   const number = permits.at(-1)?.proposal.number;
   const ids = permits.filter(({ proposal }) => proposal.number === number).map(({ proposal }) => proposal.id);
   return applied.filter(({ ran }) => !ran || !ids.includes(ran.proposal)).length;
+}
+
+/** Counts the applied steps up to the end of the last plan that removed a fault. */
+export function countRepairSteps({
+  applied,
+  permits = [],
+  proposals,
+}: Pick<Ticket, 'applied' | 'permits' | 'proposals'>): number {
+  const kept = proposals.filter(({ isKept }) => isKept).map(({ number }) => number);
+  const ids = permits.filter(({ proposal }) => kept.includes(proposal.number)).map(({ proposal }) => proposal.id);
+  return applied.findLastIndex(({ ran }) => ran !== undefined && ids.includes(ran.proposal)) + 1;
 }
 
 /** Marks the given past proposals as rolled back. */

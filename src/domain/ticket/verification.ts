@@ -28,6 +28,13 @@ export interface VerificationSample {
    * probe (a query that shows whether the fault is present).
    */
   readonly hasImproved?: true;
+  /** True if the repair's probe no longer shows the fault, although `causeGone` is not `yes` for another reason. */
+  readonly isProbeClear?: true;
+  /**
+   * Set if the repaired node's process has exited without being asked to. `isNewStart` is true if that process was
+   * started by the repair's last step or later.
+   */
+  readonly exit?: { readonly isNewStart: boolean };
 }
 
 export interface VerificationRule {
@@ -47,11 +54,6 @@ export interface VerificationRule {
    * it shows that the cause is still present.
    */
   readonly isCauseOptional?: boolean;
-  /**
-   * If true, verification ends at the first failing health check, instead of waiting until the deadline for the service
-   * to recover.
-   */
-  readonly endsAtFirstFailure?: boolean;
 }
 
 export type VerificationResult = 'healthy' | 'unhealthy' | 'unknown';
@@ -86,7 +88,6 @@ export function evaluateVerification(
     };
   const latest = samples.at(-1);
   const reason = latest?.reason ?? 'no health sample has been taken yet';
-  if (rule.endsAtFirstFailure && latest?.healthy === 'no') return { result: 'unhealthy', inRow: 0, reason };
   const shouldContinue =
     rule.letsRowEnd === true && row.length > 0 && elapsedMs < MAX_DEADLINE_FACTOR * rule.deadlineMs;
   if (elapsedMs < rule.deadlineMs || shouldContinue) return { result: 'open', inRow: row.length, reason };
@@ -117,8 +118,7 @@ function getResultAtDeadline(latest: VerificationSample | undefined): Verificati
 }
 
 /**
- * Returns the violations in the last sample that were not active just before the first action. They mean that the
- * repair made things worse.
+ * Returns the violations in the last sample that were not active just before the first action.
  */
 export function listNewViolations(before: readonly string[], samples: readonly VerificationSample[]): string[] {
   const known = new Set(before);

@@ -218,11 +218,11 @@ function getReasonNotToPropose<P>(
  * Returns the reason that a past proposal should not be repeated. An unanswered or amended proposal is not such a
  * reason.
  */
-function getReasonNotToRepeat({ number, by, end, note }: PastProposal): string | null {
+function getReasonNotToRepeat({ number, by, end, note, isKept }: PastProposal): string | null {
   const noteSuffix = note === '' ? '' : ` (${note})`;
   switch (end) {
     case 'ran':
-      return `proposal #${number} ran${noteSuffix}, but did not help`;
+      return `proposal #${number} ran${noteSuffix}, but ${isKept ? 'the service has not recovered' : 'did not help'}`;
     case 'undone':
       return `proposal #${number} ran and was rolled back${noteSuffix}`;
     case 'refused':

@@ -1,9 +1,22 @@
-import type { Target } from '../../domain/ids.js';
+import type { Instant, Target } from '../../domain/ids.js';
+import type { Reading } from '../../domain/monitor/reading.js';
 
 /** Optional list of a service's nodes. Checks that are defined in YAML are evaluated once for each node. */
 export interface NodeListing<P> {
   /** Lists the nodes that are supposed to be in service. If omitted, only checks of the whole cluster can be defined. */
   nodes?(state: P): readonly SubjectNode[];
+  /**
+   * Returns the status of a node's process. It lets verification end as soon as a repaired process exits. If omitted,
+   * verification waits until its deadline.
+   */
+  processStatus?(state: P, node: Target): Reading<NodeProcess>;
+}
+
+interface NodeProcess {
+  readonly state: string;
+  /** True if the state is `exited` because someone stopped the process. */
+  readonly stoppedByRequest: boolean;
+  readonly startedAt: Instant | null;
 }
 
 export interface SubjectNode {

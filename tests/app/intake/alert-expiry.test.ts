@@ -47,6 +47,7 @@ function setUp() {
 }
 
 const ENDED = [{ ...DOWN, status: 'resolved' }];
+const EXPIRED = [{ ...DOWN, status: 'resolved', expired: true }];
 
 describe('an alert whose resolution is never sent', () => {
   it('ends, once, after Alertmanager has stopped listing it for five minutes', async () => {
@@ -72,7 +73,7 @@ describe('an alert whose resolution is never sent', () => {
     expect([await sweepAfter(HOUR, []), await sweepAfter(23 * HOUR, [])]).toEqual([[], []]);
     await expiry.record([DOWN]);
     expect(await sweepAfter(24 * HOUR)).toEqual([]);
-    expect(await sweepAfter(HOUR)).toEqual(ENDED);
+    expect(await sweepAfter(HOUR)).toEqual(EXPIRED);
   });
 
   it('survives a restart, after which its sender has time to repeat it', async () => {
@@ -81,7 +82,7 @@ describe('an alert whose resolution is never sent', () => {
     world.now += 48 * HOUR;
     const restarted = start();
     expect(await sweepAfter(MINUTE, 'none', restarted)).toEqual([]);
-    expect(await sweepAfter(15 * MINUTE, 'none', restarted)).toEqual(ENDED);
+    expect(await sweepAfter(15 * MINUTE, 'none', restarted)).toEqual(EXPIRED);
   });
 
   it('has its expiry retried if the dispatcher was unreachable', async () => {
@@ -89,7 +90,7 @@ describe('an alert whose resolution is never sent', () => {
     await expiry.record([DOWN]);
     world.now += 25 * HOUR;
     await expect(expiry.sweep(() => Promise.reject(new Error('unreachable')))).rejects.toThrow('unreachable');
-    expect(await sweepAfter(MINUTE)).toEqual(ENDED);
+    expect(await sweepAfter(MINUTE)).toEqual(EXPIRED);
   });
 });
 

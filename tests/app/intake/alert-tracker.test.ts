@@ -1,7 +1,10 @@
 import { describe, expect, it } from '@jest/globals';
 import { createAlertTracker } from '../../../app/intake/alert-tracker.js';
-import type { AlertReport } from '../../../src/domain/dispatch/alert.js';
+import { buildAlertReport } from '../../../app/worker/intake.js';
+import { type AlertReport, groupAlertsBySubject } from '../../../src/domain/dispatch/alert.js';
 import type { AlertUpdate } from '../../../src/domain/dispatch/alert-tracker.js';
+import { correlate } from '../../../src/domain/dispatch/correlation.js';
+import { ticketId } from '../../../src/domain/ids.js';
 import type { Violation } from '../../../src/domain/monitor/violation.js';
 import type { SubjectStateStore } from '../../../src/subject/type.js';
 
@@ -51,6 +54,24 @@ function setUpTracker() {
 }
 
 describe('alert tracking in the intake', () => {
+  it.each([true, undefined] as const)(
+    'tells the ticket whether a cleared alert merely expired (%s)',
+    async (expired) => {
+      const harness = setUpTracker();
+      const take = harness.open();
+      const alert = { key: 'k', labels: { alertname: 'A', medic_subject: 'tikv' }, text: 'A', since: AT };
+      for (const each of [
+        { ...alert, status: 'firing' },
+        { ...alert, status: 'resolved', expired },
+      ] as const)
+        await Promise.all(groupAlertsBySubject([each], new Map([['tikv', {}]])).reports.map(take));
+      const [fired, ended] = harness.news;
+      const ticket = { id: ticketId('tikv', 1), openedAt: AT, target: null, active: fired.active };
+      const { clear } = correlate([ticket], buildAlertReport('tikv', ended, 0));
+      expect(clear).toEqual([{ ticket: ticket.id, violations: [{ ...fired.active[0], expired }] }]);
+    },
+  );
+
   it('reports a storm in a few short messages, and stores all its alerts as evidence', async () => {
     const harness = setUpTracker();
     const take = harness.open();

@@ -18,8 +18,10 @@ import {
   FAST_VERIFICATION,
   goodSample,
   ticketInput,
+  violation,
 } from '../ticket-double.js';
 import { closeManually, listTransitions, queryTimeline, waitForPhase, withTicket } from '../ticket-run.js';
+import { withVirtualTicket } from '../virtual-ticket.js';
 
 const temporal = withTemporal();
 const shell = (command: string) => ({ kind: 'shell', host: 'lab', command }) as const;
@@ -179,5 +181,79 @@ describe('a proposal with a free-text cause and a probe', () => {
     expect(inputs[2]?.proposals.map(({ end }) => end)).toEqual(['ran', 'undone']);
     expect(inputs[2]?.proposals[1]?.note).toContain('did not help');
     expect(inputs[2]?.left.acts).toBe(2);
+  });
+});
+
+describe('a crash while a correct repair is being verified', () => {
+  const crash = { ...violation('responds'), severity: 'critical' as const };
+  const crashed = {
+    healthy: 'no',
+    broken: [crash.fingerprint],
+    violations: [crash],
+    exit: { isNewStart: false },
+  } as const;
+  const input = () => ticketInput({ proof: { samples: 3, windowMs: 0, sampleMs: 5_000, deadlineMs: 180_000 } });
+
+  /** The first sample is healthy. From then on the node is down, until the test sets `node.isUp`. */
+  function createCrashScenario(...drafts: ProposalDraft[]) {
+    const scenario = createScenario(drafts, { before: 'yes', gone: 'yes' });
+    const node = { isUp: false };
+    const { lookAtPicture } = scenario.activities;
+    let samples = 0;
+    scenario.activities.sample = async () => {
+      samples += 1;
+      if (samples === 1 || node.isUp) return goodSample();
+      // A second plan only adds to the damage.
+      const harm = scenario.ran.length > 1 && { causeGone: 'no' as const, broken: ['tikv:store-up:tikv-3'] };
+      return { ...goodSample(), ...crashed, ...harm };
+    };
+    scenario.activities.lookAtPicture = async (look) => ({
+      ...(await lookAtPicture(look)),
+      ...(samples > 0 && { broken: node.isUp ? [] : [crash] }),
+    });
+    return { ...scenario, node };
+  }
+
+  it('is investigated at once and afresh, and only a person rolls the repair back', async () => {
+    const { activities, ran, inputs } = createCrashScenario(buildDraft('/a'));
+    await withVirtualTicket({ activities, input: input() }, async (ticket) => {
+      await ticket.advance(10_000);
+      expect(listTransitions(await ticket.timeline()).slice(-4)).toEqual([
+        'acted',
+        'notBetter',
+        'reopened',
+        'escalated',
+      ]);
+      expect(inputs[1]).toMatchObject({
+        board: [],
+        reopenedAt: expect.any(String),
+        proposals: [{ end: 'ran', isKept: true }],
+      });
+      expect(await ticket.status()).toMatchObject({ symptom: crash.message, severity: 'critical' });
+      await ticket.advance(600_000);
+      expect(ran).toEqual(['lab$ set /a']);
+      await ticket.signal(MESSAGES.abort, { by: 'ana', reason: 'it was the repair', undo: true });
+      expect(ran).toEqual(['lab$ set /a', 'lab$ restore /a']);
+    });
+  });
+
+  it('lets the ticket resolve once the node is back', async () => {
+    const { activities, node } = createCrashScenario(buildDraft('/a'));
+    await withVirtualTicket({ activities, input: input() }, async (ticket) => {
+      await ticket.advance(60_000);
+      node.isUp = true;
+      await ticket.signal(MESSAGES.sighting, { at: new Date().toISOString(), added: [], cleared: [violation()] });
+      await ticket.advance(60_000);
+      expect((await ticket.status()).phase).toBe('resolved');
+    });
+  });
+
+  it('does not lose the repair when a later plan is rolled back', async () => {
+    const { activities, ran } = createCrashScenario(buildDraft('/a'), buildDraft('/b'));
+    await withVirtualTicket({ activities, input: input() }, async (ticket) => {
+      await ticket.advance(600_000);
+      expect(listTransitions(await ticket.timeline())).toContain('worse');
+      expect(ran).toEqual(['lab$ set /a', 'lab$ set /b', 'lab$ restore /b']);
+    });
   });
 });

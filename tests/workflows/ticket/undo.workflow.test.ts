@@ -31,12 +31,12 @@ import { withVirtualTicket } from '../virtual-ticket.js';
 
 const temporal = withTemporal();
 
-/** Makes every repair cause a new violation, after which the mock model escalates. */
+/** Makes every repair cause a new violation without removing its cause, after which the mock model escalates. */
 function withHarmfulRepairs(activities: AllActivities): AllActivities {
   const { think } = activities;
   const broken = [violation('store-up', 'tikv-3').fingerprint];
   return Object.assign(activities, {
-    sample: async () => ({ ...goodSample(), healthy: 'no', broken, reason: 'tikv-3 fell' }),
+    sample: async () => ({ ...goodSample(), healthy: 'no', causeGone: 'no', broken, reason: 'tikv-3 fell' }),
     think: async (input) =>
       input.digest.proposals.some(({ end }) => end === 'ran' || end === 'undone')
         ? buildReasonerResult({ kind: 'escalate', why: 'the cure did harm' }, true)

@@ -1,0 +1,28 @@
+import { isAlert, type Violation } from '../monitor/violation.js';
+import type { Ticket } from './ticket.js';
+
+/**
+ * Lists the ticket's alerts that Medic has not seen end. Its own health checks say nothing about an alert, so only the
+ * alert's source can clear it. An alert that merely expired is listed too, because it may still be firing.
+ */
+export function listUnclearedAlerts({ violations, cleared }: Pick<Ticket, 'violations' | 'cleared'>): Violation[] {
+  const ended = new Map(cleared.map(({ violation }) => [violation.fingerprint, violation]));
+  for (const { fingerprint } of violations) ended.delete(fingerprint);
+  return [...violations, ...[...ended.values()].filter(({ expired }) => expired)].filter(isAlert);
+}
+
+export const describeUnclearedAlerts = (alerts: readonly Violation[]): string =>
+  alerts
+    .map(({ message, expired }) =>
+      expired
+        ? `an alert expired without being reported as resolved: ${message}`
+        : `an alert has not been reported as resolved: ${message}`,
+    )
+    .join('; ');
+
+/** The status of a ticket whose repair passed Medic's own checks while an alert had not cleared. */
+export const REPAIRED_NOT_VERIFIED = 'repaired, not verified';
+
+/** Checks whether the last repair passed Medic's own checks, and only an alert still stands in the way of closing. */
+export const isAwaitingAlerts = (ticket: Ticket): boolean =>
+  ticket.proof?.blockedBy === 'alert' && listUnclearedAlerts(ticket).length > 0;

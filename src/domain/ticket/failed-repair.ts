@@ -1,0 +1,83 @@
+import type { Target } from '../ids.js';
+import type { Ticket } from './ticket.js';
+import { listNewViolations, type VerificationSample } from './verification.js';
+
+/** What Medic knows about the repair that it is verifying. */
+export interface RepairFacts {
+  /** The node, or other part of the service, that was repaired. */
+  readonly target: Target;
+  /** Fingerprints of the violations that were present before the repair. */
+  readonly before: readonly string[];
+  /** True if the cause is tested with a probe, which can pass without the service being any better. */
+  readonly hasProbe: boolean;
+  /** True if the plan consists only of typed changes, which can be rolled back exactly. */
+  readonly isTyped: boolean;
+  /** True if the plan stopped, started or restarted a process. */
+  readonly hasRestarted: boolean;
+}
+
+/**
+ * What a failed verification says about the repair:
+ * - `harmful`: something new fails, and the repair has nothing to show for it. It is rolled back.
+ * - `ineffective`: nothing changed for the better. A plan of typed changes is rolled back.
+ * - `new-failure`: the cause is gone, and something else fails. The repair stays.
+ * - `helped`: the cause is gone and the service improved, but it is not healthy. The repair stays.
+ * - `not-better`: there is no sign of improvement, and no reason to roll back.
+ */
+export type RepairOutcome = 'harmful' | 'ineffective' | 'new-failure' | 'helped' | 'not-better';
+
+/**
+ * Judges a repair whose verification failed. Every sample counts, not only the last: a second fault can hide the
+ * evidence that the first one was repaired, and a rollback would then bring the first one back.
+ */
+export function judgeFailedRepair(repair: RepairFacts, samples: readonly VerificationSample[]): RepairOutcome {
+  const last = samples.at(-1);
+  const removed = samples.filter(showsCauseGone);
+  const hasHelped = removed.some(({ healthy, hasImproved }) => !repair.hasProbe || healthy === 'yes' || hasImproved);
+  if (listNewViolations(repair.before, samples).length === 0) {
+    const hasCauseReturned = last?.causeGone === 'no' && !last.isProbeClear;
+    if (hasHelped && !hasCauseReturned) return 'helped';
+    return repair.isTyped ? 'ineffective' : 'not-better';
+  }
+  const isSymptomUnchanged = !hasHelped && last?.broken.some((one) => repair.before.includes(one));
+  return removed.length === 0 || isSymptomUnchanged || hasRestartBrokenNode(repair, samples)
+    ? 'harmful'
+    : 'new-failure';
+}
+
+const showsCauseGone = ({ causeGone, isProbeClear }: VerificationSample): boolean =>
+  causeGone === 'yes' || isProbeClear === true;
+
+/** Checks whether the plan restarted a node that has had a new failure in every sample since. */
+const hasRestartBrokenNode = (repair: RepairFacts, samples: readonly VerificationSample[]): boolean =>
+  repair.hasRestarted && samples.every((sample) => hasNewFailureOnTarget(repair, sample));
+
+const hasNewFailureOnTarget = ({ before, target }: RepairFacts, sample: VerificationSample): boolean =>
+  listNewViolations(before, [sample]).some((one) => one.endsWith(`:${target}`));
+
+/** One exit may be a start that was already under way when the repair ran. */
+const EXITS_TO_FAIL = 2;
+
+/**
+ * Checks whether waiting for the deadline is pointless, because the repaired node's process has exited or because the
+ * cause is gone and the ticket has a different failure to investigate.
+ */
+export function isFailureSettled(
+  repair: RepairFacts,
+  samples: readonly VerificationSample[],
+  ticket: Pick<Ticket, 'violations' | 'symptomLog'>,
+): boolean {
+  const last = samples.at(-1);
+  if (last?.healthy !== 'no') return false;
+  const wasHealthy = samples.some(({ healthy }) => healthy === 'yes');
+  // A process that was already down before the repair may still be started by its service manager.
+  const hasExitedSince = (sample: VerificationSample) =>
+    sample.exit !== undefined && (sample.exit.isNewStart || wasHealthy || hasNewFailureOnTarget(repair, sample));
+  if (hasExitedSince(last) && samples.filter(hasExitedSince).length >= EXITS_TO_FAIL) return true;
+  // Checks fail for a while after a restart, so a new failure then proves nothing until the service has been healthy.
+  const reported = wasHealthy ? ticket.violations : mayBeRestarting(repair) ? [] : (ticket.symptomLog?.unhandled ?? []);
+  const fresh = listNewViolations(repair.before, samples);
+  return samples.some(showsCauseGone) && reported.some(({ fingerprint }) => fresh.includes(fingerprint));
+}
+
+const mayBeRestarting = ({ isTyped, hasRestarted }: RepairFacts): boolean => hasRestarted || !isTyped;

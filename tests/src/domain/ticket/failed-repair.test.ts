@@ -1,0 +1,84 @@
+import { describe, expect, it } from '@jest/globals';
+import { isFailureSettled, judgeFailedRepair, type RepairFacts } from '../../../../src/domain/ticket/failed-repair.js';
+import type { VerificationSample } from '../../../../src/domain/ticket/verification.js';
+import { goodSample, violation } from '../../../workflows/ticket-double.js';
+
+const SYMPTOM = violation('can-save', 'db-1');
+const CRASH = violation('responds', 'db-1');
+const ELSEWHERE = violation('responds', 'db-2');
+
+const EDIT: RepairFacts = {
+  target: 'db-1',
+  before: [SYMPTOM.fingerprint],
+  hasProbe: true,
+  isTyped: true,
+  hasRestarted: false,
+};
+const RESTART = { ...EDIT, hasRestarted: true };
+const ACTION = { ...EDIT, hasProbe: false, isTyped: false };
+
+const healthy = goodSample();
+const failing = (violations: readonly { fingerprint: string }[], part: Partial<VerificationSample> = {}) => ({
+  ...healthy,
+  healthy: 'no' as const,
+  broken: violations.map(({ fingerprint }) => fingerprint),
+  ...part,
+});
+
+describe('a repair whose verification failed', () => {
+  it.each([
+    ['a crash follows a recovery', EDIT, [healthy, failing([CRASH])]],
+    ['a crash comes before the first sample', EDIT, [failing([CRASH])]],
+    ['a crash makes the probe unreadable', RESTART, [healthy, failing([CRASH], { causeGone: 'unknown' })]],
+    ['a crash fails the built-in test of the cause', EDIT, [failing([CRASH], { causeGone: 'no', isProbeClear: true })]],
+    ['a crash brings the first symptom back too', EDIT, [healthy, failing([SYMPTOM, CRASH])]],
+    ['another node fails during a restart', RESTART, [failing([ELSEWHERE])]],
+    ['another node fails while this one catches up', ACTION, [failing([SYMPTOM, ELSEWHERE])]],
+  ])('stays in place if %s', (_, repair, samples) => {
+    expect(judgeFailedRepair(repair, samples)).toBe('new-failure');
+  });
+
+  it.each([
+    ['the cause remains', EDIT, [failing([CRASH], { causeGone: 'no' })]],
+    ['the cause was never seen gone', ACTION, [failing([CRASH], { causeGone: 'unknown' })]],
+    ['the probe passes, but the symptom is unchanged', EDIT, [failing([SYMPTOM, CRASH])]],
+    ['the node never came back from its restart', RESTART, [failing([CRASH]), failing([CRASH])]],
+  ])('is harmful if something new fails and %s', (_, repair, samples) => {
+    expect(judgeFailedRepair(repair, samples)).toBe('harmful');
+  });
+
+  it.each([
+    ['helped', 'the symptom returns for another reason', RESTART, [healthy, failing([SYMPTOM])]],
+    ['ineffective', 'the symptom never changes', EDIT, [failing([SYMPTOM])]],
+    ['ineffective', 'the cause returns', EDIT, [healthy, failing([SYMPTOM], { causeGone: 'no' })]],
+    ['not-better', 'a started process dies again', ACTION, [healthy, failing([SYMPTOM], { causeGone: 'no' })]],
+  ])('counts as %s if %s', (outcome, _, repair, samples) => {
+    expect(judgeFailedRepair(repair, samples)).toBe(outcome);
+  });
+});
+
+describe('verification before its deadline', () => {
+  const unreported = { violations: [SYMPTOM] };
+  const reported = { violations: [SYMPTOM, CRASH], symptomLog: { handled: {}, unhandled: [CRASH], reopenCount: 0 } };
+  const exited = (isNewStart: boolean, one = SYMPTOM) => failing([one], { exit: { isNewStart } });
+
+  it.each([
+    ['a restarted process has exited', ACTION, [exited(true), exited(true)], unreported],
+    ['a process keeps exiting between samples', ACTION, [exited(true), failing([SYMPTOM]), exited(true)], unreported],
+    ['a running process has died', EDIT, [exited(false, CRASH), exited(false, CRASH)], unreported],
+    ['the monitor reports a new failure after a recovery', RESTART, [healthy, failing([CRASH])], reported],
+    ['the monitor reports a new failure, and nothing was restarted', EDIT, [failing([CRASH])], reported],
+  ])('ends if %s', (_, repair, samples, ticket) => {
+    expect(isFailureSettled(repair, samples, ticket)).toBe(true);
+  });
+
+  it.each([
+    ['only one sample shows an exit', ACTION, [exited(true)], unreported],
+    ['a dead process has not been started yet', EDIT, [exited(false), exited(false)], unreported],
+    ['a restarted node is still starting', RESTART, [failing([CRASH]), failing([CRASH])], reported],
+    ['a new failure may be a blip', EDIT, [healthy, failing([CRASH])], unreported],
+    ['the new failure is over', EDIT, [healthy, failing([CRASH]), healthy], reported],
+  ])('continues if %s', (_, repair, samples, ticket) => {
+    expect(isFailureSettled(repair, samples, ticket)).toBe(false);
+  });
+});
