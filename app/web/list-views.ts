@@ -16,7 +16,10 @@ const ARCHIVE_PAGE_SIZE = 25;
 const QUERY_TIMEOUT_MS = 8_000;
 const SEVERITY_ORDER = ['critical', 'high', 'medium', 'info'];
 
-type SummarySource = Pick<TicketRow, 'ticket' | 'phase' | 'severity' | 'symptom' | 'current' | 'openedAt' | 'taken'>;
+type SummarySource = Pick<
+  TicketRow,
+  'ticket' | 'phase' | 'severity' | 'symptom' | 'current' | 'openedAt' | 'taken' | 'proof'
+>;
 
 export const toTicketSummary = (row: SummarySource): TicketSummary => ({
   ticket: row.ticket,

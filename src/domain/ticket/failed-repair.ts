@@ -39,18 +39,16 @@ export function judgeFailedRepair(repair: RepairFacts, samples: readonly Verific
     if (hasHelped && !hasCauseReturned) return 'helped';
     return repair.isTyped ? 'ineffective' : 'not-better';
   }
-  const isSymptomUnchanged = !hasHelped && last?.broken.some((one) => repair.before.includes(one));
-  return removed.length === 0 || isSymptomUnchanged || hasRestartBrokenNode(repair, samples)
-    ? 'harmful'
-    : 'new-failure';
+  if (removed.length === 0) return 'harmful';
+  // The cause was gone, so the repair is to blame only for a failure that began with it.
+  const isOld = (fingerprint: string) => repair.before.includes(fingerprint);
+  const hasBrokenNode = repair.hasRestarted && samples.every((sample) => hasNewFailureOnTarget(repair, sample));
+  const hasOnlyAddedFailures = !hasHelped && samples.every(({ broken }) => broken.some(isOld) && !broken.every(isOld));
+  return hasBrokenNode || hasOnlyAddedFailures ? 'harmful' : 'new-failure';
 }
 
 const showsCauseGone = ({ causeGone, isProbeClear }: VerificationSample): boolean =>
   causeGone === 'yes' || isProbeClear === true;
-
-/** Checks whether the plan restarted a node that has had a new failure in every sample since. */
-const hasRestartBrokenNode = (repair: RepairFacts, samples: readonly VerificationSample[]): boolean =>
-  repair.hasRestarted && samples.every((sample) => hasNewFailureOnTarget(repair, sample));
 
 const hasNewFailureOnTarget = ({ before, target }: RepairFacts, sample: VerificationSample): boolean =>
   listNewViolations(before, [sample]).some((one) => one.endsWith(`:${target}`));
@@ -77,7 +75,10 @@ export function isFailureSettled(
   // Checks fail for a while after a restart, so a new failure then proves nothing until the service has been healthy.
   const reported = wasHealthy ? ticket.violations : mayBeRestarting(repair) ? [] : (ticket.symptomLog?.unhandled ?? []);
   const fresh = listNewViolations(repair.before, samples);
-  return samples.some(showsCauseGone) && reported.some(({ fingerprint }) => fresh.includes(fingerprint));
+  return (
+    reported.some(({ fingerprint }) => fresh.includes(fingerprint)) &&
+    judgeFailedRepair(repair, samples) === 'new-failure'
+  );
 }
 
 const mayBeRestarting = ({ isTyped, hasRestarted }: RepairFacts): boolean => hasRestarted || !isTyped;

@@ -32,6 +32,7 @@ describe('a repair whose verification failed', () => {
     ['a crash makes the probe unreadable', RESTART, [healthy, failing([CRASH], { causeGone: 'unknown' })]],
     ['a crash fails the built-in test of the cause', EDIT, [failing([CRASH], { causeGone: 'no', isProbeClear: true })]],
     ['a crash brings the first symptom back too', EDIT, [healthy, failing([SYMPTOM, CRASH])]],
+    ['a second fault comes before the symptom has cleared', EDIT, [failing([SYMPTOM]), failing([SYMPTOM, CRASH])]],
     ['another node fails during a restart', RESTART, [failing([ELSEWHERE])]],
     ['another node fails while this one catches up', ACTION, [failing([SYMPTOM, ELSEWHERE])]],
   ])('stays in place if %s', (_, repair, samples) => {
@@ -41,7 +42,7 @@ describe('a repair whose verification failed', () => {
   it.each([
     ['the cause remains', EDIT, [failing([CRASH], { causeGone: 'no' })]],
     ['the cause was never seen gone', ACTION, [failing([CRASH], { causeGone: 'unknown' })]],
-    ['the probe passes, but the symptom is unchanged', EDIT, [failing([SYMPTOM, CRASH])]],
+    ['it began with the repair, which left the symptom unchanged', EDIT, [failing([SYMPTOM, CRASH])]],
     ['the node never came back from its restart', RESTART, [failing([CRASH]), failing([CRASH])]],
   ])('is harmful if something new fails and %s', (_, repair, samples) => {
     expect(judgeFailedRepair(repair, samples)).toBe('harmful');
@@ -76,6 +77,7 @@ describe('verification before its deadline', () => {
     ['only one sample shows an exit', ACTION, [exited(true)], unreported],
     ['a dead process has not been started yet', EDIT, [exited(false), exited(false)], unreported],
     ['a restarted node is still starting', RESTART, [failing([CRASH]), failing([CRASH])], reported],
+    ['the symptom may yet clear and acquit the repair', EDIT, [failing([SYMPTOM, CRASH])], reported],
     ['a new failure may be a blip', EDIT, [healthy, failing([CRASH])], unreported],
     ['the new failure is over', EDIT, [healthy, failing([CRASH]), healthy], reported],
   ])('continues if %s', (_, repair, samples, ticket) => {
