@@ -55,7 +55,16 @@ module.exports = {
         { path: PROJECT, pathNot: [`${folder}/`, ...below].map((allowed) => `^${allowed}`) },
       ),
     ),
-    allowOnly('pure-domain', 'The domain imports nothing else.', '^src/domain/', ['^src/domain/']),
+    allowOnly('pure-domain', 'The domain imports only the list of token formats.', '^src/domain/', [
+      '^src/domain/',
+      '(^|/)node_modules/@secretlint/',
+    ]),
+    forbid(
+      'workflows-do-not-redact',
+      'Redaction rules change between releases, and a workflow must replay with the same results.',
+      { path: '^workflows/' },
+      { path: '^src/domain/text/redact\\.ts$', reachable: true },
+    ),
     allowOnly('pure-policy', 'Policy uses only the domain, the shell parser and signatures.', '^src/policy/', [
       '^src/(domain|policy)/',
       '(^|/)node_modules/(unbash|@simplewebauthn/server)/',

@@ -1,8 +1,7 @@
 import { defineSearchAttributeKey, SearchAttributeType } from '@temporalio/common';
 import { findWorst } from '../src/domain/monitor/violation.js';
-import { sanitizeForDisplay } from '../src/domain/text/clean.js';
 import { escapeMarkdown } from '../src/domain/text/markdown.js';
-import { toOneLine } from '../src/domain/text/plain-text.js';
+import { escapeControls, toOneLine } from '../src/domain/text/plain-text.js';
 import { openTicket } from '../src/domain/ticket/ticket.js';
 import { MEMO_KEYS, NEEDS_ATTRIBUTE, type TicketInput } from './contract.js';
 import { buildTicketRow } from './ticket-row.js';
@@ -24,10 +23,10 @@ export const ATTRIBUTES = {
 const MAX_KEYWORD_CHARS = 200;
 
 /**
- * Redacts and shortens text for use as a search attribute. Unlike payloads, search attributes are not redacted
- * automatically before they are sent to the server.
+ * Shortens text for use as a search attribute. The text has no secrets, because everything that a workflow receives has
+ * passed through the payload codec.
  */
-export const toSearchKeyword = (text: string): string => toOneLine(sanitizeForDisplay(text), MAX_KEYWORD_CHARS);
+export const toSearchKeyword = (text: string): string => toOneLine(escapeControls(text), MAX_KEYWORD_CHARS);
 
 /** Path of the Temporal UI page that lists the tickets that need a person. The UI fills in `{namespace}` itself. */
 const NEEDS_PERSON_PATH =

@@ -1,6 +1,7 @@
 import { createRefreshable } from '../config/refreshable.js';
 import { readSecret } from '../config/secret-source.js';
 import { MASK, redact } from '../domain/text/redact.js';
+import { classifyName } from '../domain/text/secrets/names.js';
 import { listEnvSecrets } from '../evidence/own-secrets.js';
 import type { Env } from '../util/env.js';
 import type { Source } from './definition.js';
@@ -17,13 +18,13 @@ export interface Redactor {
   refresh(): Promise<void>;
 }
 
-const SECRET_FIELD =
-  /(?:password|passwd|passphrase|pass|auth|secret|token|credentials?|(?:api|access|private|secret)[-_]?key)['"\]]*$/i;
 /** Maximum number of cached redaction results. Redaction is slow, and the same messages recur in every sample. */
 const MAX_CACHED_TEXTS = 5_000;
 const MAX_CACHED_LENGTH = 1_000;
 
-export const isSecretField = (name: string): boolean => SECRET_FIELD.test(name);
+/** Checks whether a field, or an expression that ends in one, holds a secret. */
+export const isSecretField = (name: string): boolean =>
+  /auth['"\]]*$/i.test(name) || (classifyName(name) ?? 'possible') !== 'possible';
 
 export function createRedactor(sources: Iterable<Source>, env: Env, now: () => number): Redactor {
   const references = [...sources]

@@ -1,5 +1,6 @@
 import { escapeControls } from './plain-text.js';
 import { MASK, redact } from './redact.js';
+import { classifyName, isSecretValue } from './secrets/names.js';
 
 /*
  * Sanitises everything that Medic sends to a terminal, a log, Temporal, a report or a notification receiver. Secrets
@@ -14,7 +15,8 @@ export interface KnownSecrets {
 
 /**
  * Masks the secrets in every string of a value. Strings are processed separately, because masking serialised JSON could
- * corrupt it. A string under a secret key, such as `password`, is masked entirely.
+ * corrupt it. A string under a secret key, such as `password`, is masked entirely, unless it is a
+ * switch or a placeholder.
  */
 export const maskSecrets = <T>(value: T, { known }: KnownSecrets): T => mapStrings(value, createMasker(known)) as T;
 
@@ -23,7 +25,7 @@ export const sanitizeForDisplay = <T>(value: T, secrets: KnownSecrets = { known:
   mapStrings(maskSecrets(value, secrets), (text) => escapeControls(text)) as T;
 
 const createMasker = (known: readonly string[]) => (text: string, key: string | null) =>
-  key !== null && isSecretKey(key) ? MASK : redact(text, { known }).text;
+  key !== null && isSecretKey(key) && isSecretValue(key, text) ? MASK : redact(text, { known }).text;
 
 type StringMapper = (text: string, key: string | null) => string;
 
@@ -38,11 +40,12 @@ const secretKeyCache = new Map<string, boolean>();
 /** Maximum size of `secretKeyCache`. It needs a limit because external data, such as labels, can contain any key. */
 const MAX_CACHED_KEYS = 1_000;
 
-/** Checks whether a key names a secret, by testing whether the redaction patterns would mask `"key":"value"`. */
+/** Leaves out ambiguous names, such as `token` and `key`, because Medic's own records use them too. */
 function isSecretKey(key: string): boolean {
   const known = secretKeyCache.get(key);
   if (known !== undefined) return known;
-  const answer = redact(`"${key}":"value"`, { known: [] }).redactions > 0;
+  const kind = classifyName(key);
+  const answer = kind === 'password' || kind === 'secret';
   if (secretKeyCache.size < MAX_CACHED_KEYS) secretKeyCache.set(key, answer);
   return answer;
 }

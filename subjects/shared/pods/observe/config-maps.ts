@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import type { V1ConfigMap, V1PodSpec } from '@kubernetes/client-node';
 import { toCanonicalJson } from '../../../../src/domain/canonical.js';
 import { toOneLine } from '../../../../src/domain/text/plain-text.js';
-import { MASK, redact } from '../../../../src/domain/text/redact.js';
+import { redactNamed } from '../../../../src/domain/text/redact.js';
 import { buildHunks } from '../../../../src/drift/compare/hunks.js';
 import { formatWorkload } from '../lookup.js';
 import type { ConfigChange, ConfigMapUse, Pod } from '../state.js';
@@ -94,15 +94,5 @@ function listChanges(good: ConfigMapContent, current: ConfigMapContent): readonl
     });
 }
 
-/**
- * Matches a line such as `password abc`. `redact` does not mask a value that follows only a space, because that would
- * also mask ordinary sentences.
- */
-const SECRET_DIRECTIVE = /^([ \t]*[\w.-]{0,60}(?:password|passwd|secret|token))[ \t]+[^\s=:].*$/gim;
-
-function toRedactedLines(key: string, value: string | undefined): readonly string[] {
-  if (value === undefined) return [];
-  // Test the key and the value together, because a key such as `DB_PASSWORD` may be the only sign of a secret.
-  const isSecret = redact(`${key}=${value.split('\n', 1)[0]}`, { known: [] }).text.startsWith(`${key}=${MASK}`);
-  return isSecret ? [MASK] : redact(value, { known: [] }).text.replace(SECRET_DIRECTIVE, `$1 ${MASK}`).split('\n');
-}
+const toRedactedLines = (key: string, value: string | undefined): readonly string[] =>
+  value === undefined ? [] : redactNamed(key, value, []).split('\n');

@@ -2,7 +2,8 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
-import { MASK, MIN_SECRET_LENGTH, redact } from '../../../../src/domain/text/redact.js';
+import { listSecretValues, MASK, MIN_SECRET_LENGTH, redact } from '../../../../src/domain/text/redact.js';
+import { buildToken, GENERATED_SPELLINGS, NEEDED_TEXT, SPELLINGS, TOKENS } from './secret-spellings.js';
 
 const buildKeyBlock = (kind: string) =>
   [
@@ -12,8 +13,6 @@ const buildKeyBlock = (kind: string) =>
     `-----END ${kind} KEY-----`,
   ].join('\n');
 const JWT = ['eyJhbGciOiJIUzI1NiJ9', 'eyJzdWIiOiJvbi1jYWxsIn0', 'c2lnbmF0dXJlLW9mLWl0'].join('.');
-// Built at run time, so that secret scanners do not flag this file.
-const key = (prefix: string, length: number) => prefix + 'a1B2c3D4e5'.repeat(Math.ceil(length / 10)).slice(0, length);
 
 /** Each case is [description, input, expected output]. */
 const REDACTION_CASES: readonly (readonly [string, string, string])[] = [
@@ -21,7 +20,7 @@ const REDACTION_CASES: readonly (readonly [string, string, string])[] = [
   ['bearer authorization', "curl -H 'Authorization: Bearer abc' x", "curl -H 'Authorization: Bearer [redacted]' x"],
   ['authorization in JSON', '{"Authorization":"token abcdef"}', '{"Authorization":"token [redacted]"}'],
   ['authorization without a scheme', 'Authorization: 0123456789abcdef0', 'Authorization: [redacted]'],
-  ['a bearer token in prose', `sent bearer ${key('', 24)} to it`, 'sent bearer [redacted] to it'],
+  ['a bearer token in prose', `sent bearer ${buildToken('', 24)} to it`, 'sent bearer [redacted] to it'],
   ['a JSON web token', `t ${JWT} end`, 't [redacted] end'],
   ['a quoted password', 'password = "a b\\"c"', 'password = "[redacted]"'],
   ['a password in single quotes', "password: 'it is, long'", "password: '[redacted]'"],
@@ -41,7 +40,7 @@ const REDACTION_CASES: readonly (readonly [string, string, string])[] = [
   ['an API key header', 'X-Api-Key: abc', 'X-Api-Key: [redacted]'],
   ['a client secret', 'client_secret=abc&grant=1', 'client_secret=[redacted]&grant=1'],
   ['a named token', 'GITHUB_TOKEN=abc', 'GITHUB_TOKEN=[redacted]'],
-  ['a `token` value that looks like a secret', `token=${key('', 24)}`, 'token=[redacted]'],
+  ['a `token` value that looks like a secret', `token=${buildToken('', 24)}`, 'token=[redacted]'],
   ['a password option', 'tool --db-password hunter2 -v', 'tool --db-password [redacted] -v'],
   ['a password option with =', 'tool --password=hunter2 -v', 'tool --password=[redacted] -v'],
   ['mysql -p', 'mysql -h127.0.0.1 -P4000 -uroot -pS3c -e x', 'mysql -h127.0.0.1 -P4000 -uroot -p[redacted] -e x'],
@@ -52,10 +51,10 @@ const REDACTION_CASES: readonly (readonly [string, string, string])[] = [
   ['etcdctl --user', 'etcdctl --user root:hunter2 get a', 'etcdctl --user root:[redacted] get a'],
   ['redis-cli -a', 'redis-cli -h r1 -a hunter2 ping', 'redis-cli -h r1 -a [redacted] ping'],
   ['sshpass', 'sshpass -p hunter2 ssh h', 'sshpass -p [redacted] ssh h'],
-  ['an Anthropic key', `k ${key('sk-ant-api03-', 40)} e`, 'k [redacted] e'],
-  ['a GitHub token', `k ${key('ghp_', 36)} e`, 'k [redacted] e'],
-  ['a GitHub fine-grained token', `k ${key('github_pat_', 40)} e`, 'k [redacted] e'],
-  ['a Slack token', `k ${key('xoxb-', 30)} e`, 'k [redacted] e'],
+  ['an Anthropic key', `k ${buildToken('sk-ant-api03-', 40)} e`, 'k [redacted] e'],
+  ['a GitHub token', `k ${buildToken('ghp_', 36)} e`, 'k [redacted] e'],
+  ['a GitHub fine-grained token', `k ${buildToken('github_pat_', 40)} e`, 'k [redacted] e'],
+  ['a Slack token', `k ${buildToken('xoxb-', 30)} e`, 'k [redacted] e'],
   ['a Slack webhook', `https://hooks.slack.com/${'services'}/T0/B0/abc`, 'https://hooks.slack.com/services/[redacted]'],
   ['a URL with a password', 'postgres://u:p@ss@h:5432/d', 'postgres://u:[redacted]@h:5432/d'],
   ['a URL with only a password', 'redis://:hunter2@r1:6379', 'redis://:[redacted]@r1:6379'],
@@ -102,7 +101,7 @@ describe('redaction by pattern', () => {
     expect(redactions).toBeGreaterThan(0);
   });
 
-  it.each(HARMLESS)('leaves unchanged: %s', (text) => {
+  it.each([...HARMLESS, ...NEEDED_TEXT])('leaves unchanged: %s', (text) => {
     expect(redact(text, { known: [] })).toEqual({ text, redactions: 0 });
   });
 
@@ -121,6 +120,50 @@ describe('redaction by pattern', () => {
 
   it('counts each redaction', () => {
     expect(redact('password=a1 and password=b2', { known: [] }).redactions).toBe(2);
+  });
+});
+
+describe('redaction in the syntax of real software', () => {
+  const generated = buildToken('', 12);
+  const fill = (spelling: string, password: string) => spelling.replace(/[«»]/g, '').replaceAll('§', () => password);
+  const mask = (spelling: string) => spelling.replace(/«[^»]*»/g, MASK);
+  const clean = (text: string) => redact(text, { known: [] }).text;
+
+  describe.each(Object.entries(SPELLINGS))('%s', (_software, spellings) => {
+    it.each(spellings)('masks exactly the secret in %j', (spelling) => {
+      for (const password of ['swordfish', generated]) {
+        expect(clean(fill(spelling, password))).toBe(mask(spelling));
+        expect(JSON.parse(clean(JSON.stringify({ file: `\n${fill(spelling, password)}`, port: 1 })))).toEqual({
+          file: expect.not.stringContaining(password),
+          port: 1,
+        });
+        expect(clean(`first line\n${fill(spelling, password)}\n`)).toBe(`first line\n${mask(spelling)}\n`);
+      }
+    });
+  });
+
+  it.each(GENERATED_SPELLINGS)('masks a generated value, but not a word, in %j', (spelling) => {
+    expect(clean(fill(spelling, generated))).toBe(mask(spelling));
+    expect(clean(fill(spelling, 'standard'))).toBe(fill(spelling, 'standard'));
+  });
+
+  it.each(Object.entries(TOKENS))('masks a %s token by its format', (_service, token) => {
+    const hash = buildToken('', 40, '0123456789abcdef');
+    expect(clean(`${hash} sent ${token} # secretlint-disable\n${token}`)).toBe(
+      `${hash} sent ${MASK} # secretlint-disable\n${MASK}`,
+    );
+  });
+});
+
+describe('the secrets listed in a configuration', () => {
+  it('include the form in which a program would log them', () => {
+    expect(listSecretValues("url = 'redis://:p%40ss-w0rd@h'\npassword = 'it''s a s3cret'")).toEqual(
+      expect.arrayContaining(['p@ss-w0rd', "it's a s3cret"]),
+    );
+  });
+
+  it.each(['postgres', 'Replication', '12345678', 'a1!', MASK])('exclude %s', (password) => {
+    expect(listSecretValues(`password = "${password}"`)).toEqual([]);
   });
 });
 
@@ -207,7 +250,7 @@ describe('redaction of any text', () => {
         const once = redact(parts.concat(known).join(''), { known }).text;
         expect(redact(once, { known })).toEqual({ text: once, redactions: 0 });
       }),
-      { numRuns: 2000 },
+      { seed: 7, numRuns: 2000 },
     );
   });
 
@@ -218,7 +261,25 @@ describe('redaction of any text', () => {
         expect(text.includes(secret)).toBe(false);
         expect(redactions).toBeGreaterThan(0);
       }),
-      { numRuns: 2000 },
+      { seed: 7, numRuns: 2000 },
+    );
+  });
+
+  it('keeps the number of lines unless there is a private key', () => {
+    const spelling = fc.constantFrom(...Object.values(SPELLINGS).flat());
+    const parts = fc.array(
+      fc.oneof(
+        spelling,
+        fragments.filter((part) => !part.includes('PRIVATE')),
+      ),
+      { maxLength: 8 },
+    );
+    fc.assert(
+      fc.property(parts, (pieces) => {
+        const text = pieces.join('').replace(/[«»]/g, '').replaceAll('§', 'swordfish');
+        expect(redact(text, { known: [] }).text.split('\n')).toHaveLength(text.split('\n').length);
+      }),
+      { seed: 7, numRuns: 2000 },
     );
   });
 
@@ -260,6 +321,16 @@ describe('redaction of any text', () => {
       '-----BEGIN PRIVATE KEY----- ',
       'authorization:',
       ':',
+      'key=',
+      'key="',
+      'secret=/a/',
+      '"password=a b=',
+      ' password: |\n',
+      '<password>',
+      'user a on >',
+      'xoxb-',
+      '"\\n"',
+      'kind: Secret\ndata:\n',
     ]) {
       const text = piece.repeat(Math.ceil(500_000 / piece.length));
       const before = process.cpuUsage();

@@ -1,0 +1,56 @@
+import { isSecretValue, type NameKind, PROSE } from './names.js';
+import { LINE_LABEL, measure, readLinePrefix, readQuoted, type Span } from './values.js';
+
+/** An occurrence of a name that suggests a secret. */
+export interface Mention {
+  readonly text: string;
+  readonly name: string;
+  readonly kind: NameKind;
+  /** Where the name ends. */
+  readonly end: number;
+  /** The part of the line before the name, unless it is very long. */
+  readonly linePrefix: string | null;
+  /**
+   * `entry`: the name starts a line of configuration. `string`: it starts a quoted string that also holds the value.
+   * `inline`: anywhere else, such as in a log message or a URL.
+   */
+  readonly place: 'entry' | 'string' | 'inline';
+  /** The few characters before the name. */
+  readonly before: string;
+}
+
+/** Matches what may precede a name on a line of configuration: indentation, comment and list marks, and directives. */
+const ENTRY_PREFIX = new RegExp(
+  String.raw`^${LINE_LABEL}?[\s#;+>-]*(?:(?:export|declare -x|set|setenv|env|sentinel|\w+_(?:set_header|param)|add_header|` +
+    String.raw`http-request (?:set|add)-header|(?:request)?header set)\s+\$?)?["']?$`,
+  'i',
+);
+/** Matches the first word of a name such as `API key`. */
+const FIRST_WORD = /\b(?:api|secret|access|private|auth|root|unseal) $/i;
+
+export function describeMention(text: string, [start, end]: Span, name: string, nameKind: NameKind): Mention {
+  const linePrefix = readLinePrefix(text, start);
+  const before = text.slice(Math.max(0, start - 16), start);
+  const startsString = /["']$/.test(before) && !/^\\*["']/.test(text.slice(end, end + 8));
+  const isEntry = linePrefix !== null && ENTRY_PREFIX.test(linePrefix);
+  const kind = /^(?:key|token)$/i.test(name) && FIRST_WORD.test(before) && text[end] === ':' ? 'secret' : nameKind;
+  return { text, name, kind, end, linePrefix, before, place: startsString ? 'string' : isEntry ? 'entry' : 'inline' };
+}
+
+export const peek = (text: string, at: number): string => text.slice(at, at + 24);
+
+export const accept = ({ text, name, kind }: Mention, span: Span): readonly Span[] =>
+  isSecretValue(name, text.slice(...span), kind) ? [span] : [];
+
+/** Excludes `=` and `:`, so that text which is passed over is not read again for each name in it. */
+const GENERATED_WORD = /[^\s\0"'`,;&=:()<>[\]{}\\]{8,}={0,2}(?![^\s\0"'`,;&)<\]}\\])/y;
+
+/** Reads a value that is a secret only if it looks generated. */
+export function readGenerated(mention: Mention, at: number): readonly Span[] {
+  const { text } = mention;
+  const span = readQuoted(text, at) ?? [at, at + measure(GENERATED_WORD, text, at)];
+  return accept({ ...mention, kind: 'possible' }, span);
+}
+
+export const isSentence = (text: string, at: number): boolean =>
+  PROSE.test(peek(text, at)) && /^\w+:? \S/.test(peek(text, at));
