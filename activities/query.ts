@@ -35,20 +35,26 @@ const QUERY_TIMEOUT_MS = 10_000;
  * evidence and does not fail the activity.
  */
 export function createQueryActivities(deps: QueryDeps): Pick<QueryActivities, 'look' | 'lookAtPicture'> {
-  const describe = (seen: Parameters<typeof describeEvidence>[0]) =>
-    withStorageErrors(describeEvidence(seen, { store: deps.evidence, known: deps.secrets }));
+  const listSecrets = async (context: SubjectContext, call: Call | null) => [
+    ...deps.secrets,
+    ...((await context.readSecrets?.(call?.kind === 'shell' ? call.host : undefined)) ?? []),
+  ];
+  // The secrets are listed again after a query, because a comparison that ran meanwhile may have found a new one.
+  const describe = async (context: SubjectContext, seen: Parameters<typeof describeEvidence>[0]) =>
+    withStorageErrors(describeEvidence(seen, { store: deps.evidence, known: await listSecrets(context, seen.call) }));
 
   return {
     async look({ ticket, id, call }): Promise<Evidence> {
       const context = getSubjectContext(deps.subjectContexts, getTicketSubject(ticket));
+      const secrets = await listSecrets(context, call);
       const began = deps.now();
-      const answer = redactResponse(context, call, await runQuery(deps, context, call));
+      const answer = redactResponse(context, call, await runQuery({ ...deps, secrets }, context, call));
       deps.onQuery(call);
       const isAnswer = isSuccessful(call, answer);
       const responseSummary = isAnswer ? context.subject.describeResponse?.(call, answer.body) : null;
       const excerpt = isAnswer ? context.subject.condenseResponse?.(call, answer.body) : null;
       const seenAt = context.getViewLink?.(call);
-      return describe({
+      return describe(context, {
         id,
         at: instant(began),
         call,
@@ -69,7 +75,7 @@ export function createQueryActivities(deps: QueryDeps): Pick<QueryActivities, 'l
       const broken = listViolations(context.subject, clusterState, instant(began)).filter((one) =>
         isInTicketScope({ targets: about, checks, onlyChecks }, one),
       );
-      const evidence = await describe({
+      const evidence = await describe(context, {
         id,
         at: instant(began),
         host: 'picture',

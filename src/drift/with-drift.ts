@@ -11,6 +11,7 @@ import { serializeComparison } from './compare/serialize.js';
 import { isDiffCall, parseDiffPath, withDiffApi } from './diff-api.js';
 import { takeSnapshot } from './snapshot/collect.js';
 import { type KeeperDeps, listFailingTargets, SnapshotKeeper } from './snapshot/keeper.js';
+import { NodeSecrets } from './snapshot/node-secrets.js';
 import { type BaselineStore, openBaselineStore } from './snapshot/store.js';
 
 export interface DriftDeps extends Pick<KeeperDeps, 'limit' | 'now' | 'warn'> {
@@ -53,7 +54,10 @@ export function withDrift(open: OpenSubject, deps: DriftDeps): OpenSubject {
   const describeNodes = (state: unknown) => listNodes(open, state);
   const store = interval === 'off' ? NO_BASELINES : openBaselineStore(deps.objects, subject.name);
   const closing = new AbortController();
-  const shared = { hosts, http: observer.http, secrets, now, store, settleMs: SETTLE_SAMPLES * watch.sampleMs };
+  const nodeSecrets = new NodeSecrets();
+  const onSecrets = nodeSecrets.remember.bind(nodeSecrets);
+  const settleMs = SETTLE_SAMPLES * watch.sampleMs;
+  const shared = { hosts, http: observer.http, secrets, onSecrets, now, store, settleMs };
   const keeper = new SnapshotKeeper({
     ...deps,
     ...shared,
@@ -83,18 +87,32 @@ export function withDrift(open: OpenSubject, deps: DriftDeps): OpenSubject {
     if (request.fact) keeper.holdBaseline(request.node);
     const result = await (request.fact
       ? comparer.checkFact(target, { ...request, fact: request.fact }, signal)
-      : comparer.compare(target, signal));
+      : nodeSecrets.track(comparer.compare(target, signal)));
     if ('failure' in result) return toFailure(result.failure);
     return {
       status: 200,
       node: request.node,
-      body: 'answer' in result ? result.answer : serializeComparison(result, secrets),
+      body:
+        'answer' in result
+          ? result.answer
+          : serializeComparison(result, [...secrets, ...nodeSecrets.list(target.node.host)]),
     };
+  };
+
+  /** Reads the nodes on a host that have had no snapshot or comparison since this process started. */
+  const readNewNodes = async (host: string) => {
+    const nodes = describeNodes(last ? last.state : await observer.observe('vitals', closing.signal));
+    const unread = nodes.filter((node) => node.host === host && !nodeSecrets.has(node));
+    await Promise.all(unread.map((node) => deps.limit(() => comparer.readSecrets(node, closing.signal))));
   };
 
   return {
     ...open,
     subject: withDiffApi(subject),
+    async readSecrets(host) {
+      if (host !== undefined) await nodeSecrets.refresh(host, now(), () => readNewNodes(host));
+      return nodeSecrets.list(host);
+    },
     onSample(state, results) {
       if (interval !== 'off') keeper.onSample(describeNodes(state), listFailingTargets(results));
     },

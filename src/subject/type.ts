@@ -133,6 +133,11 @@ export interface OpenSubject<P = unknown> {
    * read again, and a result counts as unknown if that read does not finish in time.
    */
   listDecisiveChecks?(state: P, checks: readonly RecordedCheck[]): readonly CheckOnTarget[];
+  /**
+   * Returns the secrets in the configuration of the service's nodes, to be masked by value in the output of a query.
+   * Given a host, it first reads the nodes there that it has not read yet. The values must not be stored.
+   */
+  readSecrets?(host?: string): Promise<readonly string[]>;
   /** Returns where an operator can view the result of a query, or `null` if there is no such place. */
   getViewLink?(call: Call): string | null;
   /** Location of the source code of a service in a test lab. For other services, the location is in medic.yaml. */

@@ -35,6 +35,8 @@ export interface ComparedNodes {
     fact: FactId,
     options?: { readonly isPeerCheck?: boolean; readonly line?: string },
   ): Promise<string | null>;
+  /** Returns the secrets that are masked by value in the output of a query on a host. */
+  readSecrets(host: string): Promise<readonly string[] | undefined>;
   close(): Promise<void>;
 }
 
@@ -81,6 +83,7 @@ export function openComparedNodes({ dir, hosts, nodes, http }: ComparedNodesOpti
       const { status, body } = await open.observer.http(setPeerCheck(buildFactCall(node, fact, line), isPeerCheck));
       return status === null ? null : body;
     },
+    readSecrets: async (host) => open.readSecrets?.(host),
     close: () => open.observer.close(),
   };
 }

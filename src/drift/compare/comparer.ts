@@ -8,7 +8,8 @@ import type { HealthHistory } from '../snapshot/keeper.js';
 import { listNotices } from '../snapshot/notices.js';
 import { parseStat } from '../snapshot/path-facts.js';
 import { type FactId, getFact, isInDataDir, PATH_KINDS, type Snapshot } from '../snapshot/snapshot.js';
-import type { Baseline, BaselineStore } from '../snapshot/store.js';
+import { type Baseline, type BaselineStore, mapBaseline } from '../snapshot/store.js';
+import { alignMasks } from '../snapshot/stored-masks.js';
 import { type CompareContext, compareFact, listDifferences } from './compare.js';
 import { addConfigCheck } from './config-check.js';
 import { getContentFact } from './contents.js';
@@ -71,12 +72,12 @@ export class NodeComparer {
   async compare(target: NodeInCluster, signal?: AbortSignal): Promise<Comparison | { readonly failure: string }> {
     const { node, nodes } = target;
     const { collection, context, peerNames } = await this.#read(target, { signal });
-    const { snapshot, failure, notChecked, clock } = collection;
+    const { snapshot, failure, notChecked, clock, secrets } = collection;
     if (failure !== null && collection.records.output('clock') === undefined) return { failure };
     const { baseline, peers, isFailing } = context;
     const { state, startedAtMs } = snapshot.process;
     const others = nodes.filter(({ name }) => name !== node.name).flatMap(({ addresses }) => addresses);
-    const notices = listNotices(collection.records, this.#deps.secrets);
+    const notices = listNotices(collection.records, secrets);
     const startup = baseline && !context.isHealthy && getStartupPhase(collection, baseline.latest);
     const comparison: Comparison = {
       node: node.name,
@@ -95,14 +96,16 @@ export class NodeComparer {
       errors: listErrors(collection, {
         ...this.#findErrorStart(node, collection, context),
         isFailing,
-        secrets: this.#deps.secrets,
+        secrets,
       }),
       differences: listDifferences(context),
       ...(notices.length > 0 && { notices }),
       notChecked: [...notChecked, ...listUnreadFiles(collection, context)],
     };
     const checked = baseline && { node, healthy: baseline.atStart, current: snapshot, signal };
-    return limitComparison(checked ? await addConfigCheck(comparison, checked, this.#deps) : comparison);
+    return limitComparison(
+      checked ? await addConfigCheck(comparison, checked, { ...this.#deps, secrets }) : comparison,
+    );
   }
 
   /** Reads a node again, and checks whether one property, such as a file's owner, has its healthy value. */
@@ -135,6 +138,12 @@ export class NodeComparer {
     return { failure: collection.failure ?? reason };
   }
 
+  /** Reads a node's configuration only so that `onSecrets` receives its secrets. */
+  async readSecrets(node: NodeDescription, signal: AbortSignal): Promise<void> {
+    const known = listKnownDependencies((await this.#deps.store.read(node)) ?? undefined, { isOwn: true });
+    await collect(node, { known, part: 'node', readsErrors: false, readsSettings: false, signal }, this.#deps);
+  }
+
   async #read(target: NodeInCluster, { fact, signal }: { readonly fact?: FactId; readonly signal?: AbortSignal }) {
     const { node } = target;
     const baseline = await this.#deps.store.read(node);
@@ -158,10 +167,11 @@ export class NodeComparer {
     const moves = [...records.all('moved')].map(
       ([from, path]) => [from, { path, inode: parseStat(records.all('moved-stat').get(path) ?? '').inode }] as const,
     );
+    const align = (stored: Baseline) => mapBaseline(stored, (snapshot) => alignMasks(snapshot, current));
     const context: CompareContext = {
       current,
-      baseline,
-      peers: translatePeers([...peers.values()], current.identity, current),
+      baseline: baseline && align(baseline),
+      peers: translatePeers([...peers.values()], current.identity, current).map(align),
       isHealthy,
       isFailing: current.process.state === 'stopped' || (!isHealthy && isCrashLooping(collection, baseline)),
       runtimeDirs: report.runtimeDirs ?? [],

@@ -1,11 +1,11 @@
 import { posix } from 'node:path';
 import type { Comparison } from '../../domain/drift/comparison.js';
 import { shortenLine } from '../../domain/drift/recorded.js';
+import { redact } from '../../domain/text/redact.js';
 import { runAndCollect } from '../../host/collect.js';
 import { quote } from '../../host/quote.js';
 import type { NodeDescription } from '../../subject/capabilities/node-descriptions.js';
 import type { CollectDeps } from '../snapshot/collect.js';
-import { redactMessage } from '../snapshot/secrets.js';
 import { getFact, type Snapshot } from '../snapshot/snapshot.js';
 
 interface CheckedNode {
@@ -57,7 +57,7 @@ export async function addConfigCheck(
   const line = output.split('\n').find((one) => configCheck?.rejection.test(one));
   // A failed write is caused by the sandbox, and says nothing about the configuration.
   if (line === undefined || /read-?only ?file/i.test(line)) return comparison;
-  const text = shortenLine(redactMessage(line, secrets), MAX_MESSAGE_CHARS);
+  const text = shortenLine(redact(line, { known: secrets }).text, MAX_MESSAGE_CHARS);
   return { ...comparison, errors: [...errors, { source: 'configuration check', text, isFatal: true }] };
 }
 

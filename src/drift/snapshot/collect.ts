@@ -17,6 +17,7 @@ import {
   parseSysctls,
 } from './host-facts.js';
 import { parseInterfaces, parseNetworkTables } from './network-facts.js';
+import { listConfiguredSecrets } from './node-secrets.js';
 import { parseContents, parseDataFiles, parseMetadata } from './path-facts.js';
 import {
   type ManagerReport,
@@ -36,6 +37,8 @@ export interface CollectDeps {
   readonly http: SubjectObserver<unknown>['http'];
   /** Values to redact wherever they appear. */
   readonly secrets: readonly string[];
+  /** Receives the secrets in a node's configuration whenever it has been read. */
+  readonly onSecrets?: (node: NodeDescription, values: readonly string[]) => void;
   readonly now: () => number;
 }
 
@@ -46,12 +49,14 @@ export interface CollectOptions extends ScriptOptions {
 }
 
 /**
- * A snapshot, together with the other data collected at the same time. `records` is not redacted and must not be
- * stored.
+ * A snapshot, together with the other data collected at the same time. `records` and `secrets` are not redacted and
+ * must not be stored.
  */
 export interface Collection {
   readonly snapshot: Snapshot;
   readonly records: Records;
+  /** Medic's own secrets, and those in the node's configuration. */
+  readonly secrets: readonly string[];
   readonly report: ManagerReport;
   readonly clock: HostClock;
   readonly notChecked: Comparison['notChecked'];
@@ -68,15 +73,22 @@ export async function collect(node: NodeDescription, options: CollectOptions, de
     runScript(node, options, deps),
     node.settings && readsSettings ? deps.http(node.settings.call, signal) : null,
   ]);
-  const settings = response && node.settings ? parseSettings(response, node.settings, deps.secrets) : [];
   const report = parseManagerReport(records);
+  const configured = listConfiguredSecrets(node, records, report);
+  if (configured.length > 0 || (failure === null && options.part !== 'network')) deps.onSecrets?.(node, configured);
+  const secrets = [...deps.secrets, ...configured];
+  const settings = response && node.settings ? parseSettings(response, node.settings, secrets) : [];
   const notChecked = [
     ...(failure === null ? [] : [{ what: describeWholeHost(node.host), why: failure }]),
     ...listUnread(records, node),
     ...(settings === null ? [{ what: 'runtime settings', why: explainResponse(response) }] : []),
   ];
-  const snapshot = buildSnapshot(node, { records, report, clock, settings: settings ?? [], options }, deps);
-  return { snapshot, records, report, clock, notChecked, failure };
+  const snapshot = buildSnapshot(
+    node,
+    { records, report, clock, settings: settings ?? [], options },
+    { ...deps, secrets },
+  );
+  return { snapshot, records, secrets, report, clock, notChecked, failure };
 }
 
 /**

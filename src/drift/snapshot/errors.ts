@@ -1,9 +1,9 @@
 import type { ReportedError } from '../../domain/drift/comparison.js';
+import { redact } from '../../domain/text/redact.js';
 import type { Collection } from './collect.js';
 import { type LogLine, parseLogTime, selectErrors } from './log-messages.js';
 import { mayRead } from './path-facts.js';
 import { LOG_TAIL_BYTES } from './script/files.js';
-import { redactMessage } from './secrets.js';
 import type { Snapshot } from './snapshot.js';
 
 /** A time at which a node was healthy, and the sizes of its logs then. */
@@ -48,7 +48,7 @@ export function listErrors(collection: Collection, options: ErrorOptions): reado
   ];
   return errors.map((error) => ({
     ...error,
-    text: shorten(redactMessage(error.text, options.secrets).replace(TRACE_FIELD, '')),
+    text: shorten(redact(error.text, { known: options.secrets }).text.replace(TRACE_FIELD, '')),
   }));
 }
 

@@ -2,9 +2,9 @@ import { posix } from 'node:path';
 import type { Notice } from '../../domain/drift/comparison.js';
 import { shortenLine } from '../../domain/drift/recorded.js';
 import { asksToKeep } from '../../domain/text/keep-note.js';
+import { redact } from '../../domain/text/redact.js';
 import { mayRead } from './path-facts.js';
 import type { Records } from './records.js';
-import { redactMessage } from './secrets.js';
 
 const DISK_ERROR =
   /\b(I\/O|medium|media|hardware) error|-fs error|BTRFS.{1,3}error|aborted journal|XFS.*(corrupt|shut)|unreadable.*sectors|FAILED SMART|disk failure/i;
@@ -17,7 +17,7 @@ const MAX_NOTICE_CHARS = 300;
  */
 export function listNotices(records: Records, secrets: readonly string[]): readonly Notice[] {
   const notes = [...records.all('note')].flatMap(([path, content]): Notice[] => {
-    const lines = mayRead(records, path) ? redactMessage(content, secrets).split('\n') : [];
+    const lines = mayRead(records, path) ? redact(content, { known: secrets }).text.split('\n') : [];
     const at = lines.findIndex(asksToKeep);
     // Line `at` asks for something to be left unchanged. Include the line before it, which usually says why.
     const text = lines.slice(Math.max(0, at - 1), at + 1).join(' ');
@@ -27,6 +27,6 @@ export function listNotices(records: Records, secrets: readonly string[]): reado
     .outputLines('disk errors')
     .filter((line) => DISK_ERROR.test(line))
     .slice(-MAX_DISK_ERRORS)
-    .map((line): Notice => ({ kind: 'disk-error', source: 'journal', text: redactMessage(line, secrets) }));
+    .map((line): Notice => ({ kind: 'disk-error', source: 'journal', text: redact(line, { known: secrets }).text }));
   return [...notes, ...diskErrors].map((notice) => ({ ...notice, text: shortenLine(notice.text, MAX_NOTICE_CHARS) }));
 }

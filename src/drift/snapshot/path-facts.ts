@@ -71,6 +71,9 @@ export const mayRead = (records: Records, path: string): boolean =>
 export const describeLines = (lines: readonly string[]): string =>
   `${lines.length} ${lines.length === 1 ? 'line' : 'lines'}, checksum ${createHash('sha256').update(lines.join('\n')).digest('hex').slice(0, 8)}`;
 
+export const describeSecretFile = ({ sizeBytes, modifiedAtMs }: Inode): string =>
+  `${SECRET_FILE}, ${sizeBytes} bytes, modified ${instant(modifiedAtMs)}`;
+
 interface ContentOptions {
   readonly inodes: Readonly<Record<string, Inode>>;
   readonly secrets: readonly string[];
@@ -99,8 +102,7 @@ export function parseContents(
   for (const [path, text] of records.all('certificate')) facts.push(...describeCertificate(path, text, nowMs));
   for (const path of secretFiles) {
     const inode = inodes[records.all('real').get(path) ?? path];
-    if (inode && !records.all('log').has(path))
-      facts.push(['file', path, `${SECRET_FILE}, ${inode.sizeBytes} bytes, modified ${instant(inode.modifiedAtMs)}`]);
+    if (inode && !records.all('log').has(path)) facts.push(['file', path, describeSecretFile(inode)]);
   }
   return { facts, lines };
 }

@@ -4,6 +4,7 @@ import type { Target } from '../../domain/ids.js';
 import type { ObjectStore } from '../../evidence/object-store.js';
 import type { NodeDescription } from '../../subject/capabilities/node-descriptions.js';
 import { isChangedSinceStart, PATH_KINDS, type Snapshot } from './snapshot.js';
+import { redactStored } from './stored-masks.js';
 
 /** The healthy snapshots of one node. */
 export interface Baseline {
@@ -15,6 +16,11 @@ export interface Baseline {
   /** The latest snapshot after which the node stayed healthy. */
   readonly latest: Snapshot;
 }
+
+export const mapBaseline = ({ atStart, latest }: Baseline, change: (snapshot: Snapshot) => Snapshot): Baseline => ({
+  atStart: change(atStart),
+  latest: change(latest),
+});
 
 export interface BaselineStore {
   /** Returns `null` if there is no baseline, if it is damaged, or if it is for another host or unit. */
@@ -52,7 +58,7 @@ export function openBaselineStore(objects: ObjectStore, subject: string): Baseli
       const content = await objects.read(getName(node));
       try {
         const stored = content && JSON.parse(String(gunzipSync(content, { maxOutputLength: MAX_STORED_BYTES })));
-        return stored?.key === getKey(node) ? stored.baseline : null;
+        return stored?.key === getKey(node) ? mapBaseline(stored.baseline, redactStored) : null;
       } catch {
         return null;
       }

@@ -52,7 +52,12 @@ beforeEach(async () => {
   const address = `127.0.0.1:${port}`;
   connection = createRedisConnection({ address, getCredentials: () => [{ password: PASSWORD }], timeoutMs: 5_000 });
   await startRedis();
-  nodes = openComparedNodes({
+  nodes = openNodes(address);
+  await nodes.takeSnapshots();
+});
+
+function openNodes(address: string): ComparedNodes {
+  return openComparedNodes({
     dir: join(root, 'state'),
     hosts: openHosts(
       [{ name: 'here', address: '127.0.0.1', transport: 'local', services: [], sudo: false }],
@@ -75,8 +80,7 @@ beforeEach(async () => {
       };
     },
   });
-  await nodes.takeSnapshots();
-});
+}
 
 afterEach(async () => {
   await nodes.close();
@@ -104,6 +108,25 @@ it('finds no difference after a real Redis restarts, and reports a changed setti
   await connection.send(['CONFIG', 'SET', 'maxmemory', '0']);
   expect(await nodes.checkFact('cache', fact)).toBe('same');
   expect(readStored()).not.toContain(PASSWORD);
+});
+
+it("masks the node's old and new password by value, without storing either", async () => {
+  const next = 'battery-staple';
+  const config = fs.readFileSync(at('conf/redis.conf'), 'utf8').replace(PASSWORD, next);
+  fs.writeFileSync(at('conf/redis.conf'), `${config}# changed to ${next} today\n`);
+  fs.appendFileSync(at('log/redis.log'), `error: a client sent ${PASSWORD} instead of ${next}\n`);
+  await killRedis();
+  const comparison = await nodes.compare('cache', { isUp: false });
+  expect(comparison.errors.map(({ text }) => text)).toContain('error: a client sent [redacted] instead of [redacted]');
+  expect(JSON.stringify(comparison) + readStored()).not.toMatch(new RegExp(`${PASSWORD}|${next}`));
+  expect(await nodes.readSecrets('here')).toEqual([next, PASSWORD]);
+});
+
+it("reads a node's secrets before the first query after Medic restarts", async () => {
+  await nodes.close();
+  nodes = openNodes(`127.0.0.1:${port}`);
+  const isKnown = async () => (await nodes.readSecrets('here'))?.includes(PASSWORD) || undefined;
+  expect(await until('the password is known', isKnown, { deadlineMs: 20_000 })).toBe(true);
 });
 
 it('treats a path with no recorded healthy value as healthy only in a peer check', async () => {

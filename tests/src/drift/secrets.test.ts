@@ -3,7 +3,7 @@ import { redactLines, redactValue } from '../../../src/drift/snapshot/secrets.js
 
 it("redacts a password in a container's command", () => {
   const command = JSON.stringify(['redis-server', '--requirepass', 'hunter2']);
-  expect(redactValue('Cmd', command, [])).toMatch(/^\["redis-server","--requirepass",\[redacted\]/);
+  expect(redactValue('Cmd', command, [])).toMatch(/^\["redis-server","--requirepass","\[redacted\]"\]\0/);
 });
 
 it.each(['/Ab3', '/Ab3/x', '$ecret1', '"$ecret1"'])('redacts the password %s', (password) => {

@@ -1,0 +1,66 @@
+import pTimeout from 'p-timeout';
+import type { Target } from '../../domain/ids.js';
+import { listSecretValues } from '../../domain/text/redact.js';
+import type { NodeDescription } from '../../subject/capabilities/node-descriptions.js';
+import type { ManagerReport } from './process-facts.js';
+import type { Records } from './records.js';
+
+/** Each value costs one search of every text that is redacted. */
+const MAX_VALUES = 200;
+/** How long queries wait for a node's configuration. After that, they are redacted with the values known so far. */
+const MAX_WAIT_MS = 4_000;
+const RETRY_MS = 60_000;
+
+/**
+ * Lists the secrets in a node's configuration files and command line. A value that is also part of the node's name or
+ * of one of its paths is left out, because Medic could not diagnose or repair the node without those.
+ */
+export function listConfiguredSecrets(node: NodeDescription, records: Records, report: ManagerReport): string[] {
+  const texts = [...records.all('text').values(), ...report.properties.map(([, value]) => value)];
+  const names = [JSON.stringify([node.name, node.host, node.runner, node.addresses]), ...records.names('stat')].join();
+  const values = [...new Set(texts.flatMap(listSecretValues))].slice(0, MAX_VALUES);
+  return values.filter((value) => !names.includes(value));
+}
+
+/**
+ * The secrets seen in the configuration of a service's nodes, for masking by value in logs and process lists. They are
+ * kept in memory only. A replaced secret stays in the list, because logs still contain it.
+ */
+export class NodeSecrets {
+  readonly #byNode = new Map<Target, { readonly host: string; readonly values: readonly string[] }>();
+  readonly #nextAttemptAtMs = new Map<string, number>();
+  readonly #reads = new Set<Promise<unknown>>();
+
+  remember({ name, host }: NodeDescription, found: readonly string[]): void {
+    const values = [...new Set([...found, ...(this.#byNode.get(name)?.values ?? [])])].slice(0, MAX_VALUES);
+    this.#byNode.set(name, { host, values });
+  }
+
+  has({ name }: NodeDescription): boolean {
+    return this.#byNode.has(name);
+  }
+
+  /** Lists the secrets of all nodes. If there are too many, those of the nodes on `host` take precedence. */
+  list(host?: string): readonly string[] {
+    const nodes = [...this.#byNode.values()].sort((a, b) => Number(b.host === host) - Number(a.host === host));
+    return [...new Set(nodes.flatMap(({ values }) => values))].slice(0, MAX_VALUES);
+  }
+
+  /** Makes queries wait for a read of a node's configuration, because the fault may be a secret that has just changed. */
+  track<T>(read: Promise<T>): Promise<T> {
+    const wait: Promise<unknown> = pTimeout(read, { milliseconds: MAX_WAIT_MS })
+      .catch(() => {})
+      .finally(() => this.#reads.delete(wait));
+    this.#reads.add(wait);
+    return read;
+  }
+
+  /** Calls `read` unless it was called for this host in the last minute, and waits for all reads in progress. */
+  async refresh(host: string, nowMs: number, read: () => Promise<unknown>): Promise<void> {
+    if (nowMs >= (this.#nextAttemptAtMs.get(host) ?? 0)) {
+      this.#nextAttemptAtMs.set(host, nowMs + RETRY_MS);
+      void this.track(read());
+    }
+    await Promise.all(this.#reads);
+  }
+}

@@ -1,0 +1,74 @@
+import { getDifferenceKey } from '../../domain/drift/comparison.js';
+import { MASK, redact } from '../../domain/text/redact.js';
+import { describeLines, describeSecretFile } from './path-facts.js';
+import { getDigest, redactLines, redactValue, withoutDigest } from './secrets.js';
+import { parseFactKey, type Snapshot } from './snapshot.js';
+
+/*
+ * A stored snapshot was masked with the rules and the known secrets of its time. It may therefore hold a secret in
+ * clear, or hide more of a line than a new snapshot does.
+ */
+
+const hasRedactedValue = (key: string): boolean => ['unit', 'setting'].includes(parseFactKey(key).kind);
+
+/** Applies today's redaction rules to a stored snapshot. */
+export function redactStored(snapshot: Snapshot): Snapshot {
+  const facts = Object.entries(snapshot.facts).map(([key, value]) => {
+    const { kind, name } = parseFactKey(key);
+    if (value === 'present') return [getDifferenceKey({ kind, name: redact(name, { known: [] }).text }), value];
+    return [key, value !== null && hasRedactedValue(key) ? redactValue(name, value, []) : value];
+  });
+  return mapFiles({ ...snapshot, facts: Object.fromEntries(facts) }, (lines) =>
+    redactLines(lines.map((line) => `${line}\n`).join(''), []),
+  );
+}
+
+/**
+ * Rewrites the lines and values of a stored snapshot that are masked differently in `current` but are the same on the
+ * host, so that they do not count as differences.
+ */
+export function alignMasks(stored: Snapshot, current: Snapshot): Snapshot {
+  const facts = Object.entries(stored.facts).map(([key, value]) => {
+    const now = current.facts[key];
+    return [key, value && now && value !== now && hasRedactedValue(key) && isSameOnHost(value, now) ? now : value];
+  });
+  return mapFiles({ ...stored, facts: Object.fromEntries(facts) }, (lines, path) =>
+    alignLines(lines, current.lines[path] ?? []),
+  );
+}
+
+function alignLines(stored: readonly string[], current: readonly string[]): readonly string[] {
+  const [before, now] = [new Set(stored), new Set(current)];
+  const added = new Map<string, string[]>();
+  for (const line of now)
+    if (!before.has(line)) added.set(getDigest(line), [...(added.get(getDigest(line)) ?? []), line]);
+  return stored.map((line) =>
+    now.has(line) ? line : (added.get(getDigest(line))?.find((other) => isSameOnHost(line, other)) ?? line),
+  );
+}
+
+/** The hash is short, so the text before the first mask must agree too. */
+function isSameOnHost(a: string, b: string): boolean {
+  const [left = '', right = ''] = [a, b].map((text) => withoutDigest(text).split(MASK, 1)[0]);
+  const isMasked = withoutDigest(a) !== a || withoutDigest(b) !== b;
+  return isMasked && getDigest(a) === getDigest(b) && (left.startsWith(right) || right.startsWith(left));
+}
+
+/** Replaces the lines of each file, and the fact that describes them. `null` makes the file a secret file. */
+function mapFiles(
+  snapshot: Snapshot,
+  change: (lines: readonly string[], path: string) => readonly string[] | null,
+): Snapshot {
+  const facts = { ...snapshot.facts };
+  const lines: Record<string, readonly string[]> = {};
+  for (const [path, before] of Object.entries(snapshot.lines)) {
+    const [after, inode] = [change(before, path), snapshot.inodes[path]];
+    const key = getDifferenceKey({ kind: 'file', name: path });
+    if (after) lines[path] = after;
+    if (after?.every((line, at) => line === before[at])) continue;
+    if (after) facts[key] = describeLines(after);
+    else if (inode) facts[key] = describeSecretFile(inode);
+    else delete facts[key];
+  }
+  return { ...snapshot, facts, lines };
+}
