@@ -13,14 +13,17 @@ export const MAX_OUTPUT_CHARS = 500;
  * Converts a command's result to a step outcome. The result comes from the journal in which the host records Medic's
  * commands. Throws if the outcome is uncertain, which makes the workflow check what happened.
  */
-export function toShellOutcome(once: RunOnceResult, { journal, host }: { journal: string; host: Host }): ActionOutcome {
+export function toShellOutcome(
+  once: RunOnceResult,
+  { journal, host, known = [] }: { journal: string; host: Host; known?: readonly string[] },
+): ActionOutcome {
   switch (once.kind) {
     case 'ran':
-      return completedShellOutcome(once.outcome, journal);
+      return completedShellOutcome(once.outcome, journal, known);
     case 'not-run':
       return { outcome: 'refused', journal, reason: `nothing ran on ${host.name}: ${once.reason}`, changes: [] };
     case 'already':
-      if (once.entry.state === 'finished') return completedShellOutcome(once.entry.outcome, journal);
+      if (once.entry.state === 'finished') return completedShellOutcome(once.entry.outcome, journal, known);
       if (once.entry.state === 'none') return abandonedOutcome(journal);
       throw new Error(`${journal}: the command was already started, and is not confirmed to have finished`);
     case 'unknown':
@@ -36,9 +39,9 @@ const abandonedOutcome = (journal: string): ActionOutcome => ({
   changes: [],
 });
 
-function completedShellOutcome(outcome: StepOutcome, journal: string): ActionOutcome {
+function completedShellOutcome(outcome: StepOutcome, journal: string, known: readonly string[]): ActionOutcome {
   const { exitCode } = outcome;
-  const shown = getEndOfOutput(outcome);
+  const shown = getEndOfOutput(outcome, known);
   const exitText =
     explainMissingExitCode(outcome) ?? `exit ${exitCode}${SUDO_DENIED_PATTERN.test(shown) ? `: ${SUDO_HINT}` : ''}`;
   return {
@@ -50,12 +53,9 @@ function completedShellOutcome(outcome: StepOutcome, journal: string): ActionOut
   };
 }
 
-/**
- * Redacts before cutting, because the cut could separate a secret from its name. A word that is cut is dropped, because
- * Medic's own secrets are masked later, and only if they are whole.
- */
-function getEndOfOutput(outcome: StepOutcome): string {
-  const text = redact(joinOutput(outcome), { known: [] }).text.trim();
+/** Redacts before cutting, because the cut could separate a secret from its name. A word that is cut is dropped. */
+function getEndOfOutput(outcome: StepOutcome, known: readonly string[]): string {
+  const text = redact(joinOutput(outcome), { known }).text.trim();
   return text.length > MAX_OUTPUT_CHARS ? text.slice(-MAX_OUTPUT_CHARS).replace(/^\S{0,200}\s*/, '') : text;
 }
 

@@ -127,9 +127,10 @@ function buildCommand(
     const limits = { timeoutMs, ignoresDetached: change !== undefined };
     const once = await onHost.runOnce({ key, command: call.command, limits }, getCancellationSignal());
     const isWanted = once.kind === 'ran' && (isCheck || once.outcome.bytes > MAX_OUTPUT_CHARS);
-    const printed = isWanted ? await storeOutput(once.outcome, { call, deps }) : null;
+    const known = [...deps.evidence.known, ...((await subjectContext.readSecrets?.()) ?? [])];
+    const printed = isWanted ? await storeOutput(once.outcome, { call, deps, known }) : null;
     return () => ({
-      ...toShellOutcome(once, { journal, host }),
+      ...toShellOutcome(once, { journal, host, known }),
       ...(printed ? { printed } : {}),
     });
   };
@@ -141,12 +142,16 @@ function buildCommand(
  */
 async function storeOutput(
   outcome: StepOutcome,
-  { call, deps: { evidence, now } }: { readonly call: ShellCall; readonly deps: ActDeps },
+  {
+    call,
+    deps: { evidence, now },
+    known,
+  }: { readonly call: ShellCall; readonly deps: ActDeps; readonly known: readonly string[] },
 ): Promise<Omit<Evidence, 'id'>> {
   const { exitCode, durationMs } = outcome;
   const at = instant(now() - durationMs);
   const seen = { id: evidenceId(0), at, host: call.host, call, exit: exitCode, durationMs, body: joinOutput(outcome) };
-  const { id: _, ...printed } = await describeEvidence(seen, evidence);
+  const { id: _, ...printed } = await describeEvidence(seen, { ...evidence, known });
   return printed;
 }
 

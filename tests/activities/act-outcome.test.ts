@@ -5,7 +5,7 @@ import { EMPTY_OUTCOME } from '../../src/host/host.js';
 
 const SECRET = 'Zq7hunter4Kx';
 
-function show(head: string, tail: string, missingBytes: number): string {
+function show(head: string, tail: string, missingBytes: number, known: readonly string[] = []): string {
   const outcome = {
     ...EMPTY_OUTCOME,
     exitCode: 0,
@@ -15,7 +15,7 @@ function show(head: string, tail: string, missingBytes: number): string {
     background: [],
   };
   const host = createDryRunHost({ name: 'db', record: () => {} });
-  return JSON.stringify(toShellOutcome({ kind: 'ran', outcome }, { journal: 'j', host }));
+  return JSON.stringify(toShellOutcome({ kind: 'ran', outcome }, { journal: 'j', host, known }));
 }
 
 describe("the end of a step's output", () => {
@@ -23,6 +23,10 @@ describe("the end of a step's output", () => {
     const shown = show(`password = ${SECRET}\n${'x'.repeat(MAX_OUTPUT_CHARS - SECRET.length - 2)}`, '', 0);
     expect(shown).toContain('xxx');
     expect(shown).not.toContain(SECRET);
+  });
+
+  it("hides a node's secret that has no name", () => {
+    expect(show(`rejected ${SECRET}\n`, '', 0, [SECRET])).toContain('rejected [redacted]');
   });
 
   it('omits a line whose start the host did not keep', () => {
