@@ -20,7 +20,7 @@ import { getHostInput } from './step.js';
  * Maximum size of a step's command. Linux limits an argument to 128 KiB, and the command grows when it is quoted inside
  * the wrapper script that records its execution on the host.
  */
-const MAX_COMMAND_BYTES = 32 * 1024;
+const MAX_COMMAND_BYTES = 38 * 1024;
 
 export interface PrepareOptions {
   readonly open: Pick<OpenSubject, 'subject' | 'observer' | 'hosts'>;
