@@ -121,6 +121,27 @@ describe('a proposal with a free-text cause and a probe', () => {
     expect(ran).toEqual(expected.map((one) => `lab$ ${one}`));
   });
 
+  it('is judged together with the changes that an earlier plan left in effect', async () => {
+    const scenario = createScenario([buildDraft('/a'), buildDraft('/b')], { before: 'yes', gone: 'yes' });
+    const seen: string[][] = [];
+    const activities = {
+      ...scenario.activities,
+      async judge(input) {
+        seen.push((input.appliedBefore ?? []).map(({ change }) => change.path));
+        const judged = await scenario.activities.judge(input);
+        const change = { change: input.drafts[0].change, before: '', diff: [], site: { host: 'lab' } };
+        const steps = judged.proposal.steps.map((step) => ({ ...step, change }));
+        return { ...judged, proposal: { ...judged.proposal, steps } };
+      },
+      sample: async () => ({ ...goodSample(), healthy: 'no' as const, hasImproved: true }),
+    };
+    await withTicket(temporal, { activities, input: ticketInput(FAST_VERIFICATION) }, async (ticket) => {
+      await waitForPhase(ticket, 'escalated');
+      await closeManually(ticket);
+    });
+    expect(seen).toEqual([[], ['/a']]);
+  });
+
   it('is escalated with the rollback of a failed step that may be partly in effect', async () => {
     const scenario = createScenario([buildDraft('/a')], { before: 'yes', gone: 'yes' });
     const change = {
