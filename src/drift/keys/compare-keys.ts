@@ -128,7 +128,7 @@ function describeGroup(group: readonly KeyChange[], { file, healthy, current }: 
   };
   const [first = group[0]?.parents.current.entry] = listSpans('current');
   const line = getLineNumber(current.text, first?.start ?? 0);
-  const comments = listSpans('current').length > 0 ? listNewComments(line, newLines, healthy.text) : [];
+  const comments = listNewComments(listSpans('current').length > 0 ? line : null, newLines, healthy.text);
   const changesSecret = group.some(
     ({ healthy: old, current: now }) =>
       old?.entry && now && hasChangedSecret(healthy.text.slice(old.entry.start, old.entry.end)),
@@ -143,13 +143,21 @@ function describeGroup(group: readonly KeyChange[], { file, healthy, current }: 
   };
 }
 
-/** Lists the comments among the new lines around a line. They may say that the change is deliberate. */
-function listNewComments(line: number, lines: readonly string[], healthyText: string): readonly string[] {
+const MAX_COMMENTS = 20;
+
+/**
+ * Lists the comments among the new lines around a setting. They may say that the change is deliberate.
+ *
+ * @param line - `null` for a deleted setting, to which any new comment may refer.
+ */
+function listNewComments(line: number | null, lines: readonly string[], healthyText: string): readonly string[] {
   const known = new Set(healthyText.split('\n').map((one) => one.trim()));
   const isOld = (one: string) => one.trim() !== '' && known.has(replaceMasks([one]).trim());
-  const [above, below] = [lines.slice(0, line - 1), lines.slice(line)];
-  const end = below.findIndex(isOld);
-  return [...above.slice(above.findLastIndex(isOld) + 1), ...(end < 0 ? below : below.slice(0, end))]
-    .map((one) => withoutDigest(one).trim())
-    .filter((one) => one !== '' && isInert(one));
+  const start = line === null ? 0 : lines.slice(0, line - 1).findLastIndex(isOld) + 1;
+  const end = line === null ? -1 : lines.findIndex((one, at) => at >= line && isOld(one));
+  return lines
+    .slice(start, end < 0 ? undefined : end)
+    .filter((one) => one.trim() !== '' && isInert(one) && !isOld(one))
+    .slice(0, MAX_COMMENTS)
+    .map((one) => withoutDigest(one).trim());
 }

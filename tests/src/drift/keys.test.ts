@@ -167,14 +167,17 @@ describe('the rules', () => {
     expect(repair('a.json', '{"a_b":1,"c_d":1}', '{"a_b":2,"c_d":2}', 'a_b exceeds c_d')).toBeNull();
   });
 
-  it('leave a key alone if a new comment asks for that', () => {
-    const differences = compare('a.toml', 'pool-size = 4\n', '# Do not remove\npool-size = 0\n');
+  it.each(['# Do not remove\npool-size = 0\n', '# Removed on purpose\n'])(
+    'leave a key alone if a new comment asks for that: %j',
+    (current) => {
+      const differences = compare('a.toml', 'pool-size = 4\n', current);
 
-    expect(diagnose({ errors: [fatal('bad pool-size')], differences })).toMatchObject({
-      advice: expect.stringContaining('deliberate'),
-      changes: undefined,
-    });
-  });
+      expect(diagnose({ errors: [fatal('bad pool-size')], differences })).toMatchObject({
+        advice: expect.stringContaining('deliberate'),
+        changes: undefined,
+      });
+    },
+  );
 
   it('do not delete a line that only moved in a file that is compared by line', () => {
     const [before, after] = ['pool-size 4\na 1\nb 2\n', 'a 1\nb 2\npool-size 4\n'];
