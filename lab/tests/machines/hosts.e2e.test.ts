@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { hostFindings } from '../../../app/cli/doctor/hosts.js';
 import { createHostTransport } from '../../../app/config/hosts.js';
+import { runFilteredRead } from '../../../src/host/filtered-read.js';
 import type { CommandOutcome, Host } from '../../../src/host/host.js';
 import { createJournal, type RunOnceResult } from '../../../src/host/journal.js';
 import type { HostSettings } from '../../../src/subject/settings.js';
@@ -153,6 +154,13 @@ describeMachines('a host transport', () => {
       forAllHosts({ exitCode: 255, failure: null, head: "it's|a\\\\b|!x|2|two\nlines|*|late\n" }),
     );
   }, 60_000);
+
+  it('gives redacted text to the filters of a query', async () => {
+    const request = { command: 'head -n 1 /etc/passwd | cut -d: -f1', timeoutMs: 30_000, maxBytes: 1_000 };
+    const redact = (text: string) => text.replaceAll('root', 'masked');
+    const seen = await runOnAllHosts(async (host) => (await runFilteredRead(host, { ...request, redact })).output);
+    expect(seen).toEqual(forAllHosts('masked\n'));
+  }, 90_000);
 
   it('runs an action and stores its result', async () => {
     const seen = await runOnAllHosts((host) => act(host, 'echo done; exit 3'));

@@ -2,6 +2,7 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { runAndCollect } from '../../../src/host/collect.js';
+import { runFilteredRead } from '../../../src/host/filtered-read.js';
 import type { Host } from '../../../src/host/host.js';
 import { createJournal } from '../../../src/host/journal.js';
 import { runRead } from '../../../src/host/read.js';
@@ -90,6 +91,16 @@ export function describeContainerHost(getEngine: () => DockerEngine): void {
         expect(once).toMatchObject({ outcome: { exitCode: 0, background: [{ name: 'sleep' }] } });
         const pid = once.kind === 'ran' ? once.outcome.background[0]?.pid : null;
         expect(await run(`cat /proc/${pid}/comm && kill ${pid}`)).toBe('sleep');
+      },
+      TIMEOUT_MS,
+    );
+
+    it(
+      'gives redacted text to the filters of a query',
+      async () => {
+        const request = { command: `grep -Hn max ${IN_IMAGE} | cut -d: -f2-`, timeoutMs: 60_000, maxBytes: 1_000 };
+        const { output } = await runFilteredRead(host, { ...request, redact: (text) => text.replace('100', 'X') });
+        expect(output).toBe('4:maxclients X\n');
       },
       TIMEOUT_MS,
     );
