@@ -2,7 +2,7 @@ import { listMachines } from '../../src/host/container/machine.js';
 import { resolveContainerNames } from '../../src/host/container/names.js';
 import { getContainerShell } from '../../src/host/container/shell.js';
 import type { Host, HostControl } from '../../src/host/host.js';
-import { createLocalHost, type LocalHost } from '../../src/host/local.js';
+import { createLocalHost } from '../../src/host/local.js';
 import { createSshHost } from '../../src/host/ssh.js';
 import { createSupervisedHost, type HostShell, LOGIN_SHELL } from '../../src/host/supervised.js';
 import type { HostSettings } from '../../src/subject/settings.js';
@@ -47,7 +47,7 @@ function connect(host: HostSettings, { path, env }: TransportDeps): Host | null 
  * Wraps a local host to enforce time and resource limits on its commands. This is done only on Linux, because Medic
  * cannot measure a command's resource usage on other systems.
  */
-const superviseLocalHost = (from: LocalHost, shell: HostShell): Host =>
+const superviseLocalHost = (from: Host, shell: HostShell): Host =>
   process.platform === 'linux'
     ? createSupervisedHost({ name: from.name, ...shell, from, explain: (output) => output })
     : from;

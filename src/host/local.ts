@@ -45,16 +45,6 @@ export interface LocalHostOptions {
   readonly clock?: () => number;
 }
 
-/** A host whose commands can receive standard input. */
-export interface LocalHost extends Host {
-  run(request: LocalRequest, signal?: AbortSignal): Promise<CommandOutcome>;
-}
-
-interface LocalRequest extends ShellRequest {
-  /** Text for standard input. By default there is none. */
-  readonly input?: string;
-}
-
 export const DEFAULTS = { killAfterMs: 2_000, headBytes: 16_384, tailBytes: 16_384, sinkBytes: 16 * 1024 * 1024 };
 
 /** How long the output must be silent, after the command exits, before its leftover processes are killed. */
@@ -67,9 +57,9 @@ const QUIET_MS = 150;
 const ESCAPE_TIMEOUT_MS = 500;
 
 /** Runs commands on this machine, each in its own process group and with a minimal, fixed environment. */
-export function createLocalHost(options: LocalHostOptions): LocalHost {
+export function createLocalHost(options: LocalHostOptions): Host {
   const { name, path, env, cwd = '/', clock = () => performance.now() } = options;
-  const start = ({ input, ...request }: LocalRequest) =>
+  const start = ({ input, ...request }: ShellRequest) =>
     execa('bash', ['--noprofile', '--norc', '-c', buildCommandLine(request, 'own')], {
       env: { LANG: 'C.UTF-8', ...env, PATH: path },
       extendEnv: false,
@@ -83,10 +73,10 @@ export function createLocalHost(options: LocalHostOptions): LocalHost {
 }
 
 type Child = ReturnType<typeof execa>;
-type Request = LocalRequest & typeof DEFAULTS;
+type Request = ShellRequest & typeof DEFAULTS;
 
 interface RunDeps {
-  readonly start: (request: LocalRequest) => Child;
+  readonly start: (request: ShellRequest) => Child;
   readonly clock: () => number;
   readonly signal: AbortSignal | undefined;
 }

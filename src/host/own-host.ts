@@ -1,5 +1,6 @@
 import type { Env } from '../util/env.js';
-import { createLocalHost, type LocalHost } from './local.js';
+import type { Host } from './host.js';
+import { createLocalHost } from './local.js';
 
 /** Name of the machine that Medic runs on, where Ansible plays and deployments are started. */
 export const OWN_HOST = 'medic';
@@ -22,7 +23,7 @@ export interface OwnHostOptions {
  * Creates the host for Medic's own machine. Commands get the user's PATH, SSH keys and agent, but nothing else from the
  * user's environment.
  */
-export function createOwnHost({ env, first = [], also }: OwnHostOptions): LocalHost {
+export function createOwnHost({ env, first = [], also }: OwnHostOptions): Host {
   const kept = INHERITED_ENV_VARS.flatMap((name) => (env[name] === undefined ? [] : [[name, env[name]]]));
   const path = [...first, env.PATH || '/usr/bin:/bin'].join(':');
   return createLocalHost({ name: OWN_HOST, path, env: { ...Object.fromEntries(kept), ...also } });

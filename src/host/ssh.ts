@@ -1,5 +1,4 @@
 import type { Host } from './host.js';
-import type { LocalHost } from './local.js';
 import { quote } from './quote.js';
 import { SharedConnection } from './ssh-connection.js';
 import { createSupervisedHost, type HostShell, LOGIN_SHELL } from './supervised.js';
@@ -16,7 +15,7 @@ export interface SshHostOptions {
   /** SSH configuration file to use instead of the user's. */
   readonly config?: string;
   /** The local host that runs `ssh`, with the HOME and SSH agent of the user who started Medic. */
-  readonly from: LocalHost;
+  readonly from: Host;
   /** @default The login user's bash. */
   readonly shell?: HostShell;
   /**

@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { type FramedEnd, FramedOutput } from './framed-output.js';
 import { HeadTail } from './head-tail.js';
 import { type CommandOutcome, EMPTY_OUTCOME, type Host, type ShellRequest } from './host.js';
-import { DEFAULTS, type LocalHost } from './local.js';
+import { DEFAULTS } from './local.js';
 import { buildCommandLine } from './read/confine.js';
 import { buildSupervisorScript, parseSupervisorExit, type ResourceLimits } from './supervisor.js';
 
@@ -15,7 +15,7 @@ export interface Transport extends Pick<Host, 'name' | 'journalDir' | 'isRemote'
    */
   readonly preamble?: string;
   /** The host on which `enter` runs. */
-  readonly from: LocalHost;
+  readonly from: Host;
   /** Builds an error message from the output that was received when bash did not start. */
   readonly explain: (message: string) => string;
 }

@@ -1,6 +1,5 @@
 import { getContainerShell } from '../../../src/host/container/shell.js';
 import { EMPTY_OUTCOME, type Host } from '../../../src/host/host.js';
-import type { LocalHost } from '../../../src/host/local.js';
 import { createSupervisedHost, type HostShell, LOGIN_SHELL } from '../../../src/host/supervised.js';
 import type { DockerEngine } from './engine.js';
 
@@ -15,7 +14,7 @@ export const openContainerHost = (engine: DockerEngine, name: string): Host =>
 export const openMachineHost = (engine: DockerEngine): Host => openHost(engine, 'machine', LOGIN_SHELL);
 
 function openHost({ host }: DockerEngine, name: string, shell: HostShell): Host {
-  const from: LocalHost = {
+  const from: Host = {
     name: 'machine',
     async run({ command, input, sink }) {
       const { exitCode = null, stdout } = await host.run('bash', ['-c', command], { input, reject: false });
