@@ -127,7 +127,7 @@ function buildCommand(
     const limits = { timeoutMs, ignoresDetached: change !== undefined };
     const once = await onHost.runOnce({ key, command: call.command, limits }, getCancellationSignal());
     const isWanted = once.kind === 'ran' && (isCheck || once.outcome.bytes > MAX_OUTPUT_CHARS);
-    const known = [...deps.evidence.known, ...((await subjectContext.readSecrets?.()) ?? [])];
+    const known = (await subjectContext.readSecrets?.()) ?? [];
     const printed = isWanted ? await storeOutput(once.outcome, { call, deps, known }) : null;
     return () => ({
       ...toShellOutcome(once, { journal, host, known }),
@@ -151,7 +151,7 @@ async function storeOutput(
   const { exitCode, durationMs } = outcome;
   const at = instant(now() - durationMs);
   const seen = { id: evidenceId(0), at, host: call.host, call, exit: exitCode, durationMs, body: joinOutput(outcome) };
-  const { id: _, ...printed } = await describeEvidence(seen, { ...evidence, known });
+  const { id: _, ...printed } = await describeEvidence(seen, { ...evidence, known: [...evidence.known, ...known] });
   return printed;
 }
 
