@@ -43,7 +43,7 @@ export const accept = ({ text, name, kind }: Mention, span: Span): readonly Span
   isSecretValue(name, text.slice(...span), kind) ? [span] : [];
 
 /** Excludes `=` and `:`, so that text which is passed over is not read again for each name in it. */
-const GENERATED_WORD = /[^\s\0"'`,;&=:()<>[\]{}\\]{8,}={0,2}(?![^\s\0"'`,;&)<\]}\\])/y;
+const GENERATED_WORD = /[^\s\0"'`,;&=:()<>[\]{}\\]+={0,2}(?![^\s\0"'`,;&)<\]}\\])/y;
 
 /** Reads a value that is a secret only if it looks generated. */
 export function readGenerated(mention: Mention, at: number): readonly Span[] {

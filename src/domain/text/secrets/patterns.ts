@@ -8,7 +8,8 @@ import { LINE_LABEL, type Span } from './values.js';
  *
  * The rules are deliberately narrow, because diagnosis depends on IDs, hashes, hex keys and addresses. A broad rule
  * would mask those too, for example one that matches any high-entropy string, or any value of `-u` (which is the URL in
- * pd-ctl). Every repetition that can fail is bounded, which keeps the time linear.
+ * pd-ctl). Every repetition that can fail is bounded, which keeps the time linear. A minimum length is written as
+ * `x{8}x*`, because `x{8,}` overflows the stack on a word of several megabytes.
  */
 interface Rule {
   readonly kind: string;
@@ -64,7 +65,7 @@ const RULES: readonly Rule[] = [
     kind: 'authorization header',
     hint: /authorization/i,
     pattern: compile(
-      r`${AUTHORIZATION}(?:digest [^\n]{0,500}?response=\\?"(\w+)|(?:basic|bearer|token|negotiate|ntlm|api-?key|aws4-hmac-sha256)(?:\\? ){1,8}${NOT_VARIABLE}([^\s"'\\;]+)|((?=[^\s"'\\]{0,80}\d)[^\s"'\\;]{8,}))`,
+      r`${AUTHORIZATION}(?:digest [^\n]{0,500}?response=\\?"(\w+)|(?:basic|bearer|token|negotiate|ntlm|api-?key|aws4-hmac-sha256)(?:\\? ){1,8}${NOT_VARIABLE}([^\s"'\\;]+)|((?=[^\s"'\\]{0,80}\d)[^\s"'\\;]{8}[^\s"'\\;]*))`,
       'i',
     ),
   },
@@ -76,28 +77,28 @@ const RULES: readonly Rule[] = [
   {
     kind: 'bearer token',
     hint: /bearer/i,
-    pattern: compile(r`\bbearer\s{1,8}((?=[\w.~+/=-]{0,200}\d)[\w.~+/=-]{16,})`, 'i'),
+    pattern: compile(r`\bbearer\s{1,8}((?=[\w.~+/=-]{0,200}\d)[\w.~+/=-]{16}[\w.~+/=-]*)`, 'i'),
   },
-  { kind: 'JSON web token', hint: /eyJ/, pattern: compile(r`(?<![\w-])(eyJ[\w-]{8,}(?:\.[\w-]*){2,4})`) },
+  { kind: 'JSON web token', hint: /eyJ/, pattern: compile(r`(?<![\w-])(eyJ[\w-]{8}[\w-]*(?:\.[\w-]*){2,4})`) },
   {
     kind: 'token that secretlint does not know, or knows only at its full length',
     hint: /sk-|[sr]k_|gh[pousr]_|github_pat_|xox|xapp|AIza|AGE-/,
     pattern: compile(
-      r`\b(sk-(?:ant-[\w-]{16,}|(?:proj-)?[A-Za-z0-9]{32,})|[sr]k_(?:live|test)_\w{16,}|gh[pousr]_[A-Za-z0-9]{30,}|github_pat_\w{30,}|x(?:ox[abeoprs]|app)-[A-Za-z0-9-]{10,}|AIza[\w-]{35}|AGE-SECRET-KEY-\w+)`,
+      r`\b(sk-(?:ant-[\w-]{16}[\w-]*|(?:proj-)?[A-Za-z0-9]{32}[A-Za-z0-9]*)|[sr]k_(?:live|test)_\w{16}\w*|gh[pousr]_[A-Za-z0-9]{30}[A-Za-z0-9]*|github_pat_\w{30}\w*|x(?:ox[abeoprs]|app)-[A-Za-z0-9-]{10}[A-Za-z0-9-]*|AIza[\w-]{35}|AGE-SECRET-KEY-\w+)`,
     ),
   },
   {
     kind: 'webhook or signed URL',
     hint: /hooks|[?&](?:sig|X-)/,
     pattern: compile(
-      r`(?:\bhooks\.slack\.com/(?:services|workflows)/|/api/webhooks/\d+/)([\w/-]+)|[?&](?:sig|X-(?:Amz|Goog)-Signature)=([\w%+/=-]{8,})`,
+      r`(?:\bhooks\.slack\.com/(?:services|workflows)/|/api/webhooks/\d+/)([\w/-]+)|[?&](?:sig|X-(?:Amz|Goog)-Signature)=([\w%+/=-]{8}[\w%+/=-]*)`,
     ),
   },
   {
     kind: 'password hash',
     hint: /\$|\{S?(?:SHA|MD5)|md5|\*[0-9A-F]{40}/,
     pattern: compile(
-      r`(?<![\w$])(\$(?:apr1|1|2[abxy]|5|6|y|argon2id?|pbkdf2[\w-]{0,10})\$[\w./=,+-]{1,100}\$[\w./$=,+-]{8,}|SCRAM-SHA-256\$\d+:[\w+/=$:]+|\{S?(?:SHA\d{0,3}|MD5)\}[\w+/=]{8,}|md5[\da-f]{32}\b|\*[\dA-F]{40}\b)`,
+      r`(?<![\w$])(\$(?:apr1|1|2[abxy]|5|6|y|argon2id?|pbkdf2[\w-]{0,10})\$[\w./=,+-]{1,100}\$[\w./$=,+-]{8}[\w./$=,+-]*|SCRAM-SHA-256\$\d+:[\w+/=$:]+|\{S?(?:SHA\d{0,3}|MD5)\}[\w+/=]{8}[\w+/=]*|md5[\da-f]{32}\b|\*[\dA-F]{40}\b)`,
     ),
   },
   {

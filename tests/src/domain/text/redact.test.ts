@@ -309,6 +309,11 @@ describe('redaction of any text', () => {
     );
   });
 
+  it('handles a word of ten megabytes', () => {
+    const text = `requirepass eyJ${'a'.repeat(10_000_000)} and more words`;
+    expect(redact(text, { known: [] }).text).toBe(`requirepass ${MASK} and more words`);
+  });
+
   it('runs in linear time for any input', () => {
     for (const piece of [
       'a',
