@@ -62,6 +62,9 @@ export function createSampleActivities({
         (check) => !check.unavailable || symptoms.some((symptom) => isUnjudged(check, symptom)),
       );
       const lingering = listLingeringSymptoms(context, state, { ...concern, targets: [cause.target] });
+      const consequences = broken.flatMap((one) =>
+        one.causedBy && concern.before.includes(one.causedBy) ? one.fingerprint : [],
+      );
       const exit = findExit(context, state, verified);
       const gone = checkCauseGone(context, state, cause, probed);
       const healthy: Verdict = broken.length > 0 ? 'no' : unknown.length + lingering.length > 0 ? 'unknown' : 'yes';
@@ -79,6 +82,7 @@ export function createSampleActivities({
         ...(probed && { probed: probed.evidence }),
         ...(probed?.showsFault === 'no' && gone.verdict !== 'yes' && { isProbeClear: true as const }),
         ...(exit && { exit }),
+        ...(consequences.length > 0 && { consequences }),
         ...(broken.length > 0 && !withoutRepair && { violations: broken.slice(0, MAX_VIOLATIONS) }),
         broken: broken.map((v) => v.fingerprint),
         causeGone: gone.verdict,

@@ -159,6 +159,27 @@ describe('a probe in a verification sample', () => {
     expect(await runInActivityContext('run', () => activities.sample(input))).toMatchObject({ healthy });
   });
 
+  it('tells the consequences of the original symptom from a different failure', async () => {
+    const context = deps.subjectContexts.get('house');
+    const checks = ['up', 'registered', 'disk'].map((name) => ({
+      name,
+      use: 'files',
+      explains: name === 'up' ? ['registered'] : [],
+      check: () => ({ invariant: name, known: true, broken: [OWN] }),
+    }));
+    const subjectContexts = new Map([['house', { ...context, subject: { ...context.subject, checks } }]]);
+    const input = {
+      ticket,
+      cause: { class: 'limit-too-low', target: 'db-1' },
+      since: instant(Date.now()),
+      concern: { targets: ['db-1'], before: [`${context.subject.name}:up:db-1`] },
+    };
+    const result = await runInActivityContext('run', () =>
+      createSampleActivities({ ...deps, subjectContexts }).sample(input),
+    );
+    expect(result.consequences).toEqual([`${context.subject.name}:registered:db-1`]);
+  });
+
   it('reports unknown if the query is refused', async () => {
     expect((await sample(shell('touch DIR/x', { result: 'succeeds' }))).causeGone).toBe('unknown');
   });

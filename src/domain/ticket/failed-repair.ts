@@ -43,7 +43,8 @@ export function judgeFailedRepair(repair: RepairFacts, samples: readonly Verific
   // The cause was gone, so the repair is to blame only for a failure that began with it.
   const isOld = (fingerprint: string) => repair.before.includes(fingerprint);
   const hasBrokenNode = repair.hasRestarted && samples.every((sample) => hasNewFailureOnTarget(repair, sample));
-  const hasOnlyAddedFailures = !hasHelped && samples.every(({ broken }) => broken.some(isOld) && !broken.every(isOld));
+  const hasOnlyAddedFailures =
+    !hasHelped && samples.every((one) => one.broken.some(isOld) && listNewViolations(repair.before, [one]).length > 0);
   return hasBrokenNode || hasOnlyAddedFailures ? 'harmful' : 'new-failure';
 }
 

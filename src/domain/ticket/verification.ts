@@ -12,6 +12,8 @@ export interface VerificationSample {
   readonly healthy: Verdict;
   /** Fingerprints of the violations in this sample. */
   readonly broken: readonly string[];
+  /** The violations in `broken` that are consequences of one that was present before the repair. */
+  readonly consequences?: readonly string[];
   /** Whether the diagnosed cause is gone, or `unknown` if Medic could not check. */
   readonly causeGone: Verdict;
   /** The reason for a negative or unknown result, in one line. */
@@ -118,9 +120,10 @@ function getResultAtDeadline(latest: VerificationSample | undefined): Verificati
 }
 
 /**
- * Returns the violations in the last sample that were not active just before the first action.
+ * Returns the violations in the last sample that were not active just before the first action, and are not
+ * consequences of those that were.
  */
 export function listNewViolations(before: readonly string[], samples: readonly VerificationSample[]): string[] {
-  const known = new Set(before);
+  const known = new Set([...before, ...(samples.at(-1)?.consequences ?? [])]);
   return (samples.at(-1)?.broken ?? []).filter((name) => !known.has(name));
 }

@@ -51,6 +51,12 @@ describe('a repair whose verification failed', () => {
   it.each([
     ['helped', 'the symptom returns for another reason', RESTART, [healthy, failing([SYMPTOM])]],
     ['ineffective', 'the symptom never changes', EDIT, [failing([SYMPTOM])]],
+    [
+      'ineffective',
+      'the same fault spreads to another check',
+      RESTART,
+      [failing([SYMPTOM]), failing([SYMPTOM, CRASH], { consequences: [CRASH.fingerprint] })],
+    ],
     ['ineffective', 'the cause returns', EDIT, [healthy, failing([SYMPTOM], { causeGone: 'no' })]],
     ['not-better', 'a started process dies again', ACTION, [healthy, failing([SYMPTOM], { causeGone: 'no' })]],
   ])('counts as %s if %s', (outcome, _, repair, samples) => {
