@@ -43,9 +43,12 @@ export function judgeFailedRepair(repair: RepairFacts, samples: readonly Verific
   // The cause was gone, so the repair is to blame only for a failure that began with it.
   const isOld = (fingerprint: string) => repair.before.includes(fingerprint);
   const hasBrokenNode = repair.hasRestarted && samples.every((sample) => hasNewFailureOnTarget(repair, sample));
-  const hasOnlyAddedFailures =
-    !hasHelped && samples.every((one) => one.broken.some(isOld) && listNewViolations(repair.before, [one]).length > 0);
-  return hasBrokenNode || hasOnlyAddedFailures ? 'harmful' : 'new-failure';
+  if (hasBrokenNode) return 'harmful';
+  const isSymptomUnchanged = !hasHelped && samples.every(({ broken }) => broken.some(isOld));
+  if (!isSymptomUnchanged) return 'new-failure';
+  if (samples.every((sample) => listNewViolations(repair.before, [sample]).length > 0)) return 'harmful';
+  // A node that stays down through a restart fails more checks as time passes. That is still the same fault.
+  return repair.hasRestarted && repair.isTyped ? 'ineffective' : 'new-failure';
 }
 
 const showsCauseGone = ({ causeGone, isProbeClear }: VerificationSample): boolean =>

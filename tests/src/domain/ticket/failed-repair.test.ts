@@ -57,6 +57,7 @@ describe('a repair whose verification failed', () => {
       RESTART,
       [failing([SYMPTOM]), failing([SYMPTOM, CRASH], { consequences: [CRASH.fingerprint] })],
     ],
+    ['ineffective', 'a node stays down through its restart', RESTART, [failing([SYMPTOM]), failing([SYMPTOM, CRASH])]],
     ['ineffective', 'the cause returns', EDIT, [healthy, failing([SYMPTOM], { causeGone: 'no' })]],
     ['not-better', 'a started process dies again', ACTION, [healthy, failing([SYMPTOM], { causeGone: 'no' })]],
   ])('counts as %s if %s', (outcome, _, repair, samples) => {
