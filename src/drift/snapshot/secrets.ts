@@ -14,7 +14,8 @@ export const getDigest = (text: string): string =>
 /** Removes the short hash that is appended to a redacted line or value. */
 export const withoutDigest = (text: string): string => text.split(DIGEST_SEPARATOR, 1)[0] ?? '';
 
-const withDigest = (redacted: string, original: string): string =>
+/** Adds the short hash of the original to a line or value, if redaction changed it. */
+export const withDigest = (redacted: string, original: string): string =>
   redacted === withoutDigest(original) ? original : `${redacted}${DIGEST_SEPARATOR}${getDigest(original)}`;
 
 /** Checks whether a stored, redacted line has the hash of `original`. */

@@ -1,7 +1,7 @@
 import { getDifferenceKey } from '../../domain/drift/comparison.js';
 import { MASK, redact } from '../../domain/text/redact.js';
 import { describeLines, describeSecretFile } from './path-facts.js';
-import { getDigest, redactLines, redactValue, withoutDigest } from './secrets.js';
+import { getDigest, isRedactionOf, redactLines, redactValue, withDigest, withoutDigest } from './secrets.js';
 import { parseFactKey, type Snapshot } from './snapshot.js';
 
 /*
@@ -19,8 +19,33 @@ export function redactStored(snapshot: Snapshot): Snapshot {
     return [key, value !== null && hasRedactedValue(key) ? redactValue(name, value, []) : value];
   });
   return mapFiles({ ...snapshot, facts: Object.fromEntries(facts) }, (lines) =>
-    redactLines(lines.map((line) => `${line}\n`).join(''), []),
+    redactLines(
+      maskContinuations(lines)
+        .map((line) => `${line}\n`)
+        .join(''),
+      [],
+    ),
   );
+}
+
+/**
+ * Masks the lines that continue a masked value. Earlier versions masked the `|` or `\` that announces such lines, so the
+ * redactor can no longer recognise them.
+ */
+function maskContinuations(lines: readonly string[]): readonly string[] {
+  let maskedBeyond = Number.POSITIVE_INFINITY;
+  return lines.map((line, at) => {
+    const [text, previous] = [withoutDigest(line), lines[at - 1] ?? ''];
+    if (text.trim() === '') return line;
+    const indent = /^\s*(?:- )?/.exec(text)?.[0] ?? '';
+    const followsBackslash =
+      withoutDigest(previous).endsWith(MASK) &&
+      isRedactionOf(previous, `${withoutDigest(previous).slice(0, -MASK.length)}\\`);
+    if (followsBackslash || indent.length > maskedBeyond) return text === line ? withDigest(indent + MASK, line) : line;
+    const endsInMask = text !== line && text.endsWith(MASK) && !/^\s*[#;]/.test(text);
+    maskedBeyond = endsInMask ? indent.length : Number.POSITIVE_INFINITY;
+    return line;
+  });
 }
 
 /**
@@ -38,10 +63,13 @@ export function alignMasks(stored: Snapshot, current: Snapshot): Snapshot {
 }
 
 function alignLines(stored: readonly string[], current: readonly string[]): readonly string[] {
-  const [before, now] = [new Set(stored), new Set(current)];
+  const now = new Set(current);
+  const surplus = new Map<string, number>();
+  for (const line of current) surplus.set(line, (surplus.get(line) ?? 0) + 1);
+  for (const line of stored) surplus.set(line, (surplus.get(line) ?? 0) - 1);
   const added = new Map<string, string[]>();
-  for (const line of now)
-    if (!before.has(line)) added.set(getDigest(line), [...(added.get(getDigest(line)) ?? []), line]);
+  for (const [line, count] of surplus)
+    if (count > 0) added.set(getDigest(line), [...(added.get(getDigest(line)) ?? []), line]);
   return stored.map((line) =>
     now.has(line) ? line : (added.get(getDigest(line))?.find((other) => isSameOnHost(line, other)) ?? line),
   );

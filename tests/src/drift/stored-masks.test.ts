@@ -19,6 +19,9 @@ const LINES = [
   ['ssl_key server', 'ssl_key [redacted]\0be13'],
   ['password: >-', 'password: [redacted]\0e901'],
   ['  third-s3cret', '  third-s3cret'],
+  ['  b: ninth-s3cret', '  b: ninth-s3cret'],
+  ['--token \\', '--token [redacted]\u000080bf'],
+  ['tenth-s3cret', 'tenth-s3cret'],
   ['"accessToken": "fourth-s3cret",', '"accessToken": "fourth-s3cret",'],
   ['pwd: ab&fifth-s3cret', 'pwd: ab&fifth-s3cret'],
   ['password: ab&sixth-s3cret', 'password: [redacted]&sixth-s3cret\u00000e6d'],
@@ -72,7 +75,7 @@ describe('a snapshot that an earlier version masked', () => {
     ]);
   });
 
-  it.each(['first', 'second', 'third', 'fourth', 'fifth', 'sixth', 'seventh', 'eighth'])(
+  it.each(['first', 'second', 'third', 'fourth', 'fifth', 'sixth', 'seventh', 'eighth', 'ninth', 'tenth'])(
     'shows that the %s secret changed, without either value or a revert',
     async (word) => {
       const differences = await compareWith((text) => text.replace(word, 'another'));
