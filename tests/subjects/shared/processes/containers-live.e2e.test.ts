@@ -111,7 +111,7 @@ describeContainers('Podman containers', () => {
     const getHostFindings = (host: HostSettings) =>
       hostFindings({ name: 'prod', hosts: [host] }, { path: own.path, env: {} });
     expect(await getHostFindings(settings)).toMatchObject([
-      { state: 'ok', seen: expect.stringMatching(/^as root, podman version \S+, tikv-20160 running$/) },
+      { state: 'ok', seen: expect.stringMatching(/^as root, podman version \S+, tikv-20160 running, reads enforced$/) },
     ]);
     expect(await getHostFindings({ ...settings, services: ['tikv-1'] })).toMatchObject([
       { state: 'fix', seen: expect.stringContaining('check that this host has a container named tikv-1') },
