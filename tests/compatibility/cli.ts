@@ -54,6 +54,10 @@ function listPaths(value: unknown, path: string): string[] {
  * the release may now have any type.
  */
 export function findMissingKeys(released: readonly string[], output: JsonOutput): string[] {
-  const shape = describeShape(output);
+  // `whatif` splits one timeline into `common` and `recorded`, at the point where today's rules first say something else.
+  const shape = describeShape(output).flatMap((entry) => [
+    entry,
+    entry.replace('.value.recorded[]', '.value.common[]'),
+  ]);
   return findMissing(released, [...shape, ...shape.map((entry) => entry.replace(/: \w+$/, ': null'))]);
 }
