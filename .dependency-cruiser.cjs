@@ -25,7 +25,7 @@ const PURE_SUBJECT = [
   '^src/subject/(protocol|health-check|action|diagnosis-rule|observer|settings|address|lift)\\.ts$',
   '^src/subject/capabilities/',
   '^src/util/statistics\\.ts$',
-  '^src/checks/outcome\\.ts$',
+  '^src/checks/(outcome|health-checks)\\.ts$',
   '^subjects/shared/(verdicts/|initial-queries|(processes|host-diagnostics)/(?!observe))',
   '^subjects/[^/]+/(state|checks|causes|changes|actions|rules|profiles|services|processes|prompt-context)\\.ts$',
   '^subjects/[^/]+/(commands|command-classifiers|http-classifiers|subject|lab|tools|signals)\\.ts$',

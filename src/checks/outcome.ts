@@ -5,6 +5,12 @@ export { CLUSTER } from '../domain/ids.js';
 
 export type OutcomeVerdict = 'failing' | 'passing' | 'unknown';
 
+/** One YAML check on one node, or on the whole cluster. */
+export interface CheckOnTarget {
+  readonly id: string;
+  readonly target: Target;
+}
+
 /** The verdict of one YAML check for one node. */
 export interface CheckOutcome {
   readonly id: string;

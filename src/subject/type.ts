@@ -1,6 +1,6 @@
 import type * as z from 'zod';
 import type { CheckSupport, SourceProtocol } from '../checks/definition.js';
-import type { RecordedCheck } from '../checks/outcome.js';
+import type { CheckOnTarget, RecordedCheck } from '../checks/outcome.js';
 import type { Patch } from '../domain/approval/patch.js';
 import type { Call } from '../domain/diagnosis/query.js';
 import type { Target } from '../domain/ids.js';
@@ -156,12 +156,6 @@ export interface OpenSubject<P = unknown> {
    * problem. If omitted, the named node is always the target.
    */
   getAlertTarget?(alert: Violation): Target | null;
-}
-
-/** One YAML check on one node, or on the whole cluster. */
-export interface CheckOnTarget {
-  readonly id: string;
-  readonly target: Target;
 }
 
 /** Tests patches to a service's source code, and detects whether they have been deployed. */

@@ -1,7 +1,6 @@
 import { checkPasses } from '../../../src/checks/health-checks.js';
-import { CLUSTER, getChecksState, type RecordedCheck } from '../../../src/checks/outcome.js';
+import { type CheckOnTarget, CLUSTER, getChecksState, type RecordedCheck } from '../../../src/checks/outcome.js';
 import type { Target } from '../../../src/domain/ids.js';
-import type { CheckOnTarget } from '../../../src/subject/type.js';
 import type { ServiceNode, ServiceState, StartRule } from '../state.js';
 import { describeProcessProblem, findNode } from './nodes.js';
 

@@ -25,13 +25,13 @@ const NOT_VARIABLE = r`(?!["']?\$(?:[{(]|[A-Z_]+\b|\d\b))`;
 const SHELL_WORD = r`${NOT_VARIABLE}((?:'[^'\n]{0,500}'(?!\w*,)|"(?![,\]}])(?:[^"\\\n]|\\.){0,500}"|\\[^"]|[^\s\0'"\\|;&()<>]){1,500})`;
 /** One argument without its quotes. */
 const ARGUMENT = r`${NOT_VARIABLE}(?:\\?"([^"\n]{1,500}?)\\?"|'([^'\n]{1,500})'|([^\s\0'"\\|;&<>-][^\s\0'"\\]{0,500}))`;
-/** What separates two arguments in a command line, in a JSON array, or in the output of Redis's `MONITOR`. */
+/** What separates two arguments in a command line, in a JSON array, or in the output of a `MONITOR` command. */
 const GAP = r`(?:\\?"(?:,\s{0,40}| )|[ \t\0]{1,8})`;
 const SQL_STRING = r`(?:\\?'((?:[^'\\\n]|''|\\[^\n]){1,500}?)\\?'(?!')|"([^"\n]{1,500})"|\$\$([^\n]{1,500}?)\$\$)`;
 const LINE_START = `^${LINE_LABEL}?`;
 const PRIVATE_KEY = '[A-Z0-9 ]{0,40}PRIVATE KEY(?: BLOCK)?-----';
 const AUTHORIZATION = r`authorization\\?["']?(?:\]? {0,8}(?:=>|[:=]) {0,8}\[?| {1,8}(?=["']|basic|bearer|\S{8,200};))\\?["']?`;
-const REDIS_SECRET = '(?:requirepass|masterauth|primaryauth|key-file-pass)';
+const PASSWORD_DIRECTIVE = '(?:requirepass|masterauth|primaryauth|key-file-pass)';
 
 /** Builds the rule for a program whose arguments include a secret. `argument` may follow other arguments. */
 const inCommand = (programs: string, argument: string): Rule => ({
@@ -156,13 +156,13 @@ const RULES: readonly Rule[] = [
   },
   {
     kind: 'password in a reply to CONFIG GET, or in CONFIG SET',
-    hint: new RegExp(REDIS_SECRET, 'i'),
+    hint: new RegExp(PASSWORD_DIRECTIVE, 'i'),
     pattern: compile(
-      r`^[\w-]{0,12}${REDIS_SECRET}\r?\n(?!${REDIS_SECRET})(\S+)\r?$|${REDIS_SECRET}\\?"(?:\r?\n {0,4}\d{1,4}\) |,\s{0,40}| )\\?"(?![a-z-]+\\?")([^"\n]{1,500}?)\\?"`,
+      r`^[\w-]{0,12}${PASSWORD_DIRECTIVE}\r?\n(?!${PASSWORD_DIRECTIVE})(\S+)\r?$|${PASSWORD_DIRECTIVE}\\?"(?:\r?\n {0,4}\d{1,4}\) |,\s{0,40}| )\\?"(?![a-z-]+\\?")([^"\n]{1,500}?)\\?"`,
     ),
   },
   {
-    kind: "Redis's AUTH command",
+    kind: 'AUTH command',
     hint: /AUTH|"auth" "/,
     pattern: compile(
       r`"auth" (?:"[^"\n]{1,100}" )?"(?!\(redacted\))([^"\n]{1,500})"|\bAUTH2? (?:\w{1,64} )?((?=\S{0,200}\d)[^\s"]{6,200})$`,
@@ -228,7 +228,7 @@ const ACL =
   /\b(?:user [^\s;]{1,100} (?=(?:on|off|(?:reset|all|no)[a-z]{0,8}) |[>#~+]\S)|setuser\b)(?:(?!\\n)[^\n]){0,4000}/gi;
 const ACL_PASSWORD = /(?<=[ "][><])[^\s"'<>][^\s"']*|(?<=[ "][#!])[\da-f]{64}/g;
 
-/** Finds the passwords in a Redis ACL, which can have any number of them among its permissions. */
+/** Finds the passwords in an ACL rule such as `user app on >secret`, which can have any number of them among its permissions. */
 const findAclPasswords = (text: string): Span[] =>
   Array.from(text.matchAll(ACL)).flatMap(({ 0: rule, index }) =>
     Array.from(rule.matchAll(ACL_PASSWORD))
