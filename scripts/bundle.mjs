@@ -23,7 +23,10 @@ const { code } = await bundleWorkflowCode({
  * source map stays valid.
  */
 const WEBPACK_COMMENTS = /\/\* (?:harmony (?:export|import|reexport)|binding|reexport safe) \*\/ ?/g;
-writeFileSync(join(root, 'dist', 'workflow-bundle.js'), code.replace(WEBPACK_COMMENTS, ''));
+/** Matches the long names that webpack gives imports. The number alone is unique within a module. */
+const IMPORT_NAMES = /\b\w+__WEBPACK_IMPORTED_MODULE_(\d+)__/g;
+const compact = code.replace(WEBPACK_COMMENTS, '').replace(IMPORT_NAMES, '__import$1');
+writeFileSync(join(root, 'dist', 'workflow-bundle.js'), compact);
 
 /**
  * Adjusts the webpack configuration to keep the bundle small and identical on every machine. Stack traces need only

@@ -5,7 +5,9 @@ import { listFilesRecursively } from './stamp.mjs';
 
 const INDENT = /^[ \t]+/gm;
 /** Matches indentation, and spaces next to punctuation. Removing these cannot merge two JavaScript tokens. */
-const INDENT_AND_PADDING = /^[ \t]+|(?<=[{}()[\],;:=?&|]) | (?=[{}()[\],;:=?&|])/gm;
+const INDENT_AND_PADDING = /^[ \t]+|(?<=[{}()[\],;:=?&|]|=>) | (?=[{}()[\],;:=?&|]|!==)/gm;
+/** Matches the line breaks inside a list, and those next to a brace. None of them separates two statements. */
+const INNER_BREAKS = /(?<=[{([,])\n|\n(?=[})\]])/g;
 /** Matches `sourceMappingURL` comments, which are removed because the package has no source map files. */
 const MAP_REFERENCE = /^\/\/# sourceMappingURL=[\w.-]+\.map$/m;
 
@@ -19,9 +21,13 @@ const MANGLE = { toplevel: false, keepFnNames: true, keepClassNames: true };
 export function shrinkBuild(dist) {
   for (const file of listFilesRecursively(dist, (name) => /\.(js|d\.ts)$/.test(name))) {
     const code = readFileSync(file, 'utf8');
-    // Do not rename variables in the workflow bundle. That would move lines and invalidate its inline source map.
-    const canRename = file.endsWith('.js') && !file.endsWith('workflow-bundle.js');
-    const compact = removeSpaces(file, canRename ? renameLocals(code) : code);
+    // Moving the workflow bundle's lines would invalidate its inline source map.
+    const canMoveLines = file.endsWith('.js') && !file.endsWith('workflow-bundle.js');
+    const spaces = file.endsWith('.js') ? INDENT_AND_PADDING : INDENT;
+    const patterns = canMoveLines ? [spaces, INNER_BREAKS] : [spaces];
+    const compact = patterns
+      .reduce((text, pattern) => removeOutsideLiterals(file, text, pattern), canMoveLines ? renameLocals(code) : code)
+      .replace(MAP_REFERENCE, '');
     if (compact === code) continue;
     // Replace the file atomically, because a running Medic instance may load it at any moment.
     writeFileSync(`${file}.${process.pid}`, compact);
@@ -32,10 +38,9 @@ export function shrinkBuild(dist) {
 const renameLocals = (code) =>
   transformSync(code, { swcrc: false, jsc: { target: 'esnext', minify: { compress: false, mangle: MANGLE } } }).code;
 
-function removeSpaces(file, code) {
+function removeOutsideLiterals(file, code, pattern) {
   const isLiteral = markLiterals(file, code);
-  const needless = file.endsWith('.js') ? INDENT_AND_PADDING : INDENT;
-  return code.replace(needless, (spaces, at) => (isLiteral[at] ? spaces : '')).replace(MAP_REFERENCE, '');
+  return code.replace(pattern, (needless, at) => (isLiteral[at] ? needless : ''));
 }
 
 /** Marks which characters of `code` are inside a string, a template or a regular expression. */
