@@ -4,7 +4,7 @@ import { describe, expect } from '@jest/globals';
 import { type ArchivedTicket, createArchive } from '../../../src/evidence/archive.js';
 import { createFileStore } from '../../../src/evidence/file-store.js';
 import { createSpendingJournal, type SpendingEntry } from '../../../src/evidence/spending-journal.js';
-import { KILLED_STORE } from '../../support/killed-store.js';
+import { buildArchivedTicket, KILLED_STORE } from '../../support/killed-store.js';
 import { itOnSmallDisk, type SmallDisk } from '../../support/small-disk.js';
 
 const DISK_FULL_ERROR = {
@@ -21,7 +21,7 @@ const listFiles = async ({ home }: SmallDisk) =>
     .map(({ name }) => name);
 
 const buildTestArchive = (part: Partial<ArchivedTicket> = {}): ArchivedTicket => ({
-  ticket: { id: KILLED_STORE.id } as ArchivedTicket['ticket'],
+  ticket: buildArchivedTicket().ticket,
   closedAt: KILLED_STORE.filedAt,
   phase: 'resolved',
   trail: [],

@@ -11,7 +11,7 @@ import type { ObjectStore } from '../../../src/evidence/object-store.js';
 import { type Bucket, openBucket, parseBucketUrl } from '../../../src/evidence/s3.js';
 import { createSpendingJournal, type SpendingEntry } from '../../../src/evidence/spending-journal.js';
 import { refusingServer } from '../../support/http-server.js';
-import { KILLED_STORE } from '../../support/killed-store.js';
+import { buildArchivedTicket, KILLED_STORE } from '../../support/killed-store.js';
 import { type S3Server, startSeaweedFs } from '../../support/seaweedfs.js';
 import { withHome } from './home.js';
 
@@ -104,7 +104,7 @@ describe('a home directory with a shared store', () => {
     await sharing(async (first, second) => {
       const { sha256 } = await createFileStore({ home: first }).put('exit 137');
       expect(await createFileStore({ home: second }).get(sha256)).toBe('exit 137');
-      const archived = { ticket: { id: KILLED_STORE.id }, closedAt: KILLED_STORE.filedAt, phase: 'resolved' };
+      const archived = { ticket: buildArchivedTicket().ticket, closedAt: KILLED_STORE.filedAt, phase: 'resolved' };
       await createArchive({ home: first }).save({ ...archived, trail: [], report: '#', history: '{}' } as never);
       expect((await createArchive({ home: second }).load(KILLED_STORE.id)) as ArchivedTicket).toMatchObject(archived);
       expect(await createArchive({ home: second }).nextNumber('tikv')).toBe(8);
