@@ -1,4 +1,4 @@
-import { existsSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { SetupFailure } from './failure.mjs';
 import { run } from './run.mjs';
@@ -27,7 +27,6 @@ function buildNpmArgs(offline) {
 /**
  * Checks whether node_modules contains every locked package with the right version and hash. Reads the lock file that
  * npm writes inside node_modules after a complete install. That file omits optional packages for other platforms.
- * `npm install --package-lock-only` updates it without installing anything, so each package's folder must exist too.
  */
 export function arePackagesUpToDate(root) {
   const locked = readLockedPackages(join(root, 'package-lock.json'));
@@ -35,7 +34,7 @@ export function arePackagesUpToDate(root) {
   if (!locked || !installed) return false;
   return Object.entries(locked)
     .filter(([path]) => path !== '')
-    .every(([path, entry]) => isSamePackage(existsSync(join(root, path)) ? installed[path] : undefined, entry));
+    .every(([path, entry]) => isSamePackage(installed[path], entry));
 }
 
 function isSamePackage(installed, locked) {

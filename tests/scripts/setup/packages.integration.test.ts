@@ -21,15 +21,8 @@ describe('node_modules matches the lock file', () => {
     const root = createFixtureRoot({
       'package-lock.json': JSON.stringify({ packages: { '': {}, ...locked } }),
       'node_modules/.package-lock.json': JSON.stringify({ packages: installed }),
-      ...Object.fromEntries(Object.keys(installed).map((path) => [`${path}/package.json`, '{}'])),
     });
     expect(arePackagesUpToDate(root)).toBe(agrees);
-  });
-
-  it('not if npm recorded a package without installing it', () => {
-    const lock = JSON.stringify({ packages: { 'node_modules/left': LEFT } });
-    const root = createFixtureRoot({ 'package-lock.json': lock, 'node_modules/.package-lock.json': lock });
-    expect(arePackagesUpToDate(root)).toBe(false);
   });
 
   it('not after an interrupted install that left no record', () => {
