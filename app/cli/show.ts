@@ -5,7 +5,12 @@ import { buildOverviewParts, formatSectionsAsText, getLabelWidth } from '../../s
 import { formatAge } from '../../src/domain/text/age.js';
 import { isClosed } from '../../src/domain/ticket/phases.js';
 import { describeStatus } from '../../src/domain/ticket/status.js';
-import { describeRemainingSteps, StuckTicketError } from '../../src/domain/ticket/stuck.js';
+import {
+  describeRemainingSteps,
+  STUCK_ADVICE,
+  type StuckTicket,
+  StuckTicketError,
+} from '../../src/domain/ticket/stuck.js';
 import type { Ticket } from '../../src/domain/ticket/ticket.js';
 import type { TicketStatus } from '../../workflows/contract.js';
 import { allSettled } from '../client/all-settled.js';
@@ -33,18 +38,18 @@ export const showTicket = (text: string, options: ShowOptions, screen: Screen): 
   }).catch((error: unknown) => {
     if (!(error instanceof StuckTicketError)) throw error;
     if (options.json) printJson(screen, 'stuck-ticket', error.stuck);
-    else printStuckTicket(error, screen);
+    else printStuckTicket(error.stuck, screen);
     return EXIT.failure;
   });
 
 /** Prints a stuck ticket in full, because a shortened command could not be run. */
-function printStuckTicket({ stuck, next }: StuckTicketError, screen: Screen): void {
+function printStuckTicket(stuck: StuckTicket, screen: Screen): void {
   screen.out(screen.paint.bold(`${stuck.ticket}  STUCK`));
   screen.out('Medic can neither continue nor roll back this ticket.');
   const sections: Section[] = [
     ['Error', [stuck.reason]],
     ['Steps', describeRemainingSteps(stuck)],
-    ['Next', [next]],
+    ['Next', [STUCK_ADVICE]],
   ];
   for (const line of ['', ...formatSectionsAsText(sections, getLabelWidth(sections))]) screen.out(line);
 }

@@ -18,6 +18,22 @@ export async function findOpenRunId(client: Client, ticket: TicketId): Promise<s
   }
 }
 
+const BACKWARDS_PAGE_SIZE = 32;
+
+/** Yields a workflow run's events, newest first. Their payloads are not decoded. */
+export async function* readHistoryBackwards(
+  { workflowService, options }: Client,
+  execution: { readonly workflowId: string; readonly runId: string },
+) {
+  const request = { namespace: options.namespace, execution, maximumPageSize: BACKWARDS_PAGE_SIZE };
+  let nextPageToken: Uint8Array = new Uint8Array();
+  do {
+    const page = await workflowService.getWorkflowExecutionHistoryReverse({ ...request, nextPageToken });
+    yield* page.history?.events ?? [];
+    ({ nextPageToken } = page);
+  } while (nextPageToken.length > 0);
+}
+
 /**
  * Checks whether an error means that the workflow does not exist. Temporal's client is imported lazily, so that
  * commands that only read archived tickets do not have to load it.

@@ -4,6 +4,7 @@ import { parseTicketId, type TicketId, ticketWorkflowId } from '../../src/domain
 import { formatNames, type SelfProblem } from '../../src/domain/monitor/self-monitor.js';
 import { describeRemainingSteps, type StuckTicket } from '../../src/domain/ticket/stuck.js';
 import { allSettled } from './all-settled.js';
+import { readHistoryBackwards } from './open-run.js';
 
 export interface StuckOptions {
   readonly client: Client;
@@ -11,8 +12,8 @@ export interface StuckOptions {
   readonly taskQueue: string;
 }
 
-/** Number of attempts at one workflow task after which the failure is no longer considered transient. */
-const STUCK_ATTEMPT_THRESHOLD = 3;
+/** Number of failed attempts at one workflow task after which the failure is no longer considered transient. */
+const STUCK_FAILURES = 2;
 const MAX_CONCURRENCY = 8;
 /** Maximum number of workflows to inspect. Checking more would take longer than it is worth. */
 const MAX_WORKFLOWS = 2_000;
@@ -41,17 +42,29 @@ export async function findStuckWorkflows({ client, taskQueue }: StuckOptions): P
   return { about: 'workflows', of: stuck, text: [title, means, ...details].join('\n\n') };
 }
 
-/** Checks whether a workflow's task keeps failing. A workflow that cannot be described is not known to be stuck. */
-export async function isStuck(client: Client, workflowId: string): Promise<boolean> {
+/**
+ * Checks whether a workflow's task keeps failing. A workflow that cannot be described is not known to be stuck.
+ *
+ * @param failures - The number of recorded failures that counts as stuck.
+ */
+export async function isStuck(client: Client, workflowId: string, failures = STUCK_FAILURES): Promise<boolean> {
   try {
-    const { raw } = await client.workflow.getHandle(workflowId).describe();
-    return (raw.pendingWorkflowTask?.attempt ?? 0) >= STUCK_ATTEMPT_THRESHOLD;
+    const { raw, runId } = await client.workflow.getHandle(workflowId).describe();
+    if (!raw.pendingWorkflowTask) return false;
+    if ((raw.pendingWorkflowTask.attempt ?? 0) > STUCK_FAILURES) return true;
+    // Temporal counts attempts from 1 again whenever a signal arrives, but then records the next failure.
+    let recorded = 0;
+    for await (const event of readHistoryBackwards(client, { workflowId, runId })) {
+      if (event.workflowTaskCompletedEventAttributes) break;
+      if (event.workflowTaskFailedEventAttributes?.failure) recorded += 1;
+    }
+    return recorded >= failures;
   } catch {
     return false;
   }
 }
 
-/** Describes a ticket whose query failed, or returns `null` if the ticket is not stuck. */
+/** Describes a ticket whose query failed, or returns `null` if it is not stuck. The query counts as one failure. */
 export async function findStuckTicket(
   client: Client,
   ticket: TicketId,
@@ -59,7 +72,7 @@ export async function findStuckTicket(
 ): Promise<StuckTicket | null> {
   // A waiting ticket has no task that could fail, so a history that no longer replays shows only in a query's error.
   const divergence = findNondeterminism(queryError);
-  if (divergence === undefined && !(await isStuck(client, ticketWorkflowId(ticket)))) return null;
+  if (divergence === undefined && !(await isStuck(client, ticketWorkflowId(ticket), 1))) return null;
   return readStuckTicket(client, ticket, divergence);
 }
 

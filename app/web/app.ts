@@ -2,6 +2,7 @@ import { Hono } from 'hono';
 import { CODEC_PATH } from '../../src/config/web.js';
 import { MedicError } from '../../src/domain/errors.js';
 import { sanitizeForDisplay } from '../../src/domain/text/clean.js';
+import { StuckTicketError } from '../../src/domain/ticket/stuck.js';
 import { withCommandName } from '../../src/util/command-name.js';
 import { buildOpenApi, ROUTES } from './api/openapi.js';
 import { API_PREFIX } from './api/route.js';
@@ -12,7 +13,7 @@ import { createCodecRoutes } from './codec.js';
 import type { WebContext, WebDeps, WebEnv } from './deps.js';
 import { getHttpStatus, toPublicError } from './errors.js';
 import { addSecurityHeaders, checkHost, checkOrigin, isCodecRequest, limitBody, limitRate } from './guards.js';
-import { renderErrorPage, renderLoginPage } from './pages/access.js';
+import { renderErrorPage, renderLoginPage, renderStuckPage } from './pages/access.js';
 import { addPages } from './pages/routes.js';
 
 /** Creates the web page and its API. The guards run in the order in which they are listed. */
@@ -56,6 +57,8 @@ async function respondWithError(c: WebContext, deps: WebDeps, thrown: Error): Pr
     { known: deps.secrets },
   );
   if (c.req.path.startsWith('/api/') || isCodecRequest(c)) return c.json({ error }, status);
+  if (failure instanceof StuckTicketError && !isHidden)
+    return c.html(renderStuckPage(sanitizeForDisplay(failure.stuck, { known: deps.secrets })), status);
   const canLogIn = failure.code === 'MEDIC_WEB_LOGIN' && deps.settings.auth === 'passkey';
   return c.html(canLogIn ? renderLoginPage({ isAutomatic: true }) : renderErrorPage(error), status);
 }

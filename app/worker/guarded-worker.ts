@@ -5,6 +5,7 @@ import { MESSAGES } from '../../workflows/contract.js';
 import { ATTRIBUTES } from '../../workflows/ticket-start.js';
 import { EARLY_QUERY } from '../client/early-query.js';
 import type { History } from '../client/history.js';
+import { readHistoryBackwards } from '../client/open-run.js';
 
 /*
  * Works around a defect in Temporal's SDK (1.24) that corrupts histories.
@@ -32,19 +33,9 @@ export interface HistoryReader {
   readBackwards?(run: Run): AsyncIterable<HistoryEvent>;
 }
 
-const BACKWARDS_PAGE_SIZE = 32;
-
-export const readHistoriesFrom = ({ workflow, workflowService, options }: Client): HistoryReader => ({
-  readAll: ({ workflowId, runId }) => workflow.getHandle(workflowId, runId).fetchHistory(),
-  async *readBackwards(execution) {
-    const request = { namespace: options.namespace, execution, maximumPageSize: BACKWARDS_PAGE_SIZE };
-    let nextPageToken: Uint8Array = new Uint8Array();
-    do {
-      const page = await workflowService.getWorkflowExecutionHistoryReverse({ ...request, nextPageToken });
-      yield* page.history?.events ?? [];
-      ({ nextPageToken } = page);
-    } while (nextPageToken.length > 0);
-  },
+export const readHistoriesFrom = (client: Client): HistoryReader => ({
+  readAll: ({ workflowId, runId }) => client.workflow.getHandle(workflowId, runId).fetchHistory(),
+  readBackwards: (run) => readHistoryBackwards(client, run),
 });
 
 /**

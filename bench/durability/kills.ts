@@ -115,7 +115,8 @@ function killAtRandom(
   { seed, maxKills }: Required<Omit<KillBatch, 'size'>>,
 ): () => void {
   const random = Random.forComponent(seed, 'kills');
-  const drawGap = () => random.between(1, Math.max(3, runs.length));
+  // A plan makes about five changes, so these gaps spread seven kills over the whole batch.
+  const drawGap = () => random.between(1, Math.ceil(runs.length * 1.5));
   let [changesLeft, kills] = [drawGap(), 0];
   let due: NodeJS.Timeout | undefined;
   function kill(): void {

@@ -55,7 +55,7 @@ export const ERRORS = {
   MEDIC_TICKET_UNKNOWN: { what: 'There is no such ticket.', next: 'List tickets with `./medic tickets`.' },
   MEDIC_TICKET_STUCK: {
     what: "The ticket's workflow keeps failing, so Medic can neither continue nor roll back its repair.",
-    next: 'The ticket resumes if you fix the cause. Otherwise undo or finish the repair by hand, and terminate the workflow in Temporal.',
+    next: 'List the steps that are still in effect, and how to undo them, with `./medic show TICKET`.',
   },
   MEDIC_TICKET_CLOSED: {
     what: 'The ticket is closed.',

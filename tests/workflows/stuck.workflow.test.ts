@@ -80,7 +80,18 @@ it.concurrent('shows a ticket that is stuck halfway through a rollback, with the
     until('the ticket to be stuck', async () => (await findStuckWorkflows({ client, taskQueue: queue })) ?? undefined, {
       deadlineMs: 60_000,
     });
-  const notice = await temporal.withWorker(activities, findStuck, { queue, bundlePath });
+  async function findStuckAndSignal() {
+    const found = await findStuck();
+    // A signal makes Temporal count the attempts from 1 again.
+    await ticket.signal(MESSAGES.hint, { by: 'ana', text: 'hello' });
+    await until(
+      'the second attempt',
+      async () => (await ticket.describe()).raw.pendingWorkflowTask?.attempt === 2 || undefined,
+    );
+    expect(await findStuckWorkflows({ client, taskQueue: queue })).toMatchObject({ of: [workflowId] });
+    return found;
+  }
+  const notice = await temporal.withWorker(activities, findStuckAndSignal, { queue, bundlePath });
   expect(notice.text).toContain('house$ off 1');
 
   const tickets = createTicketRepository({ client, archive: createArchive({ home: createTemporaryFolder() }) });

@@ -1,4 +1,5 @@
 import { html } from 'hono/html';
+import { describeRemainingSteps, STUCK_ADVICE, type StuckTicket } from '../../../src/domain/ticket/stuck.js';
 import { MEDIC } from '../../../src/util/command-name.js';
 import { type Html, renderPage } from './layout.js';
 
@@ -38,4 +39,13 @@ export const renderErrorPage = ({ code, message, next }: Record<'code' | 'messag
 <p>${next.split('`').map((part, index) => (index % 2 === 1 ? html`<code>${part}</code>` : part))}</p>
 <p class="muted"><code>${code}</code></p>
 </div>`,
+  );
+
+export const renderStuckPage = (stuck: StuckTicket): Html =>
+  renderPage(
+    { title: `${stuck.ticket} is stuck` },
+    html`<h1>${stuck.ticket} is stuck</h1>
+<p>Medic can neither continue nor roll back this ticket. Its workflow fails with: <code>${stuck.reason}</code></p>
+<pre>${describeRemainingSteps(stuck).join('\n')}</pre>
+<p>${STUCK_ADVICE}</p>`,
   );

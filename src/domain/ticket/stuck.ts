@@ -23,11 +23,14 @@ export interface RemainingStep {
     | { readonly kind: 'none' | 'irreversible'; readonly why: string };
 }
 
-/** The error for reading a stuck ticket. Its message is complete, for callers that show only errors. */
+/** What a person can do about a stuck ticket. */
+export const STUCK_ADVICE =
+  'The ticket resumes if you fix the cause. Otherwise undo or finish the repair by hand, and terminate the workflow in Temporal.';
+
+/** The error for reading a stuck ticket. The steps are not in its message, where their commands would run together. */
 export class StuckTicketError extends MedicError {
   constructor(readonly stuck: StuckTicket) {
-    const steps = describeRemainingSteps(stuck).join('\n');
-    super('MEDIC_TICKET_STUCK', `${stuck.ticket} is stuck: ${stuck.reason}.\n${steps}`);
+    super('MEDIC_TICKET_STUCK', `${stuck.ticket} is stuck: ${stuck.reason}`);
   }
 }
 
