@@ -48,6 +48,7 @@ interface TrackedRun extends PlanRun {
 }
 
 const OBSERVE_INTERVAL_MS = 10;
+const POLL_INTERVAL_MS = 2_000;
 const MAX_KILL_DELAY_MS = 400;
 /** Long enough for several restarts of the worker on a busy machine. */
 const PLAN_TIMEOUT_MS = 900_000;
@@ -142,23 +143,27 @@ function killAtRandom(
 const getHandle = (client: Client, { service }: { readonly service: string }) =>
   client.workflow.getHandle(ticketWorkflowId(ticketId(service, 1)));
 
+/** Sends the plan once the ticket has been escalated. An overloaded worker may not answer, so it may be sent again. */
 async function submitPlan(client: Client, run: PlanRun): Promise<void> {
   const handle = getHandle(client, run);
-  const slot = await pollUntilFound(`a ticket for ${run.service}`, async () => {
-    await sleep(1_000);
-    return (await handle.query<TicketStatus>(QUERIES.status).catch(() => null))?.ownPlan;
-  });
-  const { proposal, basisHash } = slot;
-  const args: [object] = [{ proposal, basisHash, by: 'bench', note: 'a seeded plan', steps: run.steps }];
-  const result = await handle.executeUpdate<AmendmentResult, [object]>(MESSAGES.amend, { args });
-  if (result.kind !== 'stands') throw new Error(`the plan of ${run.service} was refused: ${JSON.stringify(result)}`);
+  async function submit(): Promise<true | undefined> {
+    await sleep(POLL_INTERVAL_MS);
+    const status = await handle.query<TicketStatus>(QUERIES.status).catch(() => null);
+    if (!status?.ownPlan) return status?.phase === 'awaiting-approval' || undefined;
+    const { proposal, basisHash } = status.ownPlan;
+    const args: [object] = [{ proposal, basisHash, by: 'bench', note: 'a seeded plan', steps: run.steps }];
+    const result = await handle.executeUpdate<AmendmentResult, [object]>(MESSAGES.amend, { args }).catch(() => null);
+    if (result?.kind === 'refused') throw new Error(`the plan of ${run.service} was refused: ${result.ruling.reason}`);
+    return result?.kind === 'stands' || undefined;
+  }
+  await pollUntilFound(`${run.service} to accept its plan`, submit, PLAN_TIMEOUT_MS);
 }
 
 /** Approves the plan, and polls the ticket as the web page does until the plan and any rollback have ended. */
 async function approveAndWait(client: Client, run: TrackedRun): Promise<Ticket> {
   const handle = getHandle(client, run);
   async function check(): Promise<Ticket | undefined> {
-    await sleep(1_000);
+    await sleep(POLL_INTERVAL_MS);
     const ticket = await handle.query<Ticket>(QUERIES.ticket).catch(() => null);
     if (!ticket) return undefined;
     const { phase, pending } = ticket;
