@@ -190,7 +190,9 @@ async function approveAndWait(client: Client, run: TrackedRun): Promise<Ticket> 
 function judge(run: PlanRun, ticket: Ticket): Pick<KillResult, 'end' | 'violation'> {
   const inEffect = listStepsInEffect(run.effects);
   const known = ticket.applied.length;
-  const end = ticket.phase === 'verifying' ? 'completed' : known === 0 ? 'rolled-back' : 'handed-over';
+  // Verification may already have failed, because no plan opens the port, so the phase does not show a completed plan.
+  const hasCompleted = ticket.proposals.some((past) => past.end === 'ran');
+  const end = hasCompleted ? 'completed' : known === 0 ? 'rolled-back' : 'handed-over';
   const detail = `the host shows ${run.effects.join(' ')}; the ticket is ${ticket.phase} with ${known} steps applied`;
   if (!inEffect) return { end, violation: { kind: 'repeated', detail } };
   // A ticket that is handed over may list one step too many: the one whose outcome Medic says it does not know.
