@@ -89,13 +89,14 @@ async function stopPlan(
     return run.transition('basisChanged', prependStepsRun(pending, [end.reason]).join('; '));
   }
   dropProposal(run, { end: 'not-run', note: end.reason });
-  if (
-    end.kind === 'not-run' &&
-    !run.stopRequest &&
-    isPartiallyApplied(run, done) &&
-    patched('half-a-plan-is-taken-back')
-  )
-    return run.transition('interrupted', `the plan stopped after ${done} of its steps: ${end.reason}`);
+  // `ran` includes the steps that ran before policy re-evaluated the rest of the plan.
+  const ran = pending?.ran ?? done;
+  const mustRollBack = () =>
+    isPartiallyApplied(run, done)
+      ? patched('half-a-plan-is-taken-back')
+      : isPartiallyApplied(run, ran) && patched('resumed-plan-is-taken-back');
+  if (end.kind === 'not-run' && !run.stopRequest && mustRollBack())
+    return run.transition('interrupted', `the plan stopped after ${ran} of its steps: ${end.reason}`);
   if (end.kind === 'shut' || end.kind === 'changed') return escalate(run, end.reason);
   run.recordObjection('proposal', end.reason);
   run.transition('notRun', end.reason);

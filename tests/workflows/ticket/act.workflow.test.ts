@@ -239,6 +239,33 @@ describe('a ticket whose facts or permission to act change', () => {
     ]);
   });
 
+  it('rolls back the steps that ran before a re-evaluation if the first remaining step then fails', async () => {
+    const { activities, lamps } = createLampPlan(3);
+    const { act, judge } = activities;
+    activities.judge = async (input) => {
+      const judged = await judge(input);
+      const steps = judged.proposal.steps.slice(lamps.on.size);
+      return { ...judged, proposal: { ...judged.proposal, steps }, ruling: { kind: 'pre-approved', reason: 'listed' } };
+    };
+    activities.act = async (input) =>
+      input.step === 3 ? { outcome: 'refused', journal: 'j', reason: 'the lease expired', changes: [] } : act(input);
+    await withTicket(temporal, { activities }, async (ticket) => {
+      const moves = await until('the plan to end', async () => {
+        const all = listTransitions(await queryTimeline(ticket));
+        return all.includes('undone') || all.includes('notRun') ? all : undefined;
+      });
+      expect(moves.find((why) => why === 'undone' || why === 'notRun')).toBe('undone');
+      expect(lamps.ran.slice(0, 5).map((key) => key.replace(/^[^.]+\./, ''))).toEqual([
+        '1.1',
+        '2.1',
+        '1.1',
+        '2.undo',
+        '1.undo',
+      ]);
+      await ticket.terminate();
+    });
+  });
+
   it('reports to the rules that part of a plan ran when policy forbids the remaining steps', async () => {
     const counts = createActivityCalls();
     const activities = createMockActivities(counts);
